@@ -43,7 +43,7 @@ const resourcesByVolumeType: Readonly<Record<string, string>> = {
 export function apiObjectReference({ spec }: Readonly<Pod>): string | null {
   if (spec === undefined) return null;
   if ((spec.serviceAccountName ?? "") !== "") return "serviceaccounts";
-  if (namesSecrets(spec)) return "secrets";
+  if (referencesSecrets(spec)) return "secrets";
   if (namesConfigMaps(spec)) return "configmaps";
   if ((spec.resourceClaims ?? []).length > 0) return "resourceclaims";
   for (const volume of spec.volumes ?? []) {
@@ -73,7 +73,7 @@ function ofProjection(source: Readonly<VolumeProjection>): string | null {
   return source.podCertificate === undefined ? null : "podcertificates";
 }
 
-function namesSecrets(spec: Readonly<PodSpec>): boolean {
+function referencesSecrets(spec: Readonly<PodSpec>): boolean {
   const ofVolume = (volume: Readonly<Volume>) => {
     const source = record(record(volume)[sourceOf(volume)]);
     return volume.secret !== undefined || volume.azureFile !== undefined || source["secretRef"] !== undefined ||

@@ -19,20 +19,20 @@ import { isRecord } from "./json_value.ts";
 import { tryParseQuantity } from "./quantity.ts";
 
 type Json = Readonly<Record<string, unknown>>;
-type Written = Record<string, unknown>;
+type MutableJson = Record<string, unknown>;
 
 const zero = "0";
 
 /** Applies `make` if `value` is an object, and returns any other value unchanged. */
-function mapRecord(value: unknown, make: (value: Json) => Written): unknown {
+function mapRecord(value: unknown, make: (value: Json) => MutableJson): unknown {
   return isRecord(value) ? make(value) : value;
 }
 
-function mapDefined<T>(value: T | undefined, make: (value: T) => Written): Written | undefined {
+function mapDefined<T>(value: T | undefined, make: (value: T) => MutableJson): MutableJson | undefined {
   return value === undefined ? undefined : make(value);
 }
 
-function reference(it: Partial<V2CrossVersionObjectReference> = {}): Written {
+function reference(it: Partial<V2CrossVersionObjectReference> = {}): MutableJson {
   return { kind: it.kind ?? "", name: it.name ?? "", apiVersion: it.apiVersion };
 }
 
@@ -41,7 +41,7 @@ const identifierOrEmpty = (it: Partial<V2MetricIdentifier> | undefined): Partial
 const targetOrEmpty = (it: Partial<V2MetricTarget> | undefined): Partial<V2MetricTarget> => it ?? {};
 const valueOrEmpty = (it: Partial<V2MetricValueStatus> | undefined): Partial<V2MetricValueStatus> => it ?? {};
 
-export function oldMetric({ type, object, pods, resource, containerResource, external }: V2MetricSpec): Written {
+export function toV1Metric({ type, object, pods, resource, containerResource, external }: V2MetricSpec): MutableJson {
   return {
     type,
     object: mapDefined(object, ({ describedObject, metric, target }) => ({
@@ -56,10 +56,10 @@ export function oldMetric({ type, object, pods, resource, containerResource, ext
       targetAverageValue: targetOrEmpty(target).averageValue ?? zero,
       selector: identifierOrEmpty(metric).selector,
     })),
-    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...oldTarget(it.target) })),
+    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...toV1Target(it.target) })),
     containerResource: mapDefined(containerResource, (it) => ({
       name: it.name ?? "",
-      ...oldTarget(it.target),
+      ...toV1Target(it.target),
       container: it.container ?? "",
     })),
     external: mapDefined(external, ({ metric, target }) => ({
@@ -71,12 +71,12 @@ export function oldMetric({ type, object, pods, resource, containerResource, ext
   };
 }
 
-function oldTarget(target: V2MetricTarget | undefined): Written {
+function toV1Target(target: V2MetricTarget | undefined): MutableJson {
   const { averageUtilization, averageValue } = targetOrEmpty(target);
   return { targetAverageUtilization: averageUtilization, targetAverageValue: averageValue };
 }
 
-export function newMetric(metric: Json): Written {
+export function toV2Metric(metric: Json): MutableJson {
   return {
     type: metric["type"],
     object: mapRecord(metric["object"], (it) => ({
@@ -88,11 +88,11 @@ export function newMetric(metric: Json): Written {
       metric: { name: it["metricName"], selector: it["selector"] },
       target: { type: "AverageValue", averageValue: it["targetAverageValue"] ?? zero },
     })),
-    resource: mapRecord(metric["resource"], (it) => ({ name: it["name"], target: newTarget(it) })),
+    resource: mapRecord(metric["resource"], (it) => ({ name: it["name"], target: toV2Target(it) })),
     containerResource: mapRecord(metric["containerResource"], (it) => ({
       name: it["name"],
       container: it["container"],
-      target: newTarget(it),
+      target: toV2Target(it),
     })),
     external: mapRecord(metric["external"], (it) => ({
       metric: { name: it["metricName"], selector: it["metricSelector"] },
@@ -109,13 +109,13 @@ export function newMetric(metric: Json): Written {
  * Converts an object metric's target. For an average-only target the annotation holds a placeholder value of 0, which
  * is dropped here. Upstream keeps it, and then rejects writes through autoscaling/v1.
  */
-function objectTarget(value: unknown, averageValue: unknown): Written {
+function objectTarget(value: unknown, averageValue: unknown): MutableJson {
   if (!isSet(averageValue)) return { type: "Value", value: value ?? zero };
   const isZero = typeof value === "string" && tryParseQuantity(value)?.nanos === 0n;
   return { type: "AverageValue", averageValue, value: isZero ? undefined : value };
 }
 
-function newTarget(it: Json): Written {
+function toV2Target(it: Json): MutableJson {
   const averageUtilization = it["targetAverageUtilization"];
   const type = isSet(averageUtilization) ? "Utilization" : "AverageValue";
   return { type, averageUtilization, averageValue: it["targetAverageValue"] };
@@ -125,7 +125,7 @@ function isSet(value: unknown): boolean {
   return value !== undefined && value !== null;
 }
 
-export function oldMetricStatus(status: V2MetricStatus): Written {
+export function oldMetricStatus(status: V2MetricStatus): MutableJson {
   const { type, object, pods, resource, containerResource, external } = status;
   return {
     type,
@@ -141,10 +141,10 @@ export function oldMetricStatus(status: V2MetricStatus): Written {
       currentAverageValue: valueOrEmpty(current).averageValue ?? zero,
       selector: identifierOrEmpty(metric).selector,
     })),
-    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...oldCurrent(it.current) })),
+    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...toV1Current(it.current) })),
     containerResource: mapDefined(containerResource, (it) => ({
       name: it.name ?? "",
-      ...oldCurrent(it.current),
+      ...toV1Current(it.current),
       container: it.container ?? "",
     })),
     external: mapDefined(external, ({ metric, current }) => ({
@@ -156,12 +156,12 @@ export function oldMetricStatus(status: V2MetricStatus): Written {
   };
 }
 
-function oldCurrent(current: V2MetricValueStatus | undefined): Written {
+function toV1Current(current: V2MetricValueStatus | undefined): MutableJson {
   const { averageUtilization, averageValue = zero } = valueOrEmpty(current);
   return { currentAverageUtilization: averageUtilization, currentAverageValue: averageValue };
 }
 
-export function newMetricStatus(status: Json): Written {
+export function newMetricStatus(status: Json): MutableJson {
   return {
     type: status["type"],
     object: mapRecord(status["object"], (it) => ({
@@ -173,11 +173,11 @@ export function newMetricStatus(status: Json): Written {
       metric: { name: it["metricName"], selector: it["selector"] },
       current: { averageValue: it["currentAverageValue"] ?? zero },
     })),
-    resource: mapRecord(status["resource"], (it) => ({ name: it["name"], current: newCurrent(it) })),
+    resource: mapRecord(status["resource"], (it) => ({ name: it["name"], current: toV2Current(it) })),
     containerResource: mapRecord(status["containerResource"], (it) => ({
       name: it["name"],
       container: it["container"],
-      current: newCurrent(it),
+      current: toV2Current(it),
     })),
     external: mapRecord(status["external"], (it) => ({
       metric: { name: it["metricName"], selector: it["metricSelector"] },
@@ -186,11 +186,11 @@ export function newMetricStatus(status: Json): Written {
   };
 }
 
-function newCurrent(it: Json): Written {
+function toV2Current(it: Json): MutableJson {
   return { averageUtilization: it["currentAverageUtilization"], averageValue: it["currentAverageValue"] ?? zero };
 }
 
-export function oldConditions(conditions: readonly V2HorizontalPodAutoscalerCondition[]): Written[] {
+export function toV1Conditions(conditions: readonly V2HorizontalPodAutoscalerCondition[]): MutableJson[] {
   return conditions.map(({ type, status, lastTransitionTime, reason, message }) => ({
     type,
     status,
@@ -200,11 +200,11 @@ export function oldConditions(conditions: readonly V2HorizontalPodAutoscalerCond
   }));
 }
 
-export function oldBehavior({ scaleUp, scaleDown }: V2HorizontalPodAutoscalerBehavior): Written {
-  return { ScaleUp: oldRules(scaleUp), ScaleDown: oldRules(scaleDown) };
+export function toV1Behavior({ scaleUp, scaleDown }: V2HorizontalPodAutoscalerBehavior): MutableJson {
+  return { ScaleUp: toV1Rules(scaleUp), ScaleDown: toV1Rules(scaleDown) };
 }
 
-function oldRules(rules: V2HPAScalingRules | undefined): Written | null {
+function toV1Rules(rules: V2HPAScalingRules | undefined): MutableJson | null {
   if (rules === undefined) return null;
   return {
     StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
@@ -215,24 +215,24 @@ function oldRules(rules: V2HPAScalingRules | undefined): Written | null {
   };
 }
 
-export function newBehavior(behavior: Json): Written {
+export function toV2Behavior(behavior: Json): MutableJson {
   return {
-    scaleUp: mapRecord(field(behavior, "scaleUp"), newRules),
-    scaleDown: mapRecord(field(behavior, "scaleDown"), newRules),
+    scaleUp: mapRecord(field(behavior, "scaleUp"), toV2Rules),
+    scaleDown: mapRecord(field(behavior, "scaleDown"), toV2Rules),
   };
 }
 
-function newRules(rules: Json): Written {
+function toV2Rules(rules: Json): MutableJson {
   const policies = field(rules, "policies");
   return {
     stabilizationWindowSeconds: field(rules, "stabilizationWindowSeconds"),
     selectPolicy: field(rules, "selectPolicy"),
-    policies: Array.isArray(policies) ? policies.map((policy: unknown) => mapRecord(policy, newPolicy)) : policies,
+    policies: Array.isArray(policies) ? policies.map((policy: unknown) => mapRecord(policy, toV2Policy)) : policies,
     tolerance: field(rules, "tolerance"),
   };
 }
 
-function newPolicy(policy: Json): Written {
+function toV2Policy(policy: Json): MutableJson {
   return {
     type: field(policy, "type"),
     value: field(policy, "value"),

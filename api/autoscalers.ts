@@ -6,13 +6,13 @@
  */
 import { tryParseJson } from "../base/json.ts";
 import {
-  newBehavior,
-  newMetric,
   newMetricStatus,
-  oldBehavior,
-  oldConditions,
-  oldMetric,
   oldMetricStatus,
+  toV1Behavior,
+  toV1Conditions,
+  toV1Metric,
+  toV2Behavior,
+  toV2Metric,
 } from "./autoscaler_annotations.ts";
 import { decodeTyped, TypeMismatchError } from "./codec/typed.ts";
 import type {
@@ -52,7 +52,7 @@ export function storedAutoscaler(scaler: Readonly<HorizontalPodAutoscaler>): V2H
   const { targetCPUUtilizationPercentage: percent, ...common }: Partial<HorizontalPodAutoscalerSpec> = spec ?? {};
   const behavior = readBehavior(annotations);
   const metrics = [
-    ...readList<V2MetricSpec>(annotations, v1Annotations.metrics, newMetric, "MetricSpec") ?? [],
+    ...readList<V2MetricSpec>(annotations, v1Annotations.metrics, toV2Metric, "MetricSpec") ?? [],
     ...(percent === undefined ? [] : [cpuMetric(percent)]),
   ];
   const newStatus = storedStatus(status, annotations);
@@ -78,12 +78,12 @@ export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscale
   const others = metrics.filter((metric) => !isCpu(metric));
   const { currentMetrics = [], conditions = [] }: Partial<V2HorizontalPodAutoscalerStatus> = status ?? {};
   const added: Record<string, string> = {};
-  if (others.length > 0) added[v1Annotations.metrics] = JSON.stringify(others.map(oldMetric));
+  if (others.length > 0) added[v1Annotations.metrics] = JSON.stringify(others.map(toV1Metric));
   if (currentMetrics.length > 0) {
     added[v1Annotations.currentMetrics] = JSON.stringify(currentMetrics.map(oldMetricStatus));
   }
-  if (behavior !== undefined) added[v1Annotations.behavior] = JSON.stringify(oldBehavior(behavior));
-  if (conditions.length > 0) added[v1Annotations.conditions] = JSON.stringify(oldConditions(conditions));
+  if (behavior !== undefined) added[v1Annotations.behavior] = JSON.stringify(toV1Behavior(behavior));
+  if (conditions.length > 0) added[v1Annotations.conditions] = JSON.stringify(toV1Conditions(conditions));
   return {
     apiVersion: "autoscaling/v1",
     kind: "HorizontalPodAutoscaler",
@@ -167,9 +167,9 @@ function usedCpu(averageUtilization: number | undefined): V2MetricStatus[] {
 }
 
 function readBehavior(annotations: Annotations): V2HorizontalPodAutoscalerBehavior | undefined {
-  const value = parsed(annotations, v1Annotations.behavior);
+  const value = parseAnnotation(annotations, v1Annotations.behavior);
   if (!isRecord(value)) return undefined;
-  const behavior = tryDecode<V2HorizontalPodAutoscalerBehavior>(newBehavior(value), "HorizontalPodAutoscalerBehavior");
+  const behavior = tryDecode<V2HorizontalPodAutoscalerBehavior>(toV2Behavior(value), "HorizontalPodAutoscalerBehavior");
   return behavior === null || Object.keys(behavior).length === 0 ? undefined : behavior;
 }
 
@@ -180,7 +180,7 @@ function readList<T>(
   convert: (item: Readonly<Record<string, unknown>>) => Record<string, unknown>,
   type: string,
 ): T[] | undefined {
-  const value = parsed(annotations, name);
+  const value = parseAnnotation(annotations, name);
   if (!Array.isArray(value)) return undefined;
   const items: T[] = [];
   for (const each of value) {
@@ -191,7 +191,7 @@ function readList<T>(
   return items;
 }
 
-function parsed(annotations: Annotations, name: string): unknown {
+function parseAnnotation(annotations: Annotations, name: string): unknown {
   const text = annotations[name];
   return text === undefined ? undefined : tryParseJson(text);
 }

@@ -23,7 +23,7 @@ export interface BatchRequest {
   readonly body: Uint8Array;
 }
 
-export interface BatchAnswer {
+export interface BatchResponse {
   readonly status: number;
   readonly contentType: string;
   /** The Retry-After header; "" for none. */
@@ -52,12 +52,12 @@ export function decodeBatchRequests(bytes: Uint8Array): BatchRequest[] {
   }));
 }
 
-export function encodeBatchAnswers(answers: readonly BatchAnswer[]): Uint8Array<ArrayBuffer> {
+export function encodeBatchAnswers(answers: readonly BatchResponse[]): Uint8Array<ArrayBuffer> {
   return encode(answers.map(({ body, ...head }) => ({ head, body })));
 }
 
 /** @throws BatchError */
-export function decodeBatchAnswers(bytes: Uint8Array): BatchAnswer[] {
+export function decodeBatchAnswers(bytes: Uint8Array): BatchResponse[] {
   return decode(bytes).map(({ head, body }) => {
     const { status, warnings } = head;
     if (typeof status !== "number" || !Number.isInteger(status) || status < 200 || status > 599) {

@@ -39,8 +39,8 @@ export function setConditions<C extends Condition>(
 ): (C | NewCondition & Required<Condition>)[] {
   const byType = new Map<string, C | NewCondition & Required<Condition>>(before?.map((each) => [each.type, each]));
   for (const update of updates) {
-    const known = before?.find(({ type, status }) => type === update.type && status === update.status);
-    byType.set(update.type, { ...update, lastTransitionTime: transitionTime(known, update.status, now) });
+    const previous = before?.find(({ type, status }) => type === update.type && status === update.status);
+    byType.set(update.type, { ...update, lastTransitionTime: transitionTime(previous, update.status, now) });
   }
   return [...byType.values()];
 }

@@ -104,8 +104,8 @@ function parseField(text: string, field: Field): ValueSet | string {
     const low = any ? field.low : numberOf(from, field);
     // `N/step` means from N to the field's maximum.
     const high = to !== undefined ? numberOf(to, field) : any || stepText !== undefined ? field.high : low;
-    const isSound = low >= field.low && high <= field.high && low <= high && step > 0 && !(any && to !== undefined);
-    if (!isSound) return `failed to parse int from ${range}: out of range or malformed`;
+    const isValid = low >= field.low && high <= field.high && low <= high && step > 0 && !(any && to !== undefined);
+    if (!isValid) return `failed to parse int from ${range}: out of range or malformed`;
     for (let value = low; value <= high; value += step) values.add(value);
     isStar ||= any && step === 1;
   }
@@ -119,7 +119,7 @@ function numberOf(text: string, { names, low }: Field): number {
   return /^\d+$/.test(text) ? Number(text) : NaN;
 }
 
-interface Wall {
+interface WallTime {
   readonly minute: number;
   readonly hour: number;
   readonly day: number;
@@ -128,8 +128,8 @@ interface Wall {
 }
 
 /** Returns a function that gives the local date and time of an instant in the time zone. */
-function wallClock(timeZone: string): (atMs: number) => Wall {
-  const read = (date: Date): Wall => ({
+function wallClock(timeZone: string): (atMs: number) => WallTime {
+  const read = (date: Date): WallTime => ({
     minute: date.getUTCMinutes(),
     hour: date.getUTCHours(),
     day: date.getUTCDate(),
@@ -157,7 +157,7 @@ function wallClock(timeZone: string): (atMs: number) => Wall {
   };
 }
 
-function nextMatch(sets: readonly ValueSet[], wall: (atMs: number) => Wall, afterMs: number): number | undefined {
+function nextMatch(sets: readonly ValueSet[], wall: (atMs: number) => WallTime, afterMs: number): number | undefined {
   const [minutes, hours, days, months, weekdays] = sets;
   if (!minutes || !hours || !days || !months || !weekdays) return undefined;
   let at = Math.floor(afterMs / minuteMs) * minuteMs + minuteMs;

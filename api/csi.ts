@@ -2,7 +2,7 @@
 import type { PersistentVolumeClaim, PersistentVolumeClaimCondition, PersistentVolumeSpec } from "./gen/types.ts";
 import { formatTime } from "./time.ts";
 
-export const csiMarks = {
+export const csiMarkers = {
   /** On a CSIDriver: the controller manager calls this socket, in place of the driver's sidecars. */
   controllerSocket: "sauropod.dev/controller-socket",
   /** Set on a Node whose kubelet waits for VolumeAttachments. */
@@ -19,7 +19,7 @@ export function uniqueVolumeName(volume: { readonly driver: string; readonly vol
 }
 
 /** CSI's VolumeCapability. */
-export interface VolumeUse {
+export interface VolumeCapability {
   readonly access_mode: { readonly mode: number };
   readonly block?: Record<string, never>;
   readonly mount?: { fs_type: string; mount_flags: readonly string[]; volume_mount_group: string };
@@ -31,10 +31,10 @@ const accessMode = { oneNode: 1, manyReaders: 3, manyWriters: 5, oneWriter: 6, w
  * Builds a volume's CSI VolumeCapability. Of several access modes, the one that allows the most writers is used.
  * @param options.countsWriters whether the driver distinguishes ReadWriteOnce from ReadWriteOncePod
  */
-export function volumeUse(
+export function volumeCapability(
   { accessModes = [], volumeMode, mountOptions = [], csi }: Readonly<PersistentVolumeSpec>,
   options: { readonly countsWriters: boolean; readonly group?: number | undefined },
-): VolumeUse {
+): VolumeCapability {
   const access_mode = { mode: accessModeOf(accessModes, options.countsWriters) };
   if (volumeMode === "Block") return { access_mode, block: {} };
   const volume_mount_group = String(options.group ?? "");

@@ -31,7 +31,7 @@ export function versionInfo(
  */
 export function representative(definition: CustomResourceDefinition): ResourceInfo | null {
   if (!hasCondition(definition, "Established")) return null;
-  const served = definition.spec.versions.filter((version) => version.served);
-  const version = served.find((each) => each.storage) ?? served[0];
+  const servedVersions = definition.spec.versions.filter((version) => version.served);
+  const version = servedVersions.find((each) => each.storage) ?? servedVersions[0];
   return version === undefined ? null : versionInfo(definition, version);
 }

@@ -29,7 +29,7 @@ export function presenceOf(owner: string, { name, type, required }: FieldSchema)
 }
 
 /** Returns whether "", 0 or false in this field differs from leaving it unset. @param owner the struct's full name */
-export function zeroCounts(owner: string, name: string): boolean {
+export function isZeroSignificant(owner: string, name: string): boolean {
   const field = findSchema(owner)?.fields.get(name);
   return field !== undefined && presenceOf(owner, field) !== "omitempty";
 }

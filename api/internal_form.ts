@@ -14,10 +14,10 @@ const diffLinesMax = 3000;
 
 /** Reformats the objects printed in error messages. Each one's type is found by locating it within `object`. */
 export function withInternalValues(errors: readonly FieldError[], object: object, type: string): readonly FieldError[] {
-  const wanted = new Set(errors.flatMap(({ value }) => value === undefined ? [] : [value]));
-  if (wanted.size === 0 || findSchema(type) === undefined) return errors;
+  const errorValues = new Set(errors.flatMap(({ value }) => value === undefined ? [] : [value]));
+  if (errorValues.size === 0 || findSchema(type) === undefined) return errors;
   const types = new Map<unknown, FieldType>();
-  findTypes(object, { kind: "ref", type }, wanted, types);
+  findTypes(object, { kind: "ref", type }, errorValues, types);
   return errors.map((error) => {
     const found = types.get(error.value);
     const text = found === undefined ? undefined : jsonText(error.value);

@@ -41,14 +41,14 @@ export function equalJson(a: unknown, b: unknown): boolean {
   }
   if (!isRecord(a) || !isRecord(b)) return false;
   // This runs on every write, so count the keys instead of building a set of them.
-  let unmatched = 0;
+  let unmatchedKeys = 0;
   for (const key of Object.keys(a)) {
     if (a[key] === undefined) continue;
     if (!Object.hasOwn(b, key) || !equalJson(a[key], b[key])) return false;
-    unmatched++;
+    unmatchedKeys++;
   }
-  for (const key of Object.keys(b)) if (b[key] !== undefined) unmatched--;
-  return unmatched === 0;
+  for (const key of Object.keys(b)) if (b[key] !== undefined) unmatchedKeys--;
+  return unmatchedKeys === 0;
 }
 
 /** Returns a deep copy with sorted keys, as Go prints a map. */

@@ -124,10 +124,10 @@ class Parser {
     }
     const operator = this.#operator();
     const values = operator === "in" || operator === "notin" ? this.#values() : [this.#exactValue()];
-    return this.#checked({ key, operator, values: [...new Set(values)].sort(compareStrings) });
+    return this.#validated({ key, operator, values: [...new Set(values)].sort(compareStrings) });
   }
 
-  #checked(requirement: Requirement): Requirement {
+  #validated(requirement: Requirement): Requirement {
     const errors = requirementErrors(requirement, "values");
     if (errors.length > 0) this.#fail(aggregateText(errors));
     return requirement;

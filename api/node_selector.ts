@@ -19,9 +19,9 @@ export interface CompiledAffinity {
 }
 
 function compileRequirement({ key, operator, values }: NodeSelectorRequirement): Requirement | null {
-  const known = selectorOperators.get(operator);
-  if (known === undefined) return null;
-  const requirement = { key, operator: known, values: values ?? [] };
+  const selectorOperator = selectorOperators.get(operator);
+  if (selectorOperator === undefined) return null;
+  const requirement = { key, operator: selectorOperator, values: values ?? [] };
   return isVacuous(requirement) ? null : requirement;
 }
 
@@ -39,9 +39,9 @@ function compileTerm(term: NodeSelectorTerm): Term | null {
   }
   for (const field of matchFields) {
     const requirement = compileRequirement(field);
-    const readable = requirement !== null && field.values?.length === 1 &&
+    const isSupported = requirement !== null && field.values?.length === 1 &&
       (requirement.operator === "in" || requirement.operator === "notin");
-    if (!readable) return null;
+    if (!isSupported) return null;
     fields.push(requirement);
   }
   return { labels, fields };
@@ -70,7 +70,7 @@ export function compileAffinity(pod: Readonly<Pod>): CompiledAffinity {
       ? null
       : requiredTerms.map(compileTerm).filter((term): term is Term => term !== null),
     preferred,
-    nodeNames: namesAllowed(requiredTerms ?? []),
+    nodeNames: allowedNodeNames(requiredTerms ?? []),
   };
 }
 
@@ -78,7 +78,7 @@ export function compileAffinity(pod: Readonly<Pod>): CompiledAffinity {
  * Returns the node names that `metadata.name In` requirements allow: intersected within a term, united across terms.
  * Returns null (any node) if some term has no such requirement. @see upstream's NodeAffinity PreFilter
  */
-function namesAllowed(terms: readonly NodeSelectorTerm[]): ReadonlySet<string> | null {
+function allowedNodeNames(terms: readonly NodeSelectorTerm[]): ReadonlySet<string> | null {
   const all = new Set<string>();
   for (const term of terms) {
     let names: ReadonlySet<string> | null = null;

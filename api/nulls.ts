@@ -83,8 +83,8 @@ const plans = new Map<string, Plan>();
 const noNulls: Plan = { own: [], nested: [] };
 
 function planOf(type: string): Plan {
-  const known = plans.get(type);
-  if (known !== undefined) return known;
+  const cachedPlan = plans.get(type);
+  if (cachedPlan !== undefined) return cachedPlan;
   const schema = findSchema(type);
   if (schema === undefined) return noNulls;
   const plan: Plan = { own: [], nested: [] };

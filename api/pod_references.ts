@@ -1,10 +1,10 @@
 import { dig, items, record, text } from "./json_value.ts";
 import type { KubeObject } from "./meta.ts";
 
-type Named = "configmaps" | "secrets" | "persistentvolumeclaims" | "resourceclaims";
+type ReferencedResource = "configmaps" | "secrets" | "persistentvolumeclaims" | "resourceclaims";
 
 /** For each resource, a function that lists the objects which a pod names in its own namespace. */
-export const podReferences: Readonly<Record<Named, (pod: KubeObject) => string[]>> = {
+export const podReferences: Readonly<Record<ReferencedResource, (pod: KubeObject) => string[]>> = {
   configmaps: (pod) => [
     ...volumesOf(pod).map((volume) => text(dig(volume, "configMap", "name"))),
     ...projectedSources(pod).map((source) => text(dig(source, "configMap", "name"))),

@@ -35,14 +35,14 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
     if (isSidecar(container)) {
       addList(total, requests);
       addList(sidecars, requests);
-      raise(initPeak, sidecars);
+      maxInto(initPeak, sidecars);
     } else {
-      const during = new Map(sidecars);
-      addList(during, requests);
-      raise(initPeak, during);
+      const initRequests = new Map(sidecars);
+      addList(initRequests, requests);
+      maxInto(initPeak, initRequests);
     }
   }
-  raise(total, initPeak);
+  maxInto(total, initPeak);
   for (const [name, text] of Object.entries(spec.resources?.requests ?? {})) {
     if (isPodLevelResource(name)) total.set(name, parseQuantity(text));
   }
@@ -55,7 +55,7 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
  * the sum is not a real bound, but quota and LimitRange use it anyway.
  */
 export function podLimits(pod: Pod): Map<string, Quantity> {
-  const limited = (containers: readonly Container[] | undefined) =>
+  const limitsAsRequests = (containers: readonly Container[] | undefined) =>
     (containers ?? []).map((it) => ({ ...it, resources: { requests: it.resources?.limits ?? {} } }));
   const { spec } = pod;
   if (spec === undefined) return new Map();
@@ -64,8 +64,8 @@ export function podLimits(pod: Pod): Map<string, Quantity> {
     ...pod,
     spec: {
       ...rest,
-      containers: limited(spec.containers),
-      initContainers: limited(spec.initContainers),
+      containers: limitsAsRequests(spec.containers),
+      initContainers: limitsAsRequests(spec.initContainers),
       ...(resources?.limits === undefined ? {} : { resources: { requests: resources.limits } }),
     },
   });
@@ -85,7 +85,7 @@ function addList(sum: ResourceMap, list: Record<string, string> | undefined): vo
   }
 }
 
-function raise(sum: ResourceMap, to: ResourceMap): void {
+function maxInto(sum: ResourceMap, to: ResourceMap): void {
   for (const [name, amount] of to) {
     const before = sum.get(name);
     if (before === undefined || compareQuantities(before, amount) < 0) sum.set(name, amount);

@@ -109,10 +109,10 @@ function readQuantity(text: string): Quantity {
     else nanos = ceilingDivide(digits, 10n ** BigInt(-shift));
   }
   // Upstream preserves the original text when its fast path considers it canonical.
-  const kept = keepsText(format, exponent, whole, fraction, digits);
+  const isTextKept = keepsText(format, exponent, whole, fraction, digits);
   const small = format === "BinarySI" && nanos > 0n && nanos < nano;
   const quantity = { nanos: negative ? -nanos : nanos, format: small ? "DecimalSI" as const : format };
-  return kept ? { ...quantity, text } : quantity;
+  return isTextKept ? { ...quantity, text } : quantity;
 }
 
 function keepsText(

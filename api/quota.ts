@@ -34,7 +34,7 @@ export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: n
       addClaim(used, object as PersistentVolumeClaim);
       break;
     default:
-      if (shortCounts.has(info.resource) && info.group === "") used.set(info.resource, one);
+      if (bareNameResources.has(info.resource) && info.group === "") used.set(info.resource, one);
   }
   return used;
 }
@@ -47,7 +47,7 @@ function countName({ group, resource }: ResourceInfo): string {
 }
 
 /** Kinds of the core group that are also counted by their bare names. */
-const shortCounts: ReadonlySet<string> = new Set([
+const bareNameResources: ReadonlySet<string> = new Set([
   "configmaps",
   "replicationcontrollers",
   "resourcequotas",
@@ -81,13 +81,13 @@ function isCompute(name: string): boolean {
 function addService(used: Map<string, Quantity>, { spec }: Service): void {
   const ports = spec?.ports ?? [];
   const type = spec?.type;
-  const wanted = type === "LoadBalancer" && spec?.allocateLoadBalancerNodePorts === false
+  const nodePortCount = type === "LoadBalancer" && spec?.allocateLoadBalancerNodePorts === false
     ? ports.filter((port) => (port.nodePort ?? 0) !== 0).length
     : type === "LoadBalancer" || type === "NodePort"
     ? ports.length
     : 0;
   used.set("services", one);
-  used.set("services.nodeports", quantityFromInteger(wanted));
+  used.set("services.nodeports", quantityFromInteger(nodePortCount));
   used.set("services.loadbalancers", quantityFromInteger(type === "LoadBalancer" ? 1 : 0));
 }
 
@@ -117,7 +117,7 @@ export function countsIn(info: ResourceInfo, name: string): boolean {
     case persistentVolumeClaims:
       return /(^|\.storageclass\.storage\.k8s\.io\/)(persistentvolumeclaims|requests\.storage)$/.test(name);
     default:
-      return info.group === "" && name === info.resource && shortCounts.has(name);
+      return info.group === "" && name === info.resource && bareNameResources.has(name);
   }
 }
 
@@ -192,15 +192,15 @@ const requiredResources: ReadonlySet<string> = new Set([
  * Returns upstream's message listing the requests and limits that the pod's containers must set but do not, or "".
  * @param names the resources that the quota limits
  */
-export function unsaidText(pod: Readonly<Pod>, names: readonly string[]): string {
+export function missingResourcesText(pod: Readonly<Pod>, names: readonly string[]): string {
   const containers = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []];
   const parts = names.filter((name) => requiredResources.has(name)).sort().flatMap((name) => {
     const [kind, resource] = name.startsWith("limits.")
       ? ["limits", name.slice("limits.".length)] as const
       : ["requests", name.replace(/^requests\./, "")] as const;
-    const silent = containers.filter(({ resources }) => resources?.[kind]?.[resource] === undefined)
+    const containersMissing = containers.filter(({ resources }) => resources?.[kind]?.[resource] === undefined)
       .map((container) => container.name).sort();
-    return silent.length === 0 ? [] : [`${name} for: ${silent.join(",")}`];
+    return containersMissing.length === 0 ? [] : [`${name} for: ${containersMissing.join(",")}`];
   });
   return parts.length === 0 ? "" : `must specify ${parts.join("; ")}`;
 }

@@ -4,7 +4,7 @@ import { apiVersionOf, type ResourceInfo } from "./resources.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "./schema.ts";
 import { formatMicroTime, formatTime } from "./time.ts";
 import type { Json } from "./json_value.ts";
-import { isUnion, jsonSchemaProps, zeroCounts } from "./go_shape.ts";
+import { isUnion, isZeroSignificant, jsonSchemaProps } from "./go_shape.ts";
 
 /** Generates random objects from a kind's schema for tests, in the form that Go would serialize. */
 
@@ -26,7 +26,7 @@ function sampleFields(schema: TypeSchema, random: Prng, depth: number): Json {
     const value = isUnion(schema.name, name) ? sampleUnion(name, random, depth) : sampleValue(type, random, depth);
     if (value === undefined) continue;
     const zero = value === "" || value === 0 || value === false;
-    if (zero && !required && !zeroCounts(schema.name, name)) continue;
+    if (zero && !required && !isZeroSignificant(schema.name, name)) continue;
     object[name] = value;
   }
   return object;

@@ -78,8 +78,8 @@ const schemaCache = new Map<string, TypeSchema>();
 
 /** The schema of a full type name; undefined when there is no such type. */
 export function findSchema(type: string): TypeSchema | undefined {
-  const known = schemaCache.get(type);
-  if (known !== undefined) return known;
+  const cachedSchema = schemaCache.get(type);
+  if (cachedSchema !== undefined) return cachedSchema;
   const text = Object.hasOwn(schemaTable, type) ? schemaTable[type] : undefined;
   if (text === undefined) return undefined;
   const schema = parseSchema(type, text);

@@ -80,7 +80,7 @@ export function parseTime(text: string): number | undefined {
 export type Rebase = (timeMs: number) => number;
 
 /** The {@linkcode Rebase} of a clock that has never stepped. */
-export const unstepped: Rebase = (timeMs) => timeMs;
+export const identityRebase: Rebase = (timeMs) => timeMs;
 
 /** Returns whether a past event's timestamp is too far ahead to be clock skew, meaning that a clock was set back. */
 export function isFromTheFuture(timeMs: number, nowMs: number): boolean {

@@ -48,14 +48,18 @@ function hunkText(a: readonly string[], b: readonly string[], changes: readonly 
 function changesOf(a: readonly string[], b: readonly string[]): Span[] {
   const positions = Map.groupBy(b.keys(), (j) => b[j]);
   // In long inputs, very frequent lines are not used to start a match.
-  const frequent = b.length < 200 ? Infinity : Math.floor(b.length / 100) + 1;
-  for (const [line, found] of positions) if (found.length > frequent) positions.delete(line);
+  const popularThreshold = b.length < 200 ? Infinity : Math.floor(b.length / 100) + 1;
+  for (const [line, found] of positions) if (found.length > popularThreshold) positions.delete(line);
   const changes: Span[] = [];
-  const left: Span[] = [{ aStart: 0, aEnd: a.length, bStart: 0, bEnd: b.length }];
-  for (let span = left.pop(); span !== undefined; span = left.pop()) {
+  const pendingSpans: Span[] = [{ aStart: 0, aEnd: a.length, bStart: 0, bEnd: b.length }];
+  for (let span = pendingSpans.pop(); span !== undefined; span = pendingSpans.pop()) {
     const run = longestRun(a, b, positions, span);
     if (run.aEnd > run.aStart) {
-      left.push({ ...span, aStart: run.aEnd, bStart: run.bEnd }, { ...span, aEnd: run.aStart, bEnd: run.bStart });
+      pendingSpans.push({ ...span, aStart: run.aEnd, bStart: run.bEnd }, {
+        ...span,
+        aEnd: run.aStart,
+        bEnd: run.bStart,
+      });
     } else if (span.aEnd > span.aStart || span.bEnd > span.bStart) changes.push(span);
   }
   return changes;

@@ -5,7 +5,7 @@ import { matchesNodeSelector } from "./node_selector.ts";
 import { parseQuantity } from "./quantity.ts";
 
 /** Annotations that record how a claim and its volume were bound. */
-export const bindingMarks = {
+export const bindingAnnotations = {
   completed: "pv.kubernetes.io/bind-completed",
   byController: "pv.kubernetes.io/bound-by-controller",
   provisionedBy: "pv.kubernetes.io/provisioned-by",
@@ -23,7 +23,7 @@ export const localProvisioner = "sauropod.dev/local";
  * rest of `hostPath` is ignored, so that a copied or moved cluster finds the volume in its own directory.
  */
 export function localVolumeHandle({ metadata, spec }: Readonly<PersistentVolume>): string | undefined {
-  if (metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return undefined;
+  if (metadata?.annotations?.[bindingAnnotations.provisionedBy] !== localProvisioner) return undefined;
   return /\/volumes\/(\w[\w.-]*)$/.exec(spec?.hostPath?.path ?? "")?.[1];
 }
 
@@ -81,8 +81,10 @@ export function mismatch(volume: Readonly<PersistentVolume>, claim: Readonly<Per
     return "volumeAttributesClassName does not match";
   }
   if (!sameMode(volume, claim)) return "incompatible volumeMode";
-  const offered = new Set(volume.spec?.accessModes);
-  return (claim.spec?.accessModes ?? []).every((mode) => offered.has(mode)) ? null : "incompatible accessMode";
+  const volumeAccessModes = new Set(volume.spec?.accessModes);
+  return (claim.spec?.accessModes ?? []).every((mode) => volumeAccessModes.has(mode))
+    ? null
+    : "incompatible accessMode";
 }
 
 /**

@@ -39,8 +39,8 @@ function normalize(value: Json, { omitted, nested, filled }: Shape): void {
 const shapes = new Map<string, Shape>();
 
 function shapeOf(type: string): Shape {
-  const known = shapes.get(type);
-  if (known !== undefined) return known;
+  const cachedShape = shapes.get(type);
+  if (cachedShape !== undefined) return cachedShape;
   const shape: Shape = { omitted: new Set(), nested: new Map(), filled: [] };
   shapes.set(type, shape); // cached first, because JSONSchemaProps is recursive
   for (const field of findSchema(type)?.fields.values() ?? []) {

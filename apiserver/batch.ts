@@ -1,7 +1,7 @@
 import {
-  type BatchAnswer,
   BatchError,
   type BatchRequest,
+  type BatchResponse,
   batchType,
   decodeBatchRequests,
   encodeBatchAnswers,
@@ -37,8 +37,8 @@ export function handleBatch(
     const inherited = inheritedHeaders(request.headers);
     const base = new URL(request.url).origin;
     const exchanges = requests.map((each) => {
-      const own: [string, string][] = [["content-type", each.contentType], ["accept", each.accept]];
-      const headers = [...inherited, ...own];
+      const itemHeaders: [string, string][] = [["content-type", each.contentType], ["accept", each.accept]];
+      const headers = [...inherited, ...itemHeaders];
       return exchangeOf(new Request(base + each.path, { method: each.method, headers }), unshared(each.body));
     });
     for (const { info } of exchanges) {
@@ -46,8 +46,8 @@ export function handleBatch(
         throw badRequest(`a batch holds writes of resources only, not ${info.method} ${info.path}`);
       }
     }
-    const answers = await Promise.all(exchanges.map(async (each) => await answerOf(await handle(each))));
-    return respondBytes(200, batchType, encodeBatchAnswers(answers));
+    const responses = await Promise.all(exchanges.map(async (each) => await toBatchResponse(await handle(each))));
+    return respondBytes(200, batchType, encodeBatchAnswers(responses));
   };
 }
 
@@ -69,14 +69,14 @@ function inheritedHeaders(headers: Headers): [string, string][] {
   const inherited: [string, string][] = [];
   for (const [given, value] of headerLines(headers) ?? headers) {
     const name = given.toLowerCase();
-    const kept = name === "authorization" || name === "user-agent" || name.startsWith("impersonate-") ||
+    const isInherited = name === "authorization" || name === "user-agent" || name.startsWith("impersonate-") ||
       name.startsWith("x-remote-") || name === "origin" || name === "sec-fetch-site" || name === "traceparent";
-    if (kept) inherited.push([name, value]);
+    if (isInherited) inherited.push([name, value]);
   }
   return inherited;
 }
 
-async function answerOf(response: Response): Promise<BatchAnswer> {
+async function toBatchResponse(response: Response): Promise<BatchResponse> {
   const { status, headers } = response;
   const warning = headers.get("warning");
   return {

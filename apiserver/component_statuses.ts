@@ -6,14 +6,14 @@ import { methodNotAllowed, notFound } from "../api/status.ts";
 import { columns, type Printer } from "../api/table/columns.ts";
 import type { Clock } from "../platform/mod.ts";
 import type { Exchange } from "./exchange.ts";
-import type { Objects, Reading } from "./registry/context.ts";
+import type { ObjectDeps, ReadDeps } from "./registry/context.ts";
 import { respondValue } from "./registry/output.ts";
-import { parsing } from "./registry/selection.ts";
+import { catchParseError } from "./registry/selection.ts";
 import type { ResourceRequest } from "./request_info.ts";
 import { negotiateResponse } from "./resource_handler.ts";
 import { table } from "./table/table.ts";
 
-type Needs = Objects & Reading & { readonly clock: Clock };
+type Deps = ObjectDeps & ReadDeps & { readonly clock: Clock };
 
 const printer: Printer = {
   columns: columns("Name", "Status", "Message", "Error"),
@@ -25,13 +25,13 @@ const printer: Printer = {
 };
 
 /** Serves `kubectl get componentstatuses`. Health comes from leader Leases, where upstream probes local ports. */
-export function handleComponentStatuses(needs: Needs, exchange: Exchange, request: ResourceRequest): Response {
+export function handleComponentStatuses(needs: Deps, exchange: Exchange, request: ResourceRequest): Response {
   exchange.warnings.push("v1 ComponentStatus is deprecated in v1.19+");
   if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
   const negotiated = negotiateResponse(exchange);
-  const labels = parsing(() => parseSelector(request.query.get("labelSelector") ?? ""));
-  const fields = parsing(() => parseFieldSelector(request.query.get("fieldSelector") ?? ""));
-  const isWanted = (name: string) =>
+  const labels = catchParseError(() => parseSelector(request.query.get("labelSelector") ?? ""));
+  const fields = catchParseError(() => parseFieldSelector(request.query.get("fieldSelector") ?? ""));
+  const isSelected = (name: string) =>
     request.name !== ""
       ? name === request.name
       : matchesSelector(labels, {}) && matchesFields(fields, (field) => field === "metadata.name" ? name : "");
@@ -39,7 +39,7 @@ export function handleComponentStatuses(needs: Needs, exchange: Exchange, reques
     "controller-manager": leaderProblem(needs, "kube-controller-manager"),
     scheduler: leaderProblem(needs, "kube-scheduler"),
     "etcd-0": needs.feed.synced ? "" : "the store cannot be reached",
-  }).filter(([name]) => isWanted(name)).map(([name, problem]) => statusOf(name, problem));
+  }).filter(([name]) => isSelected(name)).map(([name, problem]) => statusOf(name, problem));
   if (request.name !== "" && found.length === 0) {
     throw notFound({ group: "", resource: "componentstatus" }, request.name);
   }
@@ -59,8 +59,10 @@ function statusOf(name: string, problem: string): Json {
 }
 
 /** Returns an error message if the component has no current leader, or else "". */
-function leaderProblem(needs: Needs, lease: string): string {
+function leaderProblem(needs: Deps, lease: string): string {
   const spec = record(dig(needs.strategy(leases).cache.get("kube-system", lease)?.parsed, "spec"));
-  const until = Date.parse(text(spec["renewTime"])) + numberOrZero(spec["leaseDurationSeconds"]) * 1000;
-  return text(spec["holderIdentity"]) !== "" && until > needs.clock.now() ? "" : `no leader holds the Lease ${lease}`;
+  const expiresAt = Date.parse(text(spec["renewTime"])) + numberOrZero(spec["leaseDurationSeconds"]) * 1000;
+  return text(spec["holderIdentity"]) !== "" && expiresAt > needs.clock.now()
+    ? ""
+    : `no leader holds the Lease ${lease}`;
 }

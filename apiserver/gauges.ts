@@ -12,7 +12,7 @@ interface Sources {
 }
 
 /** Registers gauges, under upstream's names, that are computed only when /metrics is scraped. */
-export function showGauges(metrics: Metrics, { parts, drain, caches }: Sources): void {
+export function registerGauges(metrics: Metrics, { parts, drain, caches }: Sources): void {
   const flow = (name: string, help: string) => metrics.gauge(`apiserver_flowcontrol_${name}`, help);
   const flowTotal = (name: string, help: string) => metrics.counterView(`apiserver_flowcontrol_${name}`, help);
   const inFlight = metrics.gauge("apiserver_current_inflight_requests", "Requests under way, by request kind.");

@@ -20,7 +20,7 @@ export class IdleCache {
   readonly #idleMs: number;
   readonly #max: number;
   /** The entries that hold a value, oldest first. */
-  readonly #live = new Set<Entry>();
+  readonly #entries = new Set<Entry>();
   #timer: Timer | null = null;
 
   /**
@@ -34,7 +34,7 @@ export class IdleCache {
   }
 
   get size(): number {
-    return this.#live.size;
+    return this.#entries.size;
   }
 
   /** Returns a handle that calls `make` on first use and again after each eviction. */
@@ -44,11 +44,11 @@ export class IdleCache {
     const get = () => {
       entry.asked = true;
       if (value !== null) return value;
-      const made = value = make();
-      if (this.#live.size >= this.#max) this.#dropOne();
-      this.#live.add(entry);
+      const computed = value = make();
+      if (this.#entries.size >= this.#max) this.#evictOne();
+      this.#entries.add(entry);
       this.#timer ??= this.#timers.schedule(this.#idleMs, () => this.#sweep());
-      return made;
+      return computed;
     };
     return { get, drop: () => this.#drop(entry) };
   }
@@ -56,21 +56,21 @@ export class IdleCache {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = null;
-    for (const entry of this.#live) this.#drop(entry);
+    for (const entry of this.#entries) this.#drop(entry);
   }
 
   #sweep(): void {
-    for (const entry of this.#live) {
+    for (const entry of this.#entries) {
       if (entry.asked) entry.asked = false;
       else this.#drop(entry);
     }
-    this.#timer = this.#live.size === 0 ? null : this.#timers.schedule(this.#idleMs, () => this.#sweep());
+    this.#timer = this.#entries.size === 0 ? null : this.#timers.schedule(this.#idleMs, () => this.#sweep());
   }
 
   /** Evicts the oldest entry not used since the last sweep, or else the oldest entry. */
-  #dropOne(): void {
+  #evictOne(): void {
     let oldest: Entry | undefined;
-    for (const entry of this.#live) {
+    for (const entry of this.#entries) {
       oldest ??= entry;
       if (entry.asked) continue;
       oldest = entry;
@@ -80,7 +80,7 @@ export class IdleCache {
   }
 
   #drop(entry: Entry): void {
-    this.#live.delete(entry);
+    this.#entries.delete(entry);
     entry.forget();
   }
 }

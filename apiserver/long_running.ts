@@ -2,7 +2,7 @@ import type { Timers } from "../platform/mod.ts";
 import type { WatchCounts } from "./registry/watch.ts";
 import { tooManyRequests } from "../api/status.ts";
 import { limits } from "./limits.ts";
-import type { WatchHold } from "./registry/context.ts";
+import type { WatchSlot } from "./registry/context.ts";
 
 /** The dependencies of long-running requests. */
 export interface LongRunning {
@@ -11,16 +11,16 @@ export interface LongRunning {
 }
 
 /** Reserves a slot for a long-running request. @throws ApiError 429 if the limit is reached */
-export function holdLongRunning(registry: Pick<LongRunning, "counts">): WatchHold {
+export function holdLongRunning(registry: Pick<LongRunning, "counts">): WatchSlot {
   if (registry.counts.longRunning >= limits.longRunning) {
     throw tooManyRequests("Too many requests, please try again later.", limits.retryAfterSeconds);
   }
   registry.counts.longRunning++;
-  let held = true;
+  let isHeld = true;
   return {
     release: () => {
-      if (held) registry.counts.longRunning--;
-      held = false;
+      if (isHeld) registry.counts.longRunning--;
+      isHeld = false;
     },
   };
 }

@@ -8,9 +8,9 @@ export class Loop {
   readonly #timers: Timers;
   readonly #log: Log;
   #running: Promise<void> | null = null;
-  #again = false;
+  #rerunRequested = false;
   #stopped = false;
-  #later: Timer | null = null;
+  #delayTimer: Timer | null = null;
 
   constructor(name: string, work: () => Promise<void>, deps: Pick<Platform, "timers" | "log">) {
     this.#name = name;
@@ -22,13 +22,13 @@ export class Loop {
   kick(): void {
     if (this.#stopped) return;
     if (this.#running === null) this.#running = this.#run();
-    else this.#again = true;
+    else this.#rerunRequested = true;
   }
 
   kickLater(delayMs: number): void {
-    if (this.#stopped || this.#later !== null) return;
-    this.#later = this.#timers.schedule(delayMs, () => {
-      this.#later = null;
+    if (this.#stopped || this.#delayTimer !== null) return;
+    this.#delayTimer = this.#timers.schedule(delayMs, () => {
+      this.#delayTimer = null;
       this.kick();
     });
   }
@@ -40,7 +40,7 @@ export class Loop {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#later?.cancel();
+    this.#delayTimer?.cancel();
     await this.idle();
   }
 
@@ -48,14 +48,14 @@ export class Loop {
     // Yield first, so that the caller of `kick` finishes its synchronous work.
     await Promise.resolve();
     do {
-      this.#again = false;
+      this.#rerunRequested = false;
       try {
         await this.#work();
       } catch (error) {
         this.#log.warn(`Cannot ${this.#name}: trying again`, { error: String(error) });
         this.kickLater(limits.definitionRetryMs);
       }
-    } while (this.#again && !this.#stopped);
+    } while (this.#rerunRequested && !this.#stopped);
     this.#running = null;
   }
 }

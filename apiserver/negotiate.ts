@@ -74,8 +74,14 @@ export function negotiate(
     // A Table has no protobuf encoding, because its cells are arbitrary JSON values.
     if (shape.shape === "table" && encoding === "protobuf") continue;
     if (clause.parameters.has("stream") && clause.parameters.get("stream") !== "watch") continue;
-    const unmanaged = clause.parameters.get("drop") === "metadata.managedFields";
-    return { encoding, ...shape, contentType: contentType(encoding, request.watch), pretty: request.pretty, unmanaged };
+    const dropsManagedFields = clause.parameters.get("drop") === "metadata.managedFields";
+    return {
+      encoding,
+      ...shape,
+      contentType: contentType(encoding, request.watch),
+      pretty: request.pretty,
+      unmanaged: dropsManagedFields,
+    };
   }
   return null;
 }
@@ -86,14 +92,14 @@ export function namesServedType(accept: string | null): boolean {
 }
 
 /** Caches parsed Accept headers. A cluster's clients use only a few distinct ones. */
-const knownClauses = new Map<string, readonly MediaClause[]>();
+const clauseCache = new Map<string, readonly MediaClause[]>();
 
 function clausesOf(accept: string): readonly MediaClause[] {
-  let clauses = knownClauses.get(accept);
+  let clauses = clauseCache.get(accept);
   if (clauses !== undefined) return clauses;
   clauses = parseAccept(accept.trim() === "" ? "application/json" : accept);
-  if (knownClauses.size >= limits.knownAcceptHeaders) knownClauses.clear();
-  knownClauses.set(accept, clauses);
+  if (clauseCache.size >= limits.knownAcceptHeaders) clauseCache.clear();
+  clauseCache.set(accept, clauses);
   return clauses;
 }
 

@@ -16,13 +16,15 @@ const byteProtocols = ["binary.k8s.io", "base64.binary.k8s.io"];
  */
 export function overWebSocket(exchange: Exchange, response: Response, framing: Framing): Response {
   const { context: { upgradeBytes }, request: { headers } } = exchange;
-  const isAsked = headers.get("upgrade")?.toLowerCase() === "websocket" && upgradeBytes !== undefined;
-  if (!isAsked || !response.ok) return response;
-  const offered = offeredProtocols(headers).filter((name) => name !== "");
-  const protocol = framing === "lines" ? offered[0] : offered.find((name) => byteProtocols.includes(name));
-  if (protocol === undefined && offered.length > 0) {
+  const isUpgradeRequested = headers.get("upgrade")?.toLowerCase() === "websocket" && upgradeBytes !== undefined;
+  if (!isUpgradeRequested || !response.ok) return response;
+  const clientProtocols = offeredProtocols(headers).filter((name) => name !== "");
+  const protocol = framing === "lines"
+    ? clientProtocols[0]
+    : clientProtocols.find((name) => byteProtocols.includes(name));
+  if (protocol === undefined && clientProtocols.length > 0) {
     void response.body?.cancel();
-    throw badRequest(`requested protocols are not supported: client supports [${offered.join(" ")}]`);
+    throw badRequest(`requested protocols are not supported: client supports [${clientProtocols.join(" ")}]`);
   }
   const { response: switched, connection } = upgradeBytes(acceptHeaders(headers, protocol));
   void pipeToSocket(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");
@@ -41,7 +43,7 @@ async function pipeToSocket(
     while (await socket.read() !== null);
     await reader?.cancel();
   })();
-  const lines = new Lines();
+  const lines = new LineSplitter();
   try {
     for (let part = await reader?.read(); part !== undefined && !part.done; part = await reader?.read()) {
       if (framing === "lines") { for (const line of lines.push(part.value)) await socket.send(line); }
@@ -60,18 +62,18 @@ async function pipeToSocket(
 }
 
 /** Splits a stream of byte chunks into lines. */
-class Lines {
-  #rest: Uint8Array[] = [];
+class LineSplitter {
+  #partialLine: Uint8Array[] = [];
 
   push(chunk: Uint8Array): string[] {
     const lines: string[] = [];
     let from = 0;
     for (let end = chunk.indexOf(10); end >= 0; end = chunk.indexOf(10, from)) {
-      lines.push(fromUtf8(concatBytes([...this.#rest, chunk.subarray(from, end + 1)])));
-      this.#rest = [];
+      lines.push(fromUtf8(concatBytes([...this.#partialLine, chunk.subarray(from, end + 1)])));
+      this.#partialLine = [];
       from = end + 1;
     }
-    if (from < chunk.length) this.#rest.push(chunk.slice(from));
+    if (from < chunk.length) this.#partialLine.push(chunk.slice(from));
     return lines;
   }
 }

@@ -20,33 +20,33 @@ import { limits } from "./limits.ts";
 import { parseCidr } from "./registry/cidr.ts";
 import { EventLeases } from "./registry/event_leases.ts";
 import type { Strategy } from "./registry/strategy.ts";
-import { Turns } from "./registry/turns.ts";
+import { WriterQueue } from "./registry/turns.ts";
 import { findObject } from "./registry/write.ts";
 import { StoreAccess } from "./store_access.ts";
 import { noteTokenUse } from "./token_use.ts";
 import { StoreFeed } from "./watchcache/feed.ts";
 import { WatchPacers } from "./watchcache/pacer.ts";
 import { ReadGate } from "./watchcache/read_gate.ts";
-import type { ReviewNeeds } from "./reviews/handle.ts";
-import type { ResourceNeeds } from "./resource_handler.ts";
-import type { SubresourceNeeds } from "./subresources/handle.ts";
+import type { ReviewDeps } from "./reviews/handle.ts";
+import type { ResourceDeps } from "./resource_handler.ts";
+import type { SubresourceDeps } from "./subresources/handle.ts";
 import type { RemoteCaller } from "./aggregation/call.ts";
-import type { AdmissionNeeds } from "./admission/plugin.ts";
+import type { AdmissionDeps } from "./admission/plugin.ts";
 
 /** All components of a server. Each consumer declares the subset that it needs as an interface. */
-export type Parts =
-  & ResourceNeeds
-  & SubresourceNeeds
-  & ReviewNeeds
+export type ServerComponents =
+  & ResourceDeps
+  & SubresourceDeps
+  & ReviewDeps
   & RemoteCaller
-  & Omit<AdmissionNeeds, "podTolerationSeconds">
+  & Omit<AdmissionDeps, "podTolerationSeconds">
   & { readonly flowControl: FlowControl };
 
-export function makeParts(
+export function createComponents(
   config: ServerConfig,
   deps: ReturnType<typeof withEncryption>,
   builtin: readonly Strategy[],
-): Parts {
+): ServerComponents {
   const store = new StoreAccess(deps.store, deps);
   const catalog = new Catalog(builtin.map(({ info }) => info));
   const strategies = new Map<ResourceInfo, Strategy>(builtin.map((it) => [it.info, it]));
@@ -58,7 +58,7 @@ export function makeParts(
   const feed = new StoreFeed(builtin.map(({ cache }) => cache), deps);
   const tokens = new ServiceAccountTokens(config.serviceAccount);
   const { clock } = deps;
-  const parts: Omit<Parts, "admission"> = {
+  const parts: Omit<ServerComponents, "admission"> = {
     config,
     catalog,
     store,
@@ -71,7 +71,7 @@ export function makeParts(
     log: deps.log,
     cidr: parseCidr(config.serviceCidr),
     eventLeases: new EventLeases(store, deps.clock, config.timers.eventTtlMs),
-    turns: new Turns(deps.timers),
+    turns: new WriterQueue(deps.timers),
     tokens,
     authenticateToken: firstOf([
       bootstrapTokens({ strategy, clock }),

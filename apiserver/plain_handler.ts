@@ -172,8 +172,8 @@ function respondBytesWithEtag(
   hash = contentHash(bytes),
 ): Response {
   const etag = `"${hash}"`;
-  const known = exchange.request.headers.get("if-none-match");
-  const response = known !== null && known.split(",").some((it) => it.trim() === etag)
+  const ifNoneMatch = exchange.request.headers.get("if-none-match");
+  const response = ifNoneMatch !== null && ifNoneMatch.split(",").some((it) => it.trim() === etag)
     ? new Response(null, { status: 304 })
     : respondBytes(200, contentType, bytes);
   response.headers.set("etag", etag);
@@ -216,13 +216,13 @@ function handleOpenApi(deps: PlainDeps, exchange: Exchange, parts: readonly stri
   const name = parts.slice(2).join("/");
   const document = deps.openApi.groupVersion(name);
   if (document === undefined) return new Response(null, { status: 404 });
-  const asked = exchange.url.searchParams.get("hash");
-  if (asked !== null && asked !== document.hash) {
+  const requestedHash = exchange.url.searchParams.get("hash");
+  if (requestedHash !== null && requestedHash !== document.hash) {
     const location = `/openapi/v3/${name}?hash=${document.hash}`;
     return new Response(null, { status: 301, headers: { location } });
   }
   const response = respondDocument(exchange, document, "v3");
-  if (asked !== null) {
+  if (requestedHash !== null) {
     // The URL contains the content hash, so the response can be cached indefinitely.
     response.headers.set("cache-control", "public, immutable");
     response.headers.set("expires", new Date(deps.clock.now() + yearMs).toUTCString());

@@ -5,10 +5,10 @@ import type { KubeObject } from "../api/meta.ts";
 import { ApiError, badRequest, failure, notAcceptable, notFound } from "../api/status.ts";
 import type { Exchange } from "./exchange.ts";
 import { acceptedTypes, namesServedType, negotiate, type Negotiated } from "./negotiate.ts";
-import type { Reading, WriteContext } from "./registry/context.ts";
+import type { ReadDeps, WriteContext } from "./registry/context.ts";
 import type { LongRunning } from "./long_running.ts";
 import type { ServerConfig } from "./config.ts";
-import type { Applying } from "./registry/writing.ts";
+import type { ApplyDeps } from "./registry/writing.ts";
 import type { WatchPacers } from "./watchcache/pacer.ts";
 import { isTrue } from "./query.ts";
 import { isApply, writeOptions } from "./write_options.ts";
@@ -16,13 +16,13 @@ import { apply } from "./registry/apply.ts";
 import { create } from "./registry/create.ts";
 import { deleteOptions } from "./registry/delete_options.ts";
 import { remove, removeCollection } from "./registry/delete.ts";
-import { cacheAt, list } from "./registry/list.ts";
+import { list, waitForCache } from "./registry/list.ts";
 import { checkRevision, listOptions } from "./registry/list_options.ts";
 import { hasProtobuf } from "./protobuf/types.ts";
 import { type OutputOptions, respondList, respondObject, watchFormat } from "./registry/output.ts";
 import { patch, patchTypeOf } from "./registry/patch.ts";
 import { impossibleName } from "./registry/preconditions.ts";
-import { parsing, selectionOf } from "./registry/selection.ts";
+import { catchParseError, selectionOf } from "./registry/selection.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { update } from "./registry/update.ts";
 import { startWatch } from "./registry/watch.ts";
@@ -35,14 +35,14 @@ import { convertedBytes } from "./watchcache/cached.ts";
 import { convertedAll } from "./watchcache/conversion.ts";
 import { preferredGatherMs } from "./watchcache/pacer.ts";
 
-export type ResourceNeeds = Applying & Reading & LongRunning & {
+export type ResourceDeps = ApplyDeps & ReadDeps & LongRunning & {
   readonly config: ServerConfig;
   readonly pacers: WatchPacers;
 };
 
 /** Handles requests for objects, collections, and subresources of the same kind (such as `status`). */
 export async function handleResource(
-  registry: ResourceNeeds,
+  registry: ResourceDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -82,21 +82,21 @@ export function negotiateResponse(exchange: Exchange, options: { watch?: boolean
     const message = `406: Not Acceptable\n\nAvailable representations: ${[...acceptedTypes, ...streams].join(", ")}`;
     throw new ApiError(failure("NotAcceptable", message, {}));
   }
-  const agreed = negotiate(accept, {
+  const negotiatedFormat = negotiate(accept, {
     watch: options.watch ?? false,
     shapes: options.shapes ?? true,
     pretty: isTrue(exchange.url.searchParams.get("pretty")),
     protobuf: isBuiltIn,
   });
-  if (agreed === null) throw notAcceptable(acceptedTypes);
-  return agreed;
+  if (negotiatedFormat === null) throw notAcceptable(acceptedTypes);
+  return negotiatedFormat;
 }
 
 const streamTypes = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
 /** Returns the output options for a resource response. @throws ApiError 400, 406 */
 export function output(
-  { clock }: Pick<Applying, "clock">,
+  { clock }: Pick<ApplyDeps, "clock">,
   { info, url, request }: Exchange,
   negotiated: Negotiated,
   { printer, info: resource }: Pick<Strategy, "printer" | "info">,
@@ -123,11 +123,11 @@ export function output(
 /** Builds the WriteContext from the request's user and write options. @throws ApiError 422 */
 export function writeContext(exchange: Exchange): WriteContext {
   const { dryRun, manager } = writeOptions(exchange);
-  return { user: exchange.user, dryRun, warnings: exchange.warnings, manager, ...annotating(exchange) };
+  return { user: exchange.user, dryRun, warnings: exchange.warnings, manager, ...auditAnnotator(exchange) };
 }
 
 /** Returns admission's audit annotation callback. Distinct values for one key are joined with commas. */
-function annotating({ audit }: Exchange): Pick<WriteContext, "annotate"> {
+function auditAnnotator({ audit }: Exchange): Pick<WriteContext, "annotate"> {
   if (audit === undefined) return {};
   const { annotations } = audit;
   return {
@@ -152,7 +152,7 @@ function decodeBody(exchange: Exchange, { codec }: Strategy): KubeObject {
   return decoded.object;
 }
 
-async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleGet(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const { info, cache } = strategy;
   if (isTrue(request.query.get("export"))) {
@@ -162,7 +162,7 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
   if (version !== "") {
     // A resourceVersion means "not older than", so the cache can serve it once it has caught up.
     checkRevision(version);
-    await cacheAt(registry.feed, Number(version));
+    await waitForCache(registry.feed, Number(version));
   }
   if (version !== "" && !cache.isDetached) {
     cache.requireReadable(namespaceOf(request), request.name);
@@ -177,7 +177,7 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
   return respondObject(200, request.info, bytes, output(registry, exchange, negotiated, strategy));
 }
 
-async function handleList(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleList(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const selection = selectionOf(strategy.cache.resource, request.query);
   const options = listOptions(request.query, false);
@@ -190,12 +190,12 @@ function namespaceOf(request: ResourceRequest): string {
   return request.info.namespaced ? request.namespace : "";
 }
 
-async function handleWatch(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleWatch(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange, { watch: true });
   const query = watchQuery(request);
   const options = listOptions(query, true);
   const timeoutSeconds = options.timeoutSeconds > 0 ? options.timeoutSeconds : defaultTimeoutSeconds(registry);
-  const hold = holdLongRunning(registry);
+  const slot = holdLongRunning(registry);
   try {
     const watcher = await startWatch(registry, {
       cache: strategy.cache,
@@ -204,14 +204,14 @@ async function handleWatch(registry: ResourceNeeds, exchange: Exchange, request:
       options: { ...options, timeoutSeconds },
       format: watchFormat(request.info, output(registry, exchange, negotiated, strategy)),
       gatherMs: preferredGatherMs(exchange.request.headers.get("prefer")),
-      onEnd: hold.release,
+      onEnd: slot.release,
     });
     const response = new Response(watcher.body, { headers: { "content-type": negotiated.contentType } });
     return negotiated.contentType.startsWith("application/json")
       ? overWebSocket(exchange, response, "lines")
       : response;
   } catch (error) {
-    hold.release();
+    slot.release();
     throw error;
   }
 }
@@ -222,27 +222,32 @@ function watchQuery(request: ResourceRequest): URLSearchParams {
   const query = new URLSearchParams(request.query);
   const given = query.get("fieldSelector") ?? "";
   if (given === "") query.set("fieldSelector", `metadata.name=${request.name.replace(/[\\,=]/g, "\\$&")}`);
-  else if (requiredValue(parsing(() => parseFieldSelector(given)), "metadata.name") !== request.name) {
+  else if (requiredValue(catchParseError(() => parseFieldSelector(given)), "metadata.name") !== request.name) {
     throw badRequest("fieldSelector metadata.name doesn't match requested name");
   }
   return query;
 }
 
 /** Returns a jittered timeout, so that the clients of a restarted server do not all reconnect at once. */
-function defaultTimeoutSeconds(registry: ResourceNeeds): number {
+function defaultTimeoutSeconds(registry: ResourceDeps): number {
   const base = (registry.config.timers.watchTimeoutMs ?? 1_800_000) / 1000;
   return base * (1 + registry.random.next());
 }
 
-async function handleCreate(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleCreate(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const context = writeContext(exchange);
   const object = decodeBody(exchange, strategy);
-  const written = await create(registry, context, strategy, namespaceOf(request), object);
-  return respondObject(written.code, request.info, written.bytes, output(registry, exchange, negotiated, strategy));
+  const writeResult = await create(registry, context, strategy, namespaceOf(request), object);
+  return respondObject(
+    writeResult.code,
+    request.info,
+    writeResult.bytes,
+    output(registry, exchange, negotiated, strategy),
+  );
 }
 
-async function handleUpdate(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleUpdate(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const context = writeContext(exchange);
   const object = decodeBody(exchange, strategy);
@@ -251,7 +256,7 @@ async function handleUpdate(registry: ResourceNeeds, exchange: Exchange, request
   return respondObject(written.code, request.info, written.bytes, output(registry, exchange, negotiated, strategy));
 }
 
-async function handlePatch(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handlePatch(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   patchTypeOf(contentType, request.info.type);
   const negotiated = negotiateResponse(exchange);
@@ -265,12 +270,12 @@ async function handlePatch(registry: ResourceNeeds, exchange: Exchange, request:
   return respondObject(written.code, request.info, written.bytes, output(registry, exchange, negotiated, strategy));
 }
 
-async function handleDelete(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+async function handleDelete(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, ...annotating(exchange) };
+  const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
   const deleted = await remove(registry, context, strategy, namespaceOf(request), request.name, options);
   if (deleted.kind === "status") return respondStatus(deleted.status, negotiated.encoding);
   const code = options.cascades === true && !deleted.isGone ? 202 : 200;
@@ -278,7 +283,7 @@ async function handleDelete(registry: ResourceNeeds, exchange: Exchange, request
 }
 
 async function handleDeleteCollection(
-  registry: ResourceNeeds,
+  registry: ResourceDeps,
   exchange: Exchange,
   request: ResourceRequest,
   strategy: Strategy,
@@ -287,7 +292,7 @@ async function handleDeleteCollection(
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, ...annotating(exchange) };
+  const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
   const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
     selection: selectionOf(strategy.cache.resource, request.query),

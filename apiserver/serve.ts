@@ -10,13 +10,13 @@ export async function startApiServer(
   store: Store,
   more: Pick<ServerDeps, "callHttps" | "certificates" | "ciphers" | "postHttps" | "tracer" | "upgradeHttps"> = {},
 ): Promise<Component & { url: string }> {
-  const kubelets = platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true });
-  const backends = platform.network.http.client({ http2: false, direct: true });
+  const kubeletClient = platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true });
+  const backendClient = platform.network.http.client({ http2: false, direct: true });
   const server = createApiServer(config, {
     ...platform,
     store,
-    kubelets,
-    backends,
+    kubelets: kubeletClient,
+    backends: backendClient,
     ...more,
     dialHttps: (ca) => platform.network.http.client({ ...(ca === undefined ? {} : { tls: { ca } }), http2: false }),
   });
@@ -38,8 +38,8 @@ export async function startApiServer(
       stopped = true;
       await server.stop();
       await listener.close();
-      kubelets.close();
-      backends.close();
+      kubeletClient.close();
+      backendClient.close();
     },
   };
 }

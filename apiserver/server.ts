@@ -29,7 +29,7 @@ import { recover } from "./chain/recover.ts";
 import { impersonate } from "./chain/impersonate.ts";
 import { refuseCrossSite } from "./chain/same_origin.ts";
 import { trace, traced } from "./chain/trace.ts";
-import { nameInstance } from "./chain/instance.ts";
+import { addInstanceHeader } from "./chain/instance.ts";
 import { addAuditId } from "./chain/request_id.ts";
 import { handleBatch } from "./batch.ts";
 import { Catalog } from "./catalog.ts";
@@ -40,11 +40,11 @@ import { OpenApiDocuments } from "./discovery/openapi.ts";
 import { Drain } from "./drain.ts";
 import { type Exchange, type Handler, isReadOnly } from "./exchange.ts";
 import { prioritize } from "./flowcontrol/filter.ts";
-import { showGauges } from "./gauges.ts";
+import { registerGauges } from "./gauges.ts";
 import { IdleCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
 import { handlePlain, type PlainDeps, unknownPath } from "./plain_handler.ts";
-import { makeParts, type Parts, withEncryption } from "./parts.ts";
+import { createComponents, type ServerComponents, withEncryption } from "./parts.ts";
 import { checkTimeout } from "./query.ts";
 import { strategiesOf } from "./strategies.ts";
 import { requestInfo, whyPath } from "./request_info.ts";
@@ -69,22 +69,22 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const deps = withEncryption(config, given);
   const strategies = strategiesOf(config.kinds ?? kinds, { clock: deps.clock, config });
   const caches = strategies.map(({ cache }) => cache);
-  const parts = makeParts(config, deps, strategies);
+  const parts = createComponents(config, deps, strategies);
   const state = { ready: false, roles: false, stopping: false };
   const drain = new Drain();
-  const idle = new IdleCache(deps.timers, { idleMs: limits.idleMs, max: limits.idleValues });
-  showGauges(deps.metrics, { parts, drain, caches: () => [...caches, ...definitions.caches()] });
-  const plain: PlainDeps = {
+  const idleCache = new IdleCache(deps.timers, { idleMs: limits.idleMs, max: limits.idleValues });
+  registerGauges(deps.metrics, { parts, drain, caches: () => [...caches, ...definitions.caches()] });
+  const plainDeps: PlainDeps = {
     advertise: config.advertise,
     catalog: parts.catalog,
-    openApi: new OpenApiDocuments(kubernetesVersion, parts.catalog, idle, config.declarationOf),
+    openApi: new OpenApiDocuments(kubernetesVersion, parts.catalog, idleCache, config.declarationOf),
     clock: deps.clock,
     metrics: () => deps.metrics.text(),
     health: healthChecks(parts, state),
   };
-  const handler = chain(filters(parts, deps), route(parts, deps, plain));
+  const handler = chain(filters(parts, deps), route(parts, deps, plainDeps));
   const batch = batchHandler(parts, deps, handler);
-  const definitions = new Definitions(parts, idle);
+  const definitions = new Definitions(parts, idleCache);
   const aggregation = new ApiServices(parts);
   const policies = new PolicyStatus(parts);
   const flows = new FlowSchemaStatus(parts);
@@ -133,13 +133,13 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       parts.store.stop();
       endWatches();
       parts.pacers.stop();
-      idle.stop();
+      idleCache.stop();
     },
   };
 }
 
 /** Returns the health checks, under upstream's names where there is a counterpart. */
-function healthChecks({ feed }: Parts, state: State): PlainDeps["health"] {
+function healthChecks({ feed }: ServerComponents, state: State): PlainDeps["health"] {
   const always = () => true;
   const started = {
     "poststarthook/start-system-namespaces-controller": () => state.ready,
@@ -165,7 +165,7 @@ interface State {
 }
 
 async function start(
-  parts: Parts,
+  parts: ServerComponents,
   { endpoints, definitions, aggregation, policies, flows }: {
     endpoints: EndpointReconciler;
     definitions: Definitions;
@@ -188,14 +188,18 @@ async function start(
   state.ready = true;
 }
 
-async function startRoles(parts: Parts, state: State): Promise<void> {
+async function startRoles(parts: ServerComponents, state: State): Promise<void> {
   await retryStartupStep(parts, state, () => reconcileRoles(parts));
   parts.authorizer.setLoaded();
   state.roles = true;
 }
 
 /** Retries an idempotent startup step while the store is slow or leaderless, since a restart would not help. */
-async function retryStartupStep({ log, timers }: Parts, state: State, step: () => Promise<void>): Promise<void> {
+async function retryStartupStep(
+  { log, timers }: ServerComponents,
+  state: State,
+  step: () => Promise<void>,
+): Promise<void> {
   for (;;) {
     try {
       return await step();
@@ -207,12 +211,12 @@ async function retryStartupStep({ log, timers }: Parts, state: State, step: () =
   }
 }
 
-function proxyNames({ config }: Parts): readonly string[] {
+function proxyNames({ config }: ServerComponents): readonly string[] {
   return config.frontProxy?.allowedNames ?? defaultProxyNames;
 }
 
 /** Returns a TokenReviewer that accepts only tokens for this API's audience. */
-function reviewer({ authenticateToken, tokens, log }: Parts): TokenReviewer {
+function reviewer({ authenticateToken, tokens, log }: ServerComponents): TokenReviewer {
   const audiences = [tokens.issuer];
   return async (token) => {
     try {
@@ -226,7 +230,7 @@ function reviewer({ authenticateToken, tokens, log }: Parts): TokenReviewer {
 }
 
 /** Returns the request filters, outermost first. */
-function filters(parts: Parts, deps: ServerDeps) {
+function filters(parts: ServerComponents, deps: ServerDeps) {
   const auditing = parts.config.audit && { ...parts.config.audit, clock: deps.clock };
   // Without an audit policy, no audit filters are installed.
   const [strangers, audited] = auditing === undefined
@@ -236,7 +240,7 @@ function filters(parts: Parts, deps: ServerDeps) {
     ? []
     : [trace({ tracer: deps.tracer, random: deps.random, perMillion: parts.config.traceSamplingPerMillion ?? 0 })];
   return [
-    nameInstance(deps.random.uuid()),
+    addInstanceHeader(deps.random.uuid()),
     addAuditId,
     compress,
     measure(deps.metrics, deps.clock),
@@ -255,7 +259,7 @@ function filters(parts: Parts, deps: ServerDeps) {
 }
 
 /** Builds the batch handler. A batch needs only authentication; each inner request passes every filter. */
-function batchHandler(parts: Parts, deps: ServerDeps, handler: Handler): Handler {
+function batchHandler(parts: ServerComponents, deps: ServerDeps, handler: Handler): Handler {
   const outer = [
     addAuditId,
     recover(deps.log),
@@ -270,7 +274,7 @@ function batchHandler(parts: Parts, deps: ServerDeps, handler: Handler): Handler
   };
 }
 
-function route(own: Parts, deps: ServerDeps, plain: PlainDeps): Handler {
+function route(own: ServerComponents, deps: ServerDeps, plain: PlainDeps): Handler {
   return async (exchange) => {
     const { info, span } = exchange;
     const parts = span === undefined ? own : traced(own, span);
@@ -311,7 +315,7 @@ function remoteOf(catalog: Catalog, { info }: Exchange): RemoteVersion | undefin
 
 const noBody = new Uint8Array(0);
 
-function exchangeOf(request: Request, context: RequestContext, parts: Parts): Exchange {
+function exchangeOf(request: Request, context: RequestContext, parts: ServerComponents): Exchange {
   const url = new URL(request.url);
   const info = requestInfo(request.method, url, parts.catalog);
   const auditId = givenAuditId(request) ?? parts.random.uuid();
@@ -325,15 +329,17 @@ function givenAuditId(request: Request): string | undefined {
 }
 
 /** Periodically sends bookmarks, so that idle watches can resume from a recent revision without relisting. */
-function startBookmarks(parts: Parts, caches: () => readonly ResourceCache[]): { stop(): void } {
+function startBookmarks(parts: ServerComponents, caches: () => readonly ResourceCache[]): { stop(): void } {
   const periodMs = parts.config.timers.bookmarkMs ?? 60_000;
-  const sent: number[] = [];
+  const sentRevisions: number[] = [];
   const send = () => {
     // Watchers have been sent a later bookmark, so events up to this revision can be dropped.
-    const passed = sent.push(parts.feed.revision) > limits.ringPeriods ? sent.shift() ?? 0 : 0;
+    const evictUpToRevision = sentRevisions.push(parts.feed.revision) > limits.ringPeriods
+      ? sentRevisions.shift() ?? 0
+      : 0;
     for (const cache of caches()) {
       cache.bookmark(parts.feed.revision);
-      cache.forgetUpTo(passed);
+      cache.forgetUpTo(evictUpToRevision);
     }
     timer = parts.timers.schedule(periodMs, send);
   };

@@ -3,11 +3,11 @@ import { endpointSlices, services } from "../api/resources.ts";
 import { isInAnyCidr, parseIp } from "../base/ip.ts";
 import type { Random } from "../platform/mod.ts";
 import type { ServerConfig } from "./config.ts";
-import type { Objects } from "./registry/context.ts";
+import type { ObjectDeps } from "./registry/context.ts";
 import { parseCached } from "./watchcache/cached.ts";
 
 /** The dependencies for choosing a Service's endpoint. */
-export interface ServiceLookup extends Objects {
+export interface ServiceLookup extends ObjectDeps {
   readonly random: Random;
   readonly config: Pick<ServerConfig, "simulatedCidr">;
 }
@@ -35,7 +35,7 @@ export function serviceAddress(
   const service = parseCached<Service>(cached);
   const port = service.spec?.ports?.find((each) => each.port === (wanted.port ?? 443));
   if (port === undefined) return null;
-  const places: ServiceEndpoint[] = [];
+  const candidates: ServiceEndpoint[] = [];
   for (const slice of lookup.strategy(endpointSlices).cache.list(wanted.namespace)) {
     if (slice.labels["kubernetes.io/service-name"] !== wanted.name) continue;
     const { endpoints, ports } = parseCached<EndpointSlice>(slice);
@@ -44,9 +44,9 @@ export function serviceAddress(
     for (const endpoint of endpoints ?? []) {
       if (endpoint.conditions?.ready === false) continue;
       for (const hostname of endpoint.addresses) {
-        if (!isSimulated(lookup, hostname)) places.push({ hostname, port: target });
+        if (!isSimulated(lookup, hostname)) candidates.push({ hostname, port: target });
       }
     }
   }
-  return places.length === 0 ? null : places[lookup.random.int(places.length)] ?? null;
+  return candidates.length === 0 ? null : candidates[lookup.random.int(candidates.length)] ?? null;
 }

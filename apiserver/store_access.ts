@@ -66,7 +66,7 @@ interface AccessDeps extends Pick<Platform, "clock" | "timers" | "random"> {
   readonly isStale?: (key: Uint8Array) => boolean;
 }
 
-const unconfirmed = "the store did not confirm in time: the request may have been carried out";
+const unconfirmedText = "the store did not confirm in time: the request may have been carried out";
 const durationHelp = "Time to the store's answer in seconds, retries included.";
 const durationBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
@@ -82,11 +82,11 @@ export class StoreAccess {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
-  readonly #stopping: AbortController;
+  readonly #shutdown: AbortController;
   /** The parent span for store calls, or null if they are not traced. */
   readonly #span: Span | null;
   /** The latency histogram of each operation. */
-  readonly #seconds: Readonly<Record<StoreCall, Pick<Histogram, "observe">>> | null;
+  readonly #latencyHistograms: Readonly<Record<StoreCall, Pick<Histogram, "observe">>> | null;
 
   constructor(store: Store, deps: AccessDeps, traced?: { readonly span: Span; readonly stopping: AbortController }) {
     this.store = store;
@@ -95,10 +95,10 @@ export class StoreAccess {
     this.#clock = deps.clock;
     this.#timers = deps.timers;
     this.#random = deps.random;
-    this.#stopping = traced?.stopping ?? new AbortController();
+    this.#shutdown = traced?.stopping ?? new AbortController();
     this.#span = traced?.span ?? null;
     const seconds = deps.metrics?.histogram("etcd_request_duration_seconds", durationHelp, durationBuckets);
-    this.#seconds = seconds === undefined ? null : {
+    this.#latencyHistograms = seconds === undefined ? null : {
       get: seconds.with({ operation: "get" }),
       list: seconds.with({ operation: "list" }),
       create: seconds.with({ operation: "create" }),
@@ -110,12 +110,12 @@ export class StoreAccess {
 
   /** Returns a view of this store whose calls are traced as children of `span`. */
   under(span: Span): StoreAccess {
-    return new StoreAccess(this.store, this.#deps, { span, stopping: this.#stopping });
+    return new StoreAccess(this.store, this.#deps, { span, stopping: this.#shutdown });
   }
 
   /** Stops retrying, so that current and future calls fail instead of waiting for a leader. */
   stop(): void {
-    this.#stopping.abort();
+    this.#shutdown.abort();
   }
 
   async range(request: RangeRequest): Promise<RangeResponse> {
@@ -129,13 +129,13 @@ export class StoreAccess {
   }
 
   async write(write: ConditionalWrite): Promise<WriteOutcome> {
-    const side = write.side ?? [];
+    const sideWrites = write.side ?? [];
     const compare: Compare[] = [{ key: write.key, target: "mod", op: "=", value: write.expected }];
     if (write.parent !== undefined) compare.push({ key: write.parent, target: "create", op: ">", value: 0 });
     const success: Operation[] = [operation(write.key, write.value, write.lease)];
     const failure: Operation[] = [{ kind: "range", request: { key: write.key } }];
     if (write.parent !== undefined) failure.push({ kind: "range", request: { key: write.parent, keysOnly: true } });
-    for (const { key, value, mustBeAbsent } of side) {
+    for (const { key, value, mustBeAbsent } of sideWrites) {
       if (mustBeAbsent) compare.push({ key, target: "create", op: "=", value: 0 });
       success.push(operation(key, value));
       failure.push({ kind: "range", request: { key, keysOnly: true } });
@@ -146,7 +146,7 @@ export class StoreAccess {
       (trace) => this.store.txn({ compare, success, failure }, trace),
     );
     if (answer.succeeded) return { kind: "written", revision: answer.revision };
-    return await this.#explain(write, answer, uncertain);
+    return await this.#classifyFailure(write, answer, uncertain);
   }
 
   /** Runs a transaction. If a lost attempt did commit, the retry reports failed comparisons. */
@@ -159,7 +159,7 @@ export class StoreAccess {
     return (await this.#callWithRetries("create", null, () => this.store.leaseGrant(ttlSeconds))).answer.id;
   }
 
-  async #explain(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): Promise<WriteOutcome> {
+  async #classifyFailure(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): Promise<WriteOutcome> {
     const found = answer.responses.map((it) => it.kind === "range" ? it.response.kvs[0] ?? null : null);
     const current = found[0] ?? null;
     if ((current?.modRevision ?? 0) !== write.expected) {
@@ -168,11 +168,11 @@ export class StoreAccess {
     }
     const hasParent = write.parent !== undefined;
     if (hasParent && (found[1] ?? null) === null) return { kind: "parentMissing" };
-    const taken: number[] = [];
+    const conflictIndexes: number[] = [];
     for (const [index, it] of (write.side ?? []).entries()) {
-      if (it.mustBeAbsent && (found[index + (hasParent ? 2 : 1)] ?? null) !== null) taken.push(index);
+      if (it.mustBeAbsent && (found[index + (hasParent ? 2 : 1)] ?? null) !== null) conflictIndexes.push(index);
     }
-    return { kind: "sideTaken", taken };
+    return { kind: "sideTaken", taken: conflictIndexes };
   }
 
   /**
@@ -189,18 +189,19 @@ export class StoreAccess {
     const at = (revision: number) =>
       this.range({ key, revision }).then(({ kvs }) => kvs[0], (error) => {
         if (error instanceof ApiError && error.reason === "Expired") return undefined;
-        throw timeout(unconfirmed);
+        throw timeout(unconfirmedText);
       });
-    const ifOurs = (kv?: KeyValue) => kv !== undefined && equalBytes(kv.value, value) ? kv.modRevision : null;
-    if (wasDeleted) throw timeout(unconfirmed);
+    const revisionIfOwnWrite = (kv?: KeyValue) =>
+      kv !== undefined && equalBytes(kv.value, value) ? kv.modRevision : null;
+    if (wasDeleted) throw timeout(unconfirmedText);
     // If the key's first version is already compacted, it is too old to be our write.
-    if (expected === 0) return ifOurs(current.version === 1 ? current : await at(current.createRevision));
+    if (expected === 0) return revisionIfOwnWrite(current.version === 1 ? current : await at(current.createRevision));
     for (let later: KeyValue | undefined = current; later !== undefined;) {
       const earlier = await at(later.modRevision - 1);
-      if (earlier !== undefined && earlier.modRevision <= expected) return ifOurs(later);
+      if (earlier !== undefined && earlier.modRevision <= expected) return revisionIfOwnWrite(later);
       later = earlier;
     }
-    throw timeout(unconfirmed);
+    throw timeout(unconfirmedText);
   }
 
   /** Runs a store call with retries. `uncertain` in the result means that an attempt got no response. */
@@ -208,20 +209,20 @@ export class StoreAccess {
     kind: StoreCall,
     key: Uint8Array | null,
     call: Call<T>,
-  ): Promise<Done<T>> {
+  ): Promise<CallResult<T>> {
     const startedAt = this.#clock.monotonic();
-    const done = this.#span === null
-      ? await this.#attempts(call)
+    const callResult = this.#span === null
+      ? await this.#withRetries(call)
       : await this.#traced(this.#span.child(spanNames[kind], "client"), key, call);
-    this.#seconds?.[kind].observe((this.#clock.monotonic() - startedAt) / 1000);
-    return done;
+    this.#latencyHistograms?.[kind].observe((this.#clock.monotonic() - startedAt) / 1000);
+    return callResult;
   }
 
-  async #traced<T extends StoreResponse>(span: Span, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
+  async #traced<T extends StoreResponse>(span: Span, key: Uint8Array | null, call: Call<T>): Promise<CallResult<T>> {
     if (key !== null) span.set("key", fromUtf8(key));
     let attempts = 0;
     try {
-      const done = await this.#attempts(() => {
+      const done = await this.#withRetries(() => {
         attempts++;
         return call(span.context);
       });
@@ -236,7 +237,7 @@ export class StoreAccess {
     }
   }
 
-  async #attempts<T>(call: Call<T>): Promise<Done<T>> {
+  async #withRetries<T>(call: Call<T>): Promise<CallResult<T>> {
     const deadline = this.#clock.monotonic() + limits.storeRetryForMs;
     let uncertain = false;
     for (let retries = 0;; retries++) {
@@ -246,13 +247,13 @@ export class StoreAccess {
         if (!(error instanceof StoreError)) throw error;
         if (!isTransient(error)) throw statusOf(error);
         if (error.code === "Unavailable") uncertain = true;
-        if (this.#clock.monotonic() >= deadline || this.#stopping.signal.aborted) {
-          throw uncertain ? timeout(unconfirmed, 1) : statusOf(error);
+        if (this.#clock.monotonic() >= deadline || this.#shutdown.signal.aborted) {
+          throw uncertain ? timeout(unconfirmedText, 1) : statusOf(error);
         }
       }
       // Shutdown aborts the sleep, and the next attempt is then the last.
       const pauseMs = backoffMs(limits.storeRetry, retries) * (0.5 + this.#random.next() / 2);
-      await this.#timers.sleep(pauseMs, this.#stopping.signal).catch(() => {});
+      await this.#timers.sleep(pauseMs, this.#shutdown.signal).catch(() => {});
     }
   }
 }
@@ -260,7 +261,7 @@ export class StoreAccess {
 type StoreResponse = RangeResponse | TxnResponse | LeaseGrantResponse;
 /** @param trace the context of the call's span */
 type Call<T> = (trace?: TraceContext) => Promise<T>;
-interface Done<T> {
+interface CallResult<T> {
   readonly answer: T;
   readonly uncertain: boolean;
 }

@@ -25,11 +25,11 @@ export interface TestServer extends AsyncDisposable {
   readonly server: ApiServer;
   readonly store: LocalStore;
   readonly time: VirtualTime;
-  get(path: string, options?: CallOptions): Promise<Answer>;
-  post(path: string, body: unknown, options?: CallOptions): Promise<Answer>;
-  put(path: string, body: unknown, options?: CallOptions): Promise<Answer>;
-  patch(path: string, body: unknown, options?: CallOptions): Promise<Answer>;
-  delete(path: string, body?: unknown, options?: CallOptions): Promise<Answer>;
+  get(path: string, options?: CallOptions): Promise<TestResponse>;
+  post(path: string, body: unknown, options?: CallOptions): Promise<TestResponse>;
+  put(path: string, body: unknown, options?: CallOptions): Promise<TestResponse>;
+  patch(path: string, body: unknown, options?: CallOptions): Promise<TestResponse>;
+  delete(path: string, body?: unknown, options?: CallOptions): Promise<TestResponse>;
   raw(method: string, path: string, options?: CallOptions): Promise<Response>;
   /** Sends a request with a streamed body that the test controls. */
   rawBody(method: string, path: string, body: ReadableStream<Uint8Array>, options?: CallOptions): Promise<Response>;
@@ -47,12 +47,12 @@ export interface CallOptions {
 }
 
 // deno-lint-ignore no-explicit-any -- assertions look into answers of every shape
-export type Loose = any;
+export type AnyJson = any;
 
-export interface Answer {
+export interface TestResponse {
   readonly code: number;
   readonly headers: Headers;
-  readonly body: Loose;
+  readonly body: AnyJson;
 }
 
 export const admin: PeerIdentity = { commonName: "kubernetes-admin", organizations: ["system:masters"] };
@@ -77,7 +77,7 @@ export interface StartOptions {
 export async function start(options: StartOptions = {}): Promise<TestServer> {
   const time = options.time ?? new VirtualTime();
   const random = testRandom(options.seed ?? 1);
-  const own = options.store === undefined;
+  const ownsStore = options.store === undefined;
   const store = options.store ?? createLocalStore({ clock: time, timers: time, random });
   const keys = await serviceAccountKeys();
   const server = createApiServer({
@@ -94,7 +94,7 @@ export async function start(options: StartOptions = {}): Promise<TestServer> {
     clock: time,
     timers: time,
     random,
-    log: quiet,
+    log: silentLog,
     metrics: options.metrics ?? noMetrics,
     ...(options.postHttps === undefined ? {} : { postHttps: options.postHttps }),
     ...(options.callHttps === undefined ? {} : { callHttps: options.callHttps }),
@@ -132,7 +132,7 @@ export async function start(options: StartOptions = {}): Promise<TestServer> {
       headers: body === undefined ? linesOf(call.headers) : withType(type, call.headers),
       ...(body === undefined ? {} : { body: typeof body === "string" ? body : JSON.stringify(body) }),
     });
-    return await answerOf(response);
+    return await toTestResponse(response);
   };
   const json = "application/json";
   return {
@@ -152,7 +152,7 @@ export async function start(options: StartOptions = {}): Promise<TestServer> {
     watch: async (path, call) => new TestWatch(await raw("GET", path, call)),
     [Symbol.asyncDispose]: async () => {
       await server.stop();
-      if (own) store.close();
+      if (ownsStore) store.close();
     },
   };
 }
@@ -166,9 +166,9 @@ function withType(type: string, headers: CallOptions["headers"]): [string, strin
   return lines.some(([name]) => name.toLowerCase() === "content-type") ? lines : [["content-type", type], ...lines];
 }
 
-async function answerOf(response: Response): Promise<Answer> {
+async function toTestResponse(response: Response): Promise<TestResponse> {
   const text = await response.text();
-  let body: Loose = text;
+  let body: AnyJson = text;
   try {
     body = JSON.parse(text);
   } catch {
@@ -189,7 +189,7 @@ export class TestWatch {
   }
 
   /** Returns the next event, or null when the watch has ended. */
-  async next(): Promise<Loose> {
+  async next(): Promise<AnyJson> {
     for (;;) {
       const end = this.#text.indexOf("\n");
       if (end >= 0) {
@@ -219,7 +219,10 @@ export class TestWatch {
 }
 
 /** Polls `ask` until `wanted` holds, yielding to the event loop without advancing the virtual clock. */
-export async function until(ask: () => Promise<Answer>, wanted: (answer: Answer) => boolean): Promise<Answer> {
+export async function until(
+  ask: () => Promise<TestResponse>,
+  wanted: (answer: TestResponse) => boolean,
+): Promise<TestResponse> {
   let answer = await ask();
   for (let turn = 0; turn < 500 && !wanted(answer); turn++) {
     await new Promise((resolve) => setTimeout(resolve, 0));
@@ -230,20 +233,20 @@ export async function until(ask: () => Promise<Answer>, wanted: (answer: Answer)
   return answer;
 }
 
-export const quiet: Log = {
+export const silentLog: Log = {
   debug() {},
   info() {},
   warn() {},
   error: (message, fields) => void (message.startsWith("A request failed") && console.error(message, fields)),
-  with: () => quiet,
+  with: () => silentLog,
 };
 
-const nothing = { add() {}, set() {}, observe() {}, clear() {}, with: () => nothing };
+const noopMetric = { add() {}, set() {}, observe() {}, clear() {}, with: () => noopMetric };
 const noMetrics: Metrics = {
-  counter: () => nothing,
-  counterView: () => nothing,
-  gauge: () => nothing,
-  histogram: () => nothing,
+  counter: () => noopMetric,
+  counterView: () => noopMetric,
+  gauge: () => noopMetric,
+  histogram: () => noopMetric,
   onCollect() {},
   text: () => "",
 };

@@ -3,13 +3,13 @@ import type { KubeObject } from "../api/meta.ts";
 import { secrets } from "../api/resources.ts";
 import type { Log } from "../platform/mod.ts";
 import { loopbackUser } from "./authn/user.ts";
-import { modify, type Next } from "./registry/write.ts";
+import { modify, type WriteIntent } from "./registry/write.ts";
 import type { Strategy } from "./registry/strategy.ts";
 
-type Needs = Parameters<typeof modify>[0] & { readonly log: Log; strategy(info: typeof secrets): Strategy };
+type Deps = Parameters<typeof modify>[0] & { readonly log: Log; strategy(info: typeof secrets): Strategy };
 
 /** Sets a token Secret's last-used label once a day. Never rejects, so a read-only store does not block logins. */
-export async function noteTokenUse(registry: Needs, { metadata }: Readonly<KubeObject>, now: number): Promise<void> {
+export async function noteTokenUse(registry: Deps, { metadata }: Readonly<KubeObject>, now: number): Promise<void> {
   const { namespace = "", name = "", uid, labels } = metadata ?? {};
   const today = dayOf(now);
   if (labels?.[lastUsedLabel] === today) return;
@@ -17,7 +17,7 @@ export async function noteTokenUse(registry: Needs, { metadata }: Readonly<KubeO
     strategy: registry.strategy(secrets),
     namespace,
     name,
-    next({ object }): Next {
+    next({ object }): WriteIntent {
       if (object?.metadata === undefined || object.metadata.uid !== uid) return { kind: "keep" };
       const metadata = { ...object.metadata, labels: { ...object.metadata.labels, [lastUsedLabel]: today } };
       return { kind: "put", object: { ...object, metadata } };

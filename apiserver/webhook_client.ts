@@ -36,7 +36,7 @@ export class UnreachableError extends Error {
  * POSTs a review to a webhook and parses the JSON response. A Service is dialed at one of its endpoints, with the
  * Service's DNS name as TLS server name. @throws UnreachableError
  */
-export async function askWebhook(
+export async function postToWebhook(
   caller: WebhookCaller,
   place: WebhookTarget,
   body: string,

@@ -49,14 +49,14 @@ function readSource(url: URL): string | null {
 }
 
 async function main(args: readonly string[]): Promise<number> {
-  const fresh = await compile();
+  const compiledWasm = await compile();
   if (!args.includes("--check")) {
-    Deno.writeFileSync(target, fresh);
-    console.log(`asm/score.wasm: ${fresh.length} bytes`);
+    Deno.writeFileSync(target, compiledWasm);
+    console.log(`asm/score.wasm: ${compiledWasm.length} bytes`);
     return 0;
   }
   const committed = Deno.readFileSync(target);
-  const same = committed.length === fresh.length && committed.every((byte, i) => byte === fresh[i]);
+  const same = committed.length === compiledWasm.length && committed.every((byte, i) => byte === compiledWasm[i]);
   console.log(
     same ? "asm/score.wasm is what asm/assembly compiles to" : "asm/score.wasm is stale: run `deno task wasm`",
   );

@@ -7,8 +7,8 @@ const earlyFraction = 0.05;
  * machines or thousands of objects repeat, use jitter instead.
  */
 export function alignedDelayMs(nowMs: number, periodMs: number): number {
-  const leftMs = periodMs - nowMs % periodMs;
-  return leftMs > periodMs * earlyFraction ? Math.min(leftMs, periodMs) : periodMs;
+  const remainingMs = periodMs - nowMs % periodMs;
+  return remainingMs > periodMs * earlyFraction ? Math.min(remainingMs, periodMs) : periodMs;
 }
 
 /** Like {@linkcode alignedDelayMs}, a quarter of a period earlier, so that writes do not compete with the other timers for a CPU. */

@@ -114,8 +114,8 @@ export class BTree<V> {
       this.#size++;
       if (node.keys.length <= maxKeys) return null;
       // Splitting in the middle would leave leaves half empty when keys arrive in ascending order, as in a restore.
-      const cut = appended ? maxKeys : maxKeys >> 1;
-      const right: Leaf<V> = { leaf: true, keys: node.keys.splice(cut), values: node.values.splice(cut) };
+      const splitIndex = appended ? maxKeys : maxKeys >> 1;
+      const right: Leaf<V> = { leaf: true, keys: node.keys.splice(splitIndex), values: node.values.splice(splitIndex) };
       return { separator: right.keys[0] as string, right };
     }
     const at = upperBound(node.keys, key);

@@ -24,9 +24,9 @@ export class Heap<T> {
     items.push(item);
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      const above = items[parent] as T;
-      if (!this.#less(item, above)) break;
-      items[i] = above;
+      const parentItem = items[parent] as T;
+      if (!this.#less(item, parentItem)) break;
+      items[i] = parentItem;
       i = parent;
     }
     items[i] = item;
@@ -42,9 +42,9 @@ export class Heap<T> {
       let child = 2 * i + 1;
       if (child >= items.length) break;
       if (child + 1 < items.length && this.#less(items[child + 1] as T, items[child] as T)) child++;
-      const below = items[child] as T;
-      if (!this.#less(below, last)) break;
-      items[i] = below;
+      const childItem = items[child] as T;
+      if (!this.#less(childItem, last)) break;
+      items[i] = childItem;
       i = child;
     }
     items[i] = last;

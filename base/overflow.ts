@@ -17,7 +17,7 @@ export interface OverflowFiles {
 /** The size of the write buffer. */
 const bufferBytes = 256 * 1024;
 
-interface Part {
+interface Segment {
   readonly owner: Overflow;
   readonly file: OverflowFile;
   /** The number of bytes that were written to the file; the rest is in the buffer. */
@@ -35,11 +35,11 @@ interface Part {
 export class OverflowRef {
   readonly length: number;
   /** Null after `release`. */
-  #part: Part | null;
+  #segment: Segment | null;
   #offset: number;
 
-  constructor(part: Part, offset: number, length: number) {
-    this.#part = part;
+  constructor(part: Segment, offset: number, length: number) {
+    this.#segment = part;
     this.#offset = offset;
     this.length = length;
     part.places++;
@@ -48,7 +48,7 @@ export class OverflowRef {
 
   /** Reads the value from its file or the write buffer. Nothing is cached. */
   read(): Uint8Array {
-    const part = this.#part;
+    const part = this.#segment;
     invariant(part !== null, "a place is read before it is released");
     const { file, written, buffer } = part;
     if (this.#offset < written) return file.read(this.#offset, this.length);
@@ -57,9 +57,9 @@ export class OverflowRef {
 
   /** Frees the value. It must not be read afterwards. */
   release(): void {
-    const part = this.#part;
+    const part = this.#segment;
     if (part === null) return;
-    this.#part = null;
+    this.#segment = null;
     part.places--;
     part.needed -= this.length;
     part.owner.emptied(part);
@@ -70,12 +70,12 @@ export class OverflowRef {
    * fails.
    */
   move(): number {
-    const part = this.#part;
+    const part = this.#segment;
     if (part === null || !part.leaving) return 0;
     const copy = part.owner.put(this.read());
     if (copy === null) return 0;
     this.release();
-    this.#part = copy.#part;
+    this.#segment = copy.#segment;
     this.#offset = copy.#offset;
     return this.length;
   }
@@ -88,9 +88,9 @@ export class OverflowRef {
  */
 export class Overflow {
   readonly #files: OverflowFiles;
-  readonly #parts = new Set<Part>();
+  readonly #segments = new Set<Segment>();
   /** The part that new values are appended to. */
-  #current: Part | null = null;
+  #current: Segment | null = null;
 
   constructor(files: OverflowFiles) {
     this.#files = files;
@@ -99,14 +99,14 @@ export class Overflow {
   /** The bytes that released values still occupy in files and buffers. */
   get gapBytes(): number {
     let bytes = 0;
-    for (const { written, buffered, needed } of this.#parts) bytes += written + buffered - needed;
+    for (const { written, buffered, needed } of this.#segments) bytes += written + buffered - needed;
     return bytes;
   }
 
   /** Stores a value. Returns null if the disk write fails. */
   put(bytes: Uint8Array): OverflowRef | null {
     try {
-      const part = this.#partFor(bytes.length);
+      const part = this.#segmentFor(bytes.length);
       const offset = part.written + part.buffered;
       if (bytes.length > part.buffer.length) {
         part.file.append(bytes);
@@ -125,32 +125,32 @@ export class Overflow {
    * Marks the files that have gaps for compaction: appends to them stop, and `OverflowRef.move` relocates their values.
    */
   leave(): void {
-    for (const part of this.#parts) part.leaving = part.needed < part.written + part.buffered;
+    for (const part of this.#segments) part.leaving = part.needed < part.written + part.buffered;
     if (this.#current?.leaving === true) this.#current = null;
   }
 
   /** Called when a value in `part` is released. Frees the part if no values remain. */
-  emptied(part: Part): void {
-    if (part.places > 0 || !this.#parts.has(part)) return;
+  emptied(part: Segment): void {
+    if (part.places > 0 || !this.#segments.has(part)) return;
     if (part === this.#current && part.written === 0) {
       part.buffered = 0; // Nothing was flushed yet, so the part can be reused.
       return;
     }
     if (part === this.#current) this.#current = null;
-    this.#parts.delete(part);
+    this.#segments.delete(part);
     part.file.close();
   }
 
   clear(): void {
-    for (const part of this.#parts) {
+    for (const part of this.#segments) {
       part.leaving = false;
       part.file.close();
     }
-    this.#parts.clear();
+    this.#segments.clear();
     this.#current = null;
   }
 
-  #partFor(length: number): Part {
+  #segmentFor(length: number): Segment {
     const current = this.#current;
     if (current !== null && current.written + current.buffered < this.#files.fileBytes) {
       if (current.buffered + length > current.buffer.length) flush(current);
@@ -160,7 +160,7 @@ export class Overflow {
       flush(current);
       current.buffer = new Uint8Array(0);
     }
-    const part: Part = {
+    const part: Segment = {
       owner: this,
       file: this.#files.open(),
       written: 0,
@@ -170,12 +170,12 @@ export class Overflow {
       needed: 0,
       leaving: false,
     };
-    this.#parts.add(part);
+    this.#segments.add(part);
     return this.#current = part;
   }
 }
 
-function flush(part: Part): void {
+function flush(part: Segment): void {
   if (part.buffered === 0) return;
   part.file.append(part.buffer.subarray(0, part.buffered));
   part.written += part.buffered;

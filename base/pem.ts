@@ -12,8 +12,8 @@ export function readPem(text: string): PemBlock[] {
   let type: string | undefined;
   let lines: string[] = [];
   for (const line of text.split("\n").map((each) => each.trimEnd())) {
-    const begun = /^-----BEGIN (.*)-----$/.exec(line)?.[1];
-    if (begun !== undefined) [type, lines] = [begun, []];
+    const beginLabel = /^-----BEGIN (.*)-----$/.exec(line)?.[1];
+    if (beginLabel !== undefined) [type, lines] = [beginLabel, []];
     else if (!line.startsWith("-----END ")) lines.push(line);
     else {
       if (type !== undefined && line === `-----END ${type}-----`) {

@@ -89,8 +89,8 @@ const zeros: Readonly<Record<string, unknown>> = {
 export function protobufCodec<const S extends Schema>(schema: S): Codec<S> {
   const plans = new Map<string, MessagePlan>();
   function planOf(name: string): MessagePlan {
-    const known = plans.get(name);
-    if (known !== undefined) return known;
+    const cachedPlan = plans.get(name);
+    if (cachedPlan !== undefined) return cachedPlan;
     const message = schema[name];
     if (message === undefined) throw new ProtobufError(`No message is called ${name}`);
     const fields: FieldPlan[] = [];

@@ -109,8 +109,8 @@ export class Slabs {
 
   #classFor(length: number): SizeClass {
     const cellBytes = cellBytesFor(length);
-    const known = this.#classes.get(cellBytes);
-    if (known !== undefined) return known;
+    const existingClass = this.#classes.get(cellBytes);
+    if (existingClass !== undefined) return existingClass;
     const sizeClass: SizeClass = { cellBytes, bytes: 0, open: new Set() };
     // Large values are not registered: they would leak one size class per distinct length.
     if (length <= largestCell) this.#classes.set(cellBytes, sizeClass);

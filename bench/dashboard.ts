@@ -37,11 +37,11 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
   await inParallel(input.nodes, writers, async (i) => void await client.create(nodeResource, bareNode(i)));
   await inParallel(input.pods, writers, makePod);
 
-  let isOver = false;
+  let isStopped = false;
   /** Replaces the oldest pods by new ones on other nodes. */
   async function churn(): Promise<void> {
     const count = Math.min(input.pods, Math.ceil(input.rate / 2 * stepMs / 1000));
-    for (let oldest = 0, due = performance.now(); !isOver; oldest += count) {
+    for (let oldest = 0, due = performance.now(); !isStopped; oldest += count) {
       await Promise.all(
         Array.from({ length: count }, (_, i) => [
           client.delete(podResource, `pod-${oldest + i}`, "default", { gracePeriodSeconds: 0 }),
@@ -51,9 +51,9 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
       await timers.sleep(Math.max(0, (due += stepMs) - performance.now()));
     }
   }
-  let churned: Promise<unknown> | undefined;
+  let churnPromise: Promise<unknown> | undefined;
   await using trigger = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => {
-    churned ??= churn().catch((error) => error);
+    churnPromise ??= churn().catch((error) => error);
     return new Response(null, { status: 204 });
   });
 
@@ -61,7 +61,7 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
   const serverMb = () => [Math.round(residentBytes(dashboard.pid) / 2 ** 20)];
   const serverBeforeMb = serverMb();
   log("measuring in Chromium");
-  const ran = await inBrowser(["measure.ts"], {
+  const browserResult = await inBrowser(["measure.ts"], {
     LINK: dashboard.link,
     LOAD: `http://127.0.0.1:${trigger.addr.port}`,
     ROUNDS: String(input.rounds),
@@ -69,9 +69,13 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
     PODS: String(input.pods),
     PICTURE: input.picture === undefined ? "" : resolve(input.picture),
   });
-  isOver = true;
-  const failure = await churned ?? (ran.code === 0 ? null : ran.stderr);
+  isStopped = true;
+  const failure = await churnPromise ?? (browserResult.code === 0 ? null : browserResult.stderr);
   if (failure !== null) throw new CliError(exitCode.failed, `The run failed: ${failure}`);
-  const figures: Record<string, number[]> = { ...JSON.parse(ran.stdout), serverBeforeMb, serverAfterMb: serverMb() };
+  const figures: Record<string, number[]> = {
+    ...JSON.parse(browserResult.stdout),
+    serverBeforeMb,
+    serverAfterMb: serverMb(),
+  };
   return { benchmark: "dashboard", input, machine, figures };
 }

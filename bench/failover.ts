@@ -37,7 +37,7 @@ export interface FailoverRun {
 }
 
 /** The pause between a full recovery and the next kill. */
-const restMs = 500;
+const pauseMs = 500;
 
 /** Starts a cluster, repeatedly kills the store's leader under write load, and removes the cluster. */
 export async function benchFailover(options: FailoverOptions): Promise<FailoverRun> {
@@ -45,14 +45,14 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const machine = await describeMachine();
   log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
-  const breaker = new Breaker(cluster.spec, cluster.platform);
+  const faultInjector = new Breaker(cluster.spec, cluster.platform);
   const namespace = "default";
-  let written = 0;
+  let writeCount = 0;
   const { operations, faults } = await injectFaultsUnderLoad(
     {
       clients: [apiRegisters(cluster.client, namespace)],
-      inject: (scenario, draw, signal) => breaker.inject(scenario, null, draw, signal),
-      awaitRecovery: () => breaker.awaitRecovery(),
+      inject: (scenario, draw, signal) => faultInjector.inject(scenario, null, draw, signal),
+      awaitRecovery: () => faultInjector.awaitRecovery(),
     },
     {
       scenario: "leader-kill",
@@ -60,9 +60,9 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
       pace: { loops: writers },
       writesOnly: true,
       // Each write uses a new name, so a write with an unknown outcome is never overwritten.
-      nextKey: () => `write-${written++}`,
+      nextKey: () => `write-${writeCount++}`,
       seed: 1,
-      settleMs: restMs,
+      settleMs: pauseMs,
       signal: new AbortController().signal,
       onSettled: (run, { target }, gapMs) =>
         log(
@@ -80,7 +80,7 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const write = new Latency();
   const acknowledged = operations.filter(isAckedWrite).map((each) => each.operation);
   for (const { calledAt, returnedAt } of acknowledged) write.record(returnedAt - calledAt);
-  const kept = new Set(
+  const storedNames = new Set(
     (await cluster.client.list<ConfigMap>(configMaps, { namespace })).items.map(({ metadata }) => metadata?.name),
   );
   const result: FailoverResult = {
@@ -92,7 +92,7 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
     writeMs: write.summary("ms"),
     acknowledgedWrites: acknowledged.length,
     unknownWrites: operations.length - acknowledged.length,
-    lostAcknowledgedWrites: acknowledged.filter(({ key }) => !kept.has(key)).length,
+    lostAcknowledgedWrites: acknowledged.filter(({ key }) => !storedNames.has(key)).length,
   };
   return { result, latencies: { gap, write } };
 }

@@ -1,13 +1,13 @@
 import {
   adminClient,
-  askStatus,
   type ClusterSpec,
   createCluster,
+  queryStatus,
   removeCluster,
   toolPlatform,
 } from "../cluster/mod.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
-import { askComponent } from "../cluster/host/supervisor/component_socket.ts";
+import { queryComponent } from "../cluster/host/supervisor/component_socket.ts";
 import { dataDirectory, layout } from "../cluster/directory/home.ts";
 import { exitCode } from "../cluster/system/errors.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
@@ -82,7 +82,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
   };
   Deno.addSignalListener("SIGINT", interrupt);
   Deno.addSignalListener("SIGTERM", interrupt);
-  const disarm = () => {
+  const removeSignalListeners = () => {
     Deno.removeSignalListener("SIGINT", interrupt);
     Deno.removeSignalListener("SIGTERM", interrupt);
   };
@@ -108,10 +108,10 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     const transports = apiServerUrls(spec).map((url) =>
       createTransport({ endpoints: [url], tls, http2: "only" }, platform)
     );
-    const balanced = createTransport({ endpoints: [`https://127.0.0.1:${spec.port}`], tls }, platform);
-    const anywhere = createTransport({ endpoints: apiServerUrls(spec), tls, http2: "only" }, platform);
+    const balancerTransport = createTransport({ endpoints: [`https://127.0.0.1:${spec.port}`], tls }, platform);
+    const failoverTransport = createTransport({ endpoints: apiServerUrls(spec), tls, http2: "only" }, platform);
     const pids = async () => {
-      const status = await askStatus(name, platform);
+      const status = await queryStatus(name, platform);
       const found = new Map<string, number>();
       for (const { name, pid } of status?.components ?? []) if (pid !== null) found.set(name, pid);
       if (status !== null) found.set("supervisor", status.supervisorPid);
@@ -121,28 +121,28 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       spec,
       platform,
       client: adminClient(spec, platform),
-      direct: createRestClient(anywhere, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
+      direct: createRestClient(failoverTransport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
       tls,
       transports,
-      balanced,
+      balanced: balancerTransport,
       pids,
       isReady: async (component) =>
-        (await askStatus(name, platform))?.components.find((each) => each.name === component)?.ready === true,
+        (await queryStatus(name, platform))?.components.find((each) => each.name === component)?.ready === true,
       cpu: async () => new Map([...await pids()].map(([component, pid]) => [component, cpuSeconds(pid)])),
-      ask: (component, path) => askComponent(name, component, path),
+      ask: (component, path) => queryComponent(name, component, path),
       async [Symbol.asyncDispose]() {
-        for (const transport of [...transports, anywhere, balanced]) transport.close();
+        for (const transport of [...transports, failoverTransport, balancerTransport]) transport.close();
         try {
           await remove();
         } finally {
-          disarm();
+          removeSignalListeners();
         }
       },
     };
   } catch (error) {
     if (removing === null) await remove();
     else await new Promise(() => {}); // The interrupt handler exits the process.
-    disarm();
+    removeSignalListeners();
     throw error;
   }
 }

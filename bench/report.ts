@@ -99,8 +99,8 @@ export function logPlot({ title, lines: given, ticks, marked = false }: LogPlot)
   if (all.length === 0) return "<p>Nothing was recorded.</p>";
   const low = Math.floor(Math.log10(Math.min(...all)));
   const high = Math.max(low + 1, Math.ceil(Math.log10(Math.max(...all))));
-  const places = [...ticks, ...curves.flatMap(({ points }) => points)].map(({ at }) => at);
-  const [first, last] = [Math.min(...places), Math.max(...places)];
+  const xPositions = [...ticks, ...curves.flatMap(({ points }) => points)].map(({ at }) => at);
+  const [first, last] = [Math.min(...xPositions), Math.max(...xPositions)];
   const innerWidth = size.width - size.left - size.right;
   const innerHeight = size.height - size.top - size.bottom;
   const x = (at: number) => size.left + (first === last ? 0.5 : (at - first) / (last - first)) * innerWidth;

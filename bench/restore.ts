@@ -12,7 +12,7 @@ import { describeMachine } from "./machine.ts";
 
 const definitions = 20;
 const replicas = 10;
-const shapes = { "all in one": ["--all-in-one", "--workers", "1"], "default": [] } as const;
+const topologies = { "all in one": ["--all-in-one", "--workers", "1"], "default": [] } as const;
 
 function definition(i: number) {
   const field = { type: "object", properties: { name: { type: "string" }, count: { type: "integer", minimum: 0 } } };
@@ -67,7 +67,7 @@ export async function benchRestore(rounds: number, log: (line: string) => void) 
     const objects = [...Array.from({ length: definitions }, (_, i) => definition(i)), deployment];
     await Deno.writeTextFile(`${home}/objects.yaml`, objects.map((each) => stringify(each)).join("---\n"));
     for (let round = 0; round < rounds; round++) {
-      for (const [shape, flags] of Object.entries(shapes)) {
+      for (const [shape, flags] of Object.entries(topologies)) {
         const timed = async (step: string, work: () => Promise<unknown>) => {
           const startedAt = performance.now();
           await work();

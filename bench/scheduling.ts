@@ -6,7 +6,7 @@ import type { Latency, Summary } from "./histograms.ts";
 import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 import { profileCluster } from "./profile.ts";
 import { cpuPerPod, round } from "./steady/figures.ts";
-import { createNodes, loadPods, requireRoom, watchBound } from "./steady/pod_load.ts";
+import { createNodes, loadPods, requireCapacity, watchBound } from "./steady/pod_load.ts";
 import { drainTimings, emptyLatencies } from "./steady/stage_times.ts";
 import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
 
@@ -72,7 +72,7 @@ export interface SchedulingRun {
 /** Starts a cluster, measures scheduling and removes the cluster. */
 export async function benchScheduling(options: SchedulingOptions): Promise<SchedulingRun> {
   const total = options.pods + options.initPods;
-  if (!options.withKubelets) requireRoom(total, options.nodes);
+  if (!options.withKubelets) requireCapacity(total, options.nodes);
   const machine = await describeMachine();
   options.log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   await using cluster = await startLiveCluster({

@@ -107,22 +107,22 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
  * @param way with `wave`, every second node has already been cleared for a nominated pod
  */
 function measurePreemption(way: "preempt" | "wave", count: number, quick: boolean): ScoreResult {
-  const urgentPod = (name: string) =>
+  const highPriorityPod = (name: string) =>
     podInfo(pod(name, { requests: { cpu: "3", memory: "500Mi" }, spec: { priority: 10 } }));
   const snapshot = new Snapshot();
   for (let i = 0; i < count; i++) {
     snapshot.setNode(node(`node-${i}`, { allocatable: { cpu: "4", memory: "32Gi" } }));
     const isTaken = way === "wave" && i % 2 === 0;
-    if (isTaken) snapshot.nominations.set({ pod: urgentPod(`nominated-${i}`), node: `node-${i}`, victims: [] });
+    if (isTaken) snapshot.nominations.set({ pod: highPriorityPod(`nominated-${i}`), node: `node-${i}`, victims: [] });
     for (let j = 0; j < (isTaken ? 1 : 4); j++) {
       snapshot.setPod(podInfo(pod(`pod-${i}-${j}`, { requests: { cpu: "900m", memory: "500Mi" } })), `node-${i}`);
     }
   }
   const deps = { evaluator: hotEvaluator(defaultProfile), random: prng(seed) };
-  const urgent = urgentPod("urgent");
+  const preemptor = highPriorityPod("urgent");
   const names: string[] = [];
   const times = time(quick ? 4 : 50, quick, () => {
-    const decision = decide(snapshot, urgent, deps, { explain: maxDecisionNodes });
+    const decision = decide(snapshot, preemptor, deps, { explain: maxDecisionNodes });
     if (decision.ok || decision.remedy?.kind !== "preempt") throw new Error("the pod must preempt");
     for (const victim of decision.remedy.victims) {
       snapshot.setPod(victim, decision.remedy.node);
@@ -149,18 +149,18 @@ function time(podsPerRound: number, quick: boolean, onePod: (i: number) => void)
 export function run(options: { readonly quick: boolean }): ScoreResult[] {
   const results: ScoreResult[] = [];
   for (const count of options.quick ? [100, 1000] : [100, 1000, 5000]) {
-    const ways = [
+    const measurements = [
       measure("wasm", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("alike", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("decide", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("twin", hotEvaluator(defaultProfile, "twin"), count, options.quick),
       measure("plugins", referenceEvaluator(defaultProfile), count, options.quick),
     ];
-    for (const { way, hash } of ways) {
-      if (hash !== ways[0]?.hash) throw new Error(`${way} disagrees with wasm at ${count} nodes: ${hash}`);
+    for (const { way, hash } of measurements) {
+      if (hash !== measurements[0]?.hash) throw new Error(`${way} disagrees with wasm at ${count} nodes: ${hash}`);
     }
     results.push(
-      ...ways,
+      ...measurements,
       measurePreemption("preempt", count, options.quick),
       measurePreemption("wave", count, options.quick),
     );

@@ -6,7 +6,7 @@ import type { RestClient } from "../client/types.ts";
 import { addOnList, applyAddOns, canRun, objectsOf, requireRunnable } from "../cluster/host/addons/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
 import { failedError, notReadyError, usageError } from "../cluster/system/mod.ts";
-import { askStatus, liveControl } from "../cluster/operations/control/mod.ts";
+import { liveControl, queryStatus } from "../cluster/operations/control/mod.ts";
 import { type AddOn, addOns, type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import { note, ok, print, progress, table } from "./output.ts";
@@ -22,7 +22,7 @@ export async function runningApi(spec: ClusterSpec): Promise<RestClient> {
     });
   }
   const platform = toolPlatform();
-  if (await askStatus(spec.name, platform) !== null) return adminClient(spec, platform);
+  if (await queryStatus(spec.name, platform) !== null) return adminClient(spec, platform);
   throw notReadyError(`Cluster "${spec.name}" is not running`, { hint: `deno task cluster start --name ${spec.name}` });
 }
 
@@ -30,8 +30,10 @@ export async function listAddOns(spec: ClusterSpec, output: "text" | "json"): Pr
   const client = await runningApi(spec);
   const rows = await Promise.all(addOns.map(async (name) => {
     const enabled = spec.addOns?.includes(name) ?? false;
-    const idle = canRun(name, spec) ? "disabled" : "cannot run here";
-    const state = enabled ? await firstUnreadyReason(await objectsOf(name, spec, client), client) ?? "ready" : idle;
+    const inactiveState = canRun(name, spec) ? "disabled" : "cannot run here";
+    const state = enabled
+      ? await firstUnreadyReason(await objectsOf(name, spec, client), client) ?? "ready"
+      : inactiveState;
     return { name, enabled, state, summary: addOnList[name].summary };
   }));
   if (output === "json") return print(JSON.stringify(rows, null, 2));
@@ -42,10 +44,10 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   requireRunnable(name, spec, "The add-on");
   const client = await runningApi(spec);
   const objects = await objectsOf(name, spec, client);
-  for (const wanted of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
-    const found = await find(wanted, client);
-    if (found === null || isManagedByAddOn(found, wanted)) continue;
-    throw failedError(`Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`, {
+  for (const manifest of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
+    const found = await find(manifest, client);
+    if (found === null || isManagedByAddOn(found, manifest)) continue;
+    throw failedError(`Cannot enable ${name}: kube-system has a ${nameOf(manifest)} that the add-on did not create`, {
       hint: "delete that object first, or keep using it instead of the add-on",
     });
   }

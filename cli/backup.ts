@@ -18,13 +18,17 @@ import { fetchImages, onInterrupt, show } from "./up.ts";
 
 export async function save({ name }: ClusterSpec, file: string, withImages: boolean): Promise<void> {
   const path = absolute(file);
-  let draft: string | undefined;
-  const disarm = onInterrupt(async () => draft === undefined ? undefined : await Deno.remove(draft).catch(() => {}));
-  const request = { name, path, withImages, onWarning: note, onDraft: (each: string) => draft = each };
-  const { images } = await withCliErrors(() => saveCluster(request, toolPlatform())).finally(disarm);
+  let tempFile: string | undefined;
+  const removeInterruptHandler = onInterrupt(async () =>
+    tempFile === undefined ? undefined : await Deno.remove(tempFile).catch(() => {})
+  );
+  const request = { name, path, withImages, onWarning: note, onDraft: (each: string) => tempFile = each };
+  const { images } = await withCliErrors(() => saveCluster(request, toolPlatform())).finally(removeInterruptHandler);
   const { size } = await Deno.stat(path);
-  const about = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;
-  ok(`Saved cluster "${name}" to ${path} (${size < 1e6 ? `${Math.ceil(size / 1e3)} kB` : megabytes(size)}${about})`);
+  const imagesNote = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;
+  ok(
+    `Saved cluster "${name}" to ${path} (${size < 1e6 ? `${Math.ceil(size / 1e3)} kB` : megabytes(size)}${imagesNote})`,
+  );
 }
 
 export async function restore(
@@ -46,12 +50,15 @@ export async function restore(
       loadImages: (path) => fetchImages([{ path }]),
     }, platform)
   );
-  const late = await waitForPods(restored, waitMs, platform);
+  const unreadyPods = await waitForPods(restored, waitMs, platform);
   const done = `Restored cluster "${restored.spec.name}" as of ${backup.manifest.savedAt}`;
-  if (late.length > 0) {
-    throw notReadyError(`${done}, but ${late.length} of its pods are not Ready again: ${late.slice(0, 5).join(", ")}`, {
-      hint: "the cluster runs: kubectl describe pod says why",
-    });
+  if (unreadyPods.length > 0) {
+    throw notReadyError(
+      `${done}, but ${unreadyPods.length} of its pods are not Ready again: ${unreadyPods.slice(0, 5).join(", ")}`,
+      {
+        hint: "the cluster runs: kubectl describe pod says why",
+      },
+    );
   }
   const seconds = (performance.now() / 1000).toFixed(2);
   const context = hasUserContext(restored.spec) ? ` kubectl context: ${contextName(restored.spec)}` : "";

@@ -9,7 +9,7 @@ import {
   resolveSides,
   rulesBetween,
 } from "../cluster/host/faults/mod.ts";
-import { askFaults, liveControl, requireRunning } from "../cluster/operations/control/mod.ts";
+import { liveControl, requestFaults, requireRunning } from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, definitionOf, processesOf } from "../cluster/model/mod.ts";
 import { note, ok } from "./output.ts";
@@ -48,7 +48,7 @@ export async function chaosDiskFull(spec: ClusterSpec, target: string): Promise<
 /** Removes all link and disk faults, regardless of their owner. */
 export async function chaosHeal(spec: ClusterSpec): Promise<void> {
   const platform = toolPlatform();
-  const before = (await askFaults(spec.name, null, platform)).table;
+  const before = (await requestFaults(spec.name, null, platform)).table;
   await applyFaultChange(spec, { kind: "heal", owner: null }, platform);
   const lines = describeFaults(before);
   for (const line of lines) ok(`healed: ${line}`);
@@ -77,7 +77,7 @@ async function clearNoSpaceAlarms(spec: ClusterSpec, platform: Platform): Promis
 }
 
 async function applyFaultChange(spec: ClusterSpec, wanted: FaultChange, platform: Platform): Promise<void> {
-  const { silent } = await askFaults(spec.name, wanted, platform);
+  const { silent } = await requestFaults(spec.name, wanted, platform);
   if (silent.length > 0) note(`not yet known to ${silent.join(", ")} (paused, or very busy)`);
 }
 

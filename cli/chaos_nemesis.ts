@@ -2,7 +2,7 @@ import { absolute, exitCode } from "../cluster/system/mod.ts";
 import { nemesisText, progressLine } from "../experiments/nemesis/report_text.ts";
 import { runNemesis } from "../experiments/nemesis/run.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
-import { borrowCluster, type ChaosRunOptions, interruptible } from "./chaos_run.ts";
+import { acquireCluster, type ChaosRunOptions, interruptible } from "./chaos_run.ts";
 import { note, print } from "./output.ts";
 
 export interface ChaosNemesisOptions
@@ -16,14 +16,14 @@ export async function chaosNemesis(options: ChaosNemesisOptions): Promise<number
   const jsonPath = absolute(options.json);
   return await interruptible(async (signal) => {
     const suffix = platform.random.uuid().slice(0, 8);
-    await using borrowed = await borrowCluster({ ...options, on: "store", scenario: "nemesis" }, suffix);
+    await using testCluster = await acquireCluster({ ...options, on: "store", scenario: "nemesis" }, suffix);
     const seed = options.seed ?? platform.random.int(2 ** 31);
     note(
       `nemesis for ${
         Math.round(options.forMs / 1_000)
-      } s on ${borrowed.spec.name}, ${options.rate} operations/s, seed ${seed}`,
+      } s on ${testCluster.spec.name}, ${options.rate} operations/s, seed ${seed}`,
     );
-    const report = await runNemesis(borrowed.spec, {
+    const report = await runNemesis(testCluster.spec, {
       ...options,
       seed,
       signal,

@@ -51,19 +51,22 @@ export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   const paths = { html: absolute(options.report), json: absolute(options.json) };
   return await interruptible(async (signal) => {
     const seed = options.seed ?? platform.random.int(2 ** 31);
-    const ours = await runOnSauropod(options, seed, signal);
-    const theirs = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
-    const report = analyse(ours);
-    const comparison = compare([report, ...theirs.map((recording) => analyse(recording))]);
-    const result = theirs.length === 0 ? report : comparison;
+    const sauropodRecording = await runOnSauropod(options, seed, signal);
+    const etcdRecordings = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
+    const report = analyse(sauropodRecording);
+    const comparison = compare([report, ...etcdRecordings.map((recording) => analyse(recording))]);
+    const result = etcdRecordings.length === 0 ? report : comparison;
     const json = JSON.stringify(result, null, 2);
     if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
     if (paths.html !== undefined) {
-      await Deno.writeTextFile(paths.html, reportHtml(report, ours, theirs.length === 0 ? null : comparison));
+      await Deno.writeTextFile(
+        paths.html,
+        reportHtml(report, sauropodRecording, etcdRecordings.length === 0 ? null : comparison),
+      );
       note(`report: ${paths.html}`);
     }
     print(options.output === "json" ? json : reportText(report));
-    if (options.output === "text" && theirs.length > 0) print(comparisonText(comparison));
+    if (options.output === "text" && etcdRecordings.length > 0) print(comparisonText(comparison));
     return report.green ? exitCode.ok : exitCode.violated;
   });
 }
@@ -76,8 +79,8 @@ async function runOnSauropod(options: ChaosRunOptions, seed: number, signal: Abo
       return await experimentOn(subject, options, seed, signal, platform);
     });
   }
-  await using borrowed = await borrowCluster(options, platform.random.uuid().slice(0, 8));
-  const { spec } = borrowed;
+  await using testCluster = await acquireCluster(options, platform.random.uuid().slice(0, 8));
+  const { spec } = testCluster;
   if (spec.bug !== undefined) note(`TEST-ONLY cluster: its store is wrong on purpose (${spec.bug})`);
   const subject = options.on === "store" ? storeSubject(spec, platform) : apiSubject(spec, platform);
   return await experimentOn(subject, options, seed, signal, platform);
@@ -149,7 +152,7 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
  * Returns the named cluster or, if there is none, a temporary cluster that is removed on disposal.
  * @throws CliError if the named cluster does not support the experiment
  */
-export async function borrowCluster(
+export async function acquireCluster(
   options: Pick<ChaosRunOptions, "name" | "on" | "bug" | "timers"> & { readonly scenario: string },
   suffix: string,
 ): Promise<AsyncDisposable & { readonly spec: ClusterSpec }> {
@@ -196,8 +199,8 @@ export function checkMadeFor(
   }
   if (scenario === "power-loss" && spec.losesPageCache !== true) refuse("keeps its page cache: it cannot lose power");
   if (on === "api" && spec.storeOnly === true) refuse("has no apiservers: use --on store");
-  const hitsStore = on === "store" || isStoreScenario(scenario);
-  if (spec.store !== undefined && hitsStore) {
+  const targetsStore = on === "store" || isStoreScenario(scenario);
+  if (spec.store !== undefined && targetsStore) {
     refuse("keeps its objects in a real etcd: it has no store members to break");
   }
 }

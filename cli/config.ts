@@ -1,4 +1,4 @@
-import { readConfiguration, schemaOf, shownValues, viewOf } from "../cluster/compat/config/mod.ts";
+import { effectiveValues, readConfiguration, schemaOf, viewOf } from "../cluster/compat/config/mod.ts";
 import {
   alignNodes,
   type ClusterExtras,
@@ -11,7 +11,7 @@ import {
   type Flags,
   noExtras,
   resolve,
-  type Resolved,
+  type ResolvedSettings,
   type Sources,
 } from "../cluster/model/mod.ts";
 import { dataDirectory, layout, requireSpec } from "../cluster/directory/mod.ts";
@@ -21,7 +21,7 @@ import { note, print } from "./output.ts";
 /** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
 
 /** Merges the flags, the environment and the configuration file. */
-export async function configured(
+export async function resolveConfiguration(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,
   sources: Sources,
@@ -38,7 +38,7 @@ function displayName(file: string | undefined): string {
   return file === undefined || file === "-" ? "standard input" : file;
 }
 
-function countsOf({ values }: Resolved): { workers: number; hollowNodes: number } {
+function countsOf({ values }: ResolvedSettings): { workers: number; hollowNodes: number } {
   return { workers: Number(values.workers ?? 0), hollowNodes: Number(values.hollowNodes ?? 0) };
 }
 
@@ -48,7 +48,7 @@ async function readFile(file: string, fields: Flags): Promise<Configuration> {
 }
 
 /** Saves the configuration that a new cluster was created with, for {@linkcode view}. */
-export async function keepRecord(name: string, record: ConfigurationRecord): Promise<void> {
+export async function saveRecord(name: string, record: ConfigurationRecord): Promise<void> {
   await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, encodeRecord(record));
 }
 
@@ -65,7 +65,7 @@ export async function view(
 ): Promise<void> {
   const spec = "name" in source ? await requireSpec(source.name) : null;
   const record = "record" in source ? source.record : await readRecord(source.name);
-  const values = shownValues(fields, record, spec === null ? {} : effectiveSettings(spec));
+  const values = effectiveValues(fields, record, spec === null ? {} : effectiveSettings(spec));
   const { nodes } = record.extras;
   const extras: ClusterExtras = { ...record.extras, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
   print(output === "json" ? JSON.stringify({ ...values, ...nonEmptyExtras(extras) }, null, 2) : viewOf(values, extras));

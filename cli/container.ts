@@ -4,8 +4,8 @@ import { pods } from "../api/resources.ts";
 import { fullName, parseImage } from "../base/image_name.ts";
 import { isNotFound } from "../client/mod.ts";
 import { notReadyError, usageError } from "../cluster/system/mod.ts";
-import { commitWritten, type Written, writtenChanges } from "../containers/mod.ts";
-import { findWritten } from "../kubelet/runtime/mod.ts";
+import { commitContainer, type WritableLayer, writtenChanges } from "../containers/mod.ts";
+import { findWritableLayer } from "../kubelet/runtime/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
 import { dataDirectory } from "../cluster/directory/mod.ts";
@@ -37,13 +37,13 @@ export async function commit(
   if (name === null || name.digest !== "") throw usageError(`Invalid image name "${image}"`);
   const writableLayer = await find(spec, asked);
   const archives = await loadArchives();
-  const made = { name: fullName(name), createdBy: `container commit ${asked.pod}`, now: Date.now() };
-  const { id } = await withImages((images) => commitWritten(writableLayer, made, { images, archives }));
+  const commitOptions = { name: fullName(name), createdBy: `container commit ${asked.pod}`, now: Date.now() };
+  const { id } = await withImages((images) => commitContainer(writableLayer, commitOptions, { images, archives }));
   ok(`Made ${image} of ${asked.namespace}/${asked.pod}`);
   print(id);
 }
 
-async function find(spec: ClusterSpec, { pod: name, namespace, container }: ContainerRef): Promise<Written> {
+async function find(spec: ClusterSpec, { pod: name, namespace, container }: ContainerRef): Promise<WritableLayer> {
   if (!runtimeOf(spec).managesContainers) {
     throw usageError(`Containers of the ${spec.runtime} runtime have no layer of their own`);
   }
@@ -53,13 +53,15 @@ async function find(spec: ClusterSpec, { pod: name, namespace, container }: Cont
     throw error;
   });
   const names = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []].map((each) => each.name);
-  const wanted = container ?? names[0] ?? "";
-  if (!names.includes(wanted)) throw usageError(`Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
+  const containerName = container ?? names[0] ?? "";
+  if (!names.includes(containerName)) {
+    throw usageError(`Pod ${name} has no container "${containerName}": it has ${names.join(", ")}`);
+  }
   const kubelet = `${dataDirectory(spec.name)}/data/kubelet-${pod.spec?.nodeName}`;
-  const writableLayer = await findWritten(platform.disk, kubelet, {
+  const writableLayer = await findWritableLayer(platform.disk, kubelet, {
     podUid: pod.metadata?.uid ?? "",
-    container: wanted,
+    container: containerName,
   });
   if (writableLayer !== null) return writableLayer;
-  throw notReadyError(`Container ${wanted} of pod ${name} has not been started`);
+  throw notReadyError(`Container ${containerName} of pod ${name} has not been started`);
 }

@@ -8,7 +8,7 @@ import { note, print } from "./output.ts";
 import { printable } from "./printable.ts";
 
 /** Implements `cluster dns NAME`: prints the DNS response that a pod in `namespace` would get. */
-export async function askDns(
+export async function queryDns(
   spec: ClusterSpec,
   { domain, namespace, type }: { domain: string; namespace: string; type: string | undefined },
 ): Promise<void> {
@@ -30,10 +30,10 @@ export async function askDns(
   });
   if (result.outcome === "found") return result.answers.forEach((line) => print(printable(line)));
   for (const name of result.tried) note(`asked for ${name}`);
-  throw notReadyError(sentence(domain, result));
+  throw notReadyError(describeOutcome(domain, result));
 }
 
-function sentence(domain: string, { outcome }: LookupResult): string {
+function describeOutcome(domain: string, { outcome }: LookupResult): string {
   if (outcome === "noData") return `${domain} exists, but has no records of this type`;
   return outcome === "nameError" ? `No name ${domain}` : `The DNS server failed to resolve ${domain}`;
 }

@@ -1,10 +1,10 @@
 import {
   clusterChecks,
-  judgeAll,
   machineChecks,
   type NamedFinding,
   readClusters,
   readMachine,
+  runChecks,
 } from "../cluster/operations/doctor/mod.ts";
 import { type ExitCode, exitCode } from "../cluster/system/mod.ts";
 import { displacements } from "../cluster/operations/control/mod.ts";
@@ -18,12 +18,12 @@ export async function doctor(runtime: UpRequest["runtime"], output: "text" | "js
   const [machine, clusters] = await Promise.all([readMachine(runtime, platform), readClusters(platform)]);
   const displaced = displacements();
   const found: (NamedFinding & { readonly cluster?: string })[] = [
-    ...judgeAll(machineChecks, machine),
+    ...runChecks(machineChecks, machine),
     ...displaced.map(({ name, cause, cure }) => {
       return { check: "directory", cluster: name, finding: { state: "missing", says: cause, way: cure } } as const;
     }),
     ...clusters.filter(({ name }) => !displaced.some((each) => each.name === name))
-      .flatMap((each) => judgeAll(clusterChecks, each).map((named) => ({ ...named, cluster: each.name }))),
+      .flatMap((each) => runChecks(clusterChecks, each).map((named) => ({ ...named, cluster: each.name }))),
   ];
   const missing = found.filter(({ finding }) => finding.state === "missing").length;
   if (output === "json") {

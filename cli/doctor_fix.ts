@@ -1,7 +1,7 @@
 import { type Fix, planFixes } from "../cluster/operations/doctor/mod.ts";
 import { accountOf, type ExitCode, exitCode, failedError, findOnPath, sudoCaller } from "../cluster/system/mod.ts";
 import { hasSystemd } from "../cluster/host/runtime/mod.ts";
-import { bad, ok, print, progress } from "./output.ts";
+import { ok, print, printFailure, progress } from "./output.ts";
 
 /** Implements `cluster doctor --fix`: shows the changes it would make as root, and applies them if confirmed. */
 export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): Promise<ExitCode> {
@@ -30,7 +30,7 @@ export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): P
   for (const each of fixes) {
     if (await apply(each, uid)) ok(each.purpose);
     else {
-      bad(each.purpose);
+      printFailure(each.purpose);
       code = exitCode.failed;
     }
   }

@@ -16,7 +16,7 @@ import {
 } from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
-import { bad, note, ok, print, progress, table } from "./output.ts";
+import { note, ok, print, printFailure, progress, table } from "./output.ts";
 
 /** Stops and deletes a cluster, or all clusters if `name` is null. One failure does not skip the remaining clusters. */
 export async function down(name: string | null): Promise<void> {
@@ -38,7 +38,7 @@ export async function down(name: string | null): Promise<void> {
       for (const problem of await removeCluster(each, platform)) note(problem);
       ok(`removed ${each}`);
     } catch (error) {
-      if (name === null) bad(`${each} was not removed`);
+      if (name === null) printFailure(`${each} was not removed`);
       failures.push(error);
     }
   }

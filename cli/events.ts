@@ -33,8 +33,9 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
     note("The API does not respond, so Kubernetes Events are not included");
   }
   const after = platform.clock.now() - options.sinceMs;
-  const logged = async () => (await logs()).flatMap(([, lines]) => lines.flatMap((line) => readLogLine(line) ?? []));
-  const next = async () => [...await logged(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
+  const readLogEvents = async () =>
+    (await logs()).flatMap(([, lines]) => lines.flatMap((line) => readLogLine(line) ?? []));
+  const next = async () => [...await readLogEvents(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
   show(await next(), options);
   while (options.watch) {
     await platform.timers.sleep(pollIntervalMs);
@@ -75,8 +76,8 @@ function followApi(spec: ClusterSpec, platform: Platform) {
   const found: TimelineEvent[] = [];
   const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
   const add = (event: Readonly<CoreV1Event>) => {
-    const happening = readEvent(event);
-    if (happening !== null) found.push(happening);
+    const timelineEvent = readEvent(event);
+    if (timelineEvent !== null) found.push(timelineEvent);
   };
   informer.subscribe({ added: add, updated: (_, event) => add(event) });
   // A worker is not authorized to read Events.

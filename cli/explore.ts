@@ -17,7 +17,7 @@ import { operatorUser } from "../experiments/explore/injector.ts";
 import { coverageText, findingText, junitXml, type Report } from "../experiments/explore/report.ts";
 import { readScenario } from "../experiments/explore/scenario.ts";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
-import { bad, note, ok, print, progress, progressLine } from "./output.ts";
+import { note, ok, print, printFailure, progress, progressLine } from "./output.ts";
 
 interface ExploreRequest {
   readonly setup: string;
@@ -79,11 +79,11 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
     const more = masked.length > maskedShownMax ? ` and ${masked.length - maskedShownMax} more` : "";
     note(`Not compared, because they differ without faults too: ${masked.slice(0, maskedShownMax).join(", ")}${more}`);
   }
-  const effort = `${records.length} runs, ${Math.round((performance.now() - startedMs) / 1000)} s`;
-  if (finding === null) ok(`No bug found (${effort}): ${coverageText(report)}`);
+  const runSummary = `${records.length} runs, ${Math.round((performance.now() - startedMs) / 1000)} s`;
+  if (finding === null) ok(`No bug found (${runSummary}): ${coverageText(report)}`);
   else {
     print(findingText(finding));
-    bad(`Found a bug (${effort})`);
+    printFailure(`Found a bug (${runSummary})`);
   }
   if (junit !== undefined) await writeText(junit, junitXml(report));
   if (finding !== null && replay === null) {

@@ -1,4 +1,4 @@
-import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
+import { kebabCase, numberBetween, unwrapped } from "../base/values/mod.ts";
 import { defaultWaitMs } from "../cluster/system/mod.ts";
 import type { StoreFlags } from "../cluster/host/store/mod.ts";
 import type { Flag, Flags } from "../cluster/model/mod.ts";
@@ -73,7 +73,7 @@ export const storeFlags = {
 
 /** Gives each flag an environment variable, such as `SAUROPOD_CONTROL_PLANES`. */
 export function withVariables<const F extends Flags>(flags: F): F {
-  const variable = (name: string) => `SAUROPOD_${dashed(name).replaceAll("-", "_").toUpperCase()}`;
+  const variable = (name: string) => `SAUROPOD_${kebabCase(name).replaceAll("-", "_").toUpperCase()}`;
   const entries = Object.entries(flags).map(([name, flag]) => [name, { variable: variable(name), ...flag }]);
   return Object.fromEntries(entries); // The added property does not change the flags' value types.
 }

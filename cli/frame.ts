@@ -1,23 +1,16 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { omitUndefined } from "../base/objects.ts";
-import { dashed, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
+import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
 import type { Flag, Flags, Sources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import {
-  CliError,
-  exitCode,
-  isSystemError,
-  stretchDeadlines,
-  systemFailure,
-  usageError,
-} from "../cluster/system/mod.ts";
+import { CliError, exitCode, isSystemError, scaleDeadlines, systemFailure, usageError } from "../cluster/system/mod.ts";
 import { readValue } from "../cluster/options/mod.ts";
-import { bad, note, print, progress } from "./output.ts";
+import { note, print, printFailure, progress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
-import { ownWord } from "./own_name.ts";
+import { programName } from "./own_name.ts";
 
 const cluster = {
-  name: ownWord,
+  name: programName,
   summary: "A highly available Kubernetes-compatible cluster on this machine.",
 };
 
@@ -44,7 +37,7 @@ export async function runVerb(
     await root.parseAsync(repairPastedArgs(args, verbs), { from: "user" });
     return status ?? exitCode.ok;
   } catch (error) {
-    return explain(error);
+    return reportError(error);
   }
 }
 
@@ -56,12 +49,12 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
   command.action(async () => {
     const given: Record<string, unknown> = command.opts();
     for (const [i, name] of Object.keys(verb.takes).entries()) given[name] = command.processedArgs[i];
-    const flagged = Object.keys(verb.flags).filter((name) => command.getOptionValueSource(name) === "cli");
+    const explicitFlags = Object.keys(verb.flags).filter((name) => command.getOptionValueSource(name) === "cli");
     const sources = new Map([
-      ...flagged.map((name) => [name, "flag"] as const),
-      ...readVariables(verb.flags, flagged, given),
+      ...explicitFlags.map((name) => [name, "flag"] as const),
+      ...readVariables(verb.flags, explicitFlags, given),
     ]);
-    if (typeof given.wait === "number") stretchDeadlines(given.wait);
+    if (typeof given.wait === "number") scaleDeadlines(given.wait);
     await run(given, sources);
   });
 }
@@ -99,8 +92,8 @@ function readVariables(
 function repairPastedArgs(args: readonly string[], verbs: readonly (Verb | VerbGroup)[]): string[] {
   if (verbs.some((each) => each.name === args[0] && "passesThrough" in each && each.passesThrough)) return [...args];
   const end = args.indexOf("--");
-  const own = end < 0 ? args : args.slice(0, end);
-  return [...own.flatMap(splitAtNoBreakSpaces).map(withPlainDashes), ...args.slice(own.length)];
+  const ownArgs = end < 0 ? args : args.slice(0, end);
+  return [...ownArgs.flatMap(splitAtNoBreakSpaces).map(withPlainDashes), ...args.slice(ownArgs.length)];
 }
 
 /** Converts a ValueError to commander's error type, so that the message names the flag. */
@@ -114,7 +107,7 @@ function withArgumentErrors(read: () => unknown): unknown {
 }
 
 function optionOf(name: string, flag: Flag): Option {
-  const long = `--${dashed(name)}${flag.value === undefined ? "" : ` ${flag.value}`}`;
+  const long = `--${kebabCase(name)}${flag.value === undefined ? "" : ` ${flag.value}`}`;
   const help = flag.max === undefined ? flag.help : `${flag.help}; at most ${flag.max}`;
   const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, help);
   if (flag.value === undefined) return option.default(false);
@@ -125,7 +118,7 @@ function optionOf(name: string, flag: Flag): Option {
 }
 
 function positionalOf(name: string, { help, choices, parse, optional, many }: Argument): Positional {
-  const words = `${dashed(name)}${many === true ? "..." : ""}`;
+  const words = `${kebabCase(name)}${many === true ? "..." : ""}`;
   const positional = new Positional(optional === true ? `[${words}]` : `<${words}>`, help);
   if (choices !== undefined) positional.choices(choices);
   if (choices === undefined && parse === undefined) return positional;
@@ -141,24 +134,24 @@ function helpFooter({ examples, notes }: Verb): string {
   return [...title, ...examples.map((line) => `  ${line}`), ...(notes === undefined ? [] : [notes])].join("\n");
 }
 
-function explain(error: unknown): number {
+function reportError(error: unknown): number {
   // commander has already printed its message. Its exit code is 0 after `--help`.
   if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
   if (error instanceof CliError) {
-    bad(error.message);
+    printFailure(error.message);
     if (error.hint !== undefined) note(error.hint);
     return error.code;
   }
   if (error instanceof DiskError && !isSystemError(error)) {
-    bad(error.message);
+    printFailure(error.message);
     return exitCode.failed;
   }
   if (isSystemError(error)) {
     const { reason, path, way } = systemFailure(error);
-    bad(path === "" ? reason : `${reason}: ${path}`);
+    printFailure(path === "" ? reason : `${reason}: ${path}`);
     note(way);
     return exitCode.failed;
   }
-  bad(error instanceof Error ? error.stack ?? error.message : String(error));
+  printFailure(error instanceof Error ? error.stack ?? error.message : String(error));
   return exitCode.failed;
 }

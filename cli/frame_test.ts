@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isSystemError, systemFailure } from "../cluster/system/errors.ts";
 import { atMost } from "./flags.ts";
-import { dashed } from "../base/values/mod.ts";
+import { kebabCase } from "../base/values/mod.ts";
 import { runVerb } from "./frame.ts";
 import { type Verb, verb, type VerbGroup } from "./verb.ts";
 import { verbs } from "./verbs/mod.ts";
@@ -33,7 +33,7 @@ Deno.test("every verb says what it does, and no two flags of one share a name", 
   for (const { name, summary, flags, takes } of verbs.flatMap(all)) {
     assert.match(summary, /^\S.*[^.]$/, name);
     const given = [...Object.keys(flags), ...Object.keys(takes)];
-    assert.equal(new Set(given.map(dashed)).size, given.length, name);
+    assert.equal(new Set(given.map(kebabCase)).size, given.length, name);
     const letters = Object.values(flags).flatMap(({ short }) => short ?? []);
     assert.equal(new Set(letters).size, letters.length, name);
   }

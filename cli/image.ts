@@ -116,8 +116,8 @@ function nameOf(image: StoredImage): string {
 
 function namesOf({ id, names }: StoredImage): string[] {
   const tags = names.filter((name) => !name.includes("@"));
-  const shown = (tags.length > 0 ? tags : names).map((name) => name.replace(/^docker\.io\/(library\/)?/, ""));
-  return shown.length === 0 ? [short(id)] : shown;
+  const displayNames = (tags.length > 0 ? tags : names).map((name) => name.replace(/^docker\.io\/(library\/)?/, ""));
+  return displayNames.length === 0 ? [short(id)] : displayNames;
 }
 
 function short(id: string): string {

@@ -44,18 +44,18 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   using _signals = onSignals(() => interrupt.abort(new CliError(exitCode.interrupted, "Interrupted")));
   const platform = toolPlatform();
   const processor = Deno.build.arch;
-  const own = `${imageDirectory()}/build`;
+  const buildDirectory = `${imageDirectory()}/build`;
   try {
     await withImages(async (images) => {
-      await platform.disk.mkdir(own);
+      await platform.disk.mkdir(buildDirectory);
       const canRun = Deno.build.os === "linux" && Deno.uid() === 0;
-      const launcher = createLauncher(platform, { directory: `${own}/launcher`, processor });
+      const launcher = createLauncher(platform, { directory: `${buildDirectory}/launcher`, processor });
       const image = await buildImage({
         ...platform,
         archives: await loadArchives(),
         images,
         platform: { os: "linux", architecture: processor === "aarch64" ? "arm64" : "amd64" },
-        directory: own,
+        directory: buildDirectory,
         machine: canRun ? { timers: platform.timers, launcher, processor } : null,
         report: reportOf(),
       }, {

@@ -56,8 +56,8 @@ async function settledMachines(spec: ClusterSpec, platform: Platform): Promise<M
   await poll(platform, { timeoutMs: 15_000, intervalMs: 250 }, async () => {
     machines = await readMachines(spec);
     const ready = machines.filter(({ state }) => state === "Ready");
-    const votes = ({ members }: MachineRow) => members.length === 1 && members[0]?.role !== "learner";
-    return ready.some(({ name }) => name === spec.joined?.node) && (ready.length < 3 || ready.every(votes));
+    const isVoter = ({ members }: MachineRow) => members.length === 1 && members[0]?.role !== "learner";
+    return ready.some(({ name }) => name === spec.joined?.node) && (ready.length < 3 || ready.every(isVoter));
   });
   return machines;
 }
@@ -69,9 +69,11 @@ function readTarget(options: JoinOptions) {
   if (!/^\d+\.\d+\.\d+\.\d+:\d+$/.test(server)) throw refuse(`Invalid server "${server}": expected ADDRESS:PORT`);
   const token = parseToken(text);
   if (token === null) throw refuse(`Invalid token "${text}": it is like abcdef.0123456789abcdef`);
-  const wrong = hashes.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
-  if (hashes.length === 0 || wrong !== undefined) {
-    throw refuse(`Invalid --discovery-token-ca-cert-hash "${wrong ?? ""}": expected sha256: and 64 hexadecimal digits`);
+  const invalidHash = hashes.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
+  if (hashes.length === 0 || invalidHash !== undefined) {
+    throw refuse(
+      `Invalid --discovery-token-ca-cert-hash "${invalidHash ?? ""}": expected sha256: and 64 hexadecimal digits`,
+    );
   }
   if (controlPlane !== (certificateKey !== undefined)) {
     throw refuse("--control-plane and --certificate-key go together");
@@ -84,8 +86,8 @@ function readTarget(options: JoinOptions) {
 
 /** Implements `cluster leave`. It works like `down`, but first removes a control plane from the cluster. */
 export async function leave(spec: ClusterSpec): Promise<void> {
-  const own = ownMachine(spec);
-  if (own !== undefined) return await leaveControlPlane(spec, own.name);
+  const localMachine = ownMachine(spec);
+  if (localMachine !== undefined) return await leaveControlPlane(spec, localMachine.name);
   if (spec.joined === undefined) {
     throw usageError(`Cluster "${spec.name}" lives on this machine`, {
       hint: `deno task cluster down --name ${spec.name} removes it`,

@@ -1,11 +1,11 @@
 import { usageError } from "../cluster/system/mod.ts";
 import { liveControl } from "../cluster/operations/control/mod.ts";
 import {
+  faultToleranceText,
   type MachineRow,
   machineRows,
   readOverview,
   removeMachine,
-  survivalSentence,
 } from "../cluster/operations/machines/mod.ts";
 import { type ClusterSpec, ownMachine } from "../cluster/model/mod.ts";
 import { note, ok, table } from "./output.ts";
@@ -18,7 +18,7 @@ export function machinesText(machines: readonly MachineRow[]): string {
   const rows = machines.map(({ name, state, apiServer, members, version }) => {
     return [name, state, apiServer, members.map(({ name, role }) => `${name} (${role})`).join(", "), version];
   });
-  return `${table(["MACHINE", "STATE", "API", "STORE", "VERSION"], rows)}\n${survivalSentence(machines)}`;
+  return `${table(["MACHINE", "STATE", "API", "STORE", "VERSION"], rows)}\n${faultToleranceText(machines)}`;
 }
 
 /** Implements `cluster machine remove`. */
@@ -29,5 +29,5 @@ export async function machineRemove(spec: ClusterSpec, name: string, waitMs: num
   await removeMachine(liveControl(spec.name), name, waitMs);
   ok(`removed ${name}, its store members and its Nodes`);
   note("its disk still holds the cluster's keys, and the only copy of its local volumes; down there deletes both");
-  note(survivalSentence(await readMachines(spec)));
+  note(faultToleranceText(await readMachines(spec)));
 }

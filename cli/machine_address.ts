@@ -18,7 +18,7 @@ export async function machineAddress(spec: ClusterSpec, words: readonly string[]
   });
   const { virtualIp, listen } = await changeAddresses(spec.name, moves, { waitMs, onProgress: show }, toolPlatform());
   for (const [name, address] of moves) ok(`${name ?? "this machine"} is at ${address}`);
-  const whyNot = virtualIp === undefined || listen === undefined ? null : whyNotHoldable(virtualIp, listen);
-  if (whyNot !== null) note(`this machine cannot hold the virtual IP ${virtualIp}: ${whyNot}`);
+  const addressProblem = virtualIp === undefined || listen === undefined ? null : whyNotHoldable(virtualIp, listen);
+  if (addressProblem !== null) note(`this machine cannot hold the virtual IP ${virtualIp}: ${addressProblem}`);
   if (listen !== spec.listen) note("a machine that reaches no other control plane must be told: status there says how");
 }

@@ -1,9 +1,9 @@
-import { dashed } from "../base/values/mod.ts";
+import { kebabCase } from "../base/values/mod.ts";
 import type { Flag } from "../cluster/model/mod.ts";
 import type { Argument, Verb, VerbGroup } from "./verb.ts";
 
 /** The parts of the man page that do not come from the verbs. */
-export interface ManualWords {
+export interface ManualText {
   readonly name: string;
   readonly summary: string;
   readonly version: string;
@@ -15,9 +15,9 @@ export interface ManualWords {
 }
 
 /** Renders the CLI's man(7) page from the same definitions that drive parsing and help. */
-export function manualPage(verbs: readonly (Verb | VerbGroup)[], words: ManualWords): string {
+export function manualPage(verbs: readonly (Verb | VerbGroup)[], words: ManualText): string {
   const { name, summary, version, description, files, environment, exitCodes } = words;
-  const listed = (items: ManualWords["files"]) =>
+  const listSection = (items: ManualText["files"]) =>
     items.flatMap(([term, what]) => [".TP", `.B ${escaped(term)}`, line(what)]);
   return [
     `.TH ${name.toUpperCase()} 1 "" "${name} ${version}" "User Commands"`,
@@ -31,54 +31,56 @@ export function manualPage(verbs: readonly (Verb | VerbGroup)[], words: ManualWo
     description.map(line).join("\n.PP\n"),
     ".SH VERBS",
     ...verbs.flatMap((each) =>
-      "verbs" in each ? each.verbs.flatMap((verb) => about(verb, `${each.name} `)) : about(each)
+      "verbs" in each ? each.verbs.flatMap((verb) => verbSection(verb, `${each.name} `)) : verbSection(each)
     ),
     ".SH EXIT STATUS",
-    ...listed(exitCodes),
+    ...listSection(exitCodes),
     ".SH ENVIRONMENT",
-    ...listed(environment),
+    ...listSection(environment),
     ".SH FILES",
-    ...listed(files),
+    ...listSection(files),
     "",
   ].join("\n");
 }
 
-function about({ name, summary, takes, flags, examples, notes }: Verb, group = ""): string[] {
-  const positional = Object.entries(takes).map(([argument, definition]) => ` ${shown(argument, definition)}`);
+function verbSection({ name, summary, takes, flags, examples, notes }: Verb, group = ""): string[] {
+  const positional = Object.entries(takes).map(([argument, definition]) => ` ${argumentSyntax(argument, definition)}`);
   return [
     `.SS ${escaped(group + name)}${positional.map(escaped).join("")}`,
     line(`${summary[0]?.toUpperCase()}${summary.slice(1)}.`),
     ...Object.entries(takes).flatMap(([argument, { help, choices }]) => [
       ".TP",
-      `.I ${escaped(dashed(argument))}`,
-      line(help + offered(choices)),
+      `.I ${escaped(kebabCase(argument))}`,
+      line(help + choicesText(choices)),
     ]),
     ...Object.entries(flags).flatMap((
       [flag, definition],
-    ) => [".TP", flagWords(flag, definition), line(helpOf(definition))]),
+    ) => [".TP", flagSyntax(flag, definition), line(helpOf(definition))]),
     ...notes === undefined ? [] : [".PP", line(notes.trim())],
     ...examples.length === 0 ? [] : [".PP", ".nf", ".RS 4", ...examples.map(line), ".RE", ".fi"],
   ];
 }
 
-export function shown(name: string, { optional, many }: Argument): string {
-  const word = `${dashed(name)}${many === true ? "..." : ""}`;
+export function argumentSyntax(name: string, { optional, many }: Argument): string {
+  const word = `${kebabCase(name)}${many === true ? "..." : ""}`;
   return optional === true ? `[${word}]` : `<${word}>`;
 }
 
-function flagWords(name: string, { short, value }: Flag): string {
-  const names = [...short === undefined ? [] : [short], `--${dashed(name)}`].map((each) => `\\fB${escaped(each)}\\fR`);
+function flagSyntax(name: string, { short, value }: Flag): string {
+  const names = [...short === undefined ? [] : [short], `--${kebabCase(name)}`].map((each) =>
+    `\\fB${escaped(each)}\\fR`
+  );
   return `${names.join(", ")}${value === undefined ? "" : ` ${escaped(value)}`}`;
 }
 
 export function helpOf({ help, choices, variable, default: usual, defaultText, required }: Flag): string {
   const words = defaultText ?? usual;
-  return `${help}${offered(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
+  return `${help}${choicesText(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
     words === undefined ? "" : ` (default: ${words})`
   }${required === true ? " (required)" : ""}`;
 }
 
-export function offered(choices: readonly string[] | undefined): string {
+export function choicesText(choices: readonly string[] | undefined): string {
   return choices === undefined ? "" : ` (${choices.join(", ")})`;
 }
 

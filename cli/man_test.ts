@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { requires, skipIf } from "../platform/deno/test_tools.ts";
 import { manualPage } from "./man.ts";
-import { manualWords } from "./man_words.ts";
+import { manualText } from "./man_words.ts";
 import { verb } from "./verb.ts";
 import { verbs } from "./verbs/mod.ts";
 
-const page = manualPage(verbs, { ...manualWords, version: "1.2.3" });
+const page = manualPage(verbs, { ...manualText, version: "1.2.3" });
 
 Deno.test("the manual page has each verb, those of groups under both words, with arguments and flags", () => {
   for (const words of ["up", "member add", "chaos partition", "completion"]) {
@@ -16,7 +16,7 @@ Deno.test("the manual page has each verb, those of groups under both words, with
 
 Deno.test("no text of a verb becomes a request to man: dots, quotes, dashes and backslashes stay what they are", () => {
   const odd = verb({ name: "odd", summary: ".so /etc/passwd", notes: "'quoted'\n.de x\na\\b -c", run: async () => {} });
-  const lines = manualPage([odd], { ...manualWords, version: "1" }).split("\n");
+  const lines = manualPage([odd], { ...manualText, version: "1" }).split("\n");
   assert.ok(lines.includes("\\&.so /etc/passwd."));
   assert.ok(lines.includes("\\&'quoted'") && lines.includes("\\&.de x") && lines.includes("a\\eb \\-c"));
 });

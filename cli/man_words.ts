@@ -1,8 +1,8 @@
 import { workerRuntimes } from "../cluster/model/mod.ts";
-import type { ManualWords } from "./man.ts";
+import type { ManualText } from "./man.ts";
 
 /** The hand-written text of the man page. */
-export const manualWords: Omit<ManualWords, "version"> = {
+export const manualText: Omit<ManualText, "version"> = {
   name: "sauropod",
   summary: "a highly available Kubernetes-compatible cluster on this machine",
   description: [

@@ -50,11 +50,11 @@ export async function fetchedTool(tool: NpmTool): Promise<string> {
 
 /** Downloads the package's tarball with `npm pack`, which verifies its integrity hash. */
 async function packPackage(tool: NpmTool): Promise<Uint8Array> {
-  const wanted = `${tool.package}@${tool.version}`;
+  const packageSpec = `${tool.package}@${tool.version}`;
   const directory = await Deno.makeTempDir({ dir: homeDirectory(), prefix: ".pack-" });
   try {
     const { code, stderr } = await outputWithin(`${tool.name} to be downloaded`, downloadMs, Deno.execPath(), {
-      args: ["run", "--allow-all", "--no-lock", "--no-config", "--quiet", npmClient, "pack", "--silent", wanted],
+      args: ["run", "--allow-all", "--no-lock", "--no-config", "--quiet", npmClient, "pack", "--silent", packageSpec],
       cwd: directory,
       stdin: "null",
       stdout: "null",

@@ -104,8 +104,8 @@ async function forward(spec: ClusterSpec, args: string[], show: (address: string
 }
 
 export function startBrowser(url: string): void {
-  const usual = Deno.build.os === "darwin" ? ["open"] : ["wslview", "xdg-open"];
-  for (const program of [...Deno.env.get("BROWSER")?.split(":") ?? [], ...usual]) {
+  const defaultOpeners = Deno.build.os === "darwin" ? ["open"] : ["wslview", "xdg-open"];
+  for (const program of [...Deno.env.get("BROWSER")?.split(":") ?? [], ...defaultOpeners]) {
     try {
       const quiet = { stdin: "null", stdout: "null", stderr: "null" } as const;
       return new Deno.Command(program, { args: [url], detached: true, ...quiet }).spawn().unref();

@@ -85,7 +85,7 @@ export function ok(text: string): void {
   writeText(Deno.stderr, ` ${paint(32, "✔")} ${sanitize(text)}\n`);
 }
 
-export function bad(text: string): void {
+export function printFailure(text: string): void {
   writeText(Deno.stderr, ` ${paint(31, "✖")} ${sanitize(text)}\n`);
 }
 

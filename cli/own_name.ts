@@ -7,7 +7,7 @@ export const commandVariable = "SAUROPOD_COMMAND";
 const commandPattern = /deno task (--quiet )?cluster\b/g;
 
 /** The command name used in shell completion and help. */
-export const ownWord = isCompiled() ? "sauropod" : "cluster";
+export const programName = isCompiled() ? "sauropod" : "cluster";
 
 /** Returns the command by which the user invokes the CLI, such as `npx sauropod` or `deno task cluster`. */
 export function ownCommand(

@@ -4,7 +4,7 @@ import { tryParseQuantity } from "../api/quantity.ts";
 import { isExpired } from "../client/mod.ts";
 import { usageError } from "../cluster/system/mod.ts";
 import { loadUserModules } from "../platform/deno/mod.ts";
-import { replay, type Replayed } from "../scheduler/replay/mod.ts";
+import { replay, type ReplayResult } from "../scheduler/replay/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
 import { readManifests } from "../cluster/operations/lifecycle/mod.ts";
 import { requireRunning } from "../cluster/operations/control/mod.ts";
@@ -26,12 +26,14 @@ interface ReplayFlags {
 export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise<void> {
   const platform = toolPlatform();
   await requireRunning(spec.name, platform);
-  const own = schedulingOf(spec);
+  const currentScheduling = schedulingOf(spec);
   const request = {
     from: Math.max(given.from, 1),
-    gangs: own.gangs,
-    seed: given.seed ?? own.seed,
-    profiles: given.schedulerConfig === undefined ? own.profiles : await readProfiles(given.schedulerConfig),
+    gangs: currentScheduling.gangs,
+    seed: given.seed ?? currentScheduling.seed,
+    profiles: given.schedulerConfig === undefined
+      ? currentScheduling.profiles
+      : await readProfiles(given.schedulerConfig),
     withNodes: given.withNodes === undefined ? [] : await readNodes(given.withNodes),
     withoutNodes: given.withoutNodes ?? [],
   };
@@ -63,7 +65,7 @@ async function readNodes(path: string): Promise<Node[]> {
   });
 }
 
-function textOf({ from, to, pods }: Replayed): string {
+function textOf({ from, to, pods }: ReplayResult): string {
   const moved = pods.filter(({ was, would }) => was !== would);
   const sumOf = (nodes: readonly (string | null)[]) => {
     const placed = nodes.filter((node) => node !== null);

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { loadUserModules } from "../platform/deno/mod.ts";
 import { LoadedPlugin, type ProfileSettings } from "../scheduler/mod.ts";
-import { Reading, refusalOf } from "../cluster/compat/config/mod.ts";
+import { configErrorOf, ConfigReader } from "../cluster/compat/config/mod.ts";
 import { readSchedulerFormat } from "../cluster/compat/scheduler/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { readUserFile } from "../cluster/system/mod.ts";
@@ -9,7 +9,7 @@ import { note } from "./output.ts";
 
 /** Reads a KubeSchedulerConfiguration and warns about ignored fields. @throws CliError listing all problems */
 export async function readProfiles(file: string): Promise<ProfileSettings[]> {
-  const reading = new Reading();
+  const reading = new ConfigReader();
   const profiles = readSchedulerFormat(await readUserFile(file), reading).map((each) =>
     withModulesIn(dirname(file), each)
   );
@@ -21,7 +21,7 @@ export async function readProfiles(file: string): Promise<ProfileSettings[]> {
     }).load();
     if (failure !== null) reading.problems.push(failure);
   }
-  if (reading.problems.length > 0) throw refusalOf(file, reading, "docs/scheduling.md");
+  if (reading.problems.length > 0) throw configErrorOf(file, reading, "docs/scheduling.md");
   for (const line of reading.notes) note(`${file}, ${line}`);
   if (profiles.every(({ schedulerName }) => schedulerName !== "default-scheduler")) {
     note(`${file} has no profile default-scheduler: pods that name no scheduler stay Pending`);

@@ -48,10 +48,10 @@ async function systemctl(...words: string[]): Promise<void> {
 /** Returns whether the unit file exists. @throws CliError if it was not written for this cluster and home directory */
 async function requireOwnUnit(name: string): Promise<boolean> {
   const path = `${unitDirectory()}/${unitName(name)}`;
-  const present = await readTextIfPresent(path);
+  const existingUnit = await readTextIfPresent(path);
   const conditionOf = (text: string) => /^ConditionPathExists=.*/m.exec(text)?.[0];
-  if (present === null) return false;
-  if (present.startsWith(unitMarker) && conditionOf(present) === conditionOf(textFor(name))) return true;
+  if (existingUnit === null) return false;
+  if (existingUnit.startsWith(unitMarker) && conditionOf(existingUnit) === conditionOf(textFor(name))) return true;
   throw failedError(`${path} was not written for this cluster, and is left alone`);
 }
 

@@ -12,7 +12,7 @@ import { withStore } from "../cluster/operations/reshape/mod.ts";
 import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
 import { DiskError } from "../platform/mod.ts";
 import { dataDirectory, lockLifecycle } from "../cluster/directory/mod.ts";
-import { askStatus, liveControl, requireRunning, stopProcesses } from "../cluster/operations/control/mod.ts";
+import { liveControl, queryStatus, requireRunning, stopProcesses } from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, hasPodNetwork, serviceCidr } from "../cluster/model/mod.ts";
 import { requireOthersStopped } from "../cluster/operations/machines/mod.ts";
@@ -81,7 +81,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   requireOwnStore(spec);
   const path = absolute(file);
   using _lock = await lockLifecycle(spec.name, platform);
-  if (await askStatus(spec.name, platform) !== null) {
+  if (await queryStatus(spec.name, platform) !== null) {
     throw failedError(`Cannot replace the data of cluster "${spec.name}": it runs`, {
       hint: `deno task cluster stop --name ${spec.name}`,
     });
@@ -107,8 +107,8 @@ async function complete(spec: ClusterSpec, restored: RestoredStore): Promise<voi
   const root = dataDirectory(spec.name);
   for (const line of await completeVolumes(restored, { spec, root, isCopy }, toolPlatform())) note(line);
   if (summary.note !== addressNote(spec)) {
-    const own = serviceCidr(spec);
-    note(`Services keep their cluster IPs, which are outside this cluster's range (${own}): recreate them`);
+    const clusterCidr = serviceCidr(spec);
+    note(`Services keep their cluster IPs, which are outside this cluster's range (${clusterCidr}): recreate them`);
   }
 }
 

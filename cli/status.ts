@@ -7,7 +7,12 @@ import { externalStorePki, memberProblems } from "../cluster/host/store/mod.ts";
 import { type HostProblem, hostProblems } from "../cluster/operations/doctor/mod.ts";
 import { describeFaults } from "../cluster/host/faults/mod.ts";
 import { dataDirectory, layout } from "../cluster/directory/mod.ts";
-import { askFaults, askSettledStatus, askStatus, type SupervisorStatus } from "../cluster/operations/control/mod.ts";
+import {
+  askSettledStatus,
+  queryStatus,
+  requestFaults,
+  type SupervisorStatus,
+} from "../cluster/operations/control/mod.ts";
 import type { MachineRow } from "../cluster/operations/machines/mod.ts";
 import {
   balancerUrl,
@@ -76,8 +81,17 @@ async function withLeaders(
 }
 
 function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStatus {
-  const fixed = { name, kind, node: worker?.node ?? null, address };
-  return { ...fixed, pid: null, role: "", detail: "", ready: false, state: "stopped", restarts: 0, readyAfterMs: null };
+  const staticFields = { name, kind, node: worker?.node ?? null, address };
+  return {
+    ...staticFields,
+    pid: null,
+    role: "",
+    detail: "",
+    ready: false,
+    state: "stopped",
+    restarts: 0,
+    readyAfterMs: null,
+  };
 }
 
 /** Returns the Lease holder's identity for each kind of component. */
@@ -165,11 +179,11 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
 
 /** Returns the component table and the total memory usage. */
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
-  const supervisor = await askStatus(spec.name, platform);
-  const own = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };
+  const supervisor = await queryStatus(spec.name, platform);
+  const supervisorRow = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };
   const components = [
     ...await withLeaders(spec, supervisor, platform),
-    { ...own, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },
+    { ...supervisorRow, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },
   ];
   const resident = components.map((each) => each.pid === null ? 0 : residentBytes(each.pid));
   const rows = components.map((each, i) => [
@@ -182,7 +196,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     each.address,
     each.detail,
   ]);
-  const faults = supervisor === null ? [] : describeFaults((await askFaults(spec.name, null, platform)).table);
+  const faults = supervisor === null ? [] : describeFaults((await requestFaults(spec.name, null, platform)).table);
   const isDown = (name: string) => !components.some((each) => each.name === name && each.ready);
   const problems = (await memberProblems(spec)).filter(({ name }) => isDown(name));
   const total = resident.reduce((sum, each) => sum + each, 0);

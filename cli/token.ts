@@ -64,8 +64,8 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
   // The settings may have changed since the first token.
   await client.patch(configMaps, joinConfig, "merge", { data: { cluster: JSON.stringify(sharedSpec(spec)) } });
   const token = newToken((count) => platform.random.bytes(count));
-  const endsAt = ttlMs === 0 ? null : platform.clock.now() + ttlMs;
-  const owner = await client.create(secrets, tokenSecret(token, { endsAt, description }));
+  const expiresAtMs = ttlMs === 0 ? null : platform.clock.now() + ttlMs;
+  const owner = await client.create(secrets, tokenSecret(token, { endsAt: expiresAtMs, description }));
   const certificateKey = controlPlane ? platform.random.bytes(32).toHex() : undefined;
   if (certificateKey !== undefined) {
     const encrypted = await encryptKeys(await collectKeys(spec), certificateKey);
@@ -85,11 +85,11 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
     `deno task cluster join ${server} --token ${tokenText(token)} --discovery-token-ca-cert-hash ${hash}` +
     (certificateKey === undefined ? "" : ` --control-plane --certificate-key ${certificateKey}`);
   if (output === "json") {
-    const expires = endsAt === null ? null : new Date(endsAt).toISOString();
+    const expires = expiresAtMs === null ? null : new Date(expiresAtMs).toISOString();
     const fields = { token: tokenText(token), server, caCertHash: hash, certificateKey, expires, command };
     return print(JSON.stringify(fields, null, 2));
   }
-  note(`On the other machine, as root${endsAt === null ? "" : `, until ${new Date(endsAt).toISOString()}`}:`);
+  note(`On the other machine, as root${expiresAtMs === null ? "" : `, until ${new Date(expiresAtMs).toISOString()}`}:`);
   print(command);
 }
 

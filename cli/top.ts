@@ -33,14 +33,14 @@ export async function top(spec: ClusterSpec, options: TopOptions): Promise<void>
     const busiest = await readBusiest(client, options);
     return isJson ? JSON.stringify(busiest, null, options.watch ? 0 : 2) : draw(busiest, options);
   }
-  let shown = await render();
-  if (!options.watch) return print(shown);
+  let rendered = await render();
+  if (!options.watch) return print(rendered);
   for (;;) {
-    if (isJson) print(shown);
-    else redraw(shown.split("\n"));
+    if (isJson) print(rendered);
+    else redraw(rendered.split("\n"));
     await timers.sleep(periodMs);
     // Show errors instead of exiting, because users watch this during outages.
-    shown = await render().catch(({ message }: Error) => isJson ? JSON.stringify({ error: message }) : message);
+    rendered = await render().catch(({ message }: Error) => isJson ? JSON.stringify({ error: message }) : message);
   }
 }
 

@@ -16,9 +16,9 @@ const maxListedTraces = 20;
 export async function trace(spec: ClusterSpec, traceId: string | undefined): Promise<void> {
   const spans = await readSpans(spec);
   if (traceId === undefined) return print(traceTable(spans));
-  const own = spans.filter((span) => span.traceId === traceId);
-  if (own.length === 0) throw notReadyError(`No span of trace ${traceId} in ${layout.logs}/`);
-  print(waterfall(own));
+  const traceSpans = spans.filter((span) => span.traceId === traceId);
+  if (traceSpans.length === 0) throw notReadyError(`No span of trace ${traceId} in ${layout.logs}/`);
+  print(waterfall(traceSpans));
 }
 
 async function readSpans(spec: ClusterSpec): Promise<ReadSpan[]> {
@@ -61,12 +61,12 @@ export function waterfall(spans: readonly ReadSpan[]): string {
   const zeroMs = Math.min(...spans.map((span) => msOf(span.startTimeUnixNano)));
   const rows: string[][] = [];
   const add = (span: ReadSpan, depth: number) => {
-    const began = msOf(span.startTimeUnixNano);
+    const startMs = msOf(span.startTimeUnixNano);
     const failed = span.status.code === undefined ? [] : [`FAILED: ${span.status.message ?? ""}`];
     const attributes = span.attributes.map(({ key, value }) => `${key}=${Object.values(value)[0]}`);
     rows.push([
-      `+${(began - zeroMs).toFixed(2)} ms`,
-      `${(msOf(span.endTimeUnixNano) - began).toFixed(2)} ms`,
+      `+${(startMs - zeroMs).toFixed(2)} ms`,
+      `${(msOf(span.endTimeUnixNano) - startMs).toFixed(2)} ms`,
       span.component,
       "  ".repeat(depth) + span.name,
       [...failed, ...attributes].join(" "),
@@ -80,8 +80,8 @@ export function waterfall(spans: readonly ReadSpan[]): string {
 }
 
 function roots(spans: readonly ReadSpan[]): ReadSpan[] {
-  const known = new Set(spans.map(({ spanId }) => spanId));
-  return spans.filter(({ parentSpanId }) => parentSpanId === undefined || !known.has(parentSpanId));
+  const spanIds = new Set(spans.map(({ spanId }) => spanId));
+  return spans.filter(({ parentSpanId }) => parentSpanId === undefined || !spanIds.has(parentSpanId));
 }
 
 function byStart(a: ReadSpan, b: ReadSpan): number {

@@ -22,7 +22,7 @@ import { contextName } from "../cluster/host/kubeconfig/mod.ts";
 import { fallbackNotice } from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { checkName, readSpec } from "../cluster/directory/mod.ts";
-import { bad, note, ok, print, progress } from "./output.ts";
+import { note, ok, print, printFailure, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
 
 export interface UpOptions extends UpRequest {
@@ -94,7 +94,7 @@ export async function start(
 export function show(event: Progress): void {
   if (event.kind === "ready") {
     ok(`${event.name.padEnd(22)} ${event.detail.padEnd(34)} ${Math.round(event.elapsedMs)} ms`);
-  } else if (event.kind === "notReady") bad(`${event.name} ${event.detail}`);
+  } else if (event.kind === "notReady") printFailure(`${event.name} ${event.detail}`);
   else note(event.line);
 }
 
@@ -124,12 +124,12 @@ export function undoOnInterrupt(
   message: string,
 ): Required<Pick<CreateOptions, "onClaimed">> & { disarm(): void } {
   let undo: (() => Promise<void>) | undefined;
-  const disarm = onInterrupt(async () => {
+  const removeInterruptHandler = onInterrupt(async () => {
     if (undo === undefined || retain) return;
     progress(message);
     await undo();
   });
-  return { onClaimed: (given) => undo = given, disarm };
+  return { onClaimed: (given) => undo = given, disarm: removeInterruptHandler };
 }
 
 /** Runs `body` on Ctrl-C, then exits with 130. Call the result to disarm. */

@@ -13,7 +13,7 @@ import {
   withVariables,
 } from "./flags.ts";
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
-import type { Given } from "./verb.ts";
+import type { ParsedInput } from "./verb.ts";
 
 /** The flags of `up` that a configuration file can also set, under the same names. */
 export const configurable = withVariables({
@@ -94,7 +94,7 @@ export const configurable = withVariables({
   retain: { help: "keep the cluster's files and processes on failure, for debugging" },
 });
 
-export type UpFlags = Given<typeof configurable, Record<never, never>>;
+export type UpFlags = ParsedInput<typeof configurable, Record<never, never>>;
 
 export function addOnRequest(names: readonly (AddOn | "none")[] | undefined): Pick<UpRequest, "addOns" | "moreAddOns"> {
   return { addOns: names?.includes("none") ? [] : undefined, moreAddOns: names?.filter((name) => name !== "none") };

@@ -58,7 +58,7 @@ type ArgumentValue<A> = A extends { many: true } ? readonly string[]
   : Parsed<A> | (A extends { optional: true } ? undefined : never);
 
 /** The action's parameter: a value for each flag and argument. */
-export type Given<F, A> =
+export type ParsedInput<F, A> =
   & { readonly [Name in keyof F]: FlagValue<F[Name]> }
   & { readonly [Name in keyof A]: ArgumentValue<A[Name]> };
 
@@ -76,7 +76,7 @@ interface Definition<F, A> {
 type None = {};
 
 export function verb<const F extends Flags = None, const A extends Arguments = None>(
-  definition: Definition<F, A> & { run(given: Given<F, A>, sources: Sources): Promise<ExitStatus> },
+  definition: Definition<F, A> & { run(given: ParsedInput<F, A>, sources: Sources): Promise<ExitStatus> },
 ): Verb {
   return {
     name: definition.name,
@@ -87,7 +87,7 @@ export function verb<const F extends Flags = None, const A extends Arguments = N
     notes: definition.notes,
     passesThrough: definition.passesThrough ?? false,
     // The cast is safe, because `frame.ts` parsed each value with its flag's or argument's definition.
-    run: (given, sources) => definition.run(given as Given<F, A>, sources),
+    run: (given, sources) => definition.run(given as ParsedInput<F, A>, sources),
   };
 }
 
@@ -98,7 +98,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
     readonly onWorkers?: true;
     /** Marks a destructive verb. Without `--name`, it applies only to `default` and never guesses a cluster. */
     readonly destroys?: true;
-    run(cluster: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
+    run(cluster: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
   const { run, flags, onWorkers, destroys, ...rest } = definition;
@@ -117,7 +117,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
         throw usageError(what, { hint: `there, ${definition.name} works` });
       }
-      return await run(cluster, given as Given<F, A>);
+      return await run(cluster, given as ParsedInput<F, A>);
     },
   };
 }

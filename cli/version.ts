@@ -1,4 +1,4 @@
-import { askStatus } from "../cluster/operations/control/mod.ts";
+import { queryStatus } from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { clusterNames } from "../cluster/directory/mod.ts";
 import { ownVersions, type Versions } from "../cluster/host/supervisor/mod.ts";
@@ -9,7 +9,7 @@ export async function version(output: "text" | "json"): Promise<void> {
   const platform = toolPlatform();
   const clusters: ({ readonly name: string } & Partial<Versions>)[] = [];
   for (const name of await clusterNames()) {
-    const status = await askStatus(name, platform);
+    const status = await queryStatus(name, platform);
     if (status !== null) clusters.push({ name, ...status.versions });
   }
   if (output === "json") return print(JSON.stringify({ client: ownVersions, clusters }, null, 2));

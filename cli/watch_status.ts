@@ -62,10 +62,10 @@ export function headerLines(
   const api = counts === null
     ? "the API does not answer"
     : `nodes ${counts.nodes.join("/")} Ready   pods ${counts.pods.join("/")} Ready`;
-  const answered = members.filter((member) => member !== null);
-  const term = Math.max(0, ...answered.map((member) => member.term));
-  const commit = Math.max(0, ...answered.map((member) => member.commitIndex));
-  const leader = answered.find((member) => member.term === term && member.leaderId !== "")?.leaderId;
+  const reachableMembers = members.filter((member) => member !== null);
+  const term = Math.max(0, ...reachableMembers.map((member) => member.term));
+  const commit = Math.max(0, ...reachableMembers.map((member) => member.commitIndex));
+  const leader = reachableMembers.find((member) => member.term === term && member.leaderId !== "")?.leaderId;
   const lags = members.map((member, i) =>
     member === null ? `${names[i] ?? ""} does not answer` : `${member.memberId} ${commit - member.appliedIndex}`
   );

@@ -3,10 +3,10 @@ import { isPodTerminal } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { isNotFound } from "../client/mod.ts";
 import { failedError, usageError } from "../cluster/system/mod.ts";
-import type { Why } from "../scheduler/mod.ts";
+import type { SchedulingExplanation } from "../scheduler/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
 import { requireRunning } from "../cluster/operations/control/mod.ts";
-import { askWhy } from "../cluster/wiring/mod.ts";
+import { explainScheduling } from "../cluster/wiring/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
 import { printable } from "./printable.ts";
@@ -28,7 +28,7 @@ export async function why(
   const pod = await adminClient(spec, platform).get<Pod>(pods, name, namespace).catch((error) => {
     throw isNotFound(error) ? usageError(`There is no pod ${name} in namespace ${namespace}`) : error;
   });
-  const answer = await askWhy(spec, `${namespace}/${name}`);
+  const answer = await explainScheduling(spec, `${namespace}/${name}`);
   if (answer === null) {
     const reason = isPodTerminal(pod)
       ? "it has ended"
@@ -42,46 +42,49 @@ export async function why(
   );
 }
 
-function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, refusing, weights }: Why): string[] {
+function paragraphs(
+  { metadata, spec, status }: Pod,
+  { decision, gate, fitting, refusing, weights }: SchedulingExplanation,
+): string[] {
   const total = refusing.reduce((sum, { nodes }) => sum + nodes.length, fitting.length);
   const now = `${fitting.length} of ${total} nodes would take it now.`;
-  const said: string[] = [];
+  const sections: string[] = [];
   if (decision !== null && decision.node === spec?.nodeName) {
-    const lot = decision.ties > 1 ? `, chosen at random among ${decision.ties} with the same score` : "";
-    said.push(
-      `${metadata?.name} went to ${decision.node}${lot}; ${decision.feasible} of ${decision.evaluated} nodes fitted.`,
+    const tieNote = decision.ties > 1 ? `, chosen at random among ${decision.ties} with the same score` : "";
+    sections.push(
+      `${metadata?.name} went to ${decision.node}${tieNote}; ${decision.feasible} of ${decision.evaluated} nodes fitted.`,
     );
-    said.push(scoreTable(decision.nodes.filter((each) => "total" in each), weights));
+    sections.push(scoreTable(decision.nodes.filter((each) => "total" in each), weights));
   } else {
     const nominated = status?.nominatedNodeName;
-    const waits = gate ?? (nominated ? `waiting for preemption on ${nominated}` : "Pending");
-    said.push(
+    const waitReason = gate ?? (nominated ? `waiting for preemption on ${nominated}` : "Pending");
+    sections.push(
       `${metadata?.name} is ${
-        spec?.nodeName ? `on ${spec.nodeName}, with no recorded scheduling decision` : printable(waits)
+        spec?.nodeName ? `on ${spec.nodeName}, with no recorded scheduling decision` : printable(waitReason)
       }. ${now}`,
     );
-    if (fitting.length > 0) said.push(scoreTable(fitting, weights));
+    if (fitting.length > 0) sections.push(scoreTable(fitting, weights));
   }
-  if (refusing.length === 0) return said;
+  if (refusing.length === 0) return sections;
   const rows = refusing.flatMap(({ nodes, objections }) => {
     const names = nodes.slice(0, shownMax).join(", ") +
       (nodes.length > shownMax ? ` and ${nodes.length - shownMax} more` : "");
     return objections.map(({ plugin, reasons }, i) => [i === 0 ? names : "", plugin, reasons.join(", ")]);
   });
   return [
-    ...said,
+    ...sections,
     "Why the nodes reject it now, the closest fit first:",
     table(["NODES", "PLUGIN", "REASON"], rows),
   ];
 }
 
-function aboutUserPlugins({ userPlugins = [] }: Why): string[] {
+function aboutUserPlugins({ userPlugins = [] }: SchedulingExplanation): string[] {
   return userPlugins.flatMap(({ name, failure, microsecondsPerNode: cost }) =>
     failure ?? (cost === null ? [] : `${name} takes ${cost.toFixed(1)} microseconds a node.`)
   );
 }
 
-function scoreTable(nodes: Why["fitting"], weights: Why["weights"]): string {
+function scoreTable(nodes: SchedulingExplanation["fitting"], weights: SchedulingExplanation["weights"]): string {
   const best = nodes.slice(0, shownMax);
   const rows = Object.keys(best[0]?.scores ?? {}).map((
     plugin,

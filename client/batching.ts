@@ -1,7 +1,7 @@
 import {
-  type BatchAnswer,
   BatchError,
   batchPath,
+  type BatchResponse,
   batchType,
   decodeBatchAnswers,
   encodeBatchRequests,
@@ -16,7 +16,7 @@ import type { Transport } from "./types.ts";
 
 type RequestParts = Parameters<Transport>[1];
 
-interface Waiting {
+interface QueuedRequest {
   readonly path: string;
   readonly init: RequestParts;
   readonly resolve: (response: Response | Promise<Response>) => void;
@@ -35,34 +35,34 @@ interface Waiting {
  * ```
  */
 export function createBatchingTransport(inner: Transport, batchesMax: number = limits.maxBatchesUnderWay): Transport {
-  const waiting: Waiting[] = [];
-  let underWay = 0;
+  const queue: QueuedRequest[] = [];
+  let inFlight = 0;
   let scheduled = false;
   let supported = true;
 
   function schedule(): void {
-    if (scheduled || waiting.length === 0 || underWay >= batchesMax) return;
+    if (scheduled || queue.length === 0 || inFlight >= batchesMax) return;
     scheduled = true;
     queueMicrotask(() => {
       scheduled = false;
-      while (waiting.length > 0 && underWay < batchesMax) void run(takeBatch(waiting));
+      while (queue.length > 0 && inFlight < batchesMax) void run(takeBatch(queue));
     });
   }
 
-  async function run(batch: readonly Waiting[]): Promise<void> {
-    underWay++;
+  async function run(batch: readonly QueuedRequest[]): Promise<void> {
+    inFlight++;
     try {
       const [only] = batch;
       if (only !== undefined && (batch.length === 1 || !supported)) {
-        await Promise.all(batch.map((each) => direct(each)));
+        await Promise.all(batch.map((each) => sendUnbatched(each)));
       } else await sendBatch(batch);
     } finally {
-      underWay--;
+      inFlight--;
       schedule();
     }
   }
 
-  async function direct({ path, init, resolve, reject }: Waiting): Promise<void> {
+  async function sendUnbatched({ path, init, resolve, reject }: QueuedRequest): Promise<void> {
     try {
       resolve(await inner(path, init));
     } catch (error) {
@@ -70,19 +70,19 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
     }
   }
 
-  async function sendBatch(batch: readonly Waiting[]): Promise<void> {
+  async function sendBatch(batch: readonly QueuedRequest[]): Promise<void> {
     let response: Response;
-    let answers: BatchAnswer[];
+    let answers: BatchResponse[];
     try {
       response = await inner(batchPath, requestOf(batch));
       if (response.status === 404 || response.status === 405) {
         supported = false;
-        return void await Promise.all(batch.map(direct));
+        return void await Promise.all(batch.map(sendUnbatched));
       }
       const body = await wholeBody(response);
       // The batch had an unbatchable request (e.g. for an extension apiserver) and nothing ran. Send each alone.
-      if (response.status === 400) return void await Promise.all(batch.map(direct));
-      if (!response.ok) return refuseAll(batch, response, body);
+      if (response.status === 400) return void await Promise.all(batch.map(sendUnbatched));
+      if (!response.ok) return failBatch(batch, response, body);
       answers = decodeBatchAnswers(body);
       if (answers.length !== batch.length) {
         throw new BatchError(`${answers.length} answers to ${batch.length} requests`);
@@ -97,7 +97,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
       const answer = answers[i];
       if (answer === undefined) continue;
       // Resend a throttled request directly, so that the inner transport handles Retry-After.
-      if (answer.retryAfter !== "") void direct(each);
+      if (answer.retryAfter !== "") void sendUnbatched(each);
       else each.resolve(responseOf(answer));
     }
   }
@@ -105,18 +105,18 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
   return (path, init) => {
     const { method, stream, signal, body } = init;
     const large = (body?.length ?? 0) > limits.maxBatchedBodyBytes;
-    const alone = method === "GET" || method === "HEAD" || stream === true || signal !== undefined || large ||
-      !supported || waiting.length >= limits.maxBatchQueue;
-    if (alone) return inner(path, init);
+    const isUnbatchable = method === "GET" || method === "HEAD" || stream === true || signal !== undefined || large ||
+      !supported || queue.length >= limits.maxBatchQueue;
+    if (isUnbatchable) return inner(path, init);
     return new Promise((resolve, reject) => {
-      waiting.push({ path, init, resolve, reject });
+      queue.push({ path, init, resolve, reject });
       schedule();
     });
   };
 }
 
 /** Dequeues as many requests as fit into one batch, oldest first. */
-function takeBatch(waiting: Waiting[]): Waiting[] {
+function takeBatch(waiting: QueuedRequest[]): QueuedRequest[] {
   let bytes = 0;
   let count = 0;
   for (const { path, init } of waiting) {
@@ -127,7 +127,7 @@ function takeBatch(waiting: Waiting[]): Waiting[] {
   return waiting.splice(0, count);
 }
 
-function requestOf(batch: readonly Waiting[]): RequestParts {
+function requestOf(batch: readonly QueuedRequest[]): RequestParts {
   const requests = batch.map(({ path, init }) => ({
     method: init.method,
     path,
@@ -143,12 +143,16 @@ function requestOf(batch: readonly Waiting[]): RequestParts {
   };
 }
 
-function responseOf({ status, contentType, warnings, body }: BatchAnswer): Response {
+function responseOf({ status, contentType, warnings, body }: BatchResponse): Response {
   const headers: [string, string][] = [["content-type", contentType]];
   for (const warning of warnings) headers.push(["warning", warning]);
   return wholeResponse(body, { status, headers });
 }
 
-function refuseAll(batch: readonly Waiting[], { status, headers }: Response, body: Uint8Array<ArrayBuffer>): void {
+function failBatch(
+  batch: readonly QueuedRequest[],
+  { status, headers }: Response,
+  body: Uint8Array<ArrayBuffer>,
+): void {
   for (const { resolve } of batch) resolve(new Response(body, { status, headers }));
 }

@@ -65,8 +65,8 @@ export function createDelegatedAuth(
   let reviewsInFlight = 0;
 
   async function authenticateToken(token: string): Promise<User | null> {
-    const known = users.get(token);
-    if (known !== undefined) return known;
+    const cachedUser = users.get(token);
+    if (cachedUser !== undefined) return cachedUser;
     const review = await client.create<TokenReview>(tokenReviews, { spec: { token } });
     const user = review.status?.authenticated === true ? userOf(review.status) : null;
     users.set(token, user);
@@ -127,26 +127,26 @@ function userOf({ user }: ReviewStatus): User {
 class ExpiringCache<T> {
   readonly #clock: Clock;
   /** The entries in insertion order, oldest first. */
-  readonly #known = new Map<string, { readonly value: T; readonly until: number }>();
+  readonly #entries = new Map<string, { readonly value: T; readonly until: number }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   get(key: string): T | undefined {
-    const entry = this.#known.get(key);
+    const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;
     if (entry.until > this.#clock.monotonic()) return entry.value;
-    this.#known.delete(key);
+    this.#entries.delete(key);
     return undefined;
   }
 
   set(key: string, value: T): void {
-    this.#known.delete(key);
-    this.#known.set(key, { value, until: this.#clock.monotonic() + limits.accessAnswerMs });
-    if (this.#known.size <= limits.maxAccessAnswers) return;
-    for (const oldest of this.#known.keys()) {
-      this.#known.delete(oldest);
+    this.#entries.delete(key);
+    this.#entries.set(key, { value, until: this.#clock.monotonic() + limits.accessAnswerMs });
+    if (this.#entries.size <= limits.maxAccessAnswers) return;
+    for (const oldest of this.#entries.keys()) {
+      this.#entries.delete(oldest);
       return;
     }
   }

@@ -88,7 +88,7 @@ interface Series {
   count: number;
 }
 
-interface Pending {
+interface PendingEvent {
   readonly object: ObjectReference;
   readonly type: "Normal" | "Warning";
   readonly reason: string;
@@ -123,16 +123,16 @@ export function createEventRecorder(
 class Recorder implements EventRecorder {
   readonly #source: { readonly component: string; readonly host?: string };
   readonly #deps: EventRecorderDeps;
-  readonly #queue = new Deque<Pending>();
+  readonly #queue = new Deque<PendingEvent>();
   readonly #series: BoundedMap<Series>;
-  readonly #similar: BoundedMap<{ readonly messages: Set<string>; since: number }>;
-  readonly #tokens: BoundedMap<{ tokens: number; at: number }>;
+  readonly #similarEvents: BoundedMap<{ readonly messages: Set<string>; since: number }>;
+  readonly #tokenBuckets: BoundedMap<{ tokens: number; at: number }>;
   readonly #stop = new AbortController();
   readonly #queuedMax: number;
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
-  #gatherUntil = -Infinity;
+  #batchUntil = -Infinity;
   #isFlushing = false;
   #endPause = () => {};
 
@@ -143,8 +143,8 @@ class Recorder implements EventRecorder {
   ) {
     this.#queuedMax = deps.queuedEventsMax ?? Math.min(seriesMax, limits.maxQueuedEvents);
     this.#series = new BoundedMap(seriesMax);
-    this.#similar = new BoundedMap(seriesMax);
-    this.#tokens = new BoundedMap(seriesMax);
+    this.#similarEvents = new BoundedMap(seriesMax);
+    this.#tokenBuckets = new BoundedMap(seriesMax);
     this.#source = source;
     this.#deps = deps;
   }
@@ -189,12 +189,12 @@ class Recorder implements EventRecorder {
     const { clock, gatherMs = 0 } = this.#deps;
     try {
       while (this.#queue.size > 0) {
-        const waitMs = this.#gatherUntil - clock.monotonic();
+        const waitMs = this.#batchUntil - clock.monotonic();
         if (waitMs > 0 && !this.#isFlushing && this.#queue.size < limits.maxConcurrentEvents) await this.#pause(waitMs);
-        const round = this.#takeRound();
+        const batch = this.#takeBatch();
         const hasBacklog = this.#queue.size > 0;
-        this.#gatherUntil = hasBacklog ? -Infinity : clock.monotonic() + gatherMs;
-        await Promise.all(round.map((pending) => this.#write(pending)));
+        this.#batchUntil = hasBacklog ? -Infinity : clock.monotonic() + gatherMs;
+        await Promise.all(batch.map((pending) => this.#write(pending)));
       }
     } finally {
       this.#writing = false;
@@ -214,8 +214,8 @@ class Recorder implements EventRecorder {
   }
 
   /** Dequeues a batch with at most one Event per object, which preserves each object's order and counts. */
-  #takeRound(): Pending[] {
-    const round: Pending[] = [];
+  #takeBatch(): PendingEvent[] {
+    const round: PendingEvent[] = [];
     const objects = new Set<string>();
     while (round.length < limits.maxConcurrentEvents) {
       const next = this.#queue.at(0);
@@ -231,26 +231,26 @@ class Recorder implements EventRecorder {
   #admit(object: ObjectReference, subject: string): boolean {
     const now = this.#deps.clock.monotonic();
     const key = `${identify(object)} ${subject}`;
-    const bucket = this.#tokens.get(key) ?? { tokens: limits.eventBurst, at: now };
+    const bucket = this.#tokenBuckets.get(key) ?? { tokens: limits.eventBurst, at: now };
     bucket.tokens = Math.min(limits.eventBurst, bucket.tokens + (now - bucket.at) / limits.eventRefillMs);
     bucket.at = now;
-    this.#tokens.set(key, bucket);
+    this.#tokenBuckets.set(key, bucket);
     if (bucket.tokens < 1) return false;
     bucket.tokens -= 1;
     return true;
   }
 
-  async #write(pending: Pending): Promise<void> {
+  async #write(pending: PendingEvent): Promise<void> {
     const { log, random, timers } = this.#deps;
     const group = [identify(pending.object), pending.object.fieldPath ?? "", pending.type, pending.reason].join("\n");
-    const key = this.#combine(group, pending);
+    const key = this.#aggregate(group, pending);
     for (let tries = 1; !this.#stop.signal.aborted; tries++) {
       try {
         return await this.#writeOnce(key, pending);
       } catch (error) {
         // Do not retry permanent errors (4xx other than 429), such as a terminating namespace.
-        const final = error instanceof ApiError && error.code !== 429 && error.code < 500;
-        if (final || tries >= limits.maxEventTries) {
+        const isPermanent = error instanceof ApiError && error.code !== 429 && error.code < 500;
+        if (isPermanent || tries >= limits.maxEventTries) {
           this.#dropped++;
           log.debug("cannot write an Event", { reason: pending.reason, error: String(error) });
           return;
@@ -261,13 +261,13 @@ class Recorder implements EventRecorder {
   }
 
   /** Returns the Event's series key. Too many distinct messages for one reason merge into a combined series. */
-  #combine(group: string, pending: Pending): string {
+  #aggregate(group: string, pending: PendingEvent): string {
     const now = this.#deps.clock.monotonic();
-    let similar = this.#similar.get(group);
+    let similar = this.#similarEvents.get(group);
     if (similar === undefined || now - similar.since > limits.similarEventsWindowMs) {
       similar = { messages: new Set(), since: now };
     }
-    this.#similar.set(group, similar);
+    this.#similarEvents.set(group, similar);
     if (similar.messages.size < limits.maxSimilarEvents || similar.messages.has(pending.message)) {
       similar.messages.add(pending.message);
       return `${group}\n${pending.message}`;
@@ -276,7 +276,7 @@ class Recorder implements EventRecorder {
     return `${group}\n(combined)`;
   }
 
-  async #writeOnce(key: string, pending: Pending): Promise<void> {
+  async #writeOnce(key: string, pending: PendingEvent): Promise<void> {
     const { client } = this.#deps;
     const time = formatTime(pending.at);
     const series = this.#series.get(key);
@@ -326,9 +326,9 @@ class Recorder implements EventRecorder {
 /** A map that evicts the least recently written entry when it exceeds `bound` entries. */
 class BoundedMap<V> {
   readonly #entries = new Map<string, V>();
-  readonly #bound: number;
+  readonly #maxSize: number;
   constructor(bound: number) {
-    this.#bound = bound;
+    this.#maxSize = bound;
   }
   get(key: string): V | undefined {
     return this.#entries.get(key);
@@ -336,7 +336,7 @@ class BoundedMap<V> {
   set(key: string, value: V): void {
     this.#entries.delete(key);
     this.#entries.set(key, value);
-    if (this.#entries.size > this.#bound) {
+    if (this.#entries.size > this.#maxSize) {
       for (const oldest of this.#entries.keys()) {
         this.#entries.delete(oldest);
         break;

@@ -62,25 +62,25 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #hasSynced = false;
   #resourceVersion = "";
   /** Whether the next attempt must start with a full list. */
-  #listNext = true;
+  #needsRelist = true;
   #watchList: boolean;
   #failures = 0;
-  #gatherMs: number | undefined;
+  #batchWindowMs: number | undefined;
   /** Changes since `#countedSince`, for `busyGatherMs`. */
   #changes = 0;
   #countedSince = -Infinity;
   /** Aborted to make the current watch reconnect. */
   #reopen = new AbortController();
-  readonly #waiting = new Set<{ readonly version: string; readonly resolve: () => void }>();
+  readonly #versionWaiters = new Set<{ readonly version: string; readonly resolve: () => void }>();
 
   constructor(client: RestClient, info: ResourceInfo, options: InformerOptions<T>, deps: InformerDeps) {
     this.#client = client;
     this.#info = info;
     this.#options = options;
     this.#deps = deps;
-    this.#cache = new ObjectCache<T>(options.indexers ?? {}, (object, error) => this.#failed(object, error));
+    this.#cache = new ObjectCache<T>(options.indexers ?? {}, (object, error) => this.#reportFailure(object, error));
     this.#watchList = options.watchList ?? false;
-    this.#gatherMs = options.gatherMs;
+    this.#batchWindowMs = options.gatherMs;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.synced = promise;
     this.#resolveSynced = resolve;
@@ -125,12 +125,12 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     this.#stop.abort();
     this.#recorder?.stop();
     this.#reopen.abort();
-    for (const { resolve } of this.#waiting) resolve();
+    for (const { resolve } of this.#versionWaiters) resolve();
   }
 
   pace(gatherMs: number): void {
-    if (gatherMs === this.#gatherMs) return;
-    this.#gatherMs = gatherMs;
+    if (gatherMs === this.#batchWindowMs) return;
+    this.#batchWindowMs = gatherMs;
     // Do not interrupt the initial sync. The next watch will use the new delay.
     if (this.#hasSynced) this.#reopen.abort();
   }
@@ -142,7 +142,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   async reaches(version: string): Promise<boolean> {
-    if (!this.#listNext && !atLeast(this.#resourceVersion, version)) this.#reopen.abort();
+    if (!this.#needsRelist && !atLeast(this.#resourceVersion, version)) this.#reopen.abort();
     await this.#waitFor(version);
     return atLeast(this.#resourceVersion, version);
   }
@@ -153,13 +153,13 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       const waiter = {
         version,
         resolve: () => {
-          this.#waiting.delete(waiter);
+          this.#versionWaiters.delete(waiter);
           timer.cancel();
           resolve();
         },
       };
       const timer = this.#deps.timers.schedule(limits.catchUpMs, waiter.resolve);
-      this.#waiting.add(waiter);
+      this.#versionWaiters.add(waiter);
     });
   }
 
@@ -173,10 +173,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   /** Records that the cache is current up to `version`. Waiters resume after the handlers have run. */
-  #reached(version: string | undefined): void {
+  #advanceVersion(version: string | undefined): void {
     if (version === undefined) return;
     this.#resourceVersion = version;
-    for (const waiter of this.#waiting) if (atLeast(version, waiter.version)) waiter.resolve();
+    for (const waiter of this.#versionWaiters) if (atLeast(version, waiter.version)) waiter.resolve();
   }
 
   async #run(): Promise<void> {
@@ -186,11 +186,11 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       const startedAt = clock.monotonic();
       let delayMs = 0;
       try {
-        if (this.#listNext && !this.#watchList) await this.#list();
+        if (this.#needsRelist && !this.#watchList) await this.#list();
         const reopened = await this.#watch();
         if (reopened) continue;
-        const brief = clock.monotonic() - startedAt < limits.briefWatchMs;
-        delayMs = brief ? this.#afterFailure(new WatchEndedEarly()) : random.next() * limits.rewatchJitterMs;
+        const isShortWatch = clock.monotonic() - startedAt < limits.briefWatchMs;
+        delayMs = isShortWatch ? this.#afterFailure(new WatchEndedEarly()) : random.next() * limits.rewatchJitterMs;
       } catch (error) {
         if (signal.aborted) return;
         if (clock.monotonic() - startedAt > limits.reflectorBackoffResetMs) this.#failures = 0;
@@ -209,10 +209,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #afterFailure(error: unknown): number {
     this.#failures++;
     if (isExpired(error)) {
-      this.#listNext = true;
+      this.#needsRelist = true;
       // Relist immediately after the first 410, which is routine, but back off if it repeats.
       if (this.#failures === 1) return 0;
-    } else if (this.#watchList && this.#listNext && error instanceof ApiError && error.code < 429) {
+    } else if (this.#watchList && this.#needsRelist && error instanceof ApiError && error.code < 429) {
       // The server does not support sendInitialEvents, so fall back to listing.
       this.#watchList = false;
       return 0;
@@ -234,11 +234,11 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     // If the informer has stopped, abort the new controller too.
     if (this.#stop.signal.aborted) this.#reopen.abort();
     const { signal } = this.#reopen;
-    const initial = this.#listNext ? new Map<string, T>() : null;
+    const initial = this.#needsRelist ? new Map<string, T>() : null;
     const seconds = limits.watchTimeoutSecondsMin;
     const changes = this.#client.watch<T>(this.#info, {
       ...this.#selection(),
-      ...(this.#gatherMs === undefined ? {} : { gatherMs: this.#gatherMs }),
+      ...(this.#batchWindowMs === undefined ? {} : { gatherMs: this.#batchWindowMs }),
       ...(initial === null
         ? { resourceVersion: this.#resourceVersion }
         : { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" }),
@@ -246,14 +246,14 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       timeoutSeconds: seconds + this.#deps.random.int(seconds),
       signal,
     });
-    let collecting = initial;
+    let initialObjects = initial;
     for await (const change of changes) {
       if (this.#stop.signal.aborted) return true;
       if (change.type === "ERROR") throw errorFromBody(change.object.code ?? 500, { ...change.object, kind: "Status" });
-      if (collecting === null) this.#apply(change);
-      else if (collect(collecting, change)) {
-        this.#replace([...collecting.values()], change.object.metadata?.resourceVersion ?? "");
-        collecting = null;
+      if (initialObjects === null) this.#apply(change);
+      else if (collect(initialObjects, change)) {
+        this.#replace([...initialObjects.values()], change.object.metadata?.resourceVersion ?? "");
+        initialObjects = null;
       }
     }
     return signal.aborted;
@@ -263,20 +263,20 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     this.#failures = 0;
     const version = change.object.metadata?.resourceVersion;
     if (change.type === "BOOKMARK") {
-      this.#reached(version);
+      this.#advanceVersion(version);
       return;
     }
-    this.#followRate();
+    this.#adaptBatchWindow();
     const key = keyOf(change.object);
     const object = this.#transform(change.object);
     if (change.type === "DELETED") {
       const old = this.#cache.delete(key);
-      this.#reached(version);
+      this.#advanceVersion(version);
       if (old !== undefined) this.#notify({ deleted: object });
       return;
     }
     const notify = this.#put(key, object);
-    this.#reached(version);
+    this.#advanceVersion(version);
     for (const each of notify) this.#notify(each);
   }
 
@@ -284,7 +284,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
    * Adapts the batching delay to the event rate, at most once a second and with hysteresis, since each change reopens
    * the watch.
    */
-  #followRate(): void {
+  #adaptBatchWindow(): void {
     const { gatherMs = 0, busyGatherMs } = this.#options;
     if (busyGatherMs === undefined) return;
     this.#changes++;
@@ -299,24 +299,24 @@ class Reflector<T extends KubeObject> implements Informer<T> {
 
   /** Replaces the cache contents with a full list, and only then notifies handlers of the differences. */
   #replace(items: readonly T[], resourceVersion: string): void {
-    const gone = new Set(this.#cache.keys());
+    const staleKeys = new Set(this.#cache.keys());
     const notifications: Notification<T>[] = [];
     const puts: Notification<T>[] = [];
     for (const item of items) {
       const key = keyOf(item);
-      gone.delete(key);
+      staleKeys.delete(key);
       const old = this.#cache.get(key);
       const same = old !== undefined && old.metadata?.uid === item.metadata?.uid &&
         old.metadata?.resourceVersion === item.metadata?.resourceVersion;
       if (!same) puts.push(...this.#put(key, this.#transform(item)));
     }
-    for (const key of gone) {
+    for (const key of staleKeys) {
       const old = this.#cache.delete(key);
       if (old !== undefined) notifications.push({ deleted: old });
     }
     notifications.push(...puts);
-    this.#reached(resourceVersion);
-    this.#listNext = false;
+    this.#advanceVersion(resourceVersion);
+    this.#needsRelist = false;
     for (const each of notifications) this.#notify(each);
     if (!this.#hasSynced) {
       this.#hasSynced = true;
@@ -337,7 +337,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     try {
       return this.#options.transform === undefined ? object : this.#options.transform(object);
     } catch (error) {
-      this.#failed(object, error);
+      this.#reportFailure(object, error);
       return object;
     }
   }
@@ -352,11 +352,14 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       else if ("added" in change) handlers.added?.(change.added);
       else handlers.deleted?.(change.deleted);
     } catch (error) {
-      this.#failed("updated" in change ? change.updated : "added" in change ? change.added : change.deleted, error);
+      this.#reportFailure(
+        "updated" in change ? change.updated : "added" in change ? change.added : change.deleted,
+        error,
+      );
     }
   }
 
-  #failed(object: Readonly<T>, error: unknown): void {
+  #reportFailure(object: Readonly<T>, error: unknown): void {
     if (this.#stop.signal.aborted) return;
     const recorder = this.#recorder ??= createEventRecorder({ component: "informer" }, {
       ...this.#deps,

@@ -116,7 +116,7 @@ class Election implements LeaderElection {
   /** The latest observed Lease, and the monotonic time at which that version was first seen. */
   #observed: LeaseObject | null = null;
   #observedAt = 0;
-  #announced = "";
+  #announcedLeader = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
   /** Interrupts the current sleep. */
@@ -148,7 +148,7 @@ class Election implements LeaderElection {
   }
 
   get leader(): string {
-    return this.#announced;
+    return this.#announcedLeader;
   }
 
   async stop(): Promise<void> {
@@ -202,9 +202,9 @@ class Election implements LeaderElection {
       await this.#sleep(failed ? retryPeriodMs / 4 : periodMs, true);
       if (this.#stop.signal.aborted) break;
       const startedAt = clock.monotonic();
-      const left = renewedAt + renewDeadlineMs - startedAt;
-      if (left <= 0 || this.#heldByOtherForMs() > 0) break;
-      failed = !(await within(this.#deps.timers, this.#tryAcquireOrRenew(), left) ?? false);
+      const remainingMs = renewedAt + renewDeadlineMs - startedAt;
+      if (remainingMs <= 0 || this.#heldByOtherForMs() > 0) break;
+      failed = !(await withTimeout(this.#deps.timers, this.#tryAcquireOrRenew(), remainingMs) ?? false);
       if (!failed) renewedAt = startedAt;
       else if (clock.monotonic() - renewedAt >= renewDeadlineMs) break;
     }
@@ -213,7 +213,7 @@ class Election implements LeaderElection {
     leadership.abort();
     log.info("stopped leading", { lease: name, identity });
     this.#config.onStoppedLeading?.();
-    if (this.#stop.signal.aborted) await within(this.#deps.timers, this.#release(), renewDeadlineMs);
+    if (this.#stop.signal.aborted) await withTimeout(this.#deps.timers, this.#release(), renewDeadlineMs);
   }
 
   /** Makes one attempt to acquire or renew the Lease, and returns whether it succeeded. Never rejects. */
@@ -222,14 +222,16 @@ class Election implements LeaderElection {
     const { namespace, name, identity } = this.#config;
     try {
       // Use the cached Lease first. If it is stale, the update fails with a conflict.
-      const known = this.#observed ?? await this.#read();
+      const currentLease = this.#observed ?? await this.#read();
       if (this.#heldByOtherForMs() > 0) return false;
-      if (known === null) {
-        const fresh = { metadata: { name, namespace }, spec: this.#spec(null, clock.now()) };
-        this.#observe(await client.create<LeaseObject>(leases, fresh));
+      if (currentLease === null) {
+        const newLease = { metadata: { name, namespace }, spec: this.#spec(null, clock.now()) };
+        this.#observe(await client.create<LeaseObject>(leases, newLease));
         return true;
       }
-      this.#observe(await client.update<LeaseObject>(leases, { ...known, spec: this.#spec(known, clock.now()) }));
+      this.#observe(
+        await client.update<LeaseObject>(leases, { ...currentLease, spec: this.#spec(currentLease, clock.now()) }),
+      );
       return this.#observed?.spec?.holderIdentity === identity;
     } catch (error) {
       log.debug("cannot acquire the Lease", { lease: name, error: String(error) });
@@ -280,8 +282,8 @@ class Election implements LeaderElection {
     this.#observed = lease;
     this.#observedAt = this.#deps.clock.monotonic();
     const holder = lease.spec?.holderIdentity ?? "";
-    if (holder !== "" && holder !== this.#announced) this.#config.onNewLeader?.(holder);
-    if (holder !== "") this.#announced = holder;
+    if (holder !== "" && holder !== this.#announcedLeader) this.#config.onNewLeader?.(holder);
+    if (holder !== "") this.#announcedLeader = holder;
     // A renewal only extends the expiry, so wake the candidate only when the holder changes or is empty.
     if (holder === "" || holder !== before?.spec?.holderIdentity) this.#wake();
   }
@@ -293,14 +295,14 @@ class Election implements LeaderElection {
 
   #spec(known: LeaseObject | null, now: number): NonNullable<LeaseObject["spec"]> {
     const { identity, leaseDurationMs } = this.#config;
-    const mine = known?.spec?.holderIdentity === identity;
+    const isHolder = known?.spec?.holderIdentity === identity;
     const transitions = known?.spec?.leaseTransitions ?? 0;
     return {
       holderIdentity: identity,
       leaseDurationSeconds: Math.max(1, Math.ceil(leaseDurationMs / 1000)),
-      acquireTime: mine && known?.spec?.acquireTime !== undefined ? known.spec.acquireTime : formatMicroTime(now),
+      acquireTime: isHolder && known?.spec?.acquireTime !== undefined ? known.spec.acquireTime : formatMicroTime(now),
       renewTime: formatMicroTime(now),
-      leaseTransitions: known === null || mine ? transitions : transitions + 1,
+      leaseTransitions: known === null || isHolder ? transitions : transitions + 1,
     };
   }
 
@@ -339,7 +341,7 @@ function isOlder(a: LeaseObject, b: LeaseObject): boolean {
 }
 
 /** Resolves to the result of `work`, or to undefined after `limitMs`. */
-async function within<T>(timers: Timers, work: Promise<T>, limitMs: number): Promise<T | undefined> {
+async function withTimeout<T>(timers: Timers, work: Promise<T>, limitMs: number): Promise<T | undefined> {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const timer = timers.schedule(limitMs, () => resolve(undefined));
   try {

@@ -50,10 +50,10 @@ interface Call {
 export function createRestClient(transport: Transport, options: RestOptions): RestClient {
   let codec: Promise<MsgpackCodec> | null = null;
   const msgpack = () => codec ??= loadMsgpack();
-  const wanted = (options.encoding === "msgpack" ? msgpackType : jsonType) +
+  const mediaType = (options.encoding === "msgpack" ? msgpackType : jsonType) +
     (options.unmanaged === true ? ";drop=metadata.managedFields" : "");
-  const accept = options.encoding === "msgpack" ? `${wanted}, ${jsonType};q=0.9` : wanted;
-  const acceptWatch = options.encoding === "msgpack" ? `${wanted};stream=watch, ${jsonType};q=0.9` : wanted;
+  const accept = options.encoding === "msgpack" ? `${mediaType}, ${jsonType};q=0.9` : mediaType;
+  const acceptWatch = options.encoding === "msgpack" ? `${mediaType};stream=watch, ${jsonType};q=0.9` : mediaType;
 
   async function decode(response: Response): Promise<unknown> {
     const bytes = await wholeBody(response);
@@ -126,14 +126,14 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       const list = await call("GET", pathOf(info, listOptions.namespace) + queryOf(listOptions, false)) as Partial<
         ObjectList<T>
       >;
-      return { items: (list.items ?? []).map((item) => typed(info, item)), metadata: list.metadata ?? {} };
+      return { items: (list.items ?? []).map((item) => withTypeMeta(info, item)), metadata: list.metadata ?? {} };
     },
     async create<T extends KubeObject>(info: ResourceInfo, object: T): Promise<T> {
-      return await call("POST", pathOf(info, object.metadata?.namespace), { body: typed(info, object) }) as T;
+      return await call("POST", pathOf(info, object.metadata?.namespace), { body: withTypeMeta(info, object) }) as T;
     },
     async update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
       const path = pathOf(info, object.metadata?.namespace, object.metadata?.name, subresource);
-      return await call("PUT", path, { body: typed(info, object) }) as T;
+      return await call("PUT", path, { body: withTypeMeta(info, object) }) as T;
     },
     async patch<T extends KubeObject>(
       info: ResourceInfo,
@@ -178,7 +178,7 @@ function isMsgpack(response: Response): boolean {
 }
 
 /** Fills in apiVersion and kind, which list items do not have. */
-function typed<T extends KubeObject>(info: ResourceInfo, object: T): T {
+function withTypeMeta<T extends KubeObject>(info: ResourceInfo, object: T): T {
   if (object.apiVersion !== undefined && object.kind !== undefined) return object;
   return { ...object, apiVersion: apiVersionOf(info), kind: info.kind };
 }

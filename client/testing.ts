@@ -17,7 +17,7 @@ export const silentLog: Log = {
   with: () => silentLog,
 };
 
-interface Recorded {
+interface RecordedChange {
   readonly version: number;
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
   readonly object: KubeObject;
@@ -45,8 +45,8 @@ export interface FakeApi {
  */
 export function createFakeApi(deps: { clock: Clock }): FakeApi {
   const tables = new Map<string, Map<string, KubeObject>>();
-  const history = new Map<string, Recorded[]>();
-  const wakers = new Set<(event: "change" | "disconnect" | "bookmark") => void>();
+  const history = new Map<string, RecordedChange[]>();
+  const watchListeners = new Set<(event: "change" | "disconnect" | "bookmark") => void>();
   const calls: string[] = [];
   let version = 1;
   let compacted = 0;
@@ -57,13 +57,13 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     tables.set(info.type, table);
     return table;
   };
-  const record = (info: ResourceInfo, type: Recorded["type"], object: KubeObject) => {
+  const record = (info: ResourceInfo, type: RecordedChange["type"], object: KubeObject) => {
     const list = history.get(info.type) ?? [];
     list.push({ version, type, object: structuredClone(object) });
     history.set(info.type, list);
-    for (const wake of [...wakers]) wake("change");
+    for (const wake of [...watchListeners]) wake("change");
   };
-  const enter = (verb: string, info: ResourceInfo, name: string) => {
+  const recordCall = (verb: string, info: ResourceInfo, name: string) => {
     calls.push(`${verb} ${info.resource}${name === "" ? "" : ` ${name}`}`);
     const error = api.intercept(verb, info, name);
     if (error !== null) throw error;
@@ -74,9 +74,9 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     return object;
   };
   const write = (info: ResourceInfo, old: KubeObject, next: KubeObject, specChanged: boolean) => {
-    const unstamped = (object: KubeObject) =>
+    const withoutVersion = (object: KubeObject) =>
       JSON.stringify({ ...object, metadata: { ...object.metadata, resourceVersion: "" } });
-    if (unstamped(old) === unstamped(next)) return old;
+    if (withoutVersion(old) === withoutVersion(next)) return old;
     version++;
     next.metadata = { ...next.metadata, resourceVersion: String(version) };
     if (specChanged) next.metadata.generation = (old.metadata?.generation ?? 0) + 1;
@@ -118,11 +118,11 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
   const client: RestClient = {
     async get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string) {
       const key = keyOf({ metadata: { name, ...(namespace === undefined ? {} : { namespace }) } });
-      enter("get", info, key);
+      recordCall("get", info, key);
       return structuredClone(find(info, key)) as T;
     },
     async list<T extends KubeObject>(info: ResourceInfo, options: ListOptions = {}) {
-      enter("list", info, "");
+      recordCall("list", info, "");
       const items = [...tableOf(info).values()].filter((object) => selects(options, object));
       return { items: structuredClone(items) as T[], metadata: { resourceVersion: String(version) } };
     },
@@ -132,7 +132,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
       copy.metadata = { ...copy.metadata };
       copy.metadata.name ??= `${copy.metadata.generateName ?? ""}${suffix}`;
       const key = keyOf(copy);
-      enter("create", info, key);
+      recordCall("create", info, key);
       if (tableOf(info).has(key)) throw alreadyExists(info, copy.metadata.name);
       version++;
       copy.metadata.uid = `uid-${++uids}`;
@@ -145,7 +145,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     },
     async update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string) {
       const key = keyOf(object);
-      enter(subresource === undefined ? "update" : `update/${subresource}`, info, key);
+      recordCall(subresource === undefined ? "update" : `update/${subresource}`, info, key);
       const old = find(info, key);
       const expected = object.metadata?.resourceVersion;
       if (expected !== undefined && expected !== old.metadata?.resourceVersion) throw conflict(info, key);
@@ -166,7 +166,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
       patch: unknown,
     ) {
       const key = keyOf({ metadata: target });
-      enter(target.subresource === undefined ? "patch" : `patch/${target.subresource}`, info, key);
+      recordCall(target.subresource === undefined ? "patch" : `patch/${target.subresource}`, info, key);
       const old = find(info, key);
       const expected = fields(fields(patch)["metadata"])["resourceVersion"];
       if (expected !== undefined && expected !== old.metadata?.resourceVersion) throw conflict(info, key);
@@ -176,11 +176,11 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     },
     async delete(info, name, namespace, options = {}) {
       const key = keyOf({ metadata: { name, ...(namespace === undefined ? {} : { namespace }) } });
-      enter("delete", info, key);
+      recordCall("delete", info, key);
       remove(info, key, options);
     },
     async deleteCollection(info, options) {
-      enter("deletecollection", info, options.namespace ?? "");
+      recordCall("deletecollection", info, options.namespace ?? "");
       for (const [key, object] of [...tableOf(info)]) if (selects(options, object)) remove(info, key, options);
     },
     async bind(namespace, name, _uid, nodeName) {
@@ -198,20 +198,20 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     info: ResourceInfo,
     options: WatchOptions,
   ): AsyncGenerator<WatchChange<T>> {
-    enter("watch", info, options.resourceVersion ?? "");
+    recordCall("watch", info, options.resourceVersion ?? "");
     let seen = Number(options.resourceVersion ?? "0");
     if (seen < compacted) throw expired(`too old resource version: ${seen} (${compacted})`);
     let broken = false;
     // Like the real server, send an immediate bookmark to a watch that sets `gatherMs`.
-    let marks = options.gatherMs === undefined ? 0 : 1;
+    let pendingBookmarks = options.gatherMs === undefined ? 0 : 1;
     let wakeUp: () => void = () => {};
     const wake = (event: "change" | "disconnect" | "bookmark") => {
       if (event === "disconnect") broken = true;
-      if (event === "bookmark") marks++;
+      if (event === "bookmark") pendingBookmarks++;
       wakeUp();
     };
     const onAbort = () => wakeUp();
-    wakers.add(wake);
+    watchListeners.add(wake);
     options.signal?.addEventListener("abort", onAbort, { once: true });
     try {
       while (!options.signal?.aborted) {
@@ -220,14 +220,14 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
         if (next !== undefined) {
           seen = next.version;
           if (selects(options, next.object)) yield { type: next.type, object: structuredClone(next.object) as T };
-        } else if (marks > 0) {
-          marks--;
+        } else if (pendingBookmarks > 0) {
+          pendingBookmarks--;
           seen = Math.max(seen, version);
           yield { type: "BOOKMARK", object: { metadata: { resourceVersion: String(seen) } } as T };
         } else await new Promise<void>((resolve) => wakeUp = resolve);
       }
     } finally {
-      wakers.delete(wake);
+      watchListeners.delete(wake);
       options.signal?.removeEventListener("abort", onAbort);
     }
   }
@@ -237,8 +237,8 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     calls,
     intercept: () => null,
     objects: <T extends KubeObject>(info: ResourceInfo) => structuredClone([...tableOf(info).values()]) as T[],
-    disconnect: () => [...wakers].forEach((wake) => wake("disconnect")),
-    bookmark: () => [...wakers].forEach((wake) => wake("bookmark")),
+    disconnect: () => [...watchListeners].forEach((wake) => wake("disconnect")),
+    bookmark: () => [...watchListeners].forEach((wake) => wake("bookmark")),
     compact() {
       compacted = version;
       history.clear();

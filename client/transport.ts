@@ -137,7 +137,7 @@ class EndpointPool {
 
   async request(path: string, init: RequestParts): Promise<Response> {
     for (let retries = 0;; retries++) {
-      const response = await this.#fromAny(path, init);
+      const response = await this.#requestWithFailover(path, init);
       const waitMs = retryAfterMs(response);
       if (waitMs === null || retries >= limits.maxThrottleRetries) return response;
       await response.body?.cancel();
@@ -148,8 +148,8 @@ class EndpointPool {
   }
 
   /** Tries the endpoints in order and returns the first response. */
-  async #fromAny(path: string, init: RequestParts): Promise<Response> {
-    const repeatable = init.method === "GET" || init.method === "HEAD";
+  async #requestWithFailover(path: string, init: RequestParts): Promise<Response> {
+    const isIdempotent = init.method === "GET" || init.method === "HEAD";
     let failure: unknown;
     let allNotSent = true;
     for (const index of this.#order()) {
@@ -157,7 +157,7 @@ class EndpointPool {
       if (this.#closed) throw new TransportError("notSent", "The transport is closed");
       const endpoint = must(this.#endpoints[index], "endpoint index in range");
       try {
-        const response = await this.#fromOne(endpoint, path, init);
+        const response = await this.#requestEndpoint(endpoint, path, init);
         endpoint.deadUntil = -Infinity;
         endpoint.lastHeard = this.#deps.clock.monotonic();
         this.#current = index;
@@ -170,10 +170,10 @@ class EndpointPool {
         const notSent = wasNotSent(error);
         allNotSent &&= notSent;
         this.#deps.log.debug("apiserver did not respond", { endpoint: endpoint.url, notSent, error: String(error) });
-        if (!notSent && !repeatable) break;
+        if (!notSent && !isIdempotent) break;
       }
     }
-    const outcome = allNotSent || repeatable ? "notSent" : "unknown";
+    const outcome = allNotSent || isIdempotent ? "notSent" : "unknown";
     throw new TransportError(
       outcome,
       outcome === "unknown"
@@ -196,19 +196,19 @@ class EndpointPool {
     if (this.#endpoints.length > 0) this.#current = (this.#current + 1) % this.#endpoints.length;
   }
 
-  async #fromOne(endpoint: Endpoint, path: string, init: RequestParts): Promise<Response> {
+  async #requestEndpoint(endpoint: Endpoint, path: string, init: RequestParts): Promise<Response> {
     const stream = init.stream === true;
     const watch = stream ? this.#watchClient(endpoint) : null;
     const client = watch?.client ?? (endpoint.unary ??= this.#client());
     const controller = new AbortController();
     const timeoutMs = stream ? limits.watchOpenTimeoutMs : this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
-    const giveUp = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
+    const onTimeout = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
     // If failover is possible, probe the endpoint to distinguish a slow request from a dead apiserver.
     const probeMs = this.#endpoints.length > 1 ? Math.min(limits.watchProbePeriodMs, timeoutMs) : timeoutMs;
     let timer = this.#deps.timers.schedule(probeMs, () => {
       if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
-      if (probeMs === timeoutMs) giveUp();
-      else timer = this.#deps.timers.schedule(timeoutMs - probeMs, giveUp);
+      if (probeMs === timeoutMs) onTimeout();
+      else timer = this.#deps.timers.schedule(timeoutMs - probeMs, onTimeout);
     });
     const onAbort = () => controller.abort(init.signal?.reason);
     init.signal?.addEventListener("abort", onAbort, { once: true });
@@ -276,7 +276,7 @@ class EndpointPool {
       controller.signal.removeEventListener("abort", onAbort);
       release();
     };
-    const passed = new ReadableStream<Uint8Array>({
+    const proxiedBody = new ReadableStream<Uint8Array>({
       async pull(sink) {
         try {
           const { done, value } = await reader.read();
@@ -299,7 +299,7 @@ class EndpointPool {
         await reader.cancel(reason).catch(() => {});
       },
     }, { highWaterMark: 0 });
-    return new Response(passed, { status: response.status, headers: response.headers });
+    return new Response(proxiedBody, { status: response.status, headers: response.headers });
   }
 
   #client(): HttpClient {
@@ -347,8 +347,8 @@ class EndpointPool {
       this.#probeTimer = null;
       const now = this.#deps.clock.monotonic();
       for (const endpoint of this.#endpoints) {
-        const silent = now - endpoint.lastHeard >= limits.watchProbePeriodMs;
-        if (endpoint.openWatches > 0 && silent && !endpoint.probing) void this.#probe(endpoint);
+        const isSilent = now - endpoint.lastHeard >= limits.watchProbePeriodMs;
+        if (endpoint.openWatches > 0 && isSilent && !endpoint.probing) void this.#probe(endpoint);
       }
       if (this.#endpoints.some((each) => each.openWatches > 0)) this.#scheduleProbe();
     });

@@ -67,9 +67,9 @@ class Queue<K> implements WorkQueue<K> {
   readonly #waiters = new Deque<(key: K | undefined) => void>();
   readonly #delayed = new Map<K, { at: number; timer: Timer }>();
   readonly #failures = new Map<K, number>();
-  #down = false;
+  #isShutDown = false;
   /** Keys handed out since `#nextTurn` last fired. */
-  #served = 0;
+  #dispatchedCount = 0;
   #nextTurn: Timer | null = null;
 
   constructor(deps: { readonly timers: Timers; readonly clock: Clock }, options: WorkQueueOptions) {
@@ -92,22 +92,22 @@ class Queue<K> implements WorkQueue<K> {
   }
 
   add(key: K): void {
-    if (this.#down || this.#dirty.has(key)) return;
+    if (this.#isShutDown || this.#dirty.has(key)) return;
     this.#dirty.set(key, this.#clock.monotonic());
     this.#metrics?.adds.add();
     if (this.#processing.has(key)) return;
     this.#queue.push(key);
-    this.#serve();
+    this.#dispatch();
   }
 
   addAfter(key: K, delayMs: number): void {
-    if (this.#down) return;
+    if (this.#isShutDown) return;
     if (delayMs <= 0) return this.add(key);
     const at = this.#clock.monotonic() + delayMs;
-    const waiting = this.#delayed.get(key);
-    if (waiting !== undefined) {
-      if (waiting.at <= at) return;
-      waiting.timer.cancel();
+    const existingDelay = this.#delayed.get(key);
+    if (existingDelay !== undefined) {
+      if (existingDelay.at <= at) return;
+      existingDelay.timer.cancel();
     }
     const timer = this.#timers.schedule(delayMs, () => {
       this.#delayed.delete(key);
@@ -119,7 +119,7 @@ class Queue<K> implements WorkQueue<K> {
   addRateLimited(key: K): void {
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, failures + 1);
-    if (!this.#down) this.#metrics?.retries.add();
+    if (!this.#isShutDown) this.#metrics?.retries.add();
     this.addAfter(key, backoffMs({ initialMs: this.#baseDelayMs, maxMs: this.#maxDelayMs }, failures));
   }
 
@@ -134,7 +134,7 @@ class Queue<K> implements WorkQueue<K> {
   get(): Promise<K | undefined> {
     const { promise, resolve } = Promise.withResolvers<K | undefined>();
     this.#waiters.push(resolve);
-    this.#serve();
+    this.#dispatch();
     return promise;
   }
 
@@ -144,22 +144,22 @@ class Queue<K> implements WorkQueue<K> {
     if (startedAt !== undefined) this.#metrics?.worked.observe((this.#clock.monotonic() - startedAt) / 1000);
     if (!this.#dirty.has(key)) return;
     this.#queue.push(key);
-    this.#serve();
+    this.#dispatch();
   }
 
   shutdown(): void {
-    this.#down = true;
+    this.#isShutDown = true;
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
     this.#nextTurn?.cancel();
-    this.#serve();
+    this.#dispatch();
   }
 
-  #serve(): void {
-    while (this.#waiters.size > 0 && (this.#down || this.#served < limits.keysPerTurn)) {
+  #dispatch(): void {
+    while (this.#waiters.size > 0 && (this.#isShutDown || this.#dispatchedCount < limits.keysPerTurn)) {
       const key = this.#queue.shift();
       if (key === undefined) {
-        if (this.#down) this.#waiters.shift()?.(undefined);
+        if (this.#isShutDown) this.#waiters.shift()?.(undefined);
         else return;
         continue;
       }
@@ -168,16 +168,16 @@ class Queue<K> implements WorkQueue<K> {
       this.#dirty.delete(key);
       this.#processing.set(key, now);
       this.#waiters.shift()?.(key);
-      this.#countServed();
+      this.#countDispatched();
     }
   }
 
   /** Starts the reset timer at half the limit, so that workers that yield for I/O are never throttled. */
-  #countServed(): void {
-    if (++this.#served !== limits.keysPerTurn / 2 || this.#down) return;
+  #countDispatched(): void {
+    if (++this.#dispatchedCount !== limits.keysPerTurn / 2 || this.#isShutDown) return;
     this.#nextTurn = this.#timers.schedule(0, () => {
-      this.#served = 0;
-      this.#serve();
+      this.#dispatchedCount = 0;
+      this.#dispatch();
     });
   }
 }

@@ -43,16 +43,16 @@ export function createWorkQueueMetrics(name: string, deps: { metrics: Metrics; c
   const depth = gauge("depth", "Keys that wait to be taken.");
   const unfinished = gauge("unfinished_work_seconds", "Seconds of work under way that work_duration has not seen yet.");
   const longest = gauge("longest_running_processor_seconds", "Seconds that the longest work under way has taken.");
-  let shown: QueueState | null = null;
+  let queueState: QueueState | null = null;
   metrics.onCollect(() => {
     const now = clock.monotonic();
     let sum = 0;
     let max = 0;
-    for (const startedAt of shown?.startedAt() ?? []) {
+    for (const startedAt of queueState?.startedAt() ?? []) {
       sum += now - startedAt;
       max = Math.max(max, now - startedAt);
     }
-    depth.set(shown?.length ?? 0);
+    depth.set(queueState?.length ?? 0);
     unfinished.set(sum / 1000);
     longest.set(max / 1000);
   });
@@ -61,6 +61,6 @@ export function createWorkQueueMetrics(name: string, deps: { metrics: Metrics; c
     retries: counter("retries_total", "Keys that were added again after a failure."),
     queued: histogram("queue_duration_seconds", "Seconds that keys waited to be taken."),
     worked: histogram("work_duration_seconds", "Seconds that the work on keys took."),
-    show: (state) => void (shown = state),
+    show: (state) => void (queueState = state),
   };
 }

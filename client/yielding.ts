@@ -15,29 +15,29 @@ import type { Transport } from "./types.ts";
  * ```
  */
 export function createYieldingLanes(inner: Transport): { readonly urgent: Transport; readonly yielding: Transport } {
-  const waiting = new Deque<() => void>();
-  const underWay = { urgent: 0, yielding: 0 };
+  const waiters = new Deque<() => void>();
+  const inFlight = { urgent: 0, yielding: 0 };
 
-  async function send(lane: keyof typeof underWay, ...request: Parameters<Transport>): Promise<Response> {
-    underWay[lane]++;
+  async function send(lane: keyof typeof inFlight, ...request: Parameters<Transport>): Promise<Response> {
+    inFlight[lane]++;
     try {
       return await inner(...request);
     } finally {
-      underWay[lane]--;
+      inFlight[lane]--;
       admit();
     }
   }
 
   function admit(): void {
-    const max = underWay.urgent > 0 ? maxYielding.beside : maxYielding.alone;
-    while (underWay.yielding < max && waiting.size > 0) waiting.shift()?.();
+    const max = inFlight.urgent > 0 ? maxYielding.beside : maxYielding.alone;
+    while (inFlight.yielding < max && waiters.size > 0) waiters.shift()?.();
   }
 
   return {
     urgent: (...request) => send("urgent", ...request),
     yielding: (...request) =>
       new Promise((resolve) => {
-        waiting.push(() => resolve(send("yielding", ...request)));
+        waiters.push(() => resolve(send("yielding", ...request)));
         admit();
       }),
   };

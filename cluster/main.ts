@@ -2,10 +2,10 @@
 
 /** Changes to the user's directory, because `deno task` runs commands in the directory of deno.json. */
 function enterCallersDirectory(): void {
-  const typedIn = Deno.env.get("INIT_CWD");
-  if (typedIn === undefined || `${Deno.cwd()}/` !== new URL("..", import.meta.url).pathname) return;
+  const invocationDirectory = Deno.env.get("INIT_CWD");
+  if (invocationDirectory === undefined || `${Deno.cwd()}/` !== new URL("..", import.meta.url).pathname) return;
   try {
-    Deno.chdir(typedIn);
+    Deno.chdir(invocationDirectory);
   } catch {
     // The directory is deleted or inaccessible, so no relative path can refer to it.
   }

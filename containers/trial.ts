@@ -5,7 +5,7 @@
 import { fromUtf8 } from "../base/bytes.ts";
 import type { Processes } from "../platform/mod.ts";
 import { bytesOfMountAttr } from "./launch/files.ts";
-import { Lists, type ListsPlatform } from "./launch/lists.ts";
+import { type ListsPlatform, SyscallListRunner } from "./launch/lists.ts";
 import { addNetworkCalls, openSockets } from "./launch/network.ts";
 import { beginList } from "./launch/state.ts";
 import { type LaunchError, type NetworkCall, sandboxNetworkFd } from "./launch/types.ts";
@@ -57,7 +57,7 @@ export async function tryContainers(platform: ListsPlatform, options: TrialOptio
         env: { PATH: wrapper.path },
       }),
   };
-  const lists = new Lists({ ...platform, processes }, directory, processor);
+  const lists = new SyscallListRunner({ ...platform, processes }, directory, processor);
   try {
     const child = await lists.start(trialList(wrapper !== undefined), directory);
     const [stderr] = await Promise.all([new Response(child.stderr).bytes(), child.stdout.cancel(), child.exited]);
@@ -104,9 +104,9 @@ function tryOverlay(steps: Steps, isRootless: boolean): void {
 /** In a user namespace the access-time flags must match those of the host's /proc. */
 function tryProc(steps: Steps): void {
   const [flags, noAccessTimes] = [MS.NOSUID | MS.NODEV | MS.NOEXEC, 1024];
-  const usual = steps.may("mount", "proc", "lower", "proc", flags, 0);
+  const defaultMount = steps.may("mount", "proc", "lower", "proc", flags, 0);
   steps.must(trialSteps.proc, "mount", "proc", "lower", "proc", flags | noAccessTimes, 0);
-  usual.next.zero = steps.may("getpid");
+  defaultMount.next.zero = steps.may("getpid");
 }
 
 function tryNetwork(steps: Steps): void {

@@ -23,7 +23,7 @@ export function accountTokenController(
   /** Deleted Secrets, kept until they have been removed from their account's list. */
   const deleted = new Map<string, Readonly<Secret>>();
 
-  async function issue({ metadata }: Readonly<Secret>, account: string): Promise<string> {
+  async function issueToken({ metadata }: Readonly<Secret>, account: string): Promise<string> {
     const { name, namespace = "", uid } = metadata ?? {};
     const spec = {
       expirationSeconds: limits.secretTokenSeconds,
@@ -39,11 +39,11 @@ export function accountTokenController(
     objects: secrets,
     keys: () => secrets.list().filter(isTokenSecret).map(keyOf),
     subscribe(enqueue) {
-      const wake = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));
+      const enqueueSecret = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));
       secrets.subscribe({ deleted: (secret) => isTokenSecret(secret) && deleted.set(keyOf(secret), secret) });
-      onAnyChange(secrets, wake);
+      onAnyChange(secrets, enqueueSecret);
       serviceAccounts.subscribe({
-        deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(wake),
+        deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(enqueueSecret),
       });
     },
     async sync(key, context) {
@@ -62,7 +62,7 @@ export function accountTokenController(
       if (!belongsTo(secret, account)) {
         return await context.execute(decide([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
       }
-      const token = secret.data?.["token"] ? {} : { token: await issue(secret, name) };
+      const token = secret.data?.["token"] ? {} : { token: await issueToken(secret, name) };
       await context.execute(fillSecret(secret, account, { "ca.crt": clusterCaPem, namespace, ...token }));
     },
   };

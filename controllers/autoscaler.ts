@@ -19,7 +19,7 @@ import {
   reportRound,
   withoutScale,
 } from "./core/autoscaler.ts";
-import { type ScalingHistory, shifted } from "./core/autoscaler_behavior.ts";
+import { type ScalingHistory, shiftHistory } from "./core/autoscaler_behavior.ts";
 import type { Problem } from "./core/autoscaler_replicas.ts";
 import { index, type Informers } from "./informers.ts";
 import { groupOf, isOf, readJson } from "./look_up.ts";
@@ -71,18 +71,22 @@ export function autoscalerController(informers: Informers, client: RestClient, p
       return { reason: "InvalidSelector", problem };
     }
     selectors.set(key, selector);
-    const own = selected(pods, scope.namespace, selector);
-    const rivals = autoscalers.byIndex(index.namespace, scope.namespace).map(keyOf).filter((other) => {
-      const theirs = selectors.get(other);
-      return theirs !== undefined && own.some(({ metadata }) => matchesSelector(theirs, metadata?.labels));
+    const selectedPods = selected(pods, scope.namespace, selector);
+    const conflictingAutoscalers = autoscalers.byIndex(index.namespace, scope.namespace).map(keyOf).filter((other) => {
+      const otherSelector = selectors.get(other);
+      return otherSelector !== undefined &&
+        selectedPods.some(({ metadata }) => matchesSelector(otherSelector, metadata?.labels));
     });
-    if (rivals.length > 1) {
+    if (conflictingAutoscalers.length > 1) {
       const problem = `pods by selector ${scope.selector} are controlled by multiple HPAs: [${
-        rivals.sort().join(" ")
+        conflictingAutoscalers.sort().join(" ")
       }]`;
       return { reason: "AmbiguousSelector", problem };
     }
-    return { pods: own, readings: await Promise.all(metrics.map((metric) => readMetric(client, metric, scope))) };
+    return {
+      pods: selectedPods,
+      readings: await Promise.all(metrics.map((metric) => readMetric(client, metric, scope))),
+    };
   }
 
   /**
@@ -118,13 +122,20 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     const measured = await measure(key, spec.metrics ?? [], { namespace, selector, resourceOf });
     const steady = histories.get(key);
     let round = planRound(
-      { spec, namespace, replicas, presentReplicas, measured, history: steady && shifted(steady, context.steppedMs) },
+      {
+        spec,
+        namespace,
+        replicas,
+        presentReplicas,
+        measured,
+        history: steady && shiftHistory(steady, context.steppedMs),
+      },
       context.now,
     );
     if (round.rescale !== undefined && !context.signal.aborted) {
       round = afterRescale(round, await rescale(target, round.rescale.to), context.now);
     }
-    histories.set(key, shifted(round.history, -context.steppedMs));
+    histories.set(key, shiftHistory(round.history, -context.steppedMs));
     return round;
   }
 

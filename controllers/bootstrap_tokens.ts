@@ -33,11 +33,11 @@ export function bootstrapSigner({ configMaps, secrets }: Informers): Controller 
     queueName: "bootstrap_signer_queue",
     keys: () => [clusterInfoKey],
     subscribe(enqueue) {
-      const ofToken = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(clusterInfoKey);
-      onLatest(secrets, ofToken, ofToken);
-      const ofInfo = (info: { metadata?: { namespace?: string; name?: string } }) =>
+      const onTokenChange = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(clusterInfoKey);
+      onLatest(secrets, onTokenChange, onTokenChange);
+      const onClusterInfoChange = (info: { metadata?: { namespace?: string; name?: string } }) =>
         `${info.metadata?.namespace}/${info.metadata?.name}` === clusterInfoKey && enqueue(clusterInfoKey);
-      onLatest(configMaps, ofInfo);
+      onLatest(configMaps, onClusterInfoChange);
     },
     async sync(key, context) {
       const info = configMaps.get(key);

@@ -39,16 +39,18 @@ export function certificateRequestController(
   async function approve(request: Request): Promise<Action | null> {
     const subject = await certificates.readRequest(requestPem(request));
     for (const approval of autoApprovals(request, subject)) {
-      if (await isAllowed(client, request, approval)) return condition(request, "approval", approved(approval));
+      if (await isAllowed(client, request, approval)) {
+        return condition(request, "approval", approvedCondition(approval));
+      }
     }
     return null;
   }
 
-  async function signed(request: Request, now: number): Promise<Action | null> {
+  async function signRequest(request: Request, now: number): Promise<Action | null> {
     const pem = requestPem(request);
     const problem = signerProblem(request, await certificates.readRequest(pem));
     if (problem === undefined) return null;
-    if (problem !== null) return condition(request, "status", failed(problem, now));
+    if (problem !== null) return condition(request, "status", failedCondition(problem, now));
     const certificate = await certificates.sign(authority, {
       requestPem: pem,
       usages: request.spec.usages ?? [],
@@ -67,7 +69,7 @@ export function certificateRequestController(
       case "pending":
         return await approve(request);
       case "approved":
-        return await signed(request, context.now);
+        return await signRequest(request, context.now);
       default:
         return null;
     }
@@ -115,17 +117,17 @@ async function isAllowed(client: RestClient, { spec }: Request, { subresource }:
       },
     },
   };
-  const answer: KubeObject & { status?: { allowed?: boolean } } = await client.create(subjectAccessReviews, review);
-  return answer.status?.allowed === true;
+  const response: KubeObject & { status?: { allowed?: boolean } } = await client.create(subjectAccessReviews, review);
+  return response.status?.allowed === true;
 }
 
 type Condition = NewCondition & { readonly lastUpdateTime?: string };
 
-function approved({ message }: AutoApproval): Condition {
+function approvedCondition({ message }: AutoApproval): Condition {
   return { type: "Approved", status: "True", reason: "AutoApproved", message };
 }
 
-function failed(message: string, now: number): Condition {
+function failedCondition(message: string, now: number): Condition {
   return {
     type: "Failed",
     status: "True",

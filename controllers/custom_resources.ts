@@ -16,13 +16,13 @@ export interface CustomInformers {
 }
 
 /** Runs an informer for each established CRD for as long as the CRD exists. */
-export function followDefinitions(
+export function watchDefinitions(
   definitions: Informer<CustomResourceDefinition>,
   inform: (info: ResourceInfo) => Informer<KubeObject>,
 ): CustomInformers {
   const watched = new Map<string, Watched>();
-  const begun: ((watched: Watched) => void)[] = [];
-  const ended: ((watched: Watched) => void)[] = [];
+  const watchListeners: ((watched: Watched) => void)[] = [];
+  const unwatchListeners: ((watched: Watched) => void)[] = [];
   let stopped = false;
 
   function follow(definition: Readonly<CustomResourceDefinition>): void {
@@ -33,7 +33,7 @@ export function followDefinitions(
     if (info === null) return;
     const added = { info, informer: inform(info) };
     watched.set(name, added);
-    for (const listener of begun) listener(added);
+    for (const listener of watchListeners) listener(added);
     added.informer.start();
   }
 
@@ -49,16 +49,16 @@ export function followDefinitions(
     updated: (_, definition) => follow(definition),
     deleted({ metadata }) {
       const known = forget(metadata?.name ?? "");
-      if (known !== undefined) { for (const listener of ended) listener(known); }
+      if (known !== undefined) { for (const listener of unwatchListeners) listener(known); }
     },
   });
   return {
     watched: () => [...watched.values()],
     onWatched(listener) {
-      begun.push(listener);
+      watchListeners.push(listener);
       for (const each of watched.values()) listener(each);
     },
-    onUndefined: (listener) => void ended.push(listener),
+    onUndefined: (listener) => void unwatchListeners.push(listener),
     stop() {
       stopped = true;
       for (const { informer } of watched.values()) informer.stop();

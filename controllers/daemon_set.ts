@@ -3,13 +3,13 @@ import type { DaemonSet, Node } from "../api/gen/types.ts";
 import { daemonSets as info } from "../api/resources.ts";
 import { keyOf } from "../client/mod.ts";
 import { revisionsViewOf } from "./controller_revision.ts";
-import { failedAgain, type FailedPod, isForgotten } from "./core/daemon_nodes.ts";
-import { type NodeEligibility, placementOf, verdictOn } from "./core/daemon_pods.ts";
+import { type FailedPod, isBackoffExpired, nextBackoff } from "./core/daemon_nodes.ts";
+import { eligibilityOf, type NodeEligibility, placementOf } from "./core/daemon_pods.ts";
 import { reconcileDaemonSet } from "./core/daemon_set.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
-import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
+import { claimable, ownerEnqueuer, watchOwned } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 /** The failed-pod back-off by node, for one generation of a DaemonSet. A new generation resets it. */
@@ -26,7 +26,7 @@ export function daemonSetController(informers: Informers): Controller {
     const of = `${metadata?.uid}/${status?.observedGeneration ?? 0}`;
     const known = failures.get(key);
     const nodes = known?.of === of ? known.nodes : new Map<string, FailedPod>();
-    for (const [name, failed] of nodes) if (isForgotten(failed, now)) nodes.delete(name);
+    for (const [name, failed] of nodes) if (isBackoffExpired(failed, now)) nodes.delete(name);
     failures.set(key, { of, nodes });
     return nodes;
   }
@@ -35,10 +35,10 @@ export function daemonSetController(informers: Informers): Controller {
     name: info.singular,
     forget: (key) => failures.delete(key),
     subscribe(enqueue) {
-      const wakeOwner = ownerEnqueuer(info.kind, daemonSets, enqueue);
-      followOwned(pods, wakeOwner);
-      followOwned(informers.controllerRevisions, wakeOwner);
-      followNodes(informers, enqueue);
+      const enqueueOwner = ownerEnqueuer(info.kind, daemonSets, enqueue);
+      watchOwned(pods, enqueueOwner);
+      watchOwned(informers.controllerRevisions, enqueueOwner);
+      watchNodes(informers, enqueue);
     },
     async reconcile(daemonSet, context, key) {
       const failed = failuresOf(key, daemonSet, context.now);
@@ -50,18 +50,18 @@ export function daemonSetController(informers: Informers): Controller {
         failed,
         burst: limits.burstDaemons,
       }, context.now);
-      for (const node of decision.failedOn) failed.set(node, failedAgain(failed.get(node), context.now));
+      for (const node of decision.failedOn) failed.set(node, nextBackoff(failed.get(node), context.now));
       await context.execute(decision);
     },
   });
 }
 
 /** Requeues a DaemonSet only when a node change affects its eligibility, so that heartbeats are ignored. */
-function followNodes({ daemonSets, nodes }: Informers, enqueue: Enqueue): void {
+function watchNodes({ daemonSets, nodes }: Informers, enqueue: Enqueue): void {
   function enqueueWhere(changed: (verdictOf: (node: Readonly<Node>) => NodeEligibility) => boolean): void {
     for (const daemonSet of daemonSets.list()) {
       const placement = placementOf(daemonSet);
-      if (changed((node) => verdictOn(node, placement))) enqueue(keyOf(daemonSet), limits.gatherMs);
+      if (changed((node) => eligibilityOf(node, placement))) enqueue(keyOf(daemonSet), limits.batchDelayMs);
     }
   }
   nodes.subscribe({

@@ -6,7 +6,7 @@ import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
-import { followOwned, ownerEnqueuer } from "./owned.ts";
+import { ownerEnqueuer, watchOwned } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 export function deploymentController(informers: Informers): Controller {
@@ -18,8 +18,8 @@ export function deploymentController(informers: Informers): Controller {
     workers: limits.workloadWorkers,
     forget: (key) => createFailures.delete(key),
     subscribe(enqueue) {
-      const wakeOwner = ownerEnqueuer("Deployment", deployments, enqueue);
-      followOwned(replicaSets, wakeOwner);
+      const enqueueOwner = ownerEnqueuer("Deployment", deployments, enqueue);
+      watchOwned(replicaSets, enqueueOwner);
       // The Recreate strategy waits for the last old pod's deletion, which may not trigger any ReplicaSet update.
       pods.subscribe({
         deleted(pod) {
@@ -27,7 +27,7 @@ export function deploymentController(informers: Informers): Controller {
           if (owner?.kind !== "ReplicaSet") return;
           const namespace = pod.metadata?.namespace ?? "";
           const replicaSet = replicaSets.get(`${namespace}/${owner.name}`);
-          if (replicaSet !== undefined) wakeOwner(replicaSet);
+          if (replicaSet !== undefined) enqueueOwner(replicaSet);
         },
       });
     },

@@ -31,22 +31,22 @@ export function disruptionController(informers: Informers, client: RestClient): 
     subscribe(enqueue) {
       const inNamespace = (namespace: string | undefined) =>
         podDisruptionBudgets.byIndex(index.namespace, namespace ?? "");
-      const ofPod = (pod: Readonly<Pod>) => {
+      const enqueueForPod = (pod: Readonly<Pod>) => {
         for (const budget of inNamespace(pod.metadata?.namespace)) {
-          if (isSelected(budget, pod)) enqueue(keyOf(budget), limits.gatherMs);
+          if (isSelected(budget, pod)) enqueue(keyOf(budget), limits.batchDelayMs);
         }
       };
       pods.subscribe({
-        added: ofPod,
+        added: enqueueForPod,
         updated: (old, pod) => {
-          ofPod(old);
-          ofPod(pod);
+          enqueueForPod(old);
+          enqueueForPod(pod);
         },
-        deleted: ofPod,
+        deleted: enqueueForPod,
       });
       const rescaled = (old: Readonly<Replicated>, set: Readonly<Replicated>) => {
         if (old.spec?.replicas === set.spec?.replicas) return;
-        for (const budget of inNamespace(set.metadata?.namespace)) enqueue(keyOf(budget), limits.gatherMs);
+        for (const budget of inNamespace(set.metadata?.namespace)) enqueue(keyOf(budget), limits.batchDelayMs);
       };
       deployments.subscribe({ updated: rescaled });
       replicaSets.subscribe({ updated: rescaled });

@@ -23,10 +23,10 @@ export function endpointSliceController(informers: Informers): Controller {
       onLatest(services, enqueueOwn, enqueueOwn);
       const enqueueFor = followServicePods(informers, enqueue);
       function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): void {
-        const moved = old.metadata?.labels?.[zoneLabel] !== node.metadata?.labels?.[zoneLabel];
-        if (moved) pods.byIndex(index.node, node.metadata?.name ?? "").forEach(enqueueFor);
-        if (!moved && trafficWeight(old) === trafficWeight(node)) return;
-        for (const service of services.list().filter(wantsTopologyHints)) enqueue(keyOf(service), limits.gatherMs);
+        const zoneChanged = old.metadata?.labels?.[zoneLabel] !== node.metadata?.labels?.[zoneLabel];
+        if (zoneChanged) pods.byIndex(index.node, node.metadata?.name ?? "").forEach(enqueueFor);
+        if (!zoneChanged && trafficWeight(old) === trafficWeight(node)) return;
+        for (const service of services.list().filter(wantsTopologyHints)) enqueue(keyOf(service), limits.batchDelayMs);
       }
       nodes.subscribe({
         added: (node) => nodeChanged({}, node),

@@ -15,16 +15,16 @@ export function endpointSliceMirroringController(informers: Informers): Controll
     objects: endpoints,
     keys: () => endpoints.list().map(keyOf),
     subscribe(enqueue) {
-      const own = (object: Readonly<KubeObject>) => enqueue(keyOf(object));
-      onLatest(endpoints, own, own);
+      const enqueueObject = (object: Readonly<KubeObject>) => enqueue(keyOf(object));
+      onLatest(endpoints, enqueueObject, enqueueObject);
       // A Service's selector determines whether its Endpoints are mirrored.
-      onLatest(services, own, own);
-      const ofSlice = ({ metadata }: Readonly<KubeObject>) => {
+      onLatest(services, enqueueObject, enqueueObject);
+      const enqueueForSlice = ({ metadata }: Readonly<KubeObject>) => {
         const name = metadata?.labels?.[serviceNameLabel];
         if (name === undefined || metadata?.labels?.[managedByLabel] !== mirroredBy) return;
         enqueue(`${metadata.namespace ?? ""}/${name}`);
       };
-      endpointSlices.subscribe({ updated: (_, object) => ofSlice(object), deleted: ofSlice });
+      endpointSlices.subscribe({ updated: (_, object) => enqueueForSlice(object), deleted: enqueueForSlice });
     },
     async sync(key, context) {
       const slices = endpointSlices.byIndex(index.service, key)

@@ -52,7 +52,7 @@ export async function execute(
       written = await run(key, action, writes, deps, signal);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      if (!isRefusal(error)) markOutcomeUnknown(key, action, writes, deps);
+      if (!isRejection(error)) markOutcomeUnknown(key, action, writes, deps);
       throw new ActionError(action, error);
     }
   }
@@ -68,19 +68,19 @@ async function run(
   const { client } = deps;
   switch (action.kind) {
     case "announce":
-      return announce(deps, action.event, {});
+      return emitEvent(deps, action.event, {});
     case "create": {
       const created = await withEvents(action, deps, action.object, () => client.create(action.info, action.object));
-      return wrote(created);
+      return recordWrite(created);
     }
     case "createMany":
       return await slowStart(action.objects, signal, async (object) => {
-        wrote(await withEvents(action, deps, object, () => client.create(action.info, object)));
+        recordWrite(await withEvents(action, deps, object, () => client.create(action.info, object)));
       });
     case "update":
-      return wrote(await client.update(action.info, action.object));
+      return recordWrite(await client.update(action.info, action.object));
     case "updateStatus":
-      return wrote(await client.update(action.info, action.object, "status"));
+      return recordWrite(await client.update(action.info, action.object, "status"));
     case "patch": {
       if (action.adopter !== undefined) await confirmAlive(client, action.adopter);
       const { object, patch, anyVersion, subresource } = action;
@@ -92,7 +92,9 @@ async function run(
         ...(subresource === undefined ? {} : { subresource }),
       };
       const body = { ...patch, metadata };
-      return wrote(await withEvents(action, deps, object, () => client.patch(action.info, target, "merge", body)));
+      return recordWrite(
+        await withEvents(action, deps, object, () => client.patch(action.info, target, "merge", body)),
+      );
     }
     case "delete":
       return await inBatches(action.objects, limits.maxBatch, signal, async (object) => {
@@ -118,7 +120,7 @@ async function run(
       });
   }
 
-  function wrote(object: KubeObject): KubeObject {
+  function recordWrite(object: KubeObject): KubeObject {
     const informer = informerOf(action, deps);
     const now = deps.clock.monotonic();
     if (informer !== undefined) writes.wrote(key, informer, object.metadata?.resourceVersion, now);
@@ -162,11 +164,11 @@ export async function inBatches<T>(
 async function allOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const outcomes = await Promise.allSettled(items.map(work));
   const failures: unknown[] = outcomes.flatMap((outcome) => outcome.status === "rejected" ? [outcome.reason] : []);
-  if (failures.length > 0) throw failures.find((error) => !isRefusal(error)) ?? failures[0];
+  if (failures.length > 0) throw failures.find((error) => !isRejection(error)) ?? failures[0];
 }
 
 /** Returns whether the error proves that the write was not applied. */
-function isRefusal(error: unknown): boolean {
+function isRejection(error: unknown): boolean {
   return error instanceof ApiError && error.code < 500;
 }
 
@@ -188,7 +190,7 @@ async function withEvents(
   try {
     const result = await work();
     const name = result.metadata?.name ?? object.metadata?.name ?? "";
-    if (action.done !== undefined) announce(deps, action.done, { name });
+    if (action.done !== undefined) emitEvent(deps, action.done, { name });
     return result;
   } catch (error) {
     // AlreadyExists and Conflict usually mean a stale informer. Like upstream, record no event for them.
@@ -196,13 +198,13 @@ async function withEvents(
       action.failed !== undefined && !isNamespaceTerminating(error) && !isAlreadyExists(error) && !isConflict(error)
     ) {
       const text = errorMessage(error);
-      announce(deps, action.failed, { name: object.metadata?.name ?? "", error: text });
+      emitEvent(deps, action.failed, { name: object.metadata?.name ?? "", error: text });
     }
     throw error;
   }
 }
 
-function announce(deps: ExecuteDeps, event: PendingEvent, values: { name?: string; error?: string }): void {
+function emitEvent(deps: ExecuteDeps, event: PendingEvent, values: { name?: string; error?: string }): void {
   const message = event.message.replace(/\{(name|error)\}/g, (_, field: "name" | "error") => values[field] ?? "");
   const own = event.source === undefined ? undefined : deps.recorderOf?.(event.source);
   (own ?? deps.recorder).event(referenceTo(event.info, event.about), event.type, event.reason, message);

@@ -15,10 +15,12 @@ export async function extensionResources(client: RestClient): Promise<Extensions
   const remote = items.flatMap(({ spec }) => spec?.service === undefined ? [] : [{ group: "", version: "", ...spec }]);
   const found = await Promise.all(remote.map(async ({ group, version }) => {
     const groupVersion = `${group}/${version}`;
-    const answer = await client.raw(`/apis/${groupVersion}`).catch(() => null);
+    const response = await client.raw(`/apis/${groupVersion}`).catch(() => null);
     // Validate the response, because the apiserver proxies it from the extension unchecked.
-    const list = answer?.ok === true ? await answer.json().catch(() => null) as Partial<APIResourceList> | null : null;
-    await answer?.body?.cancel().catch(() => {});
+    const list = response?.ok === true
+      ? await response.json().catch(() => null) as Partial<APIResourceList> | null
+      : null;
+    await response?.body?.cancel().catch(() => {});
     return { groupVersion, resources: Array.isArray(list?.resources) ? list.resources : null, group, version };
   }));
   return {

@@ -22,19 +22,19 @@ import type { Controller, ReconcileContext } from "./runner.ts";
  */
 export function garbageCollector(informers: Informers, client: RestClient): Controller {
   /** The owners confirmed to be absent, keyed by {@linkcode ownerKeyOf}. UIDs are never reused. */
-  const absent = new Set<string>();
+  const absentOwners = new Set<string>();
   /** The names of the CRDs whose deletion was observed, by `group/Kind`. */
   const undefinedKinds = new Map<string, string>();
   /** The informers that have not synced yet, with the time at which the wait began. */
-  const unlisted = new Map<Watched, number>();
+  const unsyncedSince = new Map<Watched, number>();
 
   /** Returns whether an unsynced informer, for a new or unlistable kind, may be hiding dependents. */
   function mayHaveUnseenDependents(now: number): boolean {
     let waits = false;
     for (const watched of informers.all) {
-      if (watched.informer.hasSynced) unlisted.delete(watched);
+      if (watched.informer.hasSynced) unsyncedSince.delete(watched);
       else {
-        const since = unlisted.getOrInsert(watched, now);
+        const since = unsyncedSince.getOrInsert(watched, now);
         waits ||= now - since < limits.unlistedKindMs;
       }
     }
@@ -95,8 +95,8 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     }
     const inNamespace = info.namespaced ? namespace : undefined;
     const key = inNamespace === undefined ? reference.name : `${inNamespace}/${reference.name}`;
-    const place = ownerKeyOf(info, key, reference.uid);
-    if (absent.has(place)) return "absent";
+    const ownerKey = ownerKeyOf(info, key, reference.uid);
+    if (absentOwners.has(ownerKey)) return "absent";
     const cached = informer.get(key);
     if (cached?.metadata?.uid === reference.uid) return existing(cached);
     // Confirm absence with a live request, since the cache may lag. Use a list, which RBAC allows for every kind.
@@ -105,7 +105,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     });
     if (live?.metadata?.uid === reference.uid) return existing(live);
-    remember(place);
+    rememberAbsent(ownerKey);
     return "absent";
   }
 
@@ -117,8 +117,8 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     return items.length === 0;
   }
 
-  function remember(place: string): void {
-    forgetOldest(absent.add(place));
+  function rememberAbsent(place: string): void {
+    evictOldest(absentOwners.add(place));
   }
 
   return {
@@ -146,11 +146,11 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
         // The CRD's objects are deleted too, even if no watch event reported them.
         deleted({ metadata, spec: { group }, status }) {
           const kind = status?.acceptedNames?.kind ?? "";
-          forgetOldest(undefinedKinds.set(`${group}/${kind}`, metadata?.name ?? ""));
+          evictOldest(undefinedKinds.set(`${group}/${kind}`, metadata?.name ?? ""));
           enqueueOwnedBy({ group, kind });
         },
       });
-      informers.onUndefined((watched) => void unlisted.delete(watched));
+      informers.onUndefined((watched) => void unsyncedSince.delete(watched));
       informers.onWatched(({ info, informer }) => {
         // Objects that name an owner of this kind could not be evaluated before.
         enqueueOwnedBy(info);
@@ -184,7 +184,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
           },
           deleted(object) {
             const uid = object.metadata?.uid ?? "";
-            remember(ownerKeyOf(info, keyOf(object), uid));
+            rememberAbsent(ownerKeyOf(info, keyOf(object), uid));
             enqueueAll(dependentsOf(uid));
             enqueueOwners(object);
           },
@@ -230,7 +230,7 @@ function ownerKeyOf(info: ResourceInfo, key: string, uid: string): string {
   return `${info.type} ${key} ${uid}`;
 }
 
-function forgetOldest(memory: Set<string> | Map<string, string>): void {
+function evictOldest(memory: Set<string> | Map<string, string>): void {
   const [oldest = ""] = memory.keys();
   if (memory.size > limits.maxAbsentOwners) memory.delete(oldest);
 }

@@ -60,7 +60,7 @@ import {
 import { accountNameOf } from "./core/account_token.ts";
 import { ingressAddresses, wantsLoadBalancer } from "./core/load_balancer.ts";
 import { podsNamedBy } from "./core/resource_claim.ts";
-import { followDefinitions } from "./custom_resources.ts";
+import { watchDefinitions } from "./custom_resources.ts";
 import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
 import { serviceNameLabel } from "./core/endpoint_slice.ts";
 import { rootCaName } from "./core/service_account.ts";
@@ -83,12 +83,12 @@ export interface Informers extends Readonly<ReturnType<typeof openInformers>> {
   readonly synced: Promise<void>;
 }
 
-const common = {
+const commonIndexers = {
   [index.owner]: (object: Readonly<KubeObject>) =>
     (object.metadata?.ownerReferences ?? []).map((reference) => reference.uid),
   [index.namespace]: (object: Readonly<KubeObject>) => [object.metadata?.namespace ?? ""],
 };
-const controlled = {
+const controllerIndexers = {
   [index.controller]: (object: Readonly<KubeObject>) => {
     const uid = controllerOf(object.metadata)?.uid;
     return uid === undefined ? [] : [uid];
@@ -103,31 +103,34 @@ const controlled = {
  */
 export function createInformers(client: RestClient, deps: InformerDeps, gates: readonly FeatureGate[] = []): Informers {
   const all: Watched[] = [];
-  function inform<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
+  function addInformer<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
     const informer = createInformer<T>(client, info, {
       transform: withoutManagedFields,
       gatherMs: limits.watchGatherMs,
       ...options,
-      indexers: { ...common, ...options.indexers },
+      indexers: { ...commonIndexers, ...options.indexers },
     }, deps);
     // The cast is safe because these informers are read only through fields common to all objects.
     all.push({ info, informer: informer as unknown as Informer<KubeObject> });
     return informer;
   }
-  const informers = openInformers(inform, gates);
+  const informers = openInformers(addInformer, gates);
   // A new leader waits only for these. The metadata-only informers may sync while it runs.
   const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
-  const onlyMetadata = { transform: ({ metadata }: KubeObject) => bare(metadata) };
+  const onlyMetadata = { transform: ({ metadata }: KubeObject) => metadataOnlyObject(metadata) };
   const read = new Set(all.map(({ info }) => info));
   for (const info of resources.preferred) {
     // Skip Events, which are numerous and take no part in ownership (upstream's DefaultIgnoredResources).
-    if (info.kind !== "Event" && !read.has(info)) inform<KubeObject>(info, onlyMetadata);
+    if (info.kind !== "Event" && !read.has(info)) addInformer<KubeObject>(info, onlyMetadata);
   }
   if (gates.includes("GenericWorkload")) {
-    for (const info of [resources.podGroups, resources.workloads]) inform<KubeObject>(info, onlyMetadata);
+    for (const info of [resources.podGroups, resources.workloads]) addInformer<KubeObject>(info, onlyMetadata);
   }
-  const ofSnapshots = { transform: withoutManagedFields, indexers: { ...common, ...storageIndexers.snapshots } };
-  const custom = followDefinitions(
+  const snapshotOptions = {
+    transform: withoutManagedFields,
+    indexers: { ...commonIndexers, ...storageIndexers.snapshots },
+  };
+  const custom = watchDefinitions(
     informers.customResourceDefinitions,
     (info) =>
       createInformer<KubeObject>(
@@ -135,8 +138,8 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
         info,
         {
           ...(info.group === verticalAutoscalers.group ? { transform: withoutManagedFields } : onlyMetadata),
-          indexers: common,
-          ...(info.group === snapshotGroup ? ofSnapshots : {}),
+          indexers: commonIndexers,
+          ...(info.group === snapshotGroup ? snapshotOptions : {}),
           gatherMs: limits.watchGatherMs,
         },
         deps,
@@ -169,7 +172,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     certificateSigningRequests: inform<CertificateSigningRequest>(resources.certificateSigningRequests),
     clusterRoles: inform<ClusterRole>(resources.clusterRoles),
     configMaps: inform<ConfigMap>(resources.configMaps, { transform: withoutUnreadData }),
-    controllerRevisions: inform<ControllerRevision>(resources.controllerRevisions, { indexers: controlled }),
+    controllerRevisions: inform<ControllerRevision>(resources.controllerRevisions, { indexers: controllerIndexers }),
     cronJobs: inform<CronJob>(resources.cronJobs),
     csiDrivers: inform<CSIDriver>(resources.csiDrivers),
     csiNodes: inform<CSINode>(resources.csiNodes),
@@ -190,7 +193,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     }),
     horizontalPodAutoscalers: inform<V2HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers),
     ipAddresses: inform<IPAddress>(resources.ipAddresses),
-    jobs: inform<Job>(resources.jobs, { indexers: controlled }),
+    jobs: inform<Job>(resources.jobs, { indexers: controllerIndexers }),
     leases: inform<Lease>(resources.leases, { gatherMs: limits.leaseGatherMs }),
     namespaces: inform<Namespace>(resources.namespaces),
     nodes: inform<Node>(resources.nodes, { indexers: storageIndexers.nodes }),
@@ -213,7 +216,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     pods: inform<Pod>(resources.pods, {
       busyGatherMs: limits.busyPodsGatherMs,
       indexers: {
-        ...controlled,
+        ...controllerIndexers,
         [index.node]: (pod) => pod.spec?.nodeName ? [pod.spec.nodeName] : [],
         [index.claim]: claimKeysOf,
         [index.devices]: ({ metadata, spec }) =>
@@ -222,8 +225,10 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
           ),
       },
     }),
-    replicaSets: inform<ReplicaSet>(resources.replicaSets, { indexers: controlled }),
-    replicationControllers: inform<ReplicationController>(resources.replicationControllers, { indexers: controlled }),
+    replicaSets: inform<ReplicaSet>(resources.replicaSets, { indexers: controllerIndexers }),
+    replicationControllers: inform<ReplicationController>(resources.replicationControllers, {
+      indexers: controllerIndexers,
+    }),
     resourceClaims: inform<ResourceV1ResourceClaim>(resources.resourceClaims, {
       indexers: {
         [index.user]: (claim) => podsNamedBy(claim).map(({ uid }) => uid),
@@ -265,7 +270,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
   };
 }
 
-function bare(metadata: KubeObject["metadata"]): KubeObject {
+function metadataOnlyObject(metadata: KubeObject["metadata"]): KubeObject {
   return withoutManagedFields(metadata === undefined ? {} : { metadata });
 }
 
@@ -285,11 +290,11 @@ export function withoutManagedFields<T extends KubeObject>(object: T): T {
 function onlyTokens(secret: Secret): Secret {
   return isTokenSecret(secret) || accountNameOf(secret) !== undefined
     ? withoutManagedFields(secret)
-    : bare(secret.metadata);
+    : metadataOnlyObject(secret.metadata);
 }
 
 function withoutUnreadData(configMap: ConfigMap): ConfigMap {
   return configMap.metadata?.name === rootCaName || keyOf(configMap) === clusterInfoKey
     ? withoutManagedFields(configMap)
-    : bare(configMap.metadata) as ConfigMap;
+    : metadataOnlyObject(configMap.metadata) as ConfigMap;
 }

@@ -6,11 +6,11 @@ import { decide } from "./core/action.ts";
 import { isStray, reconcileJob } from "./core/job.ts";
 import { type BackoffRecord, noFailures } from "./core/job_failures.ts";
 import { isTracked } from "./core/job_observation.ts";
-import { release } from "./core/job_pods.ts";
+import { removeTrackingFinalizer } from "./core/job_pods.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { claimable, followOwned, onLatest, ownerEnqueuer } from "./owned.ts";
+import { claimable, onLatest, ownerEnqueuer, watchOwned } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** The queue key prefix for pods that no Job will count. It cannot clash with a Job's `namespace/name`. */
@@ -45,17 +45,17 @@ export function jobController(informers: Informers): Controller {
           if (isTracked(pod)) enqueue(strayPrefix + keyOf(pod));
         }
       });
-      const wakeOwner = ownerEnqueuer(info.kind, jobs, enqueue);
-      followOwned(pods, (pod) => {
+      const enqueueOwner = ownerEnqueuer(info.kind, jobs, enqueue);
+      watchOwned(pods, (pod) => {
         // Recheck a seemingly orphaned pod after a delay, because its Job may not be in the cache yet.
         if (isStrayNow(pod)) enqueue(strayPrefix + keyOf(pod), limits.strayPodMs);
-        wakeOwner(pod);
+        enqueueOwner(pod);
       });
     },
     async sync(key, context) {
       if (key.startsWith(strayPrefix)) {
         const pod = pods.get(key.slice(strayPrefix.length));
-        if (pod !== undefined && isStrayNow(pod)) await context.execute(decide([release(pod)]));
+        if (pod !== undefined && isStrayNow(pod)) await context.execute(decide([removeTrackingFinalizer(pod)]));
         return;
       }
       const job = jobs.get(key);
@@ -65,7 +65,7 @@ export function jobController(informers: Informers): Controller {
         pods: claimable(pods, job),
         backoff: backoffs.get(key) ?? noFailures,
         burst: limits.burstReplicas,
-        uncountedMax: limits.uncountedPods,
+        uncountedMax: limits.maxUncountedPods,
         rebase: context.rebase,
       }, context.now);
       let isStored = true;

@@ -8,8 +8,8 @@ export const ownWriteTimeoutMs = 30_000;
  * Pod changes are batched for this long before their owner or Service is synced. 500 pods that become ready within a
  * second then cause about 50 status writes instead of 500.
  */
-export const gatherMs = 20;
-/** How long an apiserver may batch watch events after sending some. It must be less than `gatherMs`. */
+export const batchDelayMs = 20;
+/** How long an apiserver may batch watch events after sending some. It must be less than `batchDelayMs`. */
 export const watchGatherMs = 10;
 /** The watch batching interval for pods during heavy churn. */
 export const busyPodsGatherMs = 50;
@@ -28,7 +28,7 @@ export const endpointsPerSlice = 100;
 /** The maximum number of addresses mirrored per subset, as upstream. The rest are dropped. */
 export const mirroredAddressesPerSubset = 1_000;
 /** The maximum number of addresses in an Endpoints object, as upstream. The rest are dropped. */
-export const endpointAddresses = 1_000;
+export const maxEndpointAddresses = 1_000;
 /** The maximum length of a ReplicaSet's revision history annotation, as upstream. */
 export const maxRevisionHistoryChars = 2_000;
 /** The interval between node evictions in a zone, as a fraction of the node grace period (10 s of 50 s). */
@@ -81,14 +81,14 @@ export const pendingRequestMs = 24 * 3_600_000;
 export const settledRequestMs = 3_600_000;
 /** For pod certificates: the backdating, the maximum number of Service names, and the lifetime of their CA. */
 export const podCertificateBackdateMs = 60_000;
-export const certifiedServices = 100;
+export const maxCertifiedServices = 100;
 export const podAuthorityMs = 10 * certificateTtlMs;
 /** How long a PodCertificateRequest is kept, issued or not. A kubelet that is still waiting creates a new one. */
 export const podRequestMs = 15 * 60_000;
 /** The maximum requeue delay. A later deadline is re-evaluated at that time. */
 export const requestLookMs = 3_600_000;
 /** Finished pods that a Job's status lists by uid before they are counted (upstream's bound, about 20 KB). */
-export const uncountedPods = 500;
+export const maxUncountedPods = 500;
 /** The delay before releasing a pod whose Job is not cached, because the Job's event may arrive after the pod's. */
 export const strayPodMs = 1_000;
 /** The retry interval for a Service that got no address (the maximum back-off of upstream's service controller). */

@@ -16,21 +16,23 @@ import type { Controller } from "./runner.ts";
 /** Assigns addresses from `cidr` to LoadBalancer Services. The proxies serve those addresses. */
 export function loadBalancerController({ services }: Informers, cidr: string): Controller {
   const range = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
-  const concerns = (service: Readonly<Service>) =>
+  const isRelevant = (service: Readonly<Service>) =>
     wantsLoadBalancer(service) || hasFinalizer(service, loadBalancerFinalizer);
   const holders = (address: string) => services.byIndex(index.ingressAddress, address);
-  const askers = (address: string) => services.byIndex(index.awaitedAddress, address);
+  const requesters = (address: string) => services.byIndex(index.awaitedAddress, address);
   return {
     name: "service",
     serial: true,
     objects: services,
-    keys: () => services.list().filter(concerns).sort(byCreation).map(keyOf),
+    keys: () => services.list().filter(isRelevant).sort(byCreation).map(keyOf),
     subscribe(enqueue) {
       function changed(old: Readonly<Service>, service: Readonly<Service>): void {
-        const held = ingressAddresses(service);
-        const freed = ingressAddresses(old).filter((address) => !held.includes(address));
-        const waiting = freed.length === 0 ? [] : [...freed, ""].flatMap(askers);
-        for (const each of [service, ...held.flatMap(holders), ...waiting]) if (concerns(each)) enqueue(keyOf(each));
+        const currentAddresses = ingressAddresses(service);
+        const freed = ingressAddresses(old).filter((address) => !currentAddresses.includes(address));
+        const waiting = freed.length === 0 ? [] : [...freed, ""].flatMap(requesters);
+        for (const each of [service, ...currentAddresses.flatMap(holders), ...waiting]) {
+          if (isRelevant(each)) enqueue(keyOf(each));
+        }
       }
       services.subscribe({
         added: (service) => changed({}, service),
@@ -41,7 +43,7 @@ export function loadBalancerController({ services }: Informers, cidr: string): C
     async sync(key, context) {
       const service = services.get(key);
       if (service === undefined) return;
-      const isAskedFor = (address: string) => askers(address).length > 0;
+      const isAskedFor = (address: string) => requesters(address).length > 0;
       await context.execute(reconcileLoadBalancer({ service, range, holders, isAskedFor }));
     },
   };

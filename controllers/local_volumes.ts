@@ -32,13 +32,13 @@ type CopyDeps = Pick<Platform, "processes" | "random"> & {
 export function createLocalVolumes(disk: Disk, directory: string, deps?: CopyDeps): LocalVolumes {
   return {
     async make(name) {
-      const path = `${directory}/${checked(name)}`;
+      const path = `${directory}/${validatedName(name)}`;
       await disk.mkdir(path);
       // Containers may run as any user, so make the directory world-writable.
       await disk.setMode(path, 0o777);
       return path;
     },
-    remove: async (name) => await disk.remove(`${directory}/${checked(name)}`, { recursive: true }),
+    remove: async (name) => await disk.remove(`${directory}/${validatedName(name)}`, { recursive: true }),
     ...(deps === undefined ? {} : { copies: createCopies(disk, directory, deps) }),
   };
 }
@@ -48,7 +48,7 @@ function isName(name: string): boolean {
   return /^\w[\w.-]*$/.test(name);
 }
 
-function checked(name: string): string {
+function validatedName(name: string): string {
   if (isName(name)) return name;
   throw new Error(`${JSON.stringify(name)} is not the name of a local volume or snapshot`);
 }
@@ -58,8 +58,8 @@ function checked(name: string): string {
  * safely change the volume meanwhile. It preserves owners, hard links, holes and attributes.
  */
 function createCopies(disk: Disk, directory: string, { processes, random, path }: CopyDeps): LocalCopies {
-  const volume = (name: string) => `${directory}/${checked(name)}`;
-  const archive = (name: string) => `${directory}/.snapshots/${checked(name)}.tar`;
+  const volume = (name: string) => `${directory}/${validatedName(name)}`;
+  const archive = (name: string) => `${directory}/.snapshots/${validatedName(name)}.tar`;
   const pack = (name: string, file: string) =>
     tar(processes, path, ["--create", "--sparse", "--format=posix", "-f", file, "-C", volume(name), "."]);
   async function unpack(file: string, into: string): Promise<void> {
@@ -69,18 +69,18 @@ function createCopies(disk: Disk, directory: string, { processes, random, path }
   }
 
   async function once(name: string, target: string, fill: (draft: string) => Promise<void>): Promise<string> {
-    const drafts = `${directory}/.drafts/${name}`;
+    const tempDirectory = `${directory}/.drafts/${name}`;
     try {
       if (await disk.inspect(target) !== null) return target;
-      await disk.mkdir(drafts);
+      await disk.mkdir(tempDirectory);
       // Use a unique path, because a tar started by a killed controller manager may still be writing.
-      const draft = `${drafts}/${random.uuid()}`;
-      await fill(draft);
-      await disk.rename(draft, target);
+      const tempPath = `${tempDirectory}/${random.uuid()}`;
+      await fill(tempPath);
+      await disk.rename(tempPath, target);
       await disk.syncDirectory(target.slice(0, target.lastIndexOf("/")));
       return target;
     } finally {
-      await disk.remove(drafts, { recursive: true });
+      await disk.remove(tempDirectory, { recursive: true });
     }
   }
 

@@ -34,9 +34,9 @@ export async function lookUp<T extends KubeObject>(
 
 /** Fetches JSON from an API path. @throws ApiError */
 export async function readJson(client: RestClient, path: string): Promise<unknown> {
-  const answer = await client.raw(path);
-  if (answer.ok) return await answer.json();
-  throw errorFromBody(answer.status, await answer.json().catch(() => ""));
+  const response = await client.raw(path);
+  if (response.ok) return await response.json();
+  throw errorFromBody(response.status, await response.json().catch(() => ""));
 }
 
 /** Waits until the informers have seen all writes so far. @throws if one lags too long; the caller should retry */

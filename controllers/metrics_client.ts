@@ -29,7 +29,7 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
     resource !== undefined ? "resource" : spec.external !== undefined ? "external" : "custom"
   } metrics API`;
   try {
-    const found = items(dig(await ask(client, spec, scope), "items"));
+    const found = items(dig(await fetchMetric(client, spec, scope), "items"));
     if (found.length === 0) return { problem: `no metrics returned from ${api}` };
     if (resource !== undefined) {
       return found.flatMap((pod) => usageOf(pod, resource, spec.containerResource?.container));
@@ -70,11 +70,18 @@ export async function readUsage(
   }
 }
 
-async function ask(client: RestClient, { pods, object, external }: V2MetricSpec, scope: MetricScope): Promise<unknown> {
+async function fetchMetric(
+  client: RestClient,
+  { pods, object, external }: V2MetricSpec,
+  scope: MetricScope,
+): Promise<unknown> {
   function get(groupVersion: string, segments: readonly string[], query: Record<string, string>): Promise<unknown> {
     const path = [scope.namespace, ...segments].map(encodeURIComponent).join("/");
-    const given = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
-    return readJson(client, `/apis/${groupVersion}/namespaces/${path}${given.size === 0 ? "" : `?${given}`}`);
+    const searchParams = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
+    return readJson(
+      client,
+      `/apis/${groupVersion}/namespaces/${path}${searchParams.size === 0 ? "" : `?${searchParams}`}`,
+    );
   }
   const metric = (pods ?? object ?? external)?.metric;
   if (metric === undefined) return await get("metrics.k8s.io/v1beta1", ["pods"], { labelSelector: scope.selector });

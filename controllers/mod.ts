@@ -132,7 +132,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       )
     );
   const led = Promise.withResolvers<void>();
-  const working = new Set<Promise<unknown>>();
+  const activeTerms = new Set<Promise<unknown>>();
   const election = runLeaderElection({
     ...controllerManagerLease,
     identity: config.identity,
@@ -145,8 +145,8 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       informers.start();
       void informers.synced.then(led.resolve);
       const term = lead(leadership);
-      working.add(term);
-      void term.finally(() => working.delete(term));
+      activeTerms.add(term);
+      void term.finally(() => activeTerms.delete(term));
     },
     onStoppedLeading: () => config.onRole?.("standby"),
     onNewLeader: (identity) => {
@@ -170,7 +170,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     informers.stop();
     storage.drivers.close();
     for (const recorder of recorders.values()) recorder.stop();
-    await Promise.all(working);
+    await Promise.all(activeTerms);
   }
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }

@@ -100,20 +100,20 @@ export function namespaceController(informers: Informers, client: RestClient): C
     },
     async reconcile(namespace, context, key) {
       if (!isDeleted(namespace) || !(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
-      const left: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
+      const leftovers: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
       // Delete pods first (KEP-5080), so that the objects that they use outlive them.
-      await empty(pods, key, left);
-      let silent: readonly string[] = [];
-      if (left.remaining.size === 0 && left.failures.length === 0) {
+      await empty(pods, key, leftovers);
+      let unavailableGroups: readonly string[] = [];
+      if (leftovers.remaining.size === 0 && leftovers.failures.length === 0) {
         const extensions = await extensionResources(client);
-        silent = extensions.silent;
+        unavailableGroups = extensions.silent;
         const others = [...preferred, ...await customResources(), ...extensions.resources].filter((info) =>
           info.namespaced && info !== pods
         );
-        await Promise.all(others.map((info) => empty(info, key, left)));
+        await Promise.all(others.map((info) => empty(info, key, leftovers)));
       }
       if (context.signal.aborted) return;
-      const decision = reconcileNamespace({ namespace, ...left, silent }, context.now);
+      const decision = reconcileNamespace({ namespace, ...leftovers, silent: unavailableGroups }, context.now);
       if (decision.finalize) {
         await finalize(client, namespace);
         return;

@@ -3,7 +3,7 @@ import { leases as leasesInfo } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
 import type { Platform } from "../platform/mod.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { type Action, decide, sooner } from "./core/action.ts";
+import { type Action, decide, minDelay } from "./core/action.ts";
 import {
   addsNoExecuteTaint,
   cancelledEvictions,
@@ -13,7 +13,7 @@ import {
   reconcileNode,
   taintText,
 } from "./core/node_lifecycle.ts";
-import { evictionIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
+import { computeZoneHealth, evictionIntervalMs, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { lookUp } from "./look_up.ts";
@@ -55,27 +55,27 @@ export function nodeLifecycleController(
 ): Controller {
   const { leases, nodes, pods } = informers;
   const nodeRecords = new Map<string, NodeRecord>();
-  const shown = nodeMetrics(metrics, { list: () => nodes.list(), isReady });
+  const zoneMetrics = nodeMetrics(metrics, { list: () => nodes.list(), isReady });
   /** When each zone last tainted a node for eviction. */
   const lastEvictionAt = new Map<string, number>();
   /** The time of the last heartbeat from any node. */
   let lastHeartbeatAt = clock.monotonic();
-  let survey: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
-  let wake: Enqueue = () => {};
+  let zoneCache: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
+  let enqueueNode: Enqueue = () => {};
   /** The events to record in each node's next sync. */
   const pendingEvents = new Map<string, Action[]>();
 
   function queueEvents(node: Readonly<Node>, events: readonly Action[]): void {
     if (events.length > 0) pendingEvents.set(keyOf(node), [...pendingEvents.get(keyOf(node)) ?? [], ...events]);
-    wake(keyOf(node));
+    enqueueNode(keyOf(node));
   }
 
   function observeNode(name: string): void {
     const node = nodes.get(name);
     if (node === undefined) return;
     const now = clock.monotonic();
-    const sign = heartbeatOf(node, leases.get(`${leaseNamespace}/${name}`));
-    const memory = nodeRecords.getOrInsertComputed(
+    const heartbeat = heartbeatOf(node, leases.get(`${leaseNamespace}/${name}`));
+    const record = nodeRecords.getOrInsertComputed(
       name,
       () => ({
         sign: "",
@@ -86,17 +86,17 @@ export function nodeLifecycleController(
         taintedAt: new Map<string, number>(),
       }),
     );
-    if (memory.sign !== sign) {
+    if (record.sign !== heartbeat) {
       // A gap in all heartbeats was probably a control plane fault, so restart every node's grace period.
       if (now - lastHeartbeatAt > timers.graceMs / 2) restartGrace();
       lastHeartbeatAt = now;
-      memory.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
-      memory.sign = sign;
-      memory.signAt = memory.seenAt = now;
+      record.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
+      record.sign = heartbeat;
+      record.signAt = record.seenAt = now;
     }
     const taints = new Set(evictingTaints(node).map(taintText));
-    for (const taint of taints) if (!memory.taintedAt.has(taint)) memory.taintedAt.set(taint, now);
-    for (const taint of [...memory.taintedAt.keys()]) if (!taints.has(taint)) memory.taintedAt.delete(taint);
+    for (const taint of taints) if (!record.taintedAt.has(taint)) record.taintedAt.set(taint, now);
+    for (const taint of [...record.taintedAt.keys()]) if (!taints.has(taint)) record.taintedAt.delete(taint);
   }
 
   function restartGrace(): void {
@@ -105,7 +105,7 @@ export function nodeLifecycleController(
   }
 
   /** Reads the Lease live before marking a node unhealthy, because the watch may be stalled (kubernetes#138698). */
-  async function confirmSilence(name: string, memory: NodeRecord, now: number): Promise<void> {
+  async function confirmHeartbeatMissed(name: string, memory: NodeRecord, now: number): Promise<void> {
     const node = nodes.get(name);
     if (node === undefined || !isReady(node) || !isLost(node, now)) return;
     const renewTime = (await lookUp<Lease>(client, leasesInfo, name, leaseNamespace))?.spec?.renewTime;
@@ -116,19 +116,21 @@ export function nodeLifecycleController(
 
   /** Gives a slow but running kubelet more time, up to upstream's grace period. */
   function extendGraceIfRunning(name: string, memory: NodeRecord, now: number): void {
-    const silentMs = now - memory.signAt;
-    if (now - memory.seenAt < timers.graceMs * memory.slowness || silentMs >= limits.runningKubeletGraceMs) return;
+    const heartbeatAgeMs = now - memory.signAt;
+    if (now - memory.seenAt < timers.graceMs * memory.slowness || heartbeatAgeMs >= limits.runningKubeletGraceMs) {
+      return;
+    }
     // A node that is already not ready gets no extension and must send a heartbeat.
     const node = nodes.get(name);
-    if (node !== undefined && isReady(node) && timers.isKubeletRunning?.(name, silentMs)) memory.seenAt = now;
+    if (node !== undefined && isReady(node) && timers.isKubeletRunning?.(name, heartbeatAgeMs)) memory.seenAt = now;
   }
 
   /** Returns zone health, cached briefly because recounting for each failed node would be quadratic. */
   function zones(now: number): ReadonlyMap<string, ZoneHealth> {
-    if (survey === undefined || now - survey.at >= timers.periodMs / 2) {
-      survey = { at: now, zones: surveyZones(nodes.list(), (node) => isLost(node, now)) };
+    if (zoneCache === undefined || now - zoneCache.at >= timers.periodMs / 2) {
+      zoneCache = { at: now, zones: computeZoneHealth(nodes.list(), (node) => isLost(node, now)) };
     }
-    return survey.zones;
+    return zoneCache.zones;
   }
 
   /** Returns whether no node is healthy, which more likely means that this process is partitioned. */
@@ -140,14 +142,14 @@ export function nodeLifecycleController(
   function checkAllNodes(): number {
     const now = clock.monotonic();
     let nextMs = timers.graceMs;
-    survey = undefined;
+    zoneCache = undefined;
     for (const [name, memory] of nodeRecords) {
       extendGraceIfRunning(name, memory, now);
-      const leftMs = memory.seenAt + timers.graceMs * memory.slowness - now;
-      if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
-      else if (!memory.isTroubled) wake(name);
+      const remainingMs = memory.seenAt + timers.graceMs * memory.slowness - now;
+      if (remainingMs > 0) nextMs = Math.min(nextMs, remainingMs);
+      else if (!memory.isTroubled) enqueueNode(name);
     }
-    return nextMs + limits.gatherMs;
+    return nextMs + limits.batchDelayMs;
   }
 
   function isLost(node: Readonly<Node>, now: number): boolean {
@@ -175,7 +177,7 @@ export function nodeLifecycleController(
       return [checkAllKey, ...nodes.list().map(keyOf)];
     },
     subscribe(enqueue) {
-      wake = enqueue;
+      enqueueNode = enqueue;
       nodes.subscribe({
         added(node) {
           observeNode(keyOf(node));
@@ -183,10 +185,12 @@ export function nodeLifecycleController(
         },
         updated(old, node) {
           observeNode(keyOf(node));
-          const lifted = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
+          const removedTaints = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
           queueEvents(
             node,
-            lifted.length === 0 ? [] : cancelledEvictions(pods.byIndex(index.node, keyOf(node)), lifted, timers),
+            removedTaints.length === 0
+              ? []
+              : cancelledEvictions(pods.byIndex(index.node, keyOf(node)), removedTaints, timers),
           );
         },
         deleted(node) {
@@ -194,10 +198,10 @@ export function nodeLifecycleController(
           queueEvents(node, [membershipEvent(node, "RemovingNode")]);
         },
       });
-      const noticeLease = (lease: Readonly<Lease>) => {
+      const onLease = (lease: Readonly<Lease>) => {
         if (lease.metadata?.namespace === leaseNamespace) observeNode(lease.metadata.name ?? "");
       };
-      onLatest(leases, noticeLease);
+      onLatest(leases, onLease);
     },
     async sync(key, context) {
       if (key === checkAllKey) return await context.execute(decide([], checkAllNodes()));
@@ -208,19 +212,19 @@ export function nodeLifecycleController(
       if (memory === undefined) return;
       const now = clock.monotonic();
       extendGraceIfRunning(key, memory, now);
-      await confirmSilence(key, memory, now);
+      await confirmHeartbeatMissed(key, memory, now);
       const node = nodes.get(key);
       if (node === undefined) return;
       // If all nodes are unhealthy, this process may be the one that is partitioned, so double the grace period.
       const lost = isLost(node, now);
       const evictionHeld = lost && areAllNodesUnhealthy(now);
-      const troubled = lost || memory.taintedAt.size > 0;
-      memory.isTroubled = troubled;
+      const isUnhealthy = lost || memory.taintedAt.size > 0;
+      memory.isTroubled = isUnhealthy;
       const silentForMs = Math.max(0, now - memory.seenAt) / memory.slowness;
       const decision = reconcileNode(
         {
           node,
-          pods: troubled ? pods.byIndex(index.node, key) : [],
+          pods: isUnhealthy ? pods.byIndex(index.node, key) : [],
           silentForMs: evictionHeld ? silentForMs / 2 : silentForMs,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
           evictionHeld,
@@ -229,13 +233,13 @@ export function nodeLifecycleController(
         timers,
         context.now,
       );
-      const isCondemned = decision.actions.some((action) => addsNoExecuteTaint(node, action));
-      if (isCondemned) lastEvictionAt.set(zoneOf(node), now);
+      const addsEvictionTaint = decision.actions.some((action) => addsNoExecuteTaint(node, action));
+      if (addsEvictionTaint) lastEvictionAt.set(zoneOf(node), now);
       await context.execute(
-        decide(decision.actions, troubled ? sooner(decision.requeueAfterMs, timers.periodMs) : undefined),
+        decide(decision.actions, isUnhealthy ? minDelay(decision.requeueAfterMs, timers.periodMs) : undefined),
       );
-      if (isCondemned) shown.condemned(node);
-      shown.updated((clock.monotonic() - now) / 1000);
+      if (addsEvictionTaint) zoneMetrics.condemned(node);
+      zoneMetrics.updated((clock.monotonic() - now) / 1000);
     },
   };
 }

@@ -9,7 +9,7 @@ import * as limits from "./limits.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-const onlyKey = "all";
+const singletonKey = "all";
 
 export interface NodeRanges {
   /** The IPv4 pool, a /24 or larger. */
@@ -21,19 +21,19 @@ export interface NodeRanges {
 /** Assigns a pod CIDR to each Node that has none. */
 export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotation = "" }: NodeRanges): Controller {
   const pool = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
-  const waits = (node: Readonly<Node>) =>
+  const needsCidr = (node: Readonly<Node>) =>
     podCidrsOf(node).length === 0 && node.metadata?.annotations?.[exceptAnnotation] === undefined;
   return {
     name: "node-ipam",
     queueName: "cidrallocator_node",
     serial: true,
-    keys: () => [onlyKey],
+    keys: () => [singletonKey],
     subscribe(enqueue) {
-      const wake = () => enqueue(onlyKey, limits.gatherMs);
-      onLatest(nodes, (node) => waits(node) && wake(), wake);
+      const enqueueAll = () => enqueue(singletonKey, limits.batchDelayMs);
+      onLatest(nodes, (node) => needsCidr(node) && enqueueAll(), enqueueAll);
     },
     async sync(_key, context) {
-      const actions = allocateRanges(pool, nodes.list(), nodes.list().filter(waits));
+      const actions = allocateRanges(pool, nodes.list(), nodes.list().filter(needsCidr));
       await inBatches(actions, limits.maxBatch, context.signal, (action) => context.execute(decide([action])));
     },
   };

@@ -2,7 +2,7 @@ import type { KubeObject } from "../api/meta.ts";
 import { atLeast, type Informer } from "../client/mod.ts";
 import * as limits from "./limits.ts";
 
-type Wait =
+type PendingWrite =
   & { readonly deadline: number }
   & (
     | { readonly kind: "version"; readonly informer: Informer<KubeObject>; readonly version: string }
@@ -15,7 +15,7 @@ type Wait =
  * treated as unknown.
  */
 export class OwnWrites {
-  readonly #waits = new Map<string, Wait[]>();
+  readonly #pendingWrites = new Map<string, PendingWrite[]>();
 
   readonly #unknownOutcomes = new Map<string, Set<Informer<KubeObject>>>();
   #sweepAt = 0;
@@ -44,22 +44,22 @@ export class OwnWrites {
 
   /** Returns whether the informers have seen all writes for `key`. @param now monotonic ms */
   isSeen(key: string, now: number): boolean {
-    const unseen = (this.#waits.get(key) ?? []).filter((wait) => !isSeen(wait));
+    const unseen = (this.#pendingWrites.get(key) ?? []).filter((wait) => !isSeen(wait));
     const left = unseen.filter((wait) => wait.deadline > now);
     for (const wait of unseen) if (wait.deadline <= now) this.markUnknown(key, wait.informer);
-    if (left.length === 0) this.#waits.delete(key);
-    else this.#waits.set(key, left);
+    if (left.length === 0) this.#pendingWrites.delete(key);
+    else this.#pendingWrites.set(key, left);
     return left.length === 0;
   }
 
-  #add(key: string, wait: Wait): void {
+  #add(key: string, wait: PendingWrite): void {
     // Sweep periodically, because the keys of deleted objects are never queried again.
     const now = wait.deadline - limits.ownWriteTimeoutMs;
     if (now >= this.#sweepAt) {
       this.#sweepAt = wait.deadline;
-      for (const [other, waits] of this.#waits) if (waits.every(isSeen)) this.#waits.delete(other);
+      for (const [other, waits] of this.#pendingWrites) if (waits.every(isSeen)) this.#pendingWrites.delete(other);
     }
-    const waits = this.#waits.get(key) ?? [];
+    const waits = this.#pendingWrites.get(key) ?? [];
     // For each informer, it is enough to wait for the latest write.
     const others = wait.kind === "version"
       ? waits.filter((each) =>
@@ -67,11 +67,11 @@ export class OwnWrites {
       )
       : waits;
     others.push(wait);
-    this.#waits.set(key, others);
+    this.#pendingWrites.set(key, others);
   }
 }
 
-function isSeen(wait: Wait): boolean {
+function isSeen(wait: PendingWrite): boolean {
   if (wait.kind === "version") return atLeast(wait.informer.resourceVersion, wait.version);
   const object = wait.informer.get(wait.key);
   return object?.metadata?.uid !== wait.uid || object.metadata.deletionTimestamp !== undefined;

@@ -14,7 +14,7 @@ export function claimable<T extends KubeObject>(children: Informer<T>, owner: Re
 }
 
 /** Calls `changed` for each added, updated or deleted child, and also for its old state if its controller changed. */
-export function followOwned<T extends KubeObject>(children: Informer<T>, changed: (child: Readonly<T>) => void): void {
+export function watchOwned<T extends KubeObject>(children: Informer<T>, changed: (child: Readonly<T>) => void): void {
   children.subscribe({
     added: changed,
     updated(old, child) {
@@ -41,12 +41,14 @@ export function ownerEnqueuer<O extends KubeObject>(
     const owner = controllerOf(metadata);
     const namespace = metadata?.namespace ?? "";
     if (owner !== undefined) {
-      if (owner.kind === kind) enqueue(`${namespace}/${owner.name}`, limits.gatherMs);
+      if (owner.kind === kind) enqueue(`${namespace}/${owner.name}`, limits.batchDelayMs);
       return;
     }
     // No selector can match an object without labels.
     if ((metadata?.labels ?? null) === null) return;
-    for (const each of owners.byIndex(index.namespace, namespace)) enqueue(keyOf(each as KubeObject), limits.gatherMs);
+    for (const each of owners.byIndex(index.namespace, namespace)) {
+      enqueue(keyOf(each as KubeObject), limits.batchDelayMs);
+    }
   };
 }
 

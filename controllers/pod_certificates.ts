@@ -11,7 +11,7 @@ import { formatTime, parseTime } from "../api/time.ts";
 import { type Informer, keyOf, type RestClient } from "../client/mod.ts";
 import type { Certificates, KeyPair, Random } from "../platform/mod.ts";
 import { decide } from "./core/action.ts";
-import { identitySigner, judgeIdentity, publishBundle, servingSigner } from "./core/pod_certificate.ts";
+import { identitySigner, publishBundle, reviewIdentityRequest, servingSigner } from "./core/pod_certificate.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { lookUp } from "./look_up.ts";
@@ -28,7 +28,7 @@ interface Deps {
 }
 
 /** Pods get a separate CA, because the cluster CA's client certificates grant access to the API and the store. */
-const authoritySecret = { namespace: "kube-system", name: "pod-identity-ca" };
+const caSecret = { namespace: "kube-system", name: "pod-identity-ca" };
 
 /** Returns the controllers whose feature gates are on. */
 export function podCertificateControllers(deps: Deps): Controller[] {
@@ -40,21 +40,21 @@ export function podCertificateControllers(deps: Deps): Controller[] {
 }
 
 /** Returns the pod CA, creating it if needed. If two callers race, one fails and reads it on retry. */
-async function authorityOf(client: RestClient, certificates: Certificates, now: number): Promise<KeyPair> {
-  const found = await lookUp<Secret>(client, secrets, authoritySecret.name, authoritySecret.namespace);
+async function getOrCreateCa(client: RestClient, certificates: Certificates, now: number): Promise<KeyPair> {
+  const found = await lookUp<Secret>(client, secrets, caSecret.name, caSecret.namespace);
   if (found !== undefined) {
     return { cert: atob(found.data?.["tls.crt"] ?? ""), key: atob(found.data?.["tls.key"] ?? "") };
   }
-  const made = await certificates.makeAuthority(identitySigner, {
+  const newCa = await certificates.makeAuthority(identitySigner, {
     notBefore: now - limits.clockSetBackMs,
     notAfter: now + limits.podAuthorityMs,
   });
   await client.create<Secret>(secrets, {
-    metadata: authoritySecret,
+    metadata: caSecret,
     type: "kubernetes.io/tls",
-    stringData: { "tls.crt": made.cert, "tls.key": made.key },
+    stringData: { "tls.crt": newCa.cert, "tls.key": newCa.key },
   });
-  return made;
+  return newCa;
 }
 
 /** Publishes a ClusterTrustBundle for each signer. Queue keys are signer names. */
@@ -69,14 +69,14 @@ function bundlePublisher(
       onAnyChange(bundles, ({ spec }) => enqueue(spec.signerName ?? ""));
       onAnyChange(
         informers.secrets,
-        (secret) => keyOf(secret) === keyOf({ metadata: authoritySecret }) && enqueue(identitySigner),
+        (secret) => keyOf(secret) === keyOf({ metadata: caSecret }) && enqueue(identitySigner),
       );
     },
     async sync(signer, context) {
       const publish = (pem: string) => context.execute(decide(publishBundle(signer, pem, bundles.list())));
       if (signer === servingSigner) await publish(clusterCaPem);
       if (signer === identitySigner && certificates !== undefined && informers.podCertificateRequests !== undefined) {
-        await publish((await authorityOf(client, certificates, context.now)).cert);
+        await publish((await getOrCreateCa(client, certificates, context.now)).cert);
       }
     },
   };
@@ -87,7 +87,7 @@ function podSigner(
   requests: Informer<V1beta1PodCertificateRequest>,
   { client, random, certificates }: Deps,
 ): Controller {
-  async function answer(
+  async function respondTo(
     request: Readonly<V1beta1PodCertificateRequest>,
     certificates: Certificates,
     now: number,
@@ -95,7 +95,12 @@ function podSigner(
     const { namespace = "" } = request.metadata ?? {};
     // Bypass the cache, because the decision is final and a pod is often created together with its Service.
     const pod = await lookUp<Pod>(client, pods, request.spec.podName, namespace);
-    const verdict = judgeIdentity(request, pod, (await client.list<Service>(services, { namespace })).items, now);
+    const verdict = reviewIdentityRequest(
+      request,
+      pod,
+      (await client.list<Service>(services, { namespace })).items,
+      now,
+    );
     const stamp = { status: "True", lastTransitionTime: formatTime(now) };
     if ("reason" in verdict) return { conditions: [{ type: "Denied", ...verdict, ...stamp }] };
     const wanted = {
@@ -106,7 +111,7 @@ function podSigner(
     };
     return {
       conditions: [{ type: "Issued", reason: "Issued", message: "", ...stamp }],
-      certificateChain: await certificates.sign(await authorityOf(client, certificates, now), wanted),
+      certificateChain: await certificates.sign(await getOrCreateCa(client, certificates, now), wanted),
       notBefore: formatTime(verdict.notBefore),
       beginRefreshAt: formatTime(verdict.beginRefreshAt),
       notAfter: formatTime(verdict.notAfter),
@@ -121,13 +126,14 @@ function podSigner(
     async sync(key, context) {
       const object = requests.get(key);
       if (object === undefined) return;
-      const leftMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) + limits.podRequestMs - context.now;
-      if (leftMs <= 0) return await context.execute(decide([{ kind: "delete", info, objects: [object] }]));
-      await context.execute(decide([], leftMs));
+      const remainingMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) + limits.podRequestMs -
+        context.now;
+      if (remainingMs <= 0) return await context.execute(decide([{ kind: "delete", info, objects: [object] }]));
+      await context.execute(decide([], remainingMs));
       if (
         certificates === undefined || object.spec.signerName !== identitySigner || object.status?.conditions?.length
       ) return;
-      const status = await answer(object, certificates, context.now);
+      const status = await respondTo(object, certificates, context.now);
       await context.execute(decide([{ kind: "patch", info, object, subresource: "status", patch: { status } }]));
     },
   };

@@ -10,7 +10,7 @@ import { lookUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-const onlyKey = "all";
+const singletonKey = "all";
 
 /** @param timers `quarantineMs` is how long a node must be missing before its pods are deleted */
 export function podGarbageCollector(
@@ -21,7 +21,7 @@ export function podGarbageCollector(
 ): Controller {
   const { nodes, pods } = informers;
   /** The monotonic time at which each node was first found missing. */
-  const missedAt = new Map<string, number>();
+  const missingSince = new Map<string, number>();
 
   /** Returns whether a pod may need collecting. Other pods are skipped. */
   function isCandidate(pod: Readonly<Pod>): boolean {
@@ -31,14 +31,14 @@ export function podGarbageCollector(
 
   async function absentNodes(): Promise<Set<string>> {
     const now = clock.monotonic();
-    const named = new Set(pods.list().map((pod) => pod.spec?.nodeName ?? "").filter((name) => name !== ""));
-    for (const name of [...missedAt.keys()]) {
-      if (!named.has(name) || nodes.get(name) !== undefined) missedAt.delete(name);
+    const referencedNodes = new Set(pods.list().map((pod) => pod.spec?.nodeName ?? "").filter((name) => name !== ""));
+    for (const name of [...missingSince.keys()]) {
+      if (!referencedNodes.has(name) || nodes.get(name) !== undefined) missingSince.delete(name);
     }
     const absent = new Set<string>();
-    for (const name of named) {
+    for (const name of referencedNodes) {
       if (nodes.get(name) !== undefined) continue;
-      const since = missedAt.getOrInsert(name, now);
+      const since = missingSince.getOrInsert(name, now);
       if (now - since >= timers.quarantineMs && await lookUp(client, nodesInfo, name) === undefined) absent.add(name);
     }
     return absent;
@@ -47,11 +47,11 @@ export function podGarbageCollector(
   return {
     name: "podgc",
     workers: 1,
-    keys: () => [onlyKey],
+    keys: () => [singletonKey],
     subscribe(enqueue) {
-      const wake = () => enqueue(onlyKey, timers.periodMs);
-      nodes.subscribe({ deleted: wake, updated: (_, node) => isOutOfService(node) && wake() });
-      onAnyChange(pods, (pod) => isCandidate(pod) && wake());
+      const enqueueAll = () => enqueue(singletonKey, timers.periodMs);
+      nodes.subscribe({ deleted: enqueueAll, updated: (_, node) => isOutOfService(node) && enqueueAll() });
+      onAnyChange(pods, (pod) => isCandidate(pod) && enqueueAll());
     },
     async sync(_key, context) {
       const decision = collectPods({
@@ -60,7 +60,7 @@ export function podGarbageCollector(
         absentNodes: await absentNodes(),
         threshold: limits.terminatedPodThreshold,
       }, context.now);
-      await context.execute(missedAt.size === 0 ? decision : { ...decision, requeueAfterMs: timers.periodMs });
+      await context.execute(missingSince.size === 0 ? decision : { ...decision, requeueAfterMs: timers.periodMs });
     },
   };
 }

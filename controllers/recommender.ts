@@ -18,7 +18,7 @@ import {
 import { errorMessage } from "../base/errors.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { type Action, decide } from "./core/action.ts";
-import { type History, learn, type Measured, restoreHistory, saveHistory, statusOf } from "./core/recommender.ts";
+import { type History, type Measured, recordUsage, restoreHistory, saveHistory, statusOf } from "./core/recommender.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { isOf, readJson, type Watched } from "./look_up.ts";
@@ -103,7 +103,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
       const saved = checkpoints.informer.byIndex(index.owner, uid).filter((it) => it.metadata?.namespace === namespace);
       const history = histories.getOrInsertComputed(uid, () => restoreHistory(saved, context.now));
       const measured = await measure(autoscaler);
-      learn(history, measured, context.now);
+      recordUsage(history, measured, context.now);
       const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, context.now) };
       // Save the history first, so that a published recommendation survives a restart.
       const actions: Action[] = saveHistory(autoscaler, history, checkpoints.info, saved);

@@ -10,7 +10,7 @@ import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
-import { followOwned, ownerEnqueuer } from "./owned.ts";
+import { ownerEnqueuer, watchOwned } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 export function replicaSetController(informers: Informers): Controller {
@@ -50,7 +50,7 @@ function replicasController<T extends KubeObject>(
     queueName: info.kind === "ReplicationController" ? "replicationmanager" : "replicaset",
     workers: limits.workloadWorkers,
     forget: (key) => failures.delete(key),
-    subscribe: (enqueue) => followOwned(pods, ownerEnqueuer(info.kind, owners, enqueue)),
+    subscribe: (enqueue) => watchOwned(pods, ownerEnqueuer(info.kind, owners, enqueue)),
     async reconcile(object, context, key) {
       const replicaSet = read(object);
       const { uid = "", namespace = "" } = replicaSet.metadata ?? {};

@@ -17,12 +17,12 @@ export function podClaimsController({ pods, resourceClaims, resourceClaimTemplat
     objects: pods,
     keys: () => pods.list().filter(({ spec }) => spec?.resourceClaims !== undefined).map(keyOf),
     subscribe(enqueue) {
-      const wakeUsers = (named: Readonly<KubeObject>) =>
+      const enqueueConsumers = (named: Readonly<KubeObject>) =>
         pods.byIndex(index.devices, keyOf(named)).forEach((pod) => enqueue(keyOf(pod)));
       onAnyChange(pods, (pod) => pod.spec?.resourceClaims !== undefined && enqueue(keyOf(pod)));
-      onAnyChange(resourceClaimTemplates, wakeUsers);
+      onAnyChange(resourceClaimTemplates, enqueueConsumers);
       onAnyChange(resourceClaims, (claim) => {
-        wakeUsers(claim);
+        enqueueConsumers(claim);
         for (const { name } of podsNamedBy(claim)) enqueue(`${claim.metadata?.namespace}/${name}`);
       });
     },
@@ -50,12 +50,15 @@ export function resourceClaimController(
     objects: resourceClaims,
     keys: () => resourceClaims.list().map(keyOf),
     subscribe(enqueue) {
-      const wake = (claim: Readonly<ResourceV1ResourceClaim>) => enqueue(keyOf(claim));
-      onAnyChange(resourceClaims, wake);
-      onAnyChange(pods, ({ metadata }) => resourceClaims.byIndex(index.user, metadata?.uid ?? "").forEach(wake));
+      const enqueueClaim = (claim: Readonly<ResourceV1ResourceClaim>) => enqueue(keyOf(claim));
+      onAnyChange(resourceClaims, enqueueClaim);
+      onAnyChange(
+        pods,
+        ({ metadata }) => resourceClaims.byIndex(index.user, metadata?.uid ?? "").forEach(enqueueClaim),
+      );
       onAnyChange(
         resourceSlices,
-        ({ spec }) => resourceClaims.byIndex(index.pool, `${spec.driver}/${spec.pool?.name}`).forEach(wake),
+        ({ spec }) => resourceClaims.byIndex(index.pool, `${spec.driver}/${spec.pool?.name}`).forEach(enqueueClaim),
       );
     },
     async sync(key, context) {

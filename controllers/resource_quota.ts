@@ -45,7 +45,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
           resourceQuotas.byIndex(index.namespace, metadata?.namespace ?? "");
         const recount = (object: Readonly<KubeObject>) => {
           for (const quota of quotasOf(object)) {
-            if (limitsKind(quota.spec?.hard, info)) enqueue(keyOf(quota), limits.gatherMs);
+            if (limitsKind(quota.spec?.hard, info)) enqueue(keyOf(quota), limits.batchDelayMs);
           }
         };
         informer.subscribe({

@@ -84,18 +84,18 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
   controller.subscribe((key, afterMs) => queue?.addAfter(key, afterMs ?? 0));
   return {
     async lead(leadership) {
-      const own = createWorkQueue<string>(deps, { metrics });
+      const workQueue = createWorkQueue<string>(deps, { metrics });
       const writes = new OwnWrites();
       const log = deps.log.with({ controller: controller.name });
-      queue = own;
+      queue = workQueue;
       leadership.addEventListener("abort", () => {
-        own.shutdown();
-        if (queue === own) queue = null;
+        workQueue.shutdown();
+        if (queue === workQueue) queue = null;
       }, { once: true });
       if (leadership.aborted) return;
       function enqueueAll(): void {
         try {
-          for (const key of controller.keys()) own.add(key);
+          for (const key of controller.keys()) workQueue.add(key);
         } catch (error) {
           // Keep running: this controller still syncs the keys that change, and other controllers are unaffected.
           log.error("cannot list the keys", { error: stackOf(error) });
@@ -105,7 +105,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
       // After a clock step, sync all keys, because their requeue delays are no longer valid.
       deps.steps.subscribe(enqueueAll, leadership);
       const { serial = false, workers = limits.workersPerController } = controller;
-      await runWorkers(own, serial ? 1 : workers, async (key) => {
+      await runWorkers(workQueue, serial ? 1 : workers, async (key) => {
         if (leadership.aborted) return;
         const writer = serial ? "" : key;
         while (serial && !writes.isSeen(writer, deps.clock.monotonic())) {
@@ -113,7 +113,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         }
         if (!writes.isSeen(writer, deps.clock.monotonic())) {
           // This poll is a fallback: the write's own watch event usually requeues the key sooner.
-          own.addAfter(key, limits.ownWritePollMs);
+          workQueue.addAfter(key, limits.ownWritePollMs);
           return;
         }
         const executeDeps = { ...deps, watched: deps.informers.all };
@@ -130,7 +130,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           rebase: (timeMs) => deps.steps.rebase(key, timeMs),
           async execute(decision) {
             const { requeueAfterMs } = decision;
-            if (requeueAfterMs !== undefined) own.addAfter(key, wakeDelay(requeueAfterMs));
+            if (requeueAfterMs !== undefined) workQueue.addAfter(key, wakeDelay(requeueAfterMs));
             try {
               await execute(writer, decision.actions, writes, executeDeps, leadership);
             } catch (error) {

@@ -43,10 +43,10 @@ export async function scalesOf(
       scales.set(owner.uid, { problem: `${resource} does not implement the scale subresource` });
       continue;
     }
-    const answer = await client.raw(pathOf(info, namespace, owner.name, "scale"));
-    const scale: unknown = await answer.json();
-    if (answer.status === 404) continue;
-    if (!answer.ok) {
+    const response = await client.raw(pathOf(info, namespace, owner.name, "scale"));
+    const scale: unknown = await response.json();
+    if (response.status === 404) continue;
+    if (!response.ok) {
       throw new Error(`Cannot read the scale of ${info.resource} ${owner.name}: ${text(dig(scale, "message"))}`);
     }
     if (dig(scale, "metadata", "uid") !== owner.uid) continue;

@@ -15,14 +15,14 @@ export function serviceCidrController({ serviceCidrs, services }: Informers, cli
     objects: serviceCidrs,
     keys: () => serviceCidrs.list().map(keyOf),
     subscribe(enqueue) {
-      function wakeDeleted(): void {
+      function enqueueTerminating(): void {
         for (const each of serviceCidrs.list()) {
-          if (each.metadata?.deletionTimestamp !== undefined) enqueue(keyOf(each), limits.gatherMs);
+          if (each.metadata?.deletionTimestamp !== undefined) enqueue(keyOf(each), limits.batchDelayMs);
         }
       }
       onAnyChange(serviceCidrs, (each) => enqueue(keyOf(each)));
-      onAnyChange(serviceCidrs, wakeDeleted);
-      onAnyChange(services, wakeDeleted);
+      onAnyChange(serviceCidrs, enqueueTerminating);
+      onAnyChange(services, enqueueTerminating);
     },
     async sync(key, context) {
       const serviceCidr = serviceCidrs.get(key);

@@ -18,7 +18,7 @@ export function podsOfService({ pods }: Informers, service: Readonly<Service>): 
 export function followServicePods({ pods, services }: Informers, enqueue: Enqueue): (pod: Readonly<Pod>) => void {
   function enqueueFor(pod: Readonly<Pod>): void {
     for (const service of services.byIndex(index.namespace, pod.metadata?.namespace ?? "")) {
-      if (selects(service, pod)) enqueue(keyOf(service), limits.gatherMs);
+      if (selects(service, pod)) enqueue(keyOf(service), limits.batchDelayMs);
     }
   }
   pods.subscribe({

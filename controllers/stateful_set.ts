@@ -7,7 +7,7 @@ import { reconcileStatefulSet } from "./core/stateful_set.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
-import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
+import { claimable, ownerEnqueuer, watchOwned } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 export function statefulSetController(informers: Informers): Controller {
@@ -15,10 +15,10 @@ export function statefulSetController(informers: Informers): Controller {
   return controllerFor(statefulSets, {
     name: info.singular,
     subscribe(enqueue) {
-      const wakeOwner = ownerEnqueuer(info.kind, statefulSets, enqueue);
-      followOwned(pods, wakeOwner);
-      followOwned(informers.controllerRevisions, wakeOwner);
-      followClaims(informers, enqueue);
+      const enqueueOwner = ownerEnqueuer(info.kind, statefulSets, enqueue);
+      watchOwned(pods, enqueueOwner);
+      watchOwned(informers.controllerRevisions, enqueueOwner);
+      watchClaims(informers, enqueue);
     },
     async reconcile(statefulSet, context) {
       const { namespace = "" } = statefulSet.metadata ?? {};
@@ -34,11 +34,11 @@ export function statefulSetController(informers: Informers): Controller {
 }
 
 /** Requeues a set when one of its claims is deleted, because a new pod may be waiting for that. */
-function followClaims({ persistentVolumeClaims, statefulSets }: Informers, enqueue: Enqueue): void {
+function watchClaims({ persistentVolumeClaims, statefulSets }: Informers, enqueue: Enqueue): void {
   persistentVolumeClaims.subscribe({
     deleted({ metadata }: Readonly<PersistentVolumeClaim>) {
       for (const set of statefulSets.byIndex(index.namespace, metadata?.namespace ?? "")) {
-        if (isClaimOf(set, metadata?.name ?? "")) enqueue(keyOf(set), limits.gatherMs);
+        if (isClaimOf(set, metadata?.name ?? "")) enqueue(keyOf(set), limits.batchDelayMs);
       }
     },
   });

@@ -29,20 +29,20 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
 
   /** @returns the error message of a permanent failure @throws on a transient failure */
   async function rewrite(info: ResourceInfo, { left }: Pass, signal: AbortSignal): Promise<string | undefined> {
-    let refusal: string | undefined;
+    let rejection: string | undefined;
     await inBatches([...left], limits.maxBatch, signal, async (key) => {
-      if (refusal !== undefined) return;
+      if (rejection !== undefined) return;
       try {
         await client.patch(info, splitKey(key), "merge", {});
         left.delete(key);
       } catch (error) {
         if (isNotFound(error)) left.delete(key);
         else if (error instanceof ApiError && nonRetryableCodes.includes(error.code)) {
-          refusal = `${key}: ${error.message}`;
+          rejection = `${key}: ${error.message}`;
         } else throw error;
       }
     });
-    return refusal;
+    return rejection;
   }
 
   async function advance(migration: Readonly<Migration>, { now, signal }: ReconcileContext): Promise<Decision> {

@@ -2,7 +2,7 @@ import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } fr
 import { compareStrings } from "../api/go_text.ts";
 import { isDeleted, type KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
-import { bindingMarks, claimKeysOf, classOf, defaultClassAnnotations } from "../api/volume_binding.ts";
+import { bindingAnnotations, claimKeysOf, classOf, defaultClassAnnotations } from "../api/volume_binding.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
 import { reconcileVolume } from "./core/volume.ts";
@@ -27,17 +27,17 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
     name: "persistentvolume-binder",
     queueName: "claims",
     subscribe(enqueue) {
-      const wakePending = (className: string) => pendingOf(className).forEach((claim) => enqueue(keyOf(claim)));
-      const wakeFor = (volume: Readonly<PersistentVolume>) => {
+      const enqueuePending = (className: string) => pendingOf(className).forEach((claim) => enqueue(keyOf(claim)));
+      const enqueueForVolume = (volume: Readonly<PersistentVolume>) => {
         const { claimRef } = volume.spec ?? {};
         claims.byIndex(index.namedVolume, keyOf(volume)).forEach((claim) => enqueue(keyOf(claim)));
-        if (claimRef === undefined) wakePending(classOf(volume) ?? "");
+        if (claimRef === undefined) enqueuePending(classOf(volume) ?? "");
         else enqueue(`${claimRef.namespace}/${claimRef.name}`);
       };
-      onLatest(volumes, wakeFor, wakeFor);
+      onLatest(volumes, enqueueForVolume, enqueueForVolume);
       const classChanged = ({ metadata }: { metadata?: { name?: string } }) => {
-        wakePending(metadata?.name ?? "");
-        wakePending("");
+        enqueuePending(metadata?.name ?? "");
+        enqueuePending("");
       };
       onLatest(storageClasses, classChanged);
       // Requeue after the pod has had time to be scheduled, to record which pod the claim is waiting for.
@@ -47,7 +47,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
     },
     async reconcile(claim, context, key) {
       const className = classOf(claim);
-      const nodeName = claim.metadata?.annotations?.[bindingMarks.selectedNode];
+      const nodeName = claim.metadata?.annotations?.[bindingAnnotations.selectedNode];
       const defaults = storageClasses.list()
         .filter(({ metadata }) => defaultClassAnnotations.some((name) => metadata?.annotations?.[name] === "true"))
         .sort((a, b) => compareStrings(b.metadata?.creationTimestamp ?? "", a.metadata?.creationTimestamp ?? ""));
@@ -158,18 +158,19 @@ export function attributesClassProtection(informers: Informers, client: RestClie
 
 /** Creates the claims for pods' generic ephemeral volumes. */
 export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods }: Informers): Controller {
-  const isConcerned = (pod: Readonly<Pod>) => (pod.spec?.volumes ?? []).some((each) => each.ephemeral !== undefined);
+  const hasEphemeralVolume = (pod: Readonly<Pod>) =>
+    (pod.spec?.volumes ?? []).some((each) => each.ephemeral !== undefined);
   return {
     name: "ephemeral-volume",
     queueName: "ephemeral_volume",
     objects: pods,
-    keys: () => pods.list().filter(isConcerned).map(keyOf),
+    keys: () => pods.list().filter(hasEphemeralVolume).map(keyOf),
     subscribe(enqueue) {
-      pods.subscribe({ added: (pod) => isConcerned(pod) && enqueue(keyOf(pod)) });
+      pods.subscribe({ added: (pod) => hasEphemeralVolume(pod) && enqueue(keyOf(pod)) });
       claims.subscribe({
         // Recreate a claim that was deleted while its pod still needs it.
         deleted: (claim) =>
-          pods.byIndex(index.claim, keyOf(claim)).filter(isConcerned).map(keyOf).forEach((key) => enqueue(key)),
+          pods.byIndex(index.claim, keyOf(claim)).filter(hasEphemeralVolume).map(keyOf).forEach((key) => enqueue(key)),
       });
     },
     async sync(key, context) {

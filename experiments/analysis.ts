@@ -12,7 +12,7 @@ import type { LoadRecord } from "./load.ts";
 import type { FaultRecord, MemberNote } from "./notes.ts";
 import type { ProbeRecord } from "./probes.ts";
 import { gapAfter, isAckedWrite } from "./strikes.ts";
-import { judgeWatches, type WatchedEvent, type WatchRecord, type WatchVerdict } from "./watchers.ts";
+import { checkWatches, type WatchedEvent, type WatchRecord, type WatchVerdict } from "./watchers.ts";
 
 /** Percentiles in milliseconds with three significant digits. They are null if there are no samples. */
 export interface Percentiles {
@@ -135,12 +135,12 @@ export function analyse(recording: Recording, stepsMax = defaultStepsMax): Repor
     isAckedWrite(each) && each.resourceVersion !== null ? [each.resourceVersion] : []
   );
   const lostAcknowledgedWrites = countLost(recording);
-  const watched = judgeWatches(watches, acknowledged);
+  const watched = checkWatches(watches, acknowledged);
   const errors: Record<string, number> = {};
   for (const { error } of operations) if (error !== null) errors[error] = (errors[error] ?? 0) + 1;
-  const othersContent = lostAcknowledgedWrites === 0 && watched.gaps === 0 && watched.duplicates === 0 &&
+  const otherChecksPassed = lostAcknowledgedWrites === 0 && watched.gaps === 0 && watched.duplicates === 0 &&
     watched.disorders === 0 && gaps.every((gap) => gap !== null);
-  const conclusion = !othersContent || verdict.verdict === "violated"
+  const conclusion = !otherChecksPassed || verdict.verdict === "violated"
     ? "red"
     : verdict.verdict === "undecided"
     ? "undecided"
@@ -179,14 +179,14 @@ export function analyse(recording: Recording, stepsMax = defaultStepsMax): Repor
 /** Counts acknowledged writes whose version and value are missing from the replay or, without one, from all watches. */
 function countLost({ operations, watches, replayed }: Recording): number {
   const name = (version: string, key: string, value: string) => `${version} ${key} ${value}`;
-  const kept = new Set(
+  const persistedWrites = new Set(
     (replayed ?? watches.flatMap((watch) => watch.events)).map((event) =>
       name(event.resourceVersion, event.key, event.type === "DELETED" ? "" : event.value)
     ),
   );
   return operations.filter(({ operation: { action, key, outcome }, resourceVersion }) => {
     if (outcome.kind !== "done" || resourceVersion === null || action.kind === "get") return false;
-    return !kept.has(name(resourceVersion, key, action.kind === "delete" ? "" : action.value));
+    return !persistedWrites.has(name(resourceVersion, key, action.kind === "delete" ? "" : action.value));
   }).length;
 }
 
@@ -200,23 +200,25 @@ function timeline(fault: FaultRecord, until: number, recording: Recording): RunT
   const inRun = operations.filter((each) => each.dueAt >= fault.at && each.dueAt < until);
   const acked = inRun.filter((each) => isAckedWrite(each) && each.operation.calledAt >= fault.at);
   const undisturbed = operations.filter((each) => each.dueAt >= fault.at - limits.settleMs && each.dueAt < fault.at);
-  const usualP99 = percentiles(undisturbed.map((each) => each.operation.returnedAt - each.dueAt)).p99 ?? 0;
-  const lateMs = Math.max(limits.lateMs, 3 * usualP99);
-  const trouble = inRun.filter((each) => each.error !== null || each.operation.returnedAt - each.dueAt > lateMs);
+  const baselineP99 = percentiles(undisturbed.map((each) => each.operation.returnedAt - each.dueAt)).p99 ?? 0;
+  const lateMs = Math.max(limits.slowOperationMs, 3 * baselineP99);
+  const disruptedOperations = inRun.filter((each) =>
+    each.error !== null || each.operation.returnedAt - each.dueAt > lateMs
+  );
   const freshVersions = new Set(acked.flatMap((each) => each.resourceVersion ?? []));
   const resumed = watches.map((watch) =>
     watch.events.find((event) => event.at >= fault.at && freshVersions.has(event.resourceVersion))?.at ?? null
   );
   const probed = probes.filter((each) => each.dueAt >= fault.at && each.dueAt < until);
   const leaderAt = fault.newLeader?.at ?? null;
-  const pause = longestPause(operations, fault.at, Math.min(until, fault.at + limits.duringMs));
-  const led = fault.notes.findIndex((note) => note.what.startsWith("leads"));
+  const pause = longestPause(operations, fault.at, Math.min(until, fault.at + limits.faultWindowMs));
+  const leaderNoteIndex = fault.notes.findIndex((note) => note.what.startsWith("leads"));
   return {
     target: fault.target,
     newLeader: fault.newLeader?.name ?? null,
     lastAckMs: after(pause?.from ?? null),
-    notes: led === -1 ? [] : fault.notes.slice(0, led + 1),
-    firstTroubleMs: after(least(trouble.map((each) => each.dueAt))),
+    notes: leaderNoteIndex === -1 ? [] : fault.notes.slice(0, leaderNoteIndex + 1),
+    firstTroubleMs: after(least(disruptedOperations.map((each) => each.dueAt))),
     newLeaderMs: after(leaderAt),
     firstAckMs: gapAfter(fault.at, inRun),
     watchesResumedMs: resumed.some((at) => at === null) ? null : after(Math.max(...resumed.map((at) => at ?? 0))),
@@ -250,7 +252,7 @@ function latencies(
   const first = faults[0]?.at ?? Infinity;
   const phaseOf = (dueAt: number) => {
     if (dueAt < first) return "before";
-    return faults.some(({ at }) => dueAt >= at && dueAt < at + limits.duringMs) ? "during" : "after";
+    return faults.some(({ at }) => dueAt >= at && dueAt < at + limits.faultWindowMs) ? "during" : "after";
   };
   const of = (phase: "before" | "during" | "after") => {
     const inPhase = operations.filter((each) => phaseOf(each.dueAt) === phase);

@@ -3,7 +3,7 @@ import type { KubeObject } from "../api/meta.ts";
 import { configMaps } from "../api/resources.ts";
 import { ApiError, TransportError } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
-import type { Known, LiveAction, OperationResult, Registers } from "./registers.ts";
+import type { KnownValue, LiveAction, OperationResult, Registers } from "./registers.ts";
 
 /** A ConfigMap used as a register. Its single value identifies the write that produced it. */
 export interface Register extends KubeObject {
@@ -32,7 +32,7 @@ async function perform(
   namespace: string,
   name: string,
   action: LiveAction,
-  known: Known | null,
+  known: KnownValue | null,
 ): Promise<Register | null> {
   switch (action.kind) {
     case "get":

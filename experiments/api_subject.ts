@@ -29,20 +29,20 @@ export function apiSubject(spec: ClusterSpec, platform: Platform): Subject {
   // The host reaches a rootless cluster through one port forward, which leads to the balancer.
   const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
   const { users, namespace, admin, close } = apiUsers(urls, adminTls(spec), platform);
-  const breaker = new Breaker(spec, platform);
+  const faultInjector = new Breaker(spec, platform);
   return {
     ...users,
     title: "sauropod, through the API",
     timers: spec.timers,
-    awaitRecovery: () => breaker.awaitRecovery(),
-    inject: (scenario, draw, signal) => breaker.inject(scenario, electionOf(scenario, admin), draw, signal),
+    awaitRecovery: () => faultInjector.awaitRecovery(),
+    inject: (scenario, draw, signal) => faultInjector.inject(scenario, electionOf(scenario, admin), draw, signal),
     async probes(scenario) {
       if (electionLeases[scenario] === undefined) return null;
       const kind = scenario === "scheduler-kill" ? "bind" : "reconcile";
       return await startProbes({ kind, namespace, nodeName: namespace }, { client: admin, clock, timers });
     },
     async close() {
-      await breaker.healAll();
+      await faultInjector.healAll();
       await cleanUp(namespace, admin, platform);
       close();
     },

@@ -3,7 +3,7 @@ import type { Platform } from "../platform/mod.ts";
 import type { ComponentStatus } from "../cluster/host/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/system/errors.ts";
 import { rulesBetween } from "../cluster/host/faults/names.ts";
-import { askFaults, askSettledStatus } from "../cluster/operations/control/processes.ts";
+import { askSettledStatus, requestFaults } from "../cluster/operations/control/processes.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import { storeMembers } from "../cluster/model/addresses.ts";
 import { dataDirectory } from "../cluster/directory/home.ts";
@@ -35,7 +35,7 @@ export class Breaker {
   /** Identifies this run in the fault table, so that healing does not remove other runs' faults. */
   readonly #owner: string;
   readonly #paused = new Map<string, number>();
-  #faulty = false;
+  #hasFaults = false;
 
   constructor(spec: ClusterSpec, platform: Platform) {
     this.#spec = spec;
@@ -75,8 +75,8 @@ export class Breaker {
     const others = stores.filter((each) => !names.includes(each.name));
     const cut = { cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 };
     const links = rulesBetween([side, others], cut, { ...options, owner: this.#owner });
-    this.#faulty = true;
-    await askFaults(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
+    this.#hasFaults = true;
+    await requestFaults(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
   }
 
   /** Adds latency and packet loss to every link between members. */
@@ -86,25 +86,25 @@ export class Breaker {
       oneWay: false,
       owner: this.#owner,
     });
-    this.#faulty = true;
-    await askFaults(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
+    this.#hasFaults = true;
+    await requestFaults(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
   }
 
   async fillDisk(component: string): Promise<void> {
-    this.#faulty = true;
+    this.#hasFaults = true;
     const disks = [{ component, full: true, owner: this.#owner }];
-    await askFaults(this.#spec.name, { kind: "add", links: [], disks }, this.#platform);
+    await requestFaults(this.#spec.name, { kind: "add", links: [], disks }, this.#platform);
   }
 
   /** Whether links or disks are broken now. */
   get faulty(): boolean {
-    return this.#faulty;
+    return this.#hasFaults;
   }
 
   async healFaults(): Promise<void> {
-    if (!this.#faulty) return;
-    await askFaults(this.#spec.name, { kind: "heal", owner: this.#owner }, this.#platform);
-    this.#faulty = false;
+    if (!this.#hasFaults) return;
+    await requestFaults(this.#spec.name, { kind: "heal", owner: this.#owner }, this.#platform);
+    this.#hasFaults = false;
   }
 
   /** Heals every fault of this run that is still in effect. Never rejects, since the cluster may be gone. */
@@ -165,17 +165,17 @@ export class Breaker {
     const targets = await this.choose(scenario, election, draw);
     const [target] = targets;
     onTarget(target.name);
-    const patience = new AbortController();
-    const sinceWall = clock.now();
+    const recoveryTimeout = new AbortController();
+    const startWallMs = clock.now();
     const at = clock.monotonic();
     if (scenario === "pause-leader") this.pause(target);
     else if (scenario === "partition-leader") await this.isolate([target.name], { oneWay: false });
     else for (const each of targets) this.kill(each);
     const observed = scenario === "apiserver-kill"
       ? Promise.resolve(null)
-      : this.#awaitLeader(targets, election, sinceWall, patience.signal);
-    const limit = timers.schedule(limits.recoveryMaxMs, () => patience.abort());
-    const onAbort = () => patience.abort();
+      : this.#awaitLeader(targets, election, startWallMs, recoveryTimeout.signal);
+    const limit = timers.schedule(limits.recoveryMaxMs, () => recoveryTimeout.abort());
+    const onAbort = () => recoveryTimeout.abort();
     signal.addEventListener("abort", onAbort, { once: true });
     try {
       if (scenario === "pause-leader" || scenario === "partition-leader") {
@@ -185,10 +185,10 @@ export class Breaker {
       }
       const newLeader = await observed;
       signal.throwIfAborted();
-      const notes = isStoreScenario(scenario) ? await readNotes(this.#spec, sinceWall) : [];
+      const notes = isStoreScenario(scenario) ? await readNotes(this.#spec, startWallMs) : [];
       return { target: targets.map((each) => each.name).join(", "), at, newLeader, notes };
     } finally {
-      patience.abort();
+      recoveryTimeout.abort();
       limit.cancel();
       signal.removeEventListener("abort", onAbort);
       await observed.catch(() => {});

@@ -30,9 +30,9 @@ export async function callEtcd(
   try {
     const init = { method: "POST", body: JSON.stringify(body), signal: limit.signal };
     const response = await fetch(`${url}${path}`, init);
-    const answer = fieldsOf(await response.json());
-    if (!response.ok) throw new EtcdError(String(answer.error ?? response.status));
-    return answer;
+    const responseBody = fieldsOf(await response.json());
+    if (!response.ok) throw new EtcdError(String(responseBody.error ?? response.status));
+    return responseBody;
   } finally {
     clearTimeout(timer);
   }
@@ -76,13 +76,13 @@ export function etcdRegisters(urls: readonly string[], prefix: string): Register
         }
         return { kind: "done", known: action.kind === "delete" ? null : { value: action.value, version }, version };
       } catch (error) {
-        return answerOf(error);
+        return resultOfError(error);
       }
     },
   };
 }
 
-function answerOf(error: unknown): OperationResult {
+function resultOfError(error: unknown): OperationResult {
   if (error instanceof EtcdError) return { kind: "unknown", error: error.message };
   return { kind: "unknown", error: error instanceof DOMException ? "timed out" : "connection failed" };
 }
@@ -91,17 +91,17 @@ function conditional(key: string, action: Exclude<LiveAction, { kind: "get" }>):
   const failure = [{ request_range: { key } }];
   const put = (value: string) => [{ request_put: { key, value: base64(value) } }];
   const exists = { key, target: "VERSION", result: "GREATER", version: "0" };
-  const holds = (value: string) => ({ key, target: "VALUE", result: "EQUAL", value: base64(value) });
+  const valueEquals = (value: string) => ({ key, target: "VALUE", result: "EQUAL", value: base64(value) });
   switch (action.kind) {
     case "create":
       return { compare: [{ ...exists, result: "EQUAL" }], success: put(action.value), failure };
     case "put":
       return { compare: [exists], success: put(action.value), failure };
     case "swap":
-      return { compare: [holds(action.expected)], success: put(action.value), failure };
+      return { compare: [valueEquals(action.expected)], success: put(action.value), failure };
     case "delete":
       return {
-        compare: [action.expected === null ? exists : holds(action.expected)],
+        compare: [action.expected === null ? exists : valueEquals(action.expected)],
         success: [{ request_delete_range: { key } }],
         failure,
       };

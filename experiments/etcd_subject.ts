@@ -107,21 +107,21 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
     },
     async inject(scenario: Scenario, _draw, signal): Promise<FaultRecord> {
       const target = await until("nobody led", leader, signal);
-      const struck = target.process;
+      const targetProcess = target.process;
       const at = platform.clock.monotonic();
-      const pid = struck?.pid ?? 0;
+      const pid = targetProcess?.pid ?? 0;
       // A killed member restarts at once with an up-to-date log, so it may become the next leader itself.
       const successor = async () => {
         const found = await leader();
-        return found === target && target.process === struck ? null : found;
+        return found === target && target.process === targetProcess ? null : found;
       };
       if (scenario === "pause-leader") paused.add(target);
       signalProcess(pid, scenario === "pause-leader" ? "SIGSTOP" : "SIGKILL");
       try {
         const next = await until(`nobody led after ${target.name} was hit`, successor, signal);
         const newLeader = { at: platform.clock.monotonic(), name: next.name };
-        const leftMs = at + limits.pauseMs - platform.clock.monotonic();
-        if (scenario === "pause-leader" && leftMs > 0) await platform.timers.sleep(leftMs, signal);
+        const remainingMs = at + limits.pauseMs - platform.clock.monotonic();
+        if (scenario === "pause-leader" && remainingMs > 0) await platform.timers.sleep(remainingMs, signal);
         return { target: target.name, at, newLeader, notes: [] };
       } finally {
         if (paused.delete(target)) signalProcess(pid, "SIGCONT");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { toolPlatform } from "../cluster/host/access/tool_platform.ts";
 import { runExperiment } from "./experiment.ts";
 import type { Subject } from "./subject.ts";
-import { judgeWatches, type WatcherConfig } from "./watchers.ts";
+import { checkWatches, type WatcherConfig } from "./watchers.ts";
 
 Deno.test("runExperiment() waits for a slow watcher to see a last delete, whose answer names no version", async () => {
   const platform = toolPlatform();
@@ -32,5 +32,5 @@ Deno.test("runExperiment() waits for a slow watcher to see a last delete, whose 
     { scenario: "leader-kill", repeat: 0, rate: 1, seed: 1, onRun() {}, signal: new AbortController().signal },
     { ...platform, timers: { ...timers, sleep: (_, signal) => timers.sleep(5, signal) } },
   );
-  assert.equal(judgeWatches(watches, []).gaps, 0);
+  assert.equal(checkWatches(watches, []).gaps, 0);
 });

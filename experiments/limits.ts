@@ -5,7 +5,7 @@ export const underWayMax = 2_000;
 /** How often due operations are sent; each is timed from the moment it was due. */
 export const pacePeriodMs = 5;
 /** Extra reads per pace period from a possibly deposed leader, which may serve stale data for only milliseconds. */
-export const doubtedReads = 2;
+export const staleLeaderReads = 2;
 /** The maximum number of operations recorded per experiment, so that the history fits in memory. */
 export const operationsMax = 200_000;
 export const rateMax = 2_000;
@@ -15,7 +15,7 @@ export const requestTimeoutMs = 5_000;
 /** The duration of undisturbed load before the first fault and after each recovery. */
 export const settleMs = 1_500;
 /** Operations due within this time after a fault are "during". */
-export const duringMs = 1_000;
+export const faultWindowMs = 1_000;
 /** The timeout of a read pinned to one member, which does not respond while it is down. */
 export const pinnedTimeoutMs = 1_000;
 /** The number of bytes at the end of each member's log that are searched for role changes. */
@@ -34,7 +34,7 @@ export const probePeriodMs = 50;
 /** The timeout for deleting the experiment's namespace. */
 export const cleanUpMs = 20_000;
 /** A write later than this, or than three times the undisturbed p99, counts as late. */
-export const lateMs = 50;
+export const slowOperationMs = 50;
 /** The timeout of a status request to an etcd member. */
 export const etcdStatusMs = 500;
 /** How long a lost machine stays off. It exceeds the timeouts of clients, Leases and its Node. */

@@ -4,7 +4,7 @@ import { type Prng, prng } from "../base/prng.ts";
 import { atLeast } from "../client/mod.ts";
 import type { Clock, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
-import type { Known, LiveAction, OperationResult, Registers } from "./registers.ts";
+import type { KnownValue, LiveAction, OperationResult, Registers } from "./registers.ts";
 
 /** One operation as the load generator saw it. Times are monotonic milliseconds. */
 export interface LoadRecord {
@@ -36,7 +36,7 @@ export interface LoadConfig {
   /** Chooses the key of the next operation. @param draw returns a random integer below `bound` */
   readonly nextKey: (draw: (bound: number) => number) => string;
   readonly onRecord: (record: LoadRecord) => void;
-  /** Returns a possibly deposed leader that gets extra reads. See {@linkcode limits.doubtedReads}. */
+  /** Returns a possibly deposed leader that gets extra reads. See {@linkcode limits.staleLeaderReads}. */
   readonly doubted?: () => Registers | null;
 }
 
@@ -63,26 +63,26 @@ export function startLoad(
 ): Load {
   const { clock, timers } = deps;
   const random = prng(config.seed);
-  const known = new Map<string, Known>();
+  const known = new Map<string, KnownValue>();
   const idle: number[] = [];
-  const underWay = new Map<Promise<void>, string>();
+  const inFlight = new Map<Promise<void>, string>();
   const startedAt = clock.monotonic();
   let lanes = 0;
   let sent = 0;
-  let shed = 0;
+  let dropped = 0;
   let stopped = false;
 
-  function learn(key: string, answer: OperationResult): void {
+  function recordKnownValue(key: string, answer: OperationResult): void {
     const before = known.get(key);
     if (answer.kind === "done" && answer.known !== null) {
       if (before === undefined || atLeast(answer.known.version, before.version)) known.set(key, answer.known);
     } else if (answer.kind === "done" || (answer.kind === "refused" && answer.missing)) known.delete(key);
   }
 
-  async function one(client: Registers, lane: number, dueAt: number, key: string, action: LiveAction) {
+  async function performOperation(client: Registers, lane: number, dueAt: number, key: string, action: LiveAction) {
     const calledAt = clock.monotonic();
     const answer = await client.perform(key, action, known.get(key) ?? null);
-    learn(key, answer);
+    recordKnownValue(key, answer);
     config.onRecord({
       operation: {
         client: lane,
@@ -115,28 +115,28 @@ export function startLoad(
   async function loop(): Promise<void> {
     for (let lane = lanes++; !stopped;) {
       const { client, key, action } = next();
-      if (await one(client, lane, clock.monotonic(), key, action)) continue;
+      if (await performOperation(client, lane, clock.monotonic(), key, action)) continue;
       lane = lanes++;
       await timers.sleep(limits.pacePeriodMs);
     }
   }
 
   function start(client: Registers, dueAt: number, key: string, action: LiveAction): void {
-    if (underWay.size >= limits.underWayMax) {
-      shed++;
+    if (inFlight.size >= limits.underWayMax) {
+      dropped++;
       return;
     }
     const lane = idle.pop() ?? lanes++;
-    const work = one(client, lane, dueAt, key, action).then((ended) => {
-      underWay.delete(work);
+    const work = performOperation(client, lane, dueAt, key, action).then((ended) => {
+      inFlight.delete(work);
       // Do not reuse a lane whose operation may still be pending: one client's operations must not overlap.
       if (ended) idle.push(lane);
     });
-    underWay.set(work, key);
+    inFlight.set(work, key);
   }
 
   function ask(doubted: Registers): void {
-    for (let i = 0; i < limits.doubtedReads; i++) {
+    for (let i = 0; i < limits.staleLeaderReads; i++) {
       start(doubted, clock.monotonic(), config.nextKey((bound) => random.int(bound)), { kind: "get" });
     }
   }
@@ -154,14 +154,14 @@ export function startLoad(
 
   return {
     get shed() {
-      return shed;
+      return dropped;
     },
     get sent() {
       return sent;
     },
     underWay(matches) {
       let count = 0;
-      for (const key of underWay.values()) if (matches(key)) count++;
+      for (const key of inFlight.values()) if (matches(key)) count++;
       return count;
     },
     forget(matches) {
@@ -169,7 +169,7 @@ export function startLoad(
     },
     async stop() {
       stopped = true;
-      await Promise.all([...underWay.keys(), ...loops]);
+      await Promise.all([...inFlight.keys(), ...loops]);
     },
   };
 }
@@ -186,11 +186,11 @@ function outcomeOf(answer: OperationResult, action: LiveAction): RegisterOutcome
   }
 }
 
-function choose(random: Prng, value: string, known: Known | undefined, writesOnly: boolean): LiveAction {
-  const dice = writesOnly ? 0.5 + random.next() / 2 : random.next();
-  if (dice < 0.5) return { kind: "get" };
+function choose(random: Prng, value: string, known: KnownValue | undefined, writesOnly: boolean): LiveAction {
+  const roll = writesOnly ? 0.5 + random.next() / 2 : random.next();
+  if (roll < 0.5) return { kind: "get" };
   if (known === undefined) return { kind: "create", value };
-  if (dice < 0.85) return { kind: "swap", expected: known.value, value };
-  if (dice < 0.98) return { kind: "put", value };
+  if (roll < 0.85) return { kind: "swap", expected: known.value, value };
+  if (roll < 0.98) return { kind: "put", value };
   return { kind: "delete", expected: known.value };
 }

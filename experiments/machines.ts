@@ -21,20 +21,20 @@ import * as limits from "./limits.ts";
 export const subnet = "192.168.78";
 export const apiPort = 7443;
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-async function run(program: string, options: Deno.CommandOptions): Promise<Ran> {
+async function run(program: string, options: Deno.CommandOptions): Promise<CommandResult> {
   const signals = [AbortSignal.timeout(limits.machineCommandMs), ...options.signal ? [options.signal] : []];
   const command = new Deno.Command(program, { ...options, stdin: "null", signal: AbortSignal.any(signals) });
   const { code, stdout, stderr } = await command.output();
   return { code, stdout: fromUtf8(stdout), stderr: fromUtf8(stderr) };
 }
 
-function outputOf(what: string, { code, stdout, stderr }: Ran): string {
+function outputOf(what: string, { code, stdout, stderr }: CommandResult): string {
   if (code !== 0) throw failedError(`${what} failed with exit code ${code}:\n${stdout}${stderr}`);
   return stdout + stderr;
 }
@@ -64,9 +64,9 @@ export function homeVariables(home: string): Record<string, string> {
 
 /** Sends SIGKILL to every component, command and container of this home. */
 async function killProcesses(home: string): Promise<void> {
-  const marks = [`SAUROPOD_HOME=${home}/clusters\0`, `SAUROPOD_CONTAINER_OF=${home}/clusters/`];
+  const markers = [`SAUROPOD_HOME=${home}/clusters\0`, `SAUROPOD_CONTAINER_OF=${home}/clusters/`];
   const areGone = await poll(toolPlatform(), { timeoutMs: limits.cleanUpMs, intervalMs: 20 }, () => {
-    const { parents, marked } = readMarkedProcesses(marks);
+    const { parents, marked } = readMarkedProcesses(markers);
     const pids = [...parents].filter(([pid, parent]) => (marked.has(pid) || marked.has(parent)) && identify(pid));
     for (const [pid] of pids) signalProcess(pid, "SIGKILL");
     return pids.length === 0;
@@ -105,12 +105,12 @@ export class Machine {
 
   /** Runs a CLI verb without `--name`. @returns its output @throws CliError if it fails */
   async plain(...args: string[]): Promise<string> {
-    const ran = await runCli(this.home, this.enter.split(" "), args, { signal: this.#signal });
-    return outputOf(`${args[0]} on machine ${this.name}`, ran);
+    const result = await runCli(this.home, this.enter.split(" "), args, { signal: this.#signal });
+    return outputOf(`${args[0]} on machine ${this.name}`, result);
   }
 
   /** Runs a verb of the CLI on this machine's cluster. */
-  run(args: readonly string[], env: Record<string, string> = {}): Promise<Ran> {
+  run(args: readonly string[], env: Record<string, string> = {}): Promise<CommandResult> {
     const named = args.toSpliced(args.includes("--") ? args.indexOf("--") : args.length, 0, "--name", this.name);
     return runCli(this.home, this.enter.split(" "), named, { env, signal: this.#signal });
   }
@@ -126,8 +126,8 @@ export class Machine {
 
   /** Creates a join token and returns the arguments of the printed join command. */
   async invite(...flags: string[]): Promise<string[]> {
-    const printed = await this.ok("token", "create", ...flags);
-    return /join \S+ --token .*/.exec(printed)?.[0].split(" ") ?? [];
+    const output = await this.ok("token", "create", ...flags);
+    return /join \S+ --token .*/.exec(output)?.[0].split(" ") ?? [];
   }
 
   join(command: readonly string[]): Promise<string> {
@@ -136,15 +136,17 @@ export class Machine {
 
   /** Waits until `count` machines are Ready and the cluster can survive losing any one. Returns their `status` rows. */
   async untilSurvivesAnyLoss(count = 3): Promise<readonly MachineRow[]> {
-    let said = "";
+    let lastOutput = "";
     const options = { timeoutMs: limits.machinesReadyMs, intervalMs: 250, signal: this.#signal };
     const found = await poll(toolPlatform(), options, async () => {
       const { stdout, stderr } = await this.run(["status", "-o", "json"]);
       const rows: MachineRow[] = stdout.startsWith("{") ? JSON.parse(stdout).machines ?? [] : [];
-      said = stderr || rows.map(({ name, state }) => `${name} is ${state}`).join(", ");
+      lastOutput = stderr || rows.map(({ name, state }) => `${name} is ${state}`).join(", ");
       return rows.length === count && rows.every((each) => each.survivesLoss && each.state === "Ready") && rows;
     });
-    if (found === undefined) throw notReadyError(`The cluster would not survive the loss of any machine: ${said}`);
+    if (found === undefined) {
+      throw notReadyError(`The cluster would not survive the loss of any machine: ${lastOutput}`);
+    }
     return found;
   }
 
@@ -179,7 +181,7 @@ export class Machine {
     await this.killProcesses();
   }
 
-  async powerOn(...flags: string[]): Promise<Ran> {
+  async powerOn(...flags: string[]): Promise<CommandResult> {
     await this.setLink("up");
     return await this.run(["start", ...flags]);
   }
@@ -206,8 +208,8 @@ export class Network {
     const holder = new Deno.Command("unshare", { args: ["--net", "cat"], stdin: "piped", stdout: "null" }).spawn();
     this.#holders.set(name, holder);
     const place = { name, address: `${subnet}.${this.#holders.size}`, home: `${this.#directory}/${name}` };
-    const own = await Deno.readLink("/proc/self/ns/net");
-    const hasMoved = async () => await Deno.readLink(`/proc/${holder.pid}/ns/net`) !== own;
+    const ownNamespace = await Deno.readLink("/proc/self/ns/net");
+    const hasMoved = async () => await Deno.readLink(`/proc/${holder.pid}/ns/net`) !== ownNamespace;
     if (!await poll(toolPlatform(), { timeoutMs: limits.recoveryMaxMs, intervalMs: 10 }, hasMoved)) {
       throw failedError(`Cannot create a network namespace for machine ${name}`);
     }

@@ -44,14 +44,14 @@ export async function startProbes(
   const { kind, namespace, nodeName } = config;
   const stop = new AbortController();
   const records = new Map<string, ProbeRecord>();
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
   if (kind === "bind") await createNode(nodeName, deps);
   const track = (work: Promise<unknown>) => {
-    const quiet = work.catch(() => {}).finally(() => underWay.delete(quiet));
-    underWay.add(quiet);
+    const quiet = work.catch(() => {}).finally(() => inFlight.delete(quiet));
+    inFlight.add(quiet);
   };
 
-  function notice(pod: PodObject): void {
+  function onPodChange(pod: PodObject): void {
     const name = kind === "bind" ? pod.metadata?.name : pod.metadata?.ownerReferences?.[0]?.name;
     if (kind === "bind" && (pod.spec?.nodeName ?? "") === "") return;
     const record = records.get(name ?? "");
@@ -66,13 +66,13 @@ export async function startProbes(
       try {
         // Relist each time. A pod that was bound while the watch was down counts as bound when it is seen.
         const list = await client.list<PodObject>(pods, { namespace });
-        list.items.forEach(notice);
+        list.items.forEach(onPodChange);
         const { resourceVersion = "" } = list.metadata;
         for await (
           const change of client.watch<PodObject>(pods, { namespace, resourceVersion, signal: stop.signal })
         ) {
           if (change.type === "ERROR") break;
-          if (change.type === "ADDED" || change.type === "MODIFIED") notice(change.object);
+          if (change.type === "ADDED" || change.type === "MODIFIED") onPodChange(change.object);
         }
       } catch {
         // The apiserver that served the watch is down.
@@ -125,7 +125,7 @@ export async function startProbes(
     async stop() {
       stop.abort();
       await Promise.all([watching, pacing]);
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
     },
   };
 }

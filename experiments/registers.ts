@@ -4,14 +4,14 @@ import type { RegisterAction } from "./linearizability/check.ts";
 export type LiveAction = Exclude<RegisterAction, { kind: "write" }>;
 
 /** The last value that a client saw for a key. `version` grows with every write of the whole system under test. */
-export interface Known {
+export interface KnownValue {
   readonly value: string;
   readonly version: string;
 }
 
 export type OperationResult =
   /** The operation succeeded. `known` is the value read or written, or null if the key does not exist. */
-  | { readonly kind: "done"; readonly known: Known | null; readonly version: string | null }
+  | { readonly kind: "done"; readonly known: KnownValue | null; readonly version: string | null }
   /** The operation's condition did not hold; `missing` if that was because the key did not exist. */
   | { readonly kind: "refused"; readonly missing: boolean }
   /** The operation may or may not have taken effect. */
@@ -22,5 +22,5 @@ export type OperationResult =
 /** One client's access to the registers of the system under test. Its calls never reject. */
 export interface Registers {
   /** @param known the key's last seen value and version, used for preconditions */
-  perform(key: string, action: LiveAction, known: Known | null): Promise<OperationResult>;
+  perform(key: string, action: LiveAction, known: KnownValue | null): Promise<OperationResult>;
 }

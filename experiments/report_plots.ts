@@ -82,13 +82,13 @@ function kindOf({ operation, error }: LoadRecord): string {
 export function percentilePlot(recording: Recording): string {
   const height = 280;
   const { y, grid } = latencyAxis(height);
-  const mostNines = 4;
-  const x = (share: number) => left + Math.min(mostNines, -Math.log10(1 - share)) / mostNines * (width - left - right);
+  const maxNines = 4;
+  const x = (share: number) => left + Math.min(maxNines, -Math.log10(1 - share)) / maxNines * (width - left - right);
   const first = recording.faults[0]?.at ?? Infinity;
   const phases: Record<"before" | "during" | "after", number[]> = { before: [], during: [], after: [] };
   for (const { operation, dueAt } of recording.operations) {
     if (operation.outcome.kind !== "done") continue;
-    const during = recording.faults.some(({ at }) => dueAt >= at && dueAt < at + limits.duringMs);
+    const during = recording.faults.some(({ at }) => dueAt >= at && dueAt < at + limits.faultWindowMs);
     phases[dueAt < first ? "before" : during ? "during" : "after"].push(operation.returnedAt - dueAt);
   }
   const ticks = [0, 0.5, 0.9, 0.99, 0.999].map((share) => text(x(share), height - 10, `${share * 100} %`));

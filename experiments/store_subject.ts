@@ -29,20 +29,20 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
   const before = Deno.cwd();
   Deno.chdir(dataDirectory(spec.name));
   const addresses = storeClientAddresses(spec);
-  const free = addresses.map((_, i) =>
+  const failoverClients = addresses.map((_, i) =>
     connectStore(
       { endpoints: [...addresses.slice(i), ...addresses.slice(0, i)], requestTimeoutMs: limits.requestTimeoutMs },
       platform,
     )
   );
-  const pinned = addresses.map((address) =>
+  const pinnedClients = addresses.map((address) =>
     connectStore({ endpoints: [address], only: true, requestTimeoutMs: limits.pinnedTimeoutMs }, platform)
   );
   return {
-    free,
-    pinned,
+    free: failoverClients,
+    pinned: pinnedClients,
     close() {
-      for (const store of [...free, ...pinned]) store.close();
+      for (const store of [...failoverClients, ...pinnedClients]) store.close();
       Deno.chdir(before);
     },
   };
@@ -51,15 +51,15 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
 /** Returns a subject that tests the store directly through the protocol that the apiservers use. */
 export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
   const connections = connectMembers(spec, platform);
-  const breaker = new Breaker(spec, platform);
+  const faultInjector = new Breaker(spec, platform);
   const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
-  let deposed: Registers | null = null;
+  let deposedLeader: Registers | null = null;
   return {
     title: spec.bug === undefined ? "sauropod store" : `sauropod store with ${spec.bug}`,
     timers: spec.timers,
     clients: connections.free.map((free, i) => storeRegisters(free, connections.pinned, prefix, i)),
-    doubted: () => deposed,
-    awaitRecovery: () => breaker.awaitRecovery(),
+    doubted: () => deposedLeader,
+    awaitRecovery: () => faultInjector.awaitRecovery(),
     async watchers() {
       const from = `${(await firstOf(connections.free).status()).revision}`;
       return connections.free.map((store) => ({ from, ...watchPrefix(store, prefix) }));
@@ -71,19 +71,19 @@ export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
         // A paused leader gets extra reads only with an injected bug, so that comparisons with etcd use equal load.
         const getsExtraReads = scenario === "partition-leader" ||
           (scenario === "pause-leader" && spec.bug !== undefined);
-        if (getsExtraReads && store !== undefined) deposed = storeRegisters(store, [], prefix, 0);
+        if (getsExtraReads && store !== undefined) deposedLeader = storeRegisters(store, [], prefix, 0);
       };
       try {
-        return await breaker.inject(scenario, null, draw, signal, hit);
+        return await faultInjector.inject(scenario, null, draw, signal, hit);
       } finally {
-        deposed = null;
+        deposedLeader = null;
       }
     },
     probes: () => Promise.resolve(null),
     replay: (from, until) =>
       replayWatch(watchPrefix(firstOf(connections.free), prefix).open, from, until, platform.timers),
     async close() {
-      await breaker.healAll();
+      await faultInjector.healAll();
       const [key, rangeEnd] = rangeOf(prefix);
       await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
         .catch(() => {});
@@ -161,9 +161,9 @@ function conditional(key: Uint8Array, action: Exclude<LiveAction, { kind: "get" 
 /** Classifies an error by its code, which shows whether a write may have taken effect. */
 function resultOfError(error: unknown): OperationResult {
   if (!(error instanceof StoreError)) return { kind: "unknown", error: String(error) };
-  const untried = error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Overloaded" ||
+  const wasNotAttempted = error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Overloaded" ||
     error.code === "NoSpace";
-  return { kind: untried ? "untried" : "unknown", error: error.code };
+  return { kind: wasNotAttempted ? "untried" : "unknown", error: error.code };
 }
 
 export function watchPrefix(store: Store, prefix: string): Pick<WatcherConfig, "open" | "relist"> {

@@ -6,7 +6,7 @@ import { type LoadConfig, type LoadRecord, startLoad } from "./load.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { Subject } from "./subject.ts";
 
-export interface StrikesConfig extends Pick<LoadConfig, "pace" | "writesOnly"> {
+export interface FaultRunConfig extends Pick<LoadConfig, "pace" | "writesOnly"> {
   readonly scenario: Scenario;
   readonly repeat: number;
   readonly seed: number;
@@ -22,7 +22,7 @@ export interface StrikesConfig extends Pick<LoadConfig, "pace" | "writesOnly"> {
   readonly signal: AbortSignal;
 }
 
-export interface Strikes {
+export interface FaultRunResult {
   readonly faults: readonly FaultRecord[];
   readonly operations: readonly LoadRecord[];
   readonly shed: number;
@@ -31,9 +31,9 @@ export interface Strikes {
 /** Repeatedly injects faults into `subject` under load. All leader failover measurements use this function. */
 export async function injectFaultsUnderLoad(
   subject: Pick<Subject, "clients" | "doubted" | "inject" | "awaitRecovery">,
-  config: StrikesConfig,
+  config: FaultRunConfig,
   platform: Pick<Platform, "clock" | "timers">,
-): Promise<Strikes> {
+): Promise<FaultRunResult> {
   const { timers } = platform;
   const { scenario, repeat, seed, signal, settleMs = limits.settleMs } = config;
   const operations: LoadRecord[] = [];

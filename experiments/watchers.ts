@@ -151,16 +151,16 @@ export interface WatchVerdict {
  * Checks that every watcher saw the same versions, once each and in order. A watcher that had to relist is not checked
  * for gaps, and is counted in `relists`.
  */
-export function judgeWatches(records: readonly WatchRecord[], acknowledged: readonly string[]): WatchVerdict {
+export function checkWatches(records: readonly WatchRecord[], acknowledged: readonly string[]): WatchVerdict {
   const all = new Set(acknowledged);
   for (const { events } of records) for (const { resourceVersion } of events) all.add(resourceVersion);
-  let gaps = 0, duplicates = 0, disorders = 0, resumes = 0, relists = 0, count = 0;
+  let gaps = 0, duplicates = 0, outOfOrder = 0, resumes = 0, relists = 0, count = 0;
   for (const { events, ...each } of records) {
     const own = new Set<string>();
     let last = "";
     for (const { resourceVersion } of events) {
       if (own.has(resourceVersion)) duplicates++;
-      else if (last !== "" && !atLeast(resourceVersion, last)) disorders++;
+      else if (last !== "" && !atLeast(resourceVersion, last)) outOfOrder++;
       own.add(resourceVersion);
       last = latest(last, resourceVersion);
     }
@@ -169,5 +169,5 @@ export function judgeWatches(records: readonly WatchRecord[], acknowledged: read
     relists += each.relists;
     count += events.length;
   }
-  return { gaps, duplicates, disorders, resumes, relists, events: count };
+  return { gaps, duplicates, disorders: outOfOrder, resumes, relists, events: count };
 }

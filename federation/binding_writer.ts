@@ -8,14 +8,14 @@ import { isDeleted, type KubeObject } from "../api/meta.ts";
 import { namespaces } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { keyOf, nullIfNotFound } from "../client/mod.ts";
-import { isOwned, isWitness, type WantedBinding } from "./core/binding.ts";
+import { type DesiredBinding, isOwned, isWitness } from "./core/binding.ts";
 import { bindingFinalizer, bindingName, isContainer, referenceOf, uniqueName } from "./core/names.ts";
 import { destinationsOf } from "./core/render.ts";
 import type { Hub } from "./hub.ts";
 import type { OwnWrites } from "./own_writes.ts";
 import type { Kind, ResourceBinding, Template } from "./types.ts";
 
-export interface Bound {
+export interface BindingContext {
   readonly key: string;
   readonly kind: Kind;
   readonly template: Readonly<Template>;
@@ -36,8 +36,8 @@ export class BindingWriter {
    * @param isDispatched whether a member may have the object already
    */
   async write(
-    bound: Bound,
-    wanted: WantedBinding,
+    bound: BindingContext,
+    wanted: DesiredBinding,
     isDispatched: boolean,
   ): Promise<Readonly<ResourceBinding> | undefined> {
     const { key, binding } = bound;
@@ -69,18 +69,18 @@ export class BindingWriter {
   }
 
   /** Checks with uncached reads that the template and its namespace exist and are not being deleted. */
-  async #isAlive({ kind, template }: Bound): Promise<boolean> {
+  async #isAlive({ kind, template }: BindingContext): Promise<boolean> {
     const { client } = this.#hub;
     const { namespace, name = "", uid } = template.metadata ?? {};
-    const stays = (object: KubeObject | null) => object !== null && !isDeleted(object);
+    const isLive = (object: KubeObject | null) => object !== null && !isDeleted(object);
     const live = await client.get(kind.info, name, namespace).catch(nullIfNotFound);
-    return stays(live) && live?.metadata?.uid === uid &&
-      (namespace === undefined || stays(await client.get(namespaces, namespace).catch(nullIfNotFound)));
+    return isLive(live) && live?.metadata?.uid === uid &&
+      (namespace === undefined || isLive(await client.get(namespaces, namespace).catch(nullIfNotFound)));
   }
 
   async #put(
-    { key, template, binding }: Bound,
-    { annotations, spec }: WantedBinding,
+    { key, template, binding }: BindingContext,
+    { annotations, spec }: DesiredBinding,
     hasFinalizer: boolean,
   ): Promise<Readonly<ResourceBinding>> {
     const { client, bindings } = this.#hub;
@@ -96,12 +96,13 @@ export class BindingWriter {
       if (isCurrent) return binding;
       return this.#writes.note(key, informer, await client.update(info, { ...binding, metadata, spec }));
     }
-    const usual = bindingName(reference);
-    const holder = usual === null
+    const defaultName = bindingName(reference);
+    const holder = defaultName === null
       ? undefined
-      : informer.get(keyOf({ metadata: omitUndefined({ namespace, name: usual }) }));
-    const isFree = usual !== null && (holder === undefined || holder.spec.resource.uid === template.metadata?.uid);
-    const identity = omitUndefined({ namespace, name: isFree ? usual : uniqueName(reference) });
+      : informer.get(keyOf({ metadata: omitUndefined({ namespace, name: defaultName }) }));
+    const isFree = defaultName !== null &&
+      (holder === undefined || holder.spec.resource.uid === template.metadata?.uid);
+    const identity = omitUndefined({ namespace, name: isFree ? defaultName : uniqueName(reference) });
     const created = await client.create<ResourceBinding>(info, { metadata: { ...metadata, ...identity }, spec });
     return this.#writes.note(key, informer, created);
   }

@@ -130,7 +130,7 @@ class Executor {
     if (work.spec.suspendDispatching === true) {
       return { reason: "SuspendDispatching", message: "Dispatching is suspended" };
     }
-    const manifest = labelled(manifestOf(work), this.#hub.id);
+    const manifest = withHubLabels(manifestOf(work), this.#hub.id);
     const kind = this.#kindOf(work);
     const informer = this.#informerOf(kind.info);
     const { applied } = state;
@@ -157,16 +157,16 @@ class Executor {
       return { reason: "Conflict", message: conflict };
     }
 
-    const wanted = object === undefined ? asCreateOnly(manifest) : asUpdateOf(manifest, object, kind, isOurs);
+    const desired = object === undefined ? asCreateOnly(manifest) : asUpdateOf(manifest, object, kind, isOurs);
     if (wasApplied && isOurs && object !== undefined) {
       // Member admission may have changed fields, so the result of the last apply does not count as drift.
-      if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, wanted)) {
+      if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, desired)) {
         return { object, kind };
       }
       const waitMs = (applied?.at ?? -Infinity) + driftRepairMs - clock.monotonic();
       if (waitMs > 0) return void this.#queue.addAfter(name, waitMs);
     }
-    const stored = await serverSideApply(this.#member.transport, kind.info, wanted, object !== undefined);
+    const stored = await serverSideApply(this.#member.transport, kind.info, desired, object !== undefined);
     state.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
     return { object: stored, kind };
   }
@@ -251,7 +251,7 @@ class Executor {
   }
 }
 
-function labelled(manifest: Readonly<Template>, hubId: string): Template {
+function withHubLabels(manifest: Readonly<Template>, hubId: string): Template {
   return {
     ...manifest,
     metadata: { ...manifest.metadata, labels: { ...manifest.metadata?.labels, [hubLabel]: hubId } },

@@ -47,7 +47,7 @@ export async function explain(client: RestClient, reference: TemplateReference):
   ]);
   const binding = bindings.find((each) => templateKeyOf(each) === templateKey(reference));
   const policy = policyOf(template, policies, binding);
-  const better = policyOf(template, policies, undefined);
+  const bestPolicy = policyOf(template, policies, undefined);
   const lines = [
     policy === undefined
       ? `No policy selects ${kind} ${name}.`
@@ -55,20 +55,20 @@ export async function explain(client: RestClient, reference: TemplateReference):
       ? "Namespaces go to every member without a policy."
       : `The ${titleOf(policy)} selects ${kind} ${name}.`,
   ];
-  if (better !== undefined && better.metadata !== policy?.metadata) {
-    lines.push(`The ${titleOf(better)} ranks higher, but came later and does not preempt.`);
+  if (bestPolicy !== undefined && bestPolicy.metadata !== policy?.metadata) {
+    lines.push(`The ${titleOf(bestPolicy)} ranks higher, but came later and does not preempt.`);
   }
   if (binding === undefined || placesNothing(binding)) return [...lines, "It is in no member."];
-  const needers = binding.spec.requiredBy?.map((each) => each.name).filter((each) => each !== "") ?? [];
-  if (needers.length > 0) lines.push(`It follows the workloads that need it: ${needers.join(", ")}.`);
+  const dependents = binding.spec.requiredBy?.map((each) => each.name).filter((each) => each !== "") ?? [];
+  if (dependents.length > 0) lines.push(`It follows the workloads that need it: ${dependents.join(", ")}.`);
   for (const type of ["Scheduled", "Moving"]) {
     const { status, reason, message } = findCondition(binding, type) ?? {};
     if (status === "False" || (status === "True" && type === "Moving")) lines.push(`${reason}: ${message}.`);
   }
-  const applying = overridesOf(template, overrides);
+  const matchingOverrides = overridesOf(template, overrides);
   return [
     ...lines,
-    ...clusters.map((cluster) => `${cluster.metadata?.name}: ${roleOf(cluster, binding, policy, applying)}.`),
+    ...clusters.map((cluster) => `${cluster.metadata?.name}: ${roleOf(cluster, binding, policy, matchingOverrides)}.`),
   ];
 }
 

@@ -19,7 +19,7 @@ import {
   uniqueName,
 } from "./core/names.ts";
 import { holdsNamespace, hubOf, isPropagatedCopy } from "./core/ownership.ts";
-import { inventoryPage, inventoryRequests } from "./limits.ts";
+import { inventoryConcurrency, inventoryPageSize } from "./limits.ts";
 import { works } from "./resources.ts";
 import type { Template, TemplateReference } from "./types.ts";
 
@@ -52,7 +52,7 @@ export class Inventory {
       const options = { namespace: container.metadata?.name ?? "" };
       const held = await mapLimit(
         kinds,
-        inventoryRequests,
+        inventoryConcurrency,
         (info) => this.#find(info, options, (object) => holdsNamespace(object, this.#hubId, keys)),
       );
       const first = held.find((each) => each !== undefined);
@@ -72,26 +72,26 @@ export class Inventory {
       dependenciesOf(object).includes(key);
     const kinds = referringKinds.flatMap((kind) => builtInKinds.get(kind)?.info ?? []);
     const options = { namespace: dependency.metadata?.namespace ?? "" };
-    const users = await mapLimit(kinds, inventoryRequests, (info) => this.#find(info, options, isUser));
+    const users = await mapLimit(kinds, inventoryConcurrency, (info) => this.#find(info, options, isUser));
     return users.find((each) => each !== undefined);
   }
 
   /** Lists the objects in the member that have this hub's marks and no Work. */
   async unaccounted(hub: RestClient, member: string): Promise<UnaccountedObject[]> {
-    const candidates = await this.#marked((await this.#kinds()).found);
+    const candidates = await this.#listManaged((await this.#kinds()).found);
     const list = await hub.list(works, { namespace: executionNamespace(member) });
     const names = new Set(list.items.map(({ metadata }) => metadata?.name));
     const suspects = candidates.filter(({ object }) => !names.has(uniqueName(referenceOf(object))));
     // List again, since an object and its Work may both have been deleted between the two lists.
-    const again = await this.#marked([...new Set(suspects.map(({ info }) => info))]);
-    const uids = new Set(again.map(({ object }) => object.metadata?.uid));
+    const relisted = await this.#listManaged([...new Set(suspects.map(({ info }) => info))]);
+    const uids = new Set(relisted.map(({ object }) => object.metadata?.uid));
     return suspects.filter(({ object }) => uids.has(object.metadata?.uid)).map(({ object }) =>
       omitUndefined({ ...referenceOf(object), keptFor: object.metadata?.annotations?.[keptAnnotation] })
     );
   }
 
-  async #marked(kinds: readonly ResourceInfo[]): Promise<{ info: ResourceInfo; object: Template }[]> {
-    const lists = await mapLimit(kinds, inventoryRequests, async (info) => {
+  async #listManaged(kinds: readonly ResourceInfo[]): Promise<{ info: ResourceInfo; object: Template }[]> {
+    const lists = await mapLimit(kinds, inventoryConcurrency, async (info) => {
       const list = await this.#member.list<Template>(info, { labelSelector: `${managedLabel}=true` })
         .catch(nullIfNotFound);
       return (list?.items ?? []).map((object) => ({ info, object }));
@@ -108,7 +108,7 @@ export class Inventory {
   ): Promise<Template | undefined> {
     let next: string | undefined;
     do {
-      const page = omitUndefined({ ...options, limit: inventoryPage, continue: next });
+      const page = omitUndefined({ ...options, limit: inventoryPageSize, continue: next });
       const { items, metadata } = await this.#member.list<Template>(info, page);
       const found = items.find(matches);
       if (found !== undefined) return found;
@@ -121,14 +121,14 @@ export class Inventory {
   async #kinds(): Promise<{ found: ResourceInfo[]; silent: string[] }> {
     const { groups } = await this.#discover<APIGroupList>("/apis");
     const remote = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
-    const silent: string[] = [];
+    const unavailableGroups: string[] = [];
     const groupVersions = [...new Set(["v1", ...remote.map(({ groupVersion }) => groupVersion)])];
-    const lists = await mapLimit(groupVersions, inventoryRequests, async (groupVersion) => {
+    const lists = await mapLimit(groupVersions, inventoryConcurrency, async (groupVersion) => {
       const [version = "", group = ""] = groupVersion.split("/").reverse();
       // Skip metrics APIs: they store nothing, and their servers are often down.
       if (group.endsWith("metrics.k8s.io")) return [];
       const list = await this.#discover<APIResourceList>(`/${group === "" ? "api" : "apis"}/${groupVersion}`)
-        .catch(() => void silent.push(groupVersion));
+        .catch(() => void unavailableGroups.push(groupVersion));
       return (list?.resources ?? []).filter(({ name, verbs }) =>
         !name.includes("/") && verbs.includes("list") && verbs.includes("delete")
       ).map(({ kind, name, namespaced }) => defineResource(group, version, kind, name, { namespaced }));
@@ -136,7 +136,7 @@ export class Inventory {
     const byKind = new Map<string, ResourceInfo>();
     for (const info of lists.flat()) byKind.getOrInsert(keyOfKind(info), info);
     for (const events of ["/Event", "events.k8s.io/Event"]) byKind.delete(events);
-    return { found: [...byKind.values()], silent };
+    return { found: [...byKind.values()], silent: unavailableGroups };
   }
 
   async #discover<T>(path: string): Promise<T> {

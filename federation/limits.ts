@@ -40,7 +40,7 @@ export const maxRequiredBy = 16;
 /** The maximum length of a condition message in UTF-8 bytes. Longer errors from members are truncated. */
 export const maxMessageBytes = 2_048;
 /** The request concurrency and page size for scanning all kinds in a member. */
-export const inventoryRequests = 8;
-export const inventoryPage = 500;
+export const inventoryConcurrency = 8;
+export const inventoryPageSize = 500;
 /** The maximum length of any list in a policy. */
 export const maxPolicyItems = 1_000;

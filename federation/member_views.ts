@@ -15,7 +15,7 @@ import type { PropagationSettings, Template, Work } from "./types.ts";
 export class MemberViews {
   readonly #hub: Hub;
   /** The downtime announced by each member's maintenance Lease, as last seen. */
-  readonly #excusedMs = new Map<string, number>();
+  readonly #maintenanceMs = new Map<string, number>();
   /** When each workload became unhealthy, by template key and member. Tracked only for application failover. */
   readonly #unhealthySince = new Map<string, ReadonlyMap<string, number>>();
 
@@ -26,12 +26,12 @@ export class MemberViews {
       const informer = scope.inform<Lease>(member.rest, leases, { namespace, fieldSelector: `metadata.name=${name}` });
       const note = () => {
         const seconds = informer.list()[0]?.spec?.leaseDurationSeconds ?? 0;
-        this.#excusedMs.set(member.name, Math.min(seconds, maxMaintenanceSeconds) * 1000);
+        this.#maintenanceMs.set(member.name, Math.min(seconds, maxMaintenanceSeconds) * 1000);
       };
       informer.subscribe({ added: note, updated: note, deleted: note });
       void informer.synced.then(note);
     });
-    hub.members.subscribe({ removed: (member) => void this.#excusedMs.delete(member.name) });
+    hub.members.subscribe({ removed: (member) => void this.#maintenanceMs.delete(member.name) });
   }
 
   /** Returns a view of each member, sorted by name. @param works the template's Works, by member */
@@ -56,7 +56,7 @@ export class MemberViews {
         name,
         cluster,
         isReady,
-        silentMs: Math.max(0, members.liveness.silentMs(name, now) - (this.#excusedMs.get(name) ?? 0)),
+        silentMs: Math.max(0, members.liveness.silentMs(name, now) - (this.#maintenanceMs.get(name) ?? 0)),
         readyMs: members.liveness.readyMs(name, now),
         room: requests === undefined ? 0 : availableReplicas(cluster.status, requests),
         healthyAt: health === "Healthy" ? work?.spec.replicas ?? 0 : undefined,

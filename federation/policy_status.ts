@@ -84,21 +84,23 @@ export class PolicyStatuses {
   }
 
   #selectorProblem({ metadata, spec }: Readonly<PropagationPolicy>): Problem | undefined {
-    const own = metadata?.namespace;
-    const faultOf = (selector: ResourceSelector) => {
+    const ownNamespace = metadata?.namespace;
+    const selectorError = (selector: ResourceSelector) => {
       if (!isPropagatedKind(kindKey(selector))) return "objects of this kind are never propagated";
       const info = this.#hub.templates.watch(kindKey(selector))?.kind.info;
       if (info === undefined) return "the hub does not serve this kind";
-      if (own !== undefined && !info.namespaced) return "a cluster-scoped kind needs a ClusterPropagationPolicy";
-      if (own !== undefined && (selector.namespace || own) !== own) {
+      if (ownNamespace !== undefined && !info.namespaced) {
+        return "a cluster-scoped kind needs a ClusterPropagationPolicy";
+      }
+      if (ownNamespace !== undefined && (selector.namespace || ownNamespace) !== ownNamespace) {
         return "a PropagationPolicy reaches only its own namespace";
       }
       return selector.labelSelector && lenientSelector(selector.labelSelector) === undefined
         ? "the label selector is invalid"
         : undefined;
     };
-    const selector = spec.resourceSelectors.find((each) => faultOf(each) !== undefined);
+    const selector = spec.resourceSelectors.find((each) => selectorError(each) !== undefined);
     return selector &&
-      { reason: "InvalidSelector", message: `${selector.apiVersion} ${selector.kind}: ${faultOf(selector)}` };
+      { reason: "InvalidSelector", message: `${selector.apiVersion} ${selector.kind}: ${selectorError(selector)}` };
   }
 }

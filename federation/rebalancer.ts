@@ -27,14 +27,14 @@ export function startRebalancer({ scope, client, bindings, deps: { clock } }: Hu
     const { metadata: { generation = 0, uid = "", resourceVersion = "" } = {}, spec, status } = rebalancer;
     if (status?.observedGeneration !== generation) {
       const done = status?.observedWorkloads?.filter(({ result }) => result === "Successful") ?? [];
-      const open = spec.workloads.filter((workload) => !done.some((each) => equalJson(each.workload, workload)));
-      const observedWorkloads = [...done, ...await Promise.all(open.map(trigger))];
+      const pending = spec.workloads.filter((workload) => !done.some((each) => equalJson(each.workload, workload)));
+      const observedWorkloads = [...done, ...await Promise.all(pending.map(trigger))];
       const finished = { observedGeneration: generation, observedWorkloads, finishTime: formatTime(clock.now()) };
       return void await client.update(workloadRebalancers, { ...rebalancer, status: finished }, "status");
     }
     if (spec.ttlSecondsAfterFinished === undefined) return;
-    const leftMs = (parseTime(status.finishTime ?? "") ?? 0) + spec.ttlSecondsAfterFinished * 1000 - clock.now();
-    if (leftMs > 0) return queue.addAfter(name, Math.min(leftMs, maxWaitMs));
+    const remainingMs = (parseTime(status.finishTime ?? "") ?? 0) + spec.ttlSecondsAfterFinished * 1000 - clock.now();
+    if (remainingMs > 0) return queue.addAfter(name, Math.min(remainingMs, maxWaitMs));
     await client.delete(workloadRebalancers, name, undefined, { preconditions: { uid, resourceVersion } });
   });
   onChange(informer, ({ metadata }) => queue.add(metadata?.name ?? ""));

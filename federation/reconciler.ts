@@ -3,7 +3,7 @@ import { isDeleted } from "../api/meta.ts";
 import { utf8 } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { referenceTo } from "../client/mod.ts";
-import { BindingWriter, type Bound } from "./binding_writer.ts";
+import { type BindingContext, BindingWriter } from "./binding_writer.ts";
 import { bindingOf, placesNothing, recoverBindingSpec, settingsOf } from "./core/binding.ts";
 import { termsOf } from "./core/choose.ts";
 import { mobilityOf, replicasOf } from "./core/kinds.ts";
@@ -21,7 +21,7 @@ import type { BindingSpec, PropagationPolicy, Work } from "./types.ts";
 import { Withdrawal } from "./withdrawal.ts";
 import { WorkWriter } from "./work_writer.ts";
 
-interface Subject extends Bound {
+interface Subject extends BindingContext {
   /** The Works created from this template (matched by UID), by member. */
   readonly works: ReadonlyMap<string, Readonly<Work>>;
   readonly policy: Readonly<PropagationPolicy> | undefined;
@@ -102,7 +102,7 @@ export class TemplateReconciler {
     const works = [...subject.works.values()].filter(({ spec }) => spec.removing !== true);
     const previous = recoverBindingSpec(existing?.spec, works, policy?.spec);
     const decision = policy && this.#decide(subject, policy, previous);
-    const wanted = bindingOf({
+    const desired = bindingOf({
       kind,
       template,
       existing,
@@ -111,7 +111,7 @@ export class TemplateReconciler {
       dependents: bindings.byIndex("dependency", key),
       hasContents: policy === undefined && isContainer(template) && bindings.byIndex("container", key).length > 0,
     });
-    if (wanted === undefined) {
+    if (desired === undefined) {
       this.#policyStatuses.report(key, undefined, {});
       await this.#works.remove(key, works, previous.preserveResourcesOnDeletion ? "release" : "delete");
       if (existing !== undefined) await this.#bindings.drop(key, existing);
@@ -120,7 +120,7 @@ export class TemplateReconciler {
     if (decision?.requeueMs !== undefined) this.#requeue(key, decision.requeueMs);
     if (decision?.refusal?.reason === "Unschedulable") this.lackingRoom.add(key);
 
-    const binding = await this.#bindings.write(subject, wanted, works.length > 0);
+    const binding = await this.#bindings.write(subject, desired, works.length > 0);
     if (binding === undefined) return this.#requeue(key, maxRetryMs);
     if (placesNothing(binding) && works.length === 0) return;
     if (decision?.move !== undefined && binding !== existing && decision.assignment.replicas !== undefined) {

@@ -66,7 +66,7 @@ export class StatusWriter {
     const { client } = this.#hub;
     const { metadata: { namespace = "", name = "", uid = "", generation } = {}, spec } = deployment as Deployment;
     if (spec === undefined) return;
-    const wanted = omitUndefined({ replicas: spec.replicas, selector: spec.selector, template: spec.template });
+    const desiredSpec = omitUndefined({ replicas: spec.replicas, selector: spec.selector, template: spec.template });
     const metadata = {
       labels: { ...spec.template.metadata?.labels, [summaryLabel]: "true" },
       ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true }],
@@ -74,12 +74,15 @@ export class StatusWriter {
     let [summary] = this.#summaries.byIndex("owner", uid);
     if (summary === undefined) {
       const identity = { namespace, name: uniqueName(referenceOf(deployment)) };
-      summary = await client.create<ReplicaSet>(replicaSets, { metadata: { ...identity, ...metadata }, spec: wanted });
-    } else if (!equalJson(summary.spec, wanted)) {
+      summary = await client.create<ReplicaSet>(replicaSets, {
+        metadata: { ...identity, ...metadata },
+        spec: desiredSpec,
+      });
+    } else if (!equalJson(summary.spec, desiredSpec)) {
       summary = await client.update(replicaSets, {
         ...summary,
         metadata: { ...summary.metadata, ...metadata },
-        spec: wanted,
+        spec: desiredSpec,
       });
     }
     const isObserved = status["observedGeneration"] === generation;

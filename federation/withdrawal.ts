@@ -8,7 +8,7 @@ import type { ResourceBinding, Work } from "./types.ts";
 import type { WorkWriter } from "./work_writer.ts";
 
 /** The bindings and Works under a template key that do not belong to the template in the cache. */
-export interface Remains {
+export interface Leftovers {
   readonly key: string;
   readonly bindings: readonly Readonly<ResourceBinding>[];
   readonly works: readonly Readonly<Work>[];
@@ -28,7 +28,7 @@ export class Withdrawal {
   }
 
   /** Resolves with false if the hub cannot tell whether the template exists. */
-  async run({ key, bindings, works }: Remains): Promise<boolean> {
+  async run({ key, bindings, works }: Leftovers): Promise<boolean> {
     const definition = bindings[0]?.spec.definition?.name ?? (works[0] && definitionNameOf(works[0]));
     const liveUid = await this.#intents.liveUid(key, definition);
     if (liveUid === undefined) return false;
@@ -45,7 +45,7 @@ export class Withdrawal {
     return true;
   }
 
-  async #withdraw(uid: string, { key, bindings: [cached], works }: Remains): Promise<void> {
+  async #withdraw(uid: string, { key, bindings: [cached], works }: Leftovers): Promise<void> {
     // Keep a CRD's binding while its custom resources have bindings, since it records their deletion too.
     if (this.#hub.bindings.byIndex("definition", uid).length > 0) return;
     const binding = cached && await this.#intents.liveBinding(cached);

@@ -2,7 +2,7 @@
 import { equalJson } from "../api/json_value.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { nullIfNotFound } from "../client/mod.ts";
-import type { Bound } from "./binding_writer.ts";
+import type { BindingContext } from "./binding_writer.ts";
 import { workAnnotations } from "./core/binding.ts";
 import { executionNamespace, referenceOf, uniqueName } from "./core/names.ts";
 import { OverrideError } from "./core/override.ts";
@@ -33,7 +33,7 @@ export class WorkWriter {
 
   /** Updates the member's Work. Resolves with the member's status for the latest template. */
   async dispatch(
-    { key, kind, template, binding }: Bound & { readonly binding: Readonly<ResourceBinding> },
+    { key, kind, template, binding }: BindingContext & { readonly binding: Readonly<ResourceBinding> },
     { name, cluster }: Member,
     hasPolicy: boolean,
   ): Promise<MemberStatus> {

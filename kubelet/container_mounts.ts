@@ -37,12 +37,12 @@ export async function mountsOf(
   }
   const { files } = node;
   if (!node.runtime.isolates || files === null) return mounts;
-  const own = (containerPath: string) => !mounts.some((each) => each.containerPath === containerPath);
-  if (podIP !== "" && own(hostsPath)) {
+  const isUnmounted = (containerPath: string) => !mounts.some((each) => each.containerPath === containerPath);
+  if (podIP !== "" && isUnmounted(hostsPath)) {
     mounts.push({ hostPath: await files.hosts(pod, podIP), containerPath: hostsPath, readOnly: false });
   }
   const messagePath = container.terminationMessagePath || defaultMessagePath;
-  if (own(messagePath)) {
+  if (isUnmounted(messagePath)) {
     const hostPath = await files.terminationMessageFile(pod.metadata?.uid ?? "", container.name, attempt);
     mounts.push({ hostPath, containerPath: messagePath, readOnly: false });
   }

@@ -9,7 +9,7 @@ export interface TreeSize {
 
 export const emptyTree: TreeSize = { bytes: 0, files: 0 };
 
-interface Measured {
+interface Measurement {
   readonly size: Promise<TreeSize>;
   /** The monotonic time at which the cached size expires. */
   freshUntilMs: number;
@@ -24,19 +24,19 @@ export interface DiskMeter {
 }
 
 export function createDiskMeter(disk: Disk, clock: Clock): DiskMeter {
-  const known = new Map<string, Measured>();
+  const cache = new Map<string, Measurement>();
   return {
     measure(directory) {
-      const began = clock.monotonic();
-      for (const [path, { freshUntilMs }] of known) if (freshUntilMs <= began) known.delete(path);
-      const before = known.get(directory);
+      const startedAt = clock.monotonic();
+      for (const [path, { freshUntilMs }] of cache) if (freshUntilMs <= startedAt) cache.delete(path);
+      const before = cache.get(directory);
       if (before !== undefined) return before.size;
       const size = measureTree(disk, directory);
-      const measured: Measured = { size, freshUntilMs: Infinity };
-      known.set(directory, measured);
-      const rest = () =>
-        void (measured.freshUntilMs = clock.monotonic() + limits.measureRest * (clock.monotonic() - began));
-      size.then(rest, () => void known.delete(directory));
+      const measured: Measurement = { size, freshUntilMs: Infinity };
+      cache.set(directory, measured);
+      const setExpiry = () =>
+        void (measured.freshUntilMs = clock.monotonic() + limits.measureIdleFactor * (clock.monotonic() - startedAt));
+      size.then(setExpiry, () => void cache.delete(directory));
       return size;
     },
   };
@@ -44,15 +44,15 @@ export function createDiskMeter(disk: Disk, clock: Clock): DiskMeter {
 
 async function measureTree(disk: Disk, directory: string): Promise<TreeSize> {
   let [bytes, files] = [0, 0];
-  const left = [directory];
-  for (let here = left.pop(); here !== undefined; here = left.pop()) {
-    const info = await disk.inspect(here);
+  const pending = [directory];
+  for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+    const info = await disk.inspect(current);
     // A file that is removed during the walk takes no space.
     if (info === null) continue;
     files++;
     if (info.kind === "file") bytes += info.size;
     if (info.kind === "directory") {
-      for (const name of await listIfPresent(disk, here).catch(() => [])) left.push(`${here}/${name}`);
+      for (const name of await listIfPresent(disk, current).catch(() => [])) pending.push(`${current}/${name}`);
     }
   }
   return { bytes, files };

@@ -27,7 +27,7 @@ export async function readIfPresent(disk: Disk, path: string): Promise<Uint8Arra
 }
 
 /** Reads up to `maxBytes` from the end of a file. Returns nothing if it is missing or not a regular file. */
-export async function readEnd(disk: Disk, path: string, maxBytes: number): Promise<Uint8Array> {
+export async function readTail(disk: Disk, path: string, maxBytes: number): Promise<Uint8Array> {
   if ((await disk.inspect(path))?.kind !== "file") return new Uint8Array(0);
   return await withFile(disk, path, {}, async (file) => {
     const size = await file.size();
@@ -76,26 +76,26 @@ export async function resolveLinks(
   path: string,
   { root = "", mayBeMissing = false }: { readonly root?: string; readonly mayBeMissing?: boolean } = {},
 ): Promise<string | null> {
-  const left = path.split("/");
+  const remainingParts = path.split("/");
   const resolvedParts: string[] = [];
   let links = 0;
-  for (let part = left.shift(); part !== undefined; part = left.shift()) {
+  for (let part = remainingParts.shift(); part !== undefined; part = remainingParts.shift()) {
     if (part === "" || part === ".") continue;
     if (part === "..") {
       resolvedParts.pop();
       continue;
     }
-    const here = `${root}/${[...resolvedParts, part].join("/")}`;
-    const info = await disk.inspect(here);
+    const current = `${root}/${[...resolvedParts, part].join("/")}`;
+    const info = await disk.inspect(current);
     if (info === null && !mayBeMissing) return null;
     if (info?.kind !== "link") {
       resolvedParts.push(part);
       continue;
     }
     if (++links > maxLinks) return null;
-    const target = await disk.readLink(here);
+    const target = await disk.readLink(current);
     if (target.startsWith("/")) resolvedParts.length = 0;
-    left.unshift(...target.split("/"));
+    remainingParts.unshift(...target.split("/"));
   }
   return `/${resolvedParts.join("/")}`;
 }

@@ -11,7 +11,7 @@ const statuses = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
  * Runs a gRPC health check (github.com/grpc/grpc, doc/health-checking.md).
  * @return null if the server is serving, or else upstream's failure message
  */
-export async function askHealth(
+export async function checkHealth(
   address: string,
   service: string,
   timeoutMs: number,

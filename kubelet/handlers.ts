@@ -3,7 +3,7 @@ import { errorMessage } from "../base/errors.ts";
 import { abortAfter } from "../platform/async/mod.ts";
 import type { DialHttp2 } from "../platform/grpc/mod.ts";
 import type { CallHttps, Streams, Timers } from "../platform/mod.ts";
-import { askHealth } from "./grpc_probe.ts";
+import { checkHealth } from "./grpc_probe.ts";
 import { dialFailure, portOf, sendGet } from "./http_action.ts";
 import * as limits from "./limits.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
@@ -54,7 +54,7 @@ export async function runProbe(
     }
     if (probe.grpc !== undefined) {
       const { port, service = "" } = probe.grpc;
-      const problem = await askHealth(`${target.podIP}:${port}`, service, timeoutMs, {
+      const problem = await checkHealth(`${target.podIP}:${port}`, service, timeoutMs, {
         dial: deps.dialHttp2,
         timers: deps.timers,
       });

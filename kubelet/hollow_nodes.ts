@@ -87,7 +87,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
     });
     closers.push(() => server.close());
     const port = Number(new URL(server.url).port || 443);
-    const shared = kubeletMetrics(metrics, function* () {
+    const sharedMetrics = kubeletMetrics(metrics, function* () {
       for (const agent of agents.values()) yield* agent.observed();
     });
     const facts = await readHostFacts(deps.disk, "/");
@@ -125,7 +125,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
           eviction: null,
         }, {
           ...deps,
-          metrics: shared,
+          metrics: sharedMetrics,
           runtime,
           handlers: null,
           volumes,

@@ -77,9 +77,9 @@ export function allocatableOf(
     const text = name === undefined ? undefined : capacity[name];
     if (name === undefined || text === undefined) continue;
     const total = parseInteger(text);
-    const kept = thresholdAmount(threshold, { available: total, capacity: total });
+    const reserved = thresholdAmount(threshold, { available: total, capacity: total });
     const format = name === "memory" ? "BinarySI" : "DecimalSI";
-    allocatable[name] = formatQuantity(quantityFromInteger(Math.max(0, total - kept), format));
+    allocatable[name] = formatQuantity(quantityFromInteger(Math.max(0, total - reserved), format));
   }
   return allocatable;
 }

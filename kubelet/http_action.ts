@@ -29,14 +29,21 @@ export async function sendGet(
   let url = first;
   let hostHeader = host;
   for (let redirects = 0;; redirects++) {
-    const own = hostHeader === null ? [] : [["host", hostHeader] as const];
-    const request = { url: url.href, method: "GET", headers: [...own, ...headers], body: null, insecure: true, signal };
+    const hostHeaders = hostHeader === null ? [] : [["host", hostHeader] as const];
+    const request = {
+      url: url.href,
+      method: "GET",
+      headers: [...hostHeaders, ...headers],
+      body: null,
+      insecure: true,
+      signal,
+    };
     const response = await call(request).catch((error) => {
       const port = url.port || (url.protocol === "https:" ? "443" : "80");
       const address = `${url.hostname}:${port}`;
-      const shown = `${url.protocol}//${address}${url.pathname}${url.search}`;
+      const displayUrl = `${url.protocol}//${address}${url.pathname}${url.search}`;
       const why = signal.aborted ? timeoutMessage : dialFailure(error, address);
-      throw new Error(`Get ${JSON.stringify(shown)}: ${why}`, { cause: error });
+      throw new Error(`Get ${JSON.stringify(displayUrl)}: ${why}`, { cause: error });
     });
     const location = response.headers.get("location");
     if (![301, 302, 303, 307, 308].includes(response.status) || location === null) return response;
@@ -73,14 +80,17 @@ function headersOf(
   agent: string,
 ): { host: string | null; headers: (readonly [name: string, value: string])[] } {
   let host: string | null = null;
-  const given: [string, string][] = [];
+  const probeHeaders: [string, string][] = [];
   for (const { name, value = "" } of action.httpHeaders ?? []) {
     if (name.toLowerCase() === "host") host = value;
-    else given.push([name.toLowerCase(), value]);
+    else probeHeaders.push([name.toLowerCase(), value]);
   }
-  const usual = [["user-agent", `${agent}/1.36`], ["accept", "*/*"]] as const;
-  const missing = usual.filter(([name]) => !given.some(([own]) => own === name));
-  return { host, headers: [...missing, ...given.filter(([name, value]) => value !== "" || !isDefaultHeader(name))] };
+  const defaults = [["user-agent", `${agent}/1.36`], ["accept", "*/*"]] as const;
+  const missing = defaults.filter(([name]) => !probeHeaders.some(([own]) => own === name));
+  return {
+    host,
+    headers: [...missing, ...probeHeaders.filter(([name, value]) => value !== "" || !isDefaultHeader(name))],
+  };
 }
 
 function isDefaultHeader(name: string): boolean {

@@ -1,7 +1,7 @@
 import { fullName, parseImage } from "../base/image_name.ts";
 import type { ContainerImage } from "../api/gen/types.ts";
 import type { Disk, DiskSpace, Platform, Timer } from "../platform/mod.ts";
-import { bytesToFree, sweepOrder, type SweptImage } from "./core/image_sweep.ts";
+import { bytesToFree, type GcImage, imageGcOrder } from "./core/image_sweep.ts";
 import * as limits from "./limits.ts";
 import type { ContainerRuntime, ImageInfo } from "./runtime/types.ts";
 
@@ -16,7 +16,7 @@ export interface ImageGcDeps extends Pick<Platform, "clock" | "timers" | "log"> 
   readonly warn: (reason: string, message: string) => void;
 }
 
-interface Seen {
+interface ImageRecord {
   firstSeenMs: number;
   lastUsedMs: number;
 }
@@ -24,7 +24,7 @@ interface Seen {
 /** Reports the node's images, and garbage collects unused ones when the disk fills up. */
 export class ImageGcManager {
   readonly #deps: ImageGcDeps;
-  readonly #seen = new Map<string, Seen>();
+  readonly #records = new Map<string, ImageRecord>();
   #timer: Timer | null = null;
   #sweptAtMs: number;
   #stopped = false;
@@ -47,7 +47,7 @@ export class ImageGcManager {
   async reclaim(isEnough: () => Promise<boolean>): Promise<void> {
     const { clock, runtime, log } = this.#deps;
     const swept = (await this.#images()).map(({ swept }) => swept);
-    for (const { id } of sweepOrder(swept, clock.monotonic(), { ...limits.imageSweep, minAgeMs: 0 })) {
+    for (const { id } of imageGcOrder(swept, clock.monotonic(), { ...limits.imageGcPolicy, minAgeMs: 0 })) {
       if (this.#stopped || await isEnough()) return;
       await runtime.removeImage(id).catch((error) =>
         log.info("failed to remove image", { image: id, error: String(error) })
@@ -62,7 +62,7 @@ export class ImageGcManager {
       this.#deps.onImages(toStatusImages(images.map(({ info }) => info)));
       if (clock.monotonic() - this.#sweptAtMs >= limits.imageSweepMs) {
         this.#sweptAtMs = clock.monotonic();
-        await this.#sweep(images.map(({ swept }) => swept), await this.#deps.space());
+        await this.#collect(images.map(({ swept }) => swept), await this.#deps.space());
       }
     } catch (error) {
       log.warn("image garbage collection failed", { error: String(error) });
@@ -70,31 +70,31 @@ export class ImageGcManager {
     if (!this.#stopped) this.#timer = timers.schedule(limits.imageListMs, () => void this.#poll());
   }
 
-  async #images(): Promise<{ info: ImageInfo; swept: SweptImage }[]> {
+  async #images(): Promise<{ info: ImageInfo; swept: GcImage }[]> {
     const { runtime, clock, wanted } = this.#deps;
     const now = clock.monotonic();
     const used = new Set<string>();
-    for (const name of wanted()) used.add(inFull(name));
-    for (const { image, imageId } of await runtime.listContainers()) used.add(inFull(image)).add(imageId);
+    for (const name of wanted()) used.add(fullImageName(name));
+    for (const { image, imageId } of await runtime.listContainers()) used.add(fullImageName(image)).add(imageId);
     const images = await runtime.listImages();
     const ids = new Set(images.map(({ id }) => id));
-    for (const id of this.#seen.keys()) if (!ids.has(id)) this.#seen.delete(id);
+    for (const id of this.#records.keys()) if (!ids.has(id)) this.#records.delete(id);
     return images.map((info) => {
-      const seen = this.#seen.getOrInsertComputed(info.id, () => ({ firstSeenMs: now, lastUsedMs: 0 }));
-      const isInUse = used.has(info.id) || (info.names ?? []).some((name) => used.has(inFull(name)));
+      const seen = this.#records.getOrInsertComputed(info.id, () => ({ firstSeenMs: now, lastUsedMs: 0 }));
+      const isInUse = used.has(info.id) || (info.names ?? []).some((name) => used.has(fullImageName(name)));
       if (isInUse) seen.lastUsedMs = now;
       const { id, sizeBytes, pinned = false } = info;
       return { info, swept: { id, sizeBytes, isInUse, isPinned: pinned, ...seen } };
     });
   }
 
-  async #sweep(images: readonly SweptImage[], disk: DiskSpace): Promise<void> {
+  async #collect(images: readonly GcImage[], disk: DiskSpace): Promise<void> {
     const { clock, runtime, log, warn } = this.#deps;
-    const wantedBytes = bytesToFree(disk, limits.imageSweep);
-    if (wantedBytes === 0) return;
+    const targetBytes = bytesToFree(disk, limits.imageGcPolicy);
+    if (targetBytes === 0) return;
     let freed = 0;
-    for (const { id, sizeBytes } of sweepOrder(images, clock.monotonic(), limits.imageSweep)) {
-      if (freed >= wantedBytes || this.#stopped) break;
+    for (const { id, sizeBytes } of imageGcOrder(images, clock.monotonic(), limits.imageGcPolicy)) {
+      if (freed >= targetBytes || this.#stopped) break;
       try {
         await runtime.removeImage(id);
         freed += sizeBytes;
@@ -102,16 +102,16 @@ export class ImageGcManager {
         log.info("failed to remove image", { image: id, error: String(error) });
       }
     }
-    if (freed < wantedBytes) {
+    if (freed < targetBytes) {
       const message =
-        `Failed to garbage collect required amount of images. Attempted to free ${wantedBytes} bytes, but ` +
+        `Failed to garbage collect required amount of images. Attempted to free ${targetBytes} bytes, but ` +
         `only found ${freed} bytes eligible to free.`;
       warn("FreeDiskSpaceFailed", message);
     }
   }
 }
 
-function inFull(image: string): string {
+function fullImageName(image: string): string {
   const name = parseImage(image);
   return name === null ? image : fullName(name);
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ContainerImage } from "../api/gen/types.ts";
 import { createWorld } from "../platform/sim/mod.ts";
-import { bytesToFree, sweepOrder } from "./core/image_sweep.ts";
+import { bytesToFree, imageGcOrder } from "./core/image_sweep.ts";
 import { ImageGcManager } from "./image_gc.ts";
 import * as limits from "./limits.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
@@ -11,12 +11,12 @@ const gibibyte = 2 ** 30;
 
 Deno.test("bytesToFree() begins at the high mark and goes down to the low one", () => {
   const disk = (usedPercent: number) => ({ totalBytes: 100 * gibibyte, freeBytes: (100 - usedPercent) * gibibyte });
-  assert.equal(bytesToFree(disk(84), limits.imageSweep), 0);
-  assert.equal(bytesToFree(disk(85), limits.imageSweep), 5 * gibibyte);
-  assert.equal(bytesToFree(disk(100), limits.imageSweep), 20 * gibibyte);
+  assert.equal(bytesToFree(disk(84), limits.imageGcPolicy), 0);
+  assert.equal(bytesToFree(disk(85), limits.imageGcPolicy), 5 * gibibyte);
+  assert.equal(bytesToFree(disk(100), limits.imageGcPolicy), 20 * gibibyte);
 });
 
-Deno.test("sweepOrder() spares what is used, pinned or young, and begins with the longest unused", () => {
+Deno.test("imageGcOrder() spares what is used, pinned or young, and begins with the longest unused", () => {
   const image = (id: string, over = {}) => ({
     id,
     sizeBytes: 1,
@@ -33,7 +33,7 @@ Deno.test("sweepOrder() spares what is used, pinned or young, and begins with th
     image("pinned", { isPinned: true }),
     image("young", { firstSeenMs: 100 }),
   ];
-  const order = sweepOrder(all, 1000, { ...limits.imageSweep, minAgeMs: 950 });
+  const order = imageGcOrder(all, 1000, { ...limits.imageGcPolicy, minAgeMs: 950 });
   assert.deepEqual(order.map(({ id }) => id), ["never", "later"]);
 });
 

@@ -3,7 +3,7 @@ import type { Clock } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { ContainerRuntime, ImageInfo, RegistryCredentials } from "./runtime/types.ts";
 
-export interface Pulled {
+export interface PullResult {
   readonly image: ImageInfo;
   /** The duration including the time spent queued. `pullMs` excludes it. */
   readonly totalMs: number;
@@ -12,7 +12,7 @@ export interface Pulled {
 
 /** Limits concurrent pulls. Requests for the same image with the same credentials share one pull. */
 export interface ImagePuller {
-  pull(reference: string, credentials: readonly RegistryCredentials[]): Promise<Pulled>;
+  pull(reference: string, credentials: readonly RegistryCredentials[]): Promise<PullResult>;
 }
 
 export function createImagePuller(runtime: ContainerRuntime, clock: Clock): ImagePuller {
@@ -20,18 +20,18 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
   const running = new Map<string, Promise<{ image: ImageInfo; pullMs: number }>>();
   return {
     async pull(reference, credentials) {
-      const askedAt = clock.monotonic();
+      const requestedAt = clock.monotonic();
       const key = JSON.stringify([reference, credentials]);
       let pull = running.get(key);
       if (pull === undefined) {
         pull = semaphore.run(async () => {
-          const began = clock.monotonic();
+          const startedAt = clock.monotonic();
           const image = await runtime.pullImage(reference, credentials);
-          return { image, pullMs: clock.monotonic() - began };
+          return { image, pullMs: clock.monotonic() - startedAt };
         }).finally(() => running.delete(key));
         running.set(key, pull);
       }
-      return { ...await pull, totalMs: clock.monotonic() - askedAt };
+      return { ...await pull, totalMs: clock.monotonic() - requestedAt };
     },
   };
 }

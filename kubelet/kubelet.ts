@@ -6,7 +6,7 @@ import { createDelegatedAuth, createInformer, type Informer, type RestClient } f
 import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import type { NodeDescription } from "./core/node.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
-import { whyUnreadable } from "./core/readable.ts";
+import { podParseError } from "./core/readable.ts";
 import type { LifecycleTimings } from "./core/types.ts";
 import { type ConnectCsi, openCsi } from "./volumes/csi/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
@@ -346,7 +346,7 @@ export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | u
   function changed(pod: Readonly<PodObject>): void {
     const agent = agentOf(pod);
     if (agent === undefined) return;
-    if (agent.runtime instanceof HollowRuntime && !isMirrorPod(pod) && whyUnreadable(pod) === null) {
+    if (agent.runtime instanceof HollowRuntime && !isMirrorPod(pod) && podParseError(pod) === null) {
       agent.runtime.restore(pod);
     }
     agent.podChanged(pod);

@@ -79,7 +79,7 @@ export const maxStatusImageNames = 5;
 export const imageListMs = 60_000;
 export const imageSweepMs = 300_000;
 /** The image garbage collection thresholds, which are upstream's defaults. */
-export const imageSweep = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000 } as const;
+export const imageGcPolicy = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000 } as const;
 
 /**
  * The polling intervals for a container adopted from an earlier kubelet: normally (as upstream), and while stopping.
@@ -102,7 +102,7 @@ export const pressureTransitionMs = 300_000;
 export const evictedGoneMs = 30_000;
 export const evictedPollMs = 250;
 /** A directory's size is cached for this multiple of the time that measuring it took. */
-export const measureRest = 20;
+export const measureIdleFactor = 20;
 /** The refresh interval of volumes that are built from API objects, as upstream. */
 export const volumeRefreshMs = 60_000;
 /** A container that starts within this time of its pod's volume setup reuses the volumes without a refresh. */

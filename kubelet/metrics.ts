@@ -58,7 +58,7 @@ export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<O
     "started_containers_errors_total",
     "Containers that did not start, by type and reason.",
   );
-  showRunning(metrics, pods);
+  registerRunningGauges(metrics, pods);
   return {
     synced: (type, seconds) => syncs[type].observe(seconds),
     podRuns: (seconds) => podStart.observe(seconds),
@@ -79,7 +79,7 @@ export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<O
   };
 }
 
-function showRunning(metrics: Metrics, pods: () => Iterable<Readonly<ObservedPod>>): void {
+function registerRunningGauges(metrics: Metrics, pods: () => Iterable<Readonly<ObservedPod>>): void {
   const runningPods = metrics.gauge("kubelet_running_pods", "Pods whose sandbox runs.");
   const runningContainers = metrics.gauge("kubelet_running_containers", "Containers, by state.");
   metrics.onCollect(() => {

@@ -9,8 +9,8 @@ import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
-import { whyUnreadable } from "./core/readable.ts";
-import { refuseResize } from "./core/resize.ts";
+import { podParseError } from "./core/readable.ts";
+import { checkResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
 import type { LifecycleTimings, ObservedPod } from "./core/types.ts";
 import type { HandlerDeps } from "./handlers.ts";
@@ -20,7 +20,7 @@ import * as limits from "./limits.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
 import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
-import { receivePod } from "./pod_admission.ts";
+import { admitPod } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
 import { PodWorker } from "./pod_worker.ts";
 import type { Observations, Pressure } from "./core/eviction/thresholds.ts";
@@ -126,7 +126,7 @@ export class NodeAgent {
       services: deps.services,
       refuseResize: (pod) => {
         const others = this.#admitted().filter((each) => each.metadata?.uid !== pod.metadata?.uid);
-        return refuseResize(pod, others, this.#statusManager.node);
+        return checkResize(pod, others, this.#statusManager.node);
       },
     };
     runtime.onChange = (podUid) => this.#workers.get(podUid)?.poke();
@@ -221,12 +221,12 @@ export class NodeAgent {
       this.#workers.delete(done);
       this.#static.ended(done);
     });
-    const rejection = this.#isNew(pod) ? this.#refuse(pod) : null;
+    const rejection = this.#isNew(pod) ? this.#checkAdmission(pod) : null;
     this.#workers.set(worker.uid, worker);
-    const unreadable = whyUnreadable(pod);
+    const parseError = podParseError(pod);
     if (rejection !== null) worker.reject(rejection.reason, rejection.message);
-    else if (unreadable !== null) {
-      this.recordEvent(pod, "Warning", "FailedValidation", `cannot read the pod: ${unreadable}`);
+    else if (parseError !== null) {
+      this.recordEvent(pod, "Warning", "FailedValidation", `cannot read the pod: ${parseError}`);
     }
     worker.poke();
     return worker;
@@ -283,14 +283,14 @@ export class NodeAgent {
     this.#events.event(referenceTo(pods, pod), type, reason, message);
   }
 
-  #refuse(pod: Readonly<PodObject>): Rejection | null {
+  #checkAdmission(pod: Readonly<PodObject>): Rejection | null {
     const unexpected = (why: unknown) => ({
       reason: "UnexpectedAdmissionError",
       message: `cannot read the pod: ${why}`,
     });
-    if (whyUnreadable(pod) !== null) return unexpected(whyUnreadable(pod));
+    if (podParseError(pod) !== null) return unexpected(podParseError(pod));
     try {
-      return receivePod(pod, {
+      return admitPod(pod, {
         node: this.#statusManager.node,
         pressures: this.#eviction?.pressures ?? [],
         others: this.#admitted(),
@@ -303,7 +303,7 @@ export class NodeAgent {
 
   /** Returns the workers whose pod spec can be parsed, for operations that iterate over all pods. */
   #validWorkers(): PodWorker[] {
-    return [...this.#workers.values()].filter(({ pod }) => whyUnreadable(pod) === null);
+    return [...this.#workers.values()].filter(({ pod }) => podParseError(pod) === null);
   }
 
   #evictable(): EvictablePod[] {

@@ -2,7 +2,7 @@ import type { Container, Pod, Service } from "../api/gen/types.ts";
 import type { EventRecorder, RestClient } from "../client/mod.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import type { LifecycleTimings, ResizeRefusal } from "./core/types.ts";
+import type { LifecycleTimings, ResizeRejection } from "./core/types.ts";
 import type { NodeFacts } from "./core/isolation.ts";
 import type { CopyImage, ImagePuller } from "./image_puller.ts";
 import type { KubeletMetrics } from "./metrics.ts";
@@ -36,7 +36,7 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly starts: Semaphore;
   readonly prober: ProberDeps;
   /** Returns why the node cannot grant the resources in a pod's current spec, or null if it can. */
-  refuseResize(pod: Readonly<Pod>): ResizeRefusal | null;
+  refuseResize(pod: Readonly<Pod>): ResizeRejection | null;
   /** Returns the Services for a pod's environment variables; none on hollow nodes. */
   services(pod: Readonly<Pod>): readonly Readonly<Service>[];
 }

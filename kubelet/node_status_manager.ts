@@ -6,13 +6,13 @@ import { formatMicroTime } from "../api/time.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../client/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import {
+  emptyStatusInput,
   type NodeDescription,
   nodeLabels,
-  type NodeNews,
   nodeObject,
   nodeStatus,
   nodeStatusDiffers,
-  noNews,
+  type NodeStatusInput,
 } from "./core/node.ts";
 import { retry } from "./retry.ts";
 import * as limits from "./limits.ts";
@@ -52,7 +52,7 @@ export class NodeStatusManager {
   #timer: Timer | null = null;
   #reportedAtMs = -Infinity;
   #reporting = false;
-  #news: NodeNews = noNews;
+  #statusInput: NodeStatusInput = emptyStatusInput;
 
   constructor(node: NodeDescription, periods: NodeStatusTimers, deps: NodeStatusDeps) {
     this.#node = node;
@@ -66,8 +66,8 @@ export class NodeStatusManager {
   start(): void {
     void this.#register().then(() => {
       const { firstBeatMs = 0 } = this.#periods;
-      if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#beat();
-      this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#beat());
+      if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#heartbeat();
+      this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#heartbeat());
     });
   }
 
@@ -100,8 +100,8 @@ export class NodeStatusManager {
   }
 
   /** Updates the given parts of the node's status. */
-  changed(news: Partial<NodeNews>): void {
-    this.#news = { ...this.#news, ...news };
+  changed(news: Partial<NodeStatusInput>): void {
+    this.#statusInput = { ...this.#statusInput, ...news };
     void this.#report();
   }
 
@@ -128,7 +128,7 @@ export class NodeStatusManager {
 
   async #writeStatus(current: Readonly<NodeObject>): Promise<void> {
     const { client, clock } = this.#deps;
-    const status = nodeStatus(this.#node, current.status, this.#news, clock.now());
+    const status = nodeStatus(this.#node, current.status, this.#statusInput, clock.now());
     const due = clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs;
     if (!due && !nodeStatusDiffers(current.status, status)) return;
     const target = { name: this.#node.name, subresource: "status" };
@@ -150,7 +150,7 @@ export class NodeStatusManager {
     }
   }
 
-  async #beat(): Promise<void> {
+  async #heartbeat(): Promise<void> {
     const { timers, clock, log, random } = this.#deps;
     if (this.#abort.signal.aborted) return;
     const { heartbeatMs, alignsHeartbeats = false } = this.#periods;
@@ -174,7 +174,7 @@ export class NodeStatusManager {
       if (lateMs > Math.max(limits.minStallMs, heartbeatMs)) {
         log.warn("this kubelet stalled: its heartbeat is late", { node: this.#node.name, lateMs });
       }
-      void this.#beat();
+      void this.#heartbeat();
     });
   }
 

@@ -24,14 +24,14 @@ const preempted: PodFailure = {
 /**
  * Admits a pod, returning null, or returns the rejection. A full node preempts lower-priority pods for a critical one.
  */
-export function receivePod<T extends Readonly<Pod>>(
+export function admitPod<T extends Readonly<Pod>>(
   pod: T,
   { node, pressures, others, evict }: AdmissionContext<T>,
 ): Rejection | null {
-  const refusal = refuseUnderPressure(pod, pressures) ?? admit(pod, others, node);
-  if (refusal?.reason.startsWith("OutOf") !== true || !isCriticalPod(pod)) return refusal;
+  const rejection = refuseUnderPressure(pod, pressures) ?? admit(pod, others, node);
+  if (rejection?.reason.startsWith("OutOf") !== true || !isCriticalPod(pod)) return rejection;
   const victims = victimsFor(pod, others, node);
-  if (victims === null) return refusal;
+  if (victims === null) return rejection;
   for (const victim of victims) evict(victim, preempted);
   return null;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Node, Pod } from "../api/gen/types.ts";
-import { receivePod } from "./pod_admission.ts";
+import { admitPod } from "./pod_admission.ts";
 
 const node: Node = { status: { allocatable: { cpu: "1", pods: "10" } } };
 
@@ -11,7 +11,7 @@ function podOf(name: string, annotations: Record<string, string> = {}): Pod {
   };
 }
 
-Deno.test("receivePod() refuses a pod on a full node, and makes room for a static one", () => {
+Deno.test("admitPod() refuses a pod on a full node, and makes room for a static one", () => {
   const evicted: string[] = [];
   const receiver = {
     node,
@@ -19,8 +19,8 @@ Deno.test("receivePod() refuses a pod on a full node, and makes room for a stati
     others: [podOf("old")],
     evict: (pod: Pod, { reason }: { reason: string }) => void evicted.push(`${pod.metadata?.name} ${reason}`),
   };
-  assert.equal(receivePod(podOf("new"), receiver)?.reason, "OutOfcpu");
+  assert.equal(admitPod(podOf("new"), receiver)?.reason, "OutOfcpu");
   assert.deepEqual(evicted, []);
-  assert.equal(receivePod(podOf("static", { "kubernetes.io/config.source": "file" }), receiver), null);
+  assert.equal(admitPod(podOf("static", { "kubernetes.io/config.source": "file" }), receiver), null);
   assert.deepEqual(evicted, ["old Preempting"]);
 });

@@ -5,7 +5,7 @@ import type { Disk } from "../platform/mod.ts";
 import { podText } from "./core/containers.ts";
 import { type DnsSettings, type DnsWarning, formatResolvConf, parseResolvConf, podDns } from "./core/dns.ts";
 import { managedHosts, nodeHosts, podNames } from "./core/host_names.ts";
-import { readEnd, readTextOrEmpty } from "./files.ts";
+import { readTail, readTextOrEmpty } from "./files.ts";
 import * as limits from "./limits.ts";
 
 export interface PodFilesConfig {
@@ -76,7 +76,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
         const path = `${dataDirectory}/pods/${pod.metadata?.uid}/sandbox-${attempt}/resolv.conf`;
         const textFor = (host: string) => formatResolvConf(dnsOf(pod, host).dns);
         if (await disk.stat(path) === null) continue;
-        const present = fromUtf8(await readEnd(disk, path, limits.maxResolvConfBytes));
+        const present = fromUtf8(await readTail(disk, path, limits.maxResolvConfBytes));
         const isUnedited = former.some((text) => textFor(text) === present);
         if (isUnedited && present !== textFor(hostText)) await write(path, textFor(hostText), 0o644);
       }
@@ -89,7 +89,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
         ? nodeHosts(await readTextOrEmpty(disk, "/etc/hosts"), hostAliases)
         : managedHosts([podIP], podNames(pod, clusterDomain), hostAliases);
       // Bound the read, because containers can make the file arbitrarily large.
-      if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
+      if (fromUtf8(await readTail(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
       return path;
     },
     async terminationMessageFile(podUid, container, attempt) {
@@ -102,7 +102,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
     },
     async readTerminationMessage(podUid, container, attempt) {
       const path = terminationMessagePath(podUid, container, attempt);
-      return fromUtf8(await readEnd(disk, path, limits.maxTerminationMessageBytes));
+      return fromUtf8(await readTail(disk, path, limits.maxTerminationMessageBytes));
     },
   };
 }

@@ -15,7 +15,7 @@ import {
   type Effect,
   type ObservedPod,
   type PodFailure,
-  type PodMemory,
+  type PodWorkerState,
   type ResizedContainer,
   shiftPodMemory,
   type StepInput,
@@ -46,19 +46,19 @@ export class PodWorker {
   readonly uid: string;
   readonly #node: NodeContext;
   readonly #onDone: (uid: string) => void;
-  readonly #memory: PodMemory;
-  /** The total of the clock steps that have already been applied to `#memory`. */
+  readonly #state: PodWorkerState;
+  /** The total of the clock steps that have already been applied to `#state`. */
   #steppedMs: number;
   readonly #prober: Prober;
   /** The newest version of the pod, from the informer or from the response to our own write. */
   #pod: Readonly<PodObject>;
   /** The UID of the API object, which is the mirror pod for a static pod, or null if there is none. */
   #apiUid: string | null;
-  #gone = false;
+  #isDeleted = false;
   #stepping = false;
-  #again = false;
+  #needsAnotherStep = false;
   #stopped = false;
-  #wake: Timer | null = null;
+  #wakeTimer: Timer | null = null;
   #failure = { atMs: -Infinity, pauseMs: 0 };
   #retry: Timer | null = null;
   readonly #status: StatusWriter;
@@ -81,7 +81,7 @@ export class PodWorker {
     this.uid = pod.metadata?.uid ?? "";
     this.#apiUid = isStaticPod(pod) ? null : this.uid;
     this.#steppedMs = node.steps.totalMs();
-    this.#memory = createPodMemory(node.clock.now());
+    this.#state = createPodMemory(node.clock.now());
     this.#terminationMessages = new TerminationMessages(node);
     this.#status = new StatusWriter(node, this);
     const isNew = (pod.status?.phase ?? "Pending") === "Pending";
@@ -92,7 +92,7 @@ export class PodWorker {
   }
 
   get apiUid(): string | null {
-    return this.#gone ? null : this.#apiUid;
+    return this.#isDeleted ? null : this.#apiUid;
   }
 
   get pod(): Readonly<PodObject> {
@@ -105,7 +105,7 @@ export class PodWorker {
 
   /** Rejects the pod at admission, which makes it Failed. */
   reject(reason: string, message: string): void {
-    this.#memory.failure = { reason, message: `Pod was rejected: ${message}` };
+    this.#state.failure = { reason, message: `Pod was rejected: ${message}` };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", reason, message);
   }
 
@@ -114,8 +114,8 @@ export class PodWorker {
    * @return false if it is already terminating
    */
   evict(failure: PodFailure): boolean {
-    if (this.#memory.failure !== null) return false;
-    this.#memory.failure = failure;
+    if (this.#state.failure !== null) return false;
+    this.#state.failure = failure;
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", failure.reason, failure.message);
     this.poke();
     return true;
@@ -148,7 +148,7 @@ export class PodWorker {
 
   /** Handles the pod's deletion from the API server. */
   remove(): void {
-    this.#gone = true;
+    this.#isDeleted = true;
     this.#syncType = "kill";
     if (this.#finished) return this.#end();
     this.poke();
@@ -158,7 +158,7 @@ export class PodWorker {
   poke(): void {
     if (this.#stopped) return;
     if (this.#stepping) {
-      this.#again = true;
+      this.#needsAnotherStep = true;
       return;
     }
     this.#stepping = true;
@@ -167,7 +167,7 @@ export class PodWorker {
 
   stop(): void {
     this.#stopped = true;
-    this.#wake?.cancel();
+    this.#wakeTimer?.cancel();
     this.#retry?.cancel();
     this.#status.stop();
     this.#prober.stop();
@@ -182,15 +182,15 @@ export class PodWorker {
   async #run(): Promise<void> {
     try {
       do {
-        this.#again = false;
+        this.#needsAnotherStep = false;
         await this.#stepOnce();
-      } while (this.#again && !this.#stopped);
+      } while (this.#needsAnotherStep && !this.#stopped);
     } catch (error) {
-      this.#failed(error);
+      this.#onError(error);
       // A pod that cannot be synced must still be deletable.
-      if (!this.#finished && (this.#gone || this.#pod.metadata?.deletionTimestamp !== undefined)) {
+      if (!this.#finished && (this.#isDeleted || this.#pod.metadata?.deletionTimestamp !== undefined)) {
         this.#finished = true;
-        this.#task(() => this.#finish(!this.#gone), false);
+        this.#task(() => this.#finish(!this.#isDeleted), false);
       }
     } finally {
       this.#stepping = false;
@@ -200,11 +200,11 @@ export class PodWorker {
   #input(): StepInput {
     const { runtime, hostIP, timings, clock, steps } = this.#node;
     const steppedMs = steps.totalMs();
-    if (steppedMs !== this.#steppedMs) shiftPodMemory(this.#memory, steppedMs - this.#steppedMs);
+    if (steppedMs !== this.#steppedMs) shiftPodMemory(this.#state, steppedMs - this.#steppedMs);
     this.#steppedMs = steppedMs;
     return {
       pod: this.#pod,
-      gone: this.#gone,
+      gone: this.#isDeleted,
       observed: this.#observed,
       probes: this.#prober.results(),
       node: { hostIP, runtimeName: runtime.name },
@@ -235,14 +235,14 @@ export class PodWorker {
     // postStart hook is still running are not probed.
     const started = containers.filter(({ name }) => !this.#starting.has(name));
     this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
-    const { status, effects, wakeAtMs } = step(this.#input(), this.#memory);
+    const { status, effects, wakeAtMs } = step(this.#input(), this.#state);
     if (status !== null) {
-      this.#noteRunning(status);
-      this.#status.report(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
+      this.#recordStartDuration(status);
+      this.#status.report(status, status.phase === "Pending" && this.#state.inFlight.size > 0);
     }
     for (const effect of effects) this.#begin(effect);
     // A terminated pod releases its volumes for other pods, although its object remains.
-    const isAtRest = this.#memory.inFlight.size === 0 && !containers.some(({ state }) => state === "running");
+    const isAtRest = this.#state.inFlight.size === 0 && !containers.some(({ state }) => state === "running");
     if (isAtRest && isPodTerminal(this.#pod)) void this.#release();
     if (wakeAtMs !== Infinity) this.#wakeAfter(wakeAtMs - clock.now());
     metrics.synced(type, (clock.monotonic() - startedAt) / 1000);
@@ -271,7 +271,7 @@ export class PodWorker {
     );
   }
 
-  #noteRunning({ phase }: PodStatus): void {
+  #recordStartDuration({ phase }: PodStatus): void {
     if (this.#startingSince === null || phase === "Pending") return;
     const { clock, metrics } = this.#node;
     if (phase === "Running") metrics.podRuns((clock.monotonic() - this.#startingSince) / 1000);
@@ -279,8 +279,8 @@ export class PodWorker {
   }
 
   #wakeAfter(ms: number): void {
-    this.#wake?.cancel();
-    if (!this.#stopped) this.#wake = this.#node.timers.schedule(Math.max(1, ms), () => this.poke());
+    this.#wakeTimer?.cancel();
+    if (!this.#stopped) this.#wakeTimer = this.#node.timers.schedule(Math.max(1, ms), () => this.poke());
   }
 
   #begin(effect: Effect): void {
@@ -303,7 +303,7 @@ export class PodWorker {
         return this.#task(() => this.#node.runtime.stopPodSandbox(effect.id));
       case "finish":
         // The final status must be written before the object is deleted.
-        if (effect.deleteObject && !this.#gone && !this.#status.isWritten) return;
+        if (effect.deleteObject && !this.#isDeleted && !this.#status.isWritten) return;
         this.#finished = true;
         return this.#task(() => this.#finish(effect.deleteObject), false);
     }
@@ -316,11 +316,11 @@ export class PodWorker {
   #task(work: () => Promise<void>, poke = true): void {
     work().then(() => {
       if (poke) this.poke();
-    }, (error) => this.#failed(error));
+    }, (error) => this.#onError(error));
   }
 
   /** Handles an unexpected exception. It affects only this pod, which is synced again after a back-off. */
-  #failed(error: unknown): void {
+  #onError(error: unknown): void {
     if (this.#stopped) return;
     const { log, events, clock, timers } = this.#node;
     const now = clock.monotonic();
@@ -344,11 +344,11 @@ export class PodWorker {
 
   async #runSandbox(attempt: number): Promise<void> {
     try {
-      const failure = await runPodSandbox(this.#node, allocatedPod(this.#pod, this.#memory), attempt);
-      if (failure === null) startSucceeded(this.#memory, "");
-      else startFailed(this.#input(), this.#memory, "", failure);
+      const failure = await runPodSandbox(this.#node, allocatedPod(this.#pod, this.#state), attempt);
+      if (failure === null) startSucceeded(this.#state, "");
+      else startFailed(this.#input(), this.#state, "", failure);
     } finally {
-      this.#memory.inFlight.delete("sandbox");
+      this.#state.inFlight.delete("sandbox");
     }
   }
 
@@ -357,7 +357,7 @@ export class PodWorker {
     const abort = new AbortController();
     this.#starting.set(name, { attempt, abort });
     try {
-      const pod = allocatedPod(this.#pod, this.#memory);
+      const pod = allocatedPod(this.#pod, this.#state);
       const container = allContainers(pod.spec).find((each) => each.name === name);
       const podIP = this.#observed.sandboxes.find((each) => each.id === sandboxId)?.ip ?? "";
       if (container === undefined) return;
@@ -366,10 +366,10 @@ export class PodWorker {
       const init = (pod.spec?.initContainers ?? []).includes(container);
       const code = result.ok ? null : result.failure?.reason ?? "RunContainerError";
       this.#node.metrics.containerStart(init ? "init_container" : "container", code);
-      if (result.ok || result.failure === null) startSucceeded(this.#memory, name);
-      else startFailed(this.#input(), this.#memory, name, result.failure);
+      if (result.ok || result.failure === null) startSucceeded(this.#state, name);
+      else startFailed(this.#input(), this.#state, name, result.failure);
     } finally {
-      this.#memory.inFlight.delete(`start:${name}`);
+      this.#state.inFlight.delete(`start:${name}`);
       this.#starting.delete(name);
     }
   }
@@ -379,12 +379,12 @@ export class PodWorker {
     const recordEvent = (type: "Normal" | "Warning", reason: string, message: string) =>
       this.#node.events.event(referenceTo(pods, after), type, reason, message);
     try {
-      await resizeContainers(this.#node, { before: allocatedPod(after, this.#memory), after }, sandboxId, containers);
-      resizeEnded(this.#input(), this.#memory, containers, null);
+      await resizeContainers(this.#node, { before: allocatedPod(after, this.#state), after }, sandboxId, containers);
+      resizeEnded(this.#input(), this.#state, containers, null);
       recordEvent("Normal", "ResizeCompleted", resizeMessage("Pod resize completed", after));
     } catch (error) {
       const message = errorMessage(error);
-      resizeEnded(this.#input(), this.#memory, containers, message);
+      resizeEnded(this.#input(), this.#state, containers, message);
       recordEvent("Warning", "ResizeError", resizeMessage("Pod resize error", after, message));
     }
   }
@@ -394,22 +394,22 @@ export class PodWorker {
     const { clock, runtime } = this.#node;
     const deadline = clock.monotonic() + graceSeconds * 1000;
     try {
-      if (message !== null) await this.#announceStop({ ...effect, message });
+      if (message !== null) await this.#runPreStop({ ...effect, message });
       // Allow the minimum grace after SIGTERM, even if the preStop hook used up the whole period.
       await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
     } catch (error) {
-      this.#memory.kills.delete(id); // Lets the next step retry the kill.
+      this.#state.kills.delete(id); // Lets the next step retry the kill.
       throw error;
     }
   }
 
   async #prepareStop(effect: Extract<Effect, { kind: "prepareStop" }>): Promise<void> {
-    await this.#announceStop(effect);
-    this.#memory.prepared.set(effect.id, true);
+    await this.#runPreStop(effect);
+    this.#state.prepared.set(effect.id, true);
   }
 
   /** Records the Killing Event, aborts a start in progress and runs the preStop hook. */
-  async #announceStop(
+  async #runPreStop(
     { id, name, graceSeconds, message }: { id: string; name: string; graceSeconds: number; message: string },
   ): Promise<void> {
     this.#recordEvent(name, "Normal", "Killing", message);
@@ -432,7 +432,7 @@ export class PodWorker {
     this.#prober.stop();
     await this.retry(() => removePod(this.uid, this.#node));
     await this.#release();
-    if (deleteObject && !this.#gone) {
+    if (deleteObject && !this.#isDeleted) {
       await this.retry(async () => {
         try {
           await client.delete(pods, name, namespace, { gracePeriodSeconds: 0, preconditions: { uid: this.uid } });
@@ -442,7 +442,7 @@ export class PodWorker {
         }
       });
     }
-    if (this.#gone) this.#end();
+    if (this.#isDeleted) this.#end();
   }
 
   /** Retries `work` with back-off until it succeeds or the kubelet stops. */

@@ -17,7 +17,7 @@ export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly semaphore: Semaphore;
 }
 
-interface Probed {
+interface ProbedContainer {
   readonly container: ObservedContainer;
   readonly spec: Readonly<Container>;
   readonly probes: ProbeState[];
@@ -31,7 +31,7 @@ export class Prober {
   readonly #deps: ProberDeps;
   readonly #onChange: () => void;
   readonly #onFailure: (container: string, kind: ProbeKind, output: string) => void;
-  readonly #probed = new Map<string, Probed>();
+  readonly #probed = new Map<string, ProbedContainer>();
   /** IDs of simulated containers that their annotations keep unready. */
   #unready: readonly string[] = [];
   #readyTimer: Timer | undefined;
@@ -73,20 +73,20 @@ export class Prober {
       add("startup", spec.startupProbe);
       add("liveness", spec.livenessProbe);
       add("readiness", spec.readinessProbe);
-      const probed: Probed = { container, spec, probes, timers: new Set() };
+      const probed: ProbedContainer = { container, spec, probes, timers: new Set() };
       this.#probed.set(id, probed);
-      for (const probe of probes) this.#arm(probed, probe);
+      for (const probe of probes) this.#scheduleProbe(probed, probe);
     }
   }
 
   #simulate(pod: Readonly<Pod>, containers: readonly ObservedContainer[]): void {
     const { clock, timers } = this.#deps;
     const afterMs = unlessInvalid(() => simulatedReadyAfterMs(pod), Infinity);
-    const leftMs = (container: ObservedContainer) => this.#startedAt(container) + afterMs - clock.monotonic();
-    const unready = afterMs === 0 ? [] : containers.filter((each) => each.state === "running" && leftMs(each) > 0);
+    const remainingMs = (container: ObservedContainer) => this.#startedAt(container) + afterMs - clock.monotonic();
+    const unready = afterMs === 0 ? [] : containers.filter((each) => each.state === "running" && remainingMs(each) > 0);
     this.#unready = unready.map(({ id }) => id);
     this.#readyTimer?.cancel();
-    const nextMs = Math.min(...unready.map(leftMs));
+    const nextMs = Math.min(...unready.map(remainingMs));
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
 
@@ -119,24 +119,24 @@ export class Prober {
     this.#probed.clear();
   }
 
-  #arm(probed: Probed, probe: ProbeState): void {
+  #scheduleProbe(probed: ProbedContainer, probe: ProbeState): void {
     if (this.#stopped || probe.done || this.#probed.get(probed.container.id) !== probed) return;
     const { clock, timers } = this.#deps;
     const timer = timers.schedule(Math.max(0, probe.nextAtMs - clock.monotonic()), () => {
       probed.timers.delete(timer);
-      void this.#try(probed, probe);
+      void this.#runProbe(probed, probe);
     });
     probed.timers.add(timer);
   }
 
-  async #try(probed: Probed, probe: ProbeState): Promise<void> {
+  async #runProbe(probed: ProbedContainer, probe: ProbeState): Promise<void> {
     const { clock, semaphore } = this.#deps;
     const startup = probed.probes.find((each) => each.kind === "startup");
     if (!mayRun(probe, startup?.result ?? true)) {
       if (probe.kind === "readiness") return void (probed.held = probe);
       // The startup probe has not passed yet, so check again later.
       probe.nextAtMs = clock.monotonic() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
-      return this.#arm(probed, probe);
+      return this.#scheduleProbe(probed, probe);
     }
     const outcome = await semaphore.run(() => this.#execute(probed, probe));
     if (this.#stopped || this.#probed.get(probed.container.id) !== probed) return;
@@ -144,12 +144,12 @@ export class Prober {
       this.#onFailure(probed.spec.name, probe.kind, outcome.output);
     }
     const changed = recordProbe(probe, outcome.ok, clock.monotonic());
-    this.#arm(probed, probe);
-    if (probe === startup && probe.result && probed.held !== undefined) this.#arm(probed, probed.held);
+    this.#scheduleProbe(probed, probe);
+    if (probe === startup && probe.result && probed.held !== undefined) this.#scheduleProbe(probed, probed.held);
     if (changed) this.#onChange();
   }
 
-  async #execute(probed: Probed, probe: ProbeState): Promise<HandlerResult> {
+  async #execute(probed: ProbedContainer, probe: ProbeState): Promise<HandlerResult> {
     const { handlers } = this.#deps;
     if (handlers === null) return { ok: true, output: "" };
     const target: HandlerTarget = { containerId: probed.container.id, spec: probed.spec, podIP: this.#podIP };

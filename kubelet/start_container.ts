@@ -7,7 +7,7 @@ import { mountsOf } from "./container_mounts.ts";
 import { simulatedExit, simulatedReadyAfterMs } from "./core/simulation.ts";
 import { expand } from "./core/env.ts";
 import { containerIsolation } from "./core/isolation.ts";
-import { rootRefusal } from "./core/security.ts";
+import { runAsNonRootError } from "./core/security.ts";
 import type { StartFailure } from "./core/types.ts";
 import { ensureImage, type RecordEvent } from "./ensure_image.ts";
 import { runHook } from "./handlers.ts";
@@ -30,8 +30,8 @@ export async function startContainer(node: NodeContext, request: StartRequest): 
   const { pod, container } = request;
   const reference = referenceTo(pods, pod, fieldPathOf(pod, container.name));
   const recordEvent: RecordEvent = (type, reason, message) => node.events.event(reference, type, reason, message);
-  const wanted = { image: container.image ?? "", policy: container.imagePullPolicy };
-  const found = await ensureImage(node, pod, wanted, recordEvent);
+  const imageRequest = { image: container.image ?? "", policy: container.imagePullPolicy };
+  const found = await ensureImage(node, pod, imageRequest, recordEvent);
   if (!found.ok) return found;
   const volumes = node.volumes.recent(pod) ?? await setUpVolumes(node, pod, request.podIP);
   if (volumes === null) return { ok: false, failure: { kind: "config", reason: "ContainerCreating", message: "" } };
@@ -84,8 +84,8 @@ async function configOf(
   const { pod, container, podIP, attempt } = request;
   const environment = await environmentOf(node, pod, container, podIP);
   if (!environment.ok) return environment.message;
-  const refusal = rootRefusal(pod, container, imageUser);
-  if (refusal !== null) return refusal;
+  const rootError = runAsNonRootError(pod, container, imageUser);
+  if (rootError !== null) return rootError;
   const { env } = environment;
   try {
     // Validate the readiness annotations here, because the prober that uses them cannot report errors.

@@ -64,9 +64,9 @@ export class StatusWriter {
 
   /** Whether the API server has the latest status. */
   get isWritten(): boolean {
-    const wanted = this.#desired;
-    return wanted === null || sameJson(this.#written, wanted) ||
-      statusPatch(this.#subject.pod.status ?? {}, wanted) === null;
+    const desired = this.#desired;
+    return desired === null || sameJson(this.#written, desired) ||
+      statusPatch(this.#subject.pod.status ?? {}, desired) === null;
   }
 
   async #write(): Promise<void> {
@@ -84,13 +84,13 @@ export class StatusWriter {
           const { name = "", namespace } = pod.metadata ?? {};
           const target = { name, ...(namespace === undefined ? {} : { namespace }), subresource: "status" };
           try {
-            const answer = await this.#node.client.patch<PodObject>(pods, target, "strategic", {
+            const response = await this.#node.client.patch<PodObject>(pods, target, "strategic", {
               metadata: { uid },
               status,
             });
             this.#written = wanted;
             wrote = true;
-            this.#subject.update(answer);
+            this.#subject.update(response);
           } catch (error) {
             // The pod was deleted, which the informer will report.
             if (isNotFound(error)) return;

@@ -2,7 +2,7 @@ import type { Pod } from "../api/gen/types.ts";
 import type { Clock, Disk } from "../platform/mod.ts";
 import { type MachineFiles, readMachineUsage } from "./core/machine_usage.ts";
 import { nodeMetrics } from "./core/node_metrics.ts";
-import { type PodOnNode, type UsageSample, type UsedPod, usedPods } from "./core/usage.ts";
+import { type PodOnNode, podUsageEntries, type PodUsageEntry, type UsageSample } from "./core/usage.ts";
 import { cadvisorMetrics, resourceMetrics } from "./core/usage_metrics.ts";
 import { usageSummary } from "./core/usage_summary.ts";
 import type { MeasuredStorage } from "./eviction/pod_storage.ts";
@@ -44,7 +44,7 @@ export function createUsage(deps: UsageDeps): Usage {
     return { stat, memory, network };
   }
 
-  async function take(): Promise<UsageSample> {
+  async function takeSample(): Promise<UsageSample> {
     const [runtime, files] = await Promise.all([deps.stats(), machineFiles()]);
     const sample = { machine: readMachineUsage(files), runtime };
     if (newer === null || runtime.takenAtMs - newer.runtime.takenAtMs >= limits.usageWindowMs) {
@@ -56,7 +56,7 @@ export function createUsage(deps: UsageDeps): Usage {
   /** Returns a sample, cached for `usageReuseMs` so that frequent requests do not each read the cgroups. */
   function sample(): Promise<UsageSample> {
     const now = clock.monotonic();
-    if (latest === null || now - latest.atMs >= limits.usageReuseMs) latest = { atMs: now, sample: take() };
+    if (latest === null || now - latest.atMs >= limits.usageReuseMs) latest = { atMs: now, sample: takeSample() };
     return latest.sample;
   }
 
@@ -69,7 +69,7 @@ export function createUsage(deps: UsageDeps): Usage {
       const before = since(limits.usageWindowMs) ?? since(limits.usageReuseMs) ?? null;
       const pods = deps.pods();
       const stored = await Promise.all(
-        usedPods(pods, now.runtime).map(async (used) => {
+        podUsageEntries(pods, now.runtime).map(async (used) => {
           const pod = pods.find((each) => each.pod.metadata?.uid === used.uid)?.pod;
           return pod === undefined ? used : withStorage(used, await deps.storageOf(pod));
         }),
@@ -78,7 +78,7 @@ export function createUsage(deps: UsageDeps): Usage {
     },
     async resourceMetrics() {
       const now = await sample();
-      return resourceMetrics(usedPods(deps.pods(), now.runtime), now);
+      return resourceMetrics(podUsageEntries(deps.pods(), now.runtime), now);
     },
     async nodeMetrics() {
       const [files, load, space] = await Promise.all([
@@ -90,12 +90,12 @@ export function createUsage(deps: UsageDeps): Usage {
     },
     async cadvisorMetrics() {
       const now = await sample();
-      return cadvisorMetrics(usedPods(deps.pods(), now.runtime), now);
+      return cadvisorMetrics(podUsageEntries(deps.pods(), now.runtime), now);
     },
   };
 }
 
-function withStorage(pod: UsedPod, { volumes, containers, files }: MeasuredStorage): UsedPod {
+function withStorage(pod: PodUsageEntry, { volumes, containers, files }: MeasuredStorage): PodUsageEntry {
   const all = [...volumes.values(), ...containers.map(({ bytes }) => bytes)];
   return {
     ...pod,

@@ -9,7 +9,7 @@ import type { Clock, Millis, Timer, Timers } from "./time.ts";
 const stepMsMin = 2_000;
 const checkMs = 5_000;
 const periodsMax = 64;
-const rememberedMax = 10_000;
+const cacheSizeMax = 10_000;
 
 /** An interval of monotonic time without a wall clock step. Adjacent periods overlap by the time between two checks. */
 interface Period {
@@ -35,7 +35,7 @@ export class ClockSteps {
   /**
    * Caches the monotonic time chosen for each rebased timestamp, since the wall clock may pass that timestamp again.
    */
-  readonly #remembered = new Map<string, Millis>();
+  readonly #cache = new Map<string, Millis>();
   readonly #listeners = new Set<() => void>();
 
   constructor(clock: Clock) {
@@ -67,19 +67,19 @@ export class ClockSteps {
     const { fromMs, toMs: nowMs, offsetMs } = this.#current;
     const plainMs = timeMs - offsetMs;
     const isPlain = plainMs >= fromMs - stepMsMin && plainMs <= nowMs + stepMsMin;
-    if (isPlain && this.#remembered.size === 0 && this.#past.length === 0) return timeMs;
+    if (isPlain && this.#cache.size === 0 && this.#past.length === 0) return timeMs;
     const key = `${timeMs} ${owner}`;
     const readings = this.#past.flatMap((period) => {
       const atMs = timeMs - period.offsetMs;
       return atMs >= period.fromMs - stepMsMin && atMs <= period.toMs ? [atMs] : [];
     });
     if (isPlain) readings.push(plainMs);
-    const atMs = this.#remembered.get(key) ?? (readings.length === 0 ? nowMs : Math.max(...readings));
+    const atMs = this.#cache.get(key) ?? (readings.length === 0 ? nowMs : Math.max(...readings));
     if (atMs === plainMs) return timeMs;
-    this.#remembered.delete(key);
-    this.#remembered.set(key, atMs);
+    this.#cache.delete(key);
+    this.#cache.set(key, atMs);
     // A Map keeps the order of insertion, so the first key is the least recently used.
-    if (this.#remembered.size > rememberedMax) this.#remembered.delete(this.#remembered.keys().next().value ?? "");
+    if (this.#cache.size > cacheSizeMax) this.#cache.delete(this.#cache.keys().next().value ?? "");
     return Math.round(atMs + offsetMs);
   }
 

@@ -213,15 +213,15 @@ const diskCases: ContractCase[] = [
     async run({ a, directory }) {
       const path = `${directory}/lock`;
       await rejects(a.disk.tryLock(path, { shared: false, create: false }), { kind: "notFound" });
-      const alone = await a.disk.tryLock(path, { shared: false });
+      const exclusiveLock = await a.disk.tryLock(path, { shared: false });
       equal(await a.disk.tryLock(path, { shared: false }), null);
       equal(await a.disk.tryLock(path, { shared: true }), null);
-      alone?.release();
+      exclusiveLock?.release();
       const [first, second] = [
         await a.disk.tryLock(path, { shared: true }),
         await a.disk.tryLock(path, { shared: true }),
       ];
-      ok(alone !== null && first !== null && second !== null);
+      ok(exclusiveLock !== null && first !== null && second !== null);
       first.release();
       equal(await a.disk.tryLock(path, { shared: false }), null);
       second.release();
@@ -510,8 +510,8 @@ const httpCases: ContractCase[] = [
         const response = await client.fetch(`${url}/a%20b?c=d&c=e`, init);
         equal(response.status, 418);
         equal(response.headers.get("x-answer"), "42");
-        const want = { line: "POST /a%20b?c=d&c=e", header: "why", body: "Grüße", peer: null, remote: true };
-        deepEqual(await response.json(), want);
+        const expected = { line: "POST /a%20b?c=d&c=e", header: "why", body: "Grüße", peer: null, remote: true };
+        deepEqual(await response.json(), expected);
       });
     },
   },
@@ -617,8 +617,8 @@ const httpCases: ContractCase[] = [
     async run(world) {
       let closedWith = "";
       await serving(world, (request, context) => {
-        const asked = request.headers.get("sec-websocket-protocol") ?? "";
-        equal(asked.split(/, ?/)[0], "v5.channel.k8s.io");
+        const requestedProtocols = request.headers.get("sec-websocket-protocol") ?? "";
+        equal(requestedProtocols.split(/, ?/)[0], "v5.channel.k8s.io");
         const { response, channel } = context.upgradeWebSocket(request, "v5.channel.k8s.io");
         channel.send("before the handshake was answered");
         channel.onMessage = (data) => channel.send(data);

@@ -56,8 +56,9 @@ export class LogRepeats {
     text = text.slice(0, limits.comparedChars).replace(retryFields, "");
     let key = isProblem ? withoutNumbers(text) : text;
     // A message with too many variants, such as one per object, collapses into a single series.
-    const isCrowded = this.#series.has(message) || (this.#seriesOfMessage.get(message) ?? 0) >= limits.seriesPerMessage;
-    if (isProblem && isCrowded && !this.#series.has(key)) key = message;
+    const hasTooManySeries = this.#series.has(message) ||
+      (this.#seriesOfMessage.get(message) ?? 0) >= limits.seriesPerMessage;
+    if (isProblem && hasTooManySeries && !this.#series.has(key)) key = message;
     const known = this.#series.get(key);
     const series = known ?? this.#begin(message, record, nowMs);
     this.#series.delete(key);

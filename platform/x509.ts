@@ -21,7 +21,7 @@ export interface Validity {
   readonly notAfter: number;
 }
 
-export interface CertificateFacts extends Pick<PublicKey, "publicKey">, Validity {
+export interface CertificateInfo extends Pick<PublicKey, "publicKey">, Validity {
   readonly isAuthority: boolean;
 }
 
@@ -48,7 +48,7 @@ export interface Certificates {
   /** Returns a certificate's expiry in epoch milliseconds, or null if it cannot be parsed. */
   notAfter(pem: string): Promise<number | null>;
   /** Parses a DER certificate. Returns null if it is invalid. */
-  read(der: Uint8Array): Promise<CertificateFacts | null>;
+  read(der: Uint8Array): Promise<CertificateInfo | null>;
   /** Generates a PKCS#8 PEM key, and an empty DER request that only proves possession of it. */
   makeKey(keyType: string): Promise<{ readonly key: string; readonly request: Uint8Array }>;
   makeAuthority(name: string, validity: Validity): Promise<KeyPair>;

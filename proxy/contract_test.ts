@@ -4,7 +4,7 @@ import { endpointSlices, networkPolicies, nodes, pods, services } from "../api/r
 import { inOwnNetwork } from "../containers/testing/own_network.ts";
 import { answerOf, type Host } from "./testing/hosts.ts";
 import { serviceAt, sliceAt } from "./testing/objects.ts";
-import { becomes, endpointOf, World } from "./testing/world.ts";
+import { endpointOf, eventuallyEquals, World } from "./testing/world.ts";
 
 /** `a` and `b` are pods of the first worker, `c` of the second. */
 type Scene = { readonly world: World } & Readonly<Record<"machine" | "a" | "b" | "c", Host>>;
@@ -20,7 +20,7 @@ async function answers(count: number, client: Host, ip: string, port = 80, proto
 function reaches(client: Host, at: string, ...expected: (Host | "refused" | "closed")[]): Promise<void> {
   const [ip = "", port = 80, protocol] = at.split(/[:/]/);
   const names = expected.map((each) => typeof each === "string" ? each : each.ip);
-  return becomes(async () => new Set(await answers(25, client, ip, Number(port), protocol)), new Set(names));
+  return eventuallyEquals(async () => new Set(await answers(25, client, ip, Number(port), protocol)), new Set(names));
 }
 
 const terminating = { conditions: { ready: false, serving: true, terminating: true } };
@@ -65,7 +65,7 @@ const everywhere: Cases = {
     for (const endpoint of [a, c]) {
       await ask();
       world.setEndpoints(hostname, [endpoint]);
-      await becomes(ask, endpoint.ip);
+      await eventuallyEquals(ask, endpoint.ip);
     }
     socket.close();
   },
@@ -93,12 +93,12 @@ const everywhere: Cases = {
       );
     await reaches(machine, world.at("1.1:30002"), a, b);
     await reaches(machine, world.at("2.1:30002"), "refused");
-    await becomes(health, ["200 2", "503 0"]);
+    await eventuallyEquals(health, ["200 2", "503 0"]);
     world.setEndpoints(ip, [endpointOf(a, terminating), c]);
     await reaches(machine, world.at("1.1:30002"), a);
-    await becomes(health, ["503 0", "200 1"]);
+    await eventuallyEquals(health, ["503 0", "200 1"]);
     world.objects.clear(services);
-    await becomes(health, ["none", "none"]);
+    await eventuallyEquals(health, ["none", "none"]);
   },
   async "a client with affinity stays when endpoints are added"({ world, a, b, c }) {
     for (const first of [a, c]) {

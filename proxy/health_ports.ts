@@ -41,7 +41,7 @@ export class HealthPorts {
     for (const [port, first] of this.#checks) {
       if (this.#listeners.has(port)) continue;
       try {
-        const handler = async () => answer(this.#checks.get(port) ?? { ...first, localEndpoints: 0 });
+        const handler = async () => healthResponse(this.#checks.get(port) ?? { ...first, localEndpoints: 0 });
         this.#listeners.set(port, await network.http.serve({ address: tcpAddress(this.#address, port), handler }));
       } catch (error) {
         log.warn("cannot listen for health checks", { ...first.service, port, error: String(error) });
@@ -51,7 +51,7 @@ export class HealthPorts {
   }
 }
 
-function answer({ service, localEndpoints }: HealthCheck): Response {
+function healthResponse({ service, localEndpoints }: HealthCheck): Response {
   return Response.json({ service, localEndpoints, serviceProxyHealthy: true }, {
     status: localEndpoints > 0 ? 200 : 503,
     headers: { "x-content-type-options": "nosniff", "x-load-balancing-endpoint-weight": String(localEndpoints) },

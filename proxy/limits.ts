@@ -23,9 +23,9 @@ export const maxFlows = 1_000;
 /** A UDP flow expires after this long without traffic. Matches Linux's nf_conntrack_udp_timeout. */
 export const flowIdleMs = 30_000;
 /** The maximum age of a DNS query that is resent when its endpoint is removed. Matches resolvers' timeout. */
-export const questionMs = 5_000;
+export const dnsQueryRetentionMs = 5_000;
 /** Resolvers send A and AAAA queries together. A client that sends more is treated as a stream, and not resent. */
-export const maxQuestions = 2;
+export const maxDeniedQueries = 2;
 /** The number of datagrams queued while a new flow's socket opens. Further ones are dropped. */
 export const maxEarlyDatagrams = 16;
 /** The interval between attempts to bind an address that another proxy holds, which bounds the failover time. */

@@ -28,7 +28,7 @@ export class PolicyView {
     this.#policies = createInformer(deps.client, networkPolicies, {}, deps);
     this.#pods = createInformer<Pod & KubeObject>(deps.client, pods, { transform: slimPod }, deps);
     this.#namespaces = createInformer(deps.client, namespaces, {}, deps);
-    const soon = () => {
+    const scheduleCompile = () => {
       this.#timer ??= deps.timers.schedule(limits.policyCoalesceMs, () => {
         this.#timer = null;
         this.#compile().then(
@@ -37,11 +37,11 @@ export class PolicyView {
         );
       });
     };
-    onChange(this.#policies, soon, (policy) => policy.spec);
-    onChange(this.#namespaces, soon, (namespace) => namespace.metadata?.labels);
+    onChange(this.#policies, scheduleCompile, (policy) => policy.spec);
+    onChange(this.#namespaces, scheduleCompile, (namespace) => namespace.metadata?.labels);
     onChange(
       this.#pods,
-      (pod) => this.#counts(pod) && soon(),
+      (pod) => this.#isRelevant(pod) && scheduleCompile(),
       (
         pod,
       ) => [
@@ -80,7 +80,7 @@ export class PolicyView {
     for (const informer of [this.#policies, this.#pods, this.#namespaces]) informer.stop();
   }
 
-  #counts({ status }: Readonly<Pod>): boolean {
+  #isRelevant({ status }: Readonly<Pod>): boolean {
     return status?.podIP !== undefined && !this.#isSimulated(status.podIP);
   }
 
@@ -93,7 +93,7 @@ export class PolicyView {
     }
     this.current = compilePolicies({
       policies: this.#policies.list(),
-      pods: this.#pods.list().filter((pod) => this.#counts(pod)),
+      pods: this.#pods.list().filter((pod) => this.#isRelevant(pod)),
       namespaces: this.#namespaces.list(),
     });
   }

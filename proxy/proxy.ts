@@ -11,10 +11,10 @@ import { inRanges } from "./core/addresses.ts";
 import { type HealthCheck, healthCheckOf } from "./core/health.ts";
 import { hostPortRoutes } from "./core/host_ports.ts";
 import { loopbackNetwork, type NodeNetwork } from "./core/listeners.ts";
-import { type Permits, permitsBy } from "./core/permits.ts";
+import { type ConnectionFilter, createConnectionFilter } from "./core/permits.ts";
 import type { Policies } from "./core/policies.ts";
 import { type Route, type RouteContext, routesOf, tableOf } from "./core/table.ts";
-import { sharing } from "./core/targets.ts";
+import { routeSplitter } from "./core/targets.ts";
 import { DatagramDataplane } from "./dataplane/datagrams.ts";
 import { UserspaceDataplane } from "./dataplane/userspace.ts";
 import { HealthPorts } from "./health_ports.ts";
@@ -73,17 +73,17 @@ class ServiceProxy {
   readonly #ownPods: Informer<Pod & KubeObject> | null;
   readonly #dataplanes: readonly [UserspaceDataplane, DatagramDataplane];
   readonly #healthPorts: HealthPorts | null;
-  readonly #share: ReturnType<typeof sharing> | null;
+  readonly #splitRoutes: ReturnType<typeof routeSplitter> | null;
   /** These three maps are keyed by Service. */
   readonly #routeCounts = new Map<string, number>();
-  readonly #carried = new Map<string, readonly Route[]>();
+  readonly #userspaceRoutes = new Map<string, readonly Route[]>();
   readonly #checks = new Map<string, HealthCheck>();
   readonly #stale = { carried: true, checks: false };
   #hostPorts: [string, Route][] = [];
   #routeContext: RouteContext;
   #machine: Machine = { nodes: [], others: [] };
   #enforced: Policies | null = null;
-  #permits: Permits | null = null;
+  #permits: ConnectionFilter | null = null;
   #writer: KernelWriter | null = null;
   #syncTimer: Timer | null = null;
   #machineTimer: Timer | null = null;
@@ -100,9 +100,9 @@ class ServiceProxy {
     this.#proxyMetrics = proxyMetrics(metrics, deps.clock);
     this.#services = new ServiceView(changed, this.#proxyMetrics, deps);
     this.#policies = kernel === undefined ? null : new PolicyView(isSimulated, changed, deps);
-    this.#share = kernel?.mode === "nft" ? sharing(kernel.ranges) : null;
+    this.#splitRoutes = kernel?.mode === "nft" ? routeSplitter(kernel.ranges) : null;
     const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
-    const permits: Permits = (connection) => this.#permits?.(connection) ?? true;
+    const permits: ConnectionFilter = (connection) => this.#permits?.(connection) ?? true;
     // Set the source explicitly: the kernel would pick the other cluster's node IP, which bypasses its policies.
     const sourceFor = (ip: string) => inRanges(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
     this.#dataplanes = [
@@ -151,10 +151,10 @@ class ServiceProxy {
     const deps = { ...this.#deps, socket, report: kernel.report };
     this.#writer = new KernelWriter(kernel.ranges, { hasServices: kernel.mode === "nft" }, deps);
     if (this.#state === "stopped") this.#writer.stop();
-    this.#followMachine(kernel);
+    this.#watchMachine(kernel);
   }
 
-  #followMachine(kernel: Kernel): void {
+  #watchMachine(kernel: Kernel): void {
     if (this.#state === "stopped") return;
     const { clock, timers } = this.#deps;
     this.#machineTimer = timers.schedule(alignedDelayMs(clock.now(), limits.machineCheckMs), () => {
@@ -163,7 +163,7 @@ class ServiceProxy {
         this.#machine = machine;
         this.#changed();
       }, (error) => this.#deps.log.warn("failed to list the host's nodes", { error: String(error) }))
-        .finally(() => this.#followMachine(kernel));
+        .finally(() => this.#watchMachine(kernel));
     });
   }
 
@@ -172,7 +172,7 @@ class ServiceProxy {
     this.#state = "queued";
     this.#proxyMetrics.queued();
     // Kernel updates are incremental, so batching would save little.
-    const waitMs = this.#config.timers.coalesceMs ?? (this.#share === null ? limits.coalesceMs : 0);
+    const waitMs = this.#config.timers.coalesceMs ?? (this.#splitRoutes === null ? limits.coalesceMs : 0);
     this.#syncTimer = this.#deps.timers.schedule(waitMs, () => {
       this.#sync().catch((error) => this.#deps.log.error("failed to sync proxy rules", { error: String(error) }));
     });
@@ -192,18 +192,18 @@ class ServiceProxy {
     this.#enforced = policies;
     for (const change of this.#services.take({ all })) {
       try {
-        this.#take(change);
+        this.#applyChange(change);
       } catch (error) {
         this.#deps.log.error("skipping an invalid Service", {
           service: change.key,
           error: String(error),
         });
-        this.#take({ key: change.key, service: undefined, slices: [] });
+        this.#applyChange({ key: change.key, service: undefined, slices: [] });
       }
     }
     this.#permits = policies === null || kernel === undefined
       ? null
-      : permitsBy(policies, this.#machine, kernel.ranges);
+      : createConnectionFilter(policies, this.#machine, kernel.ranges);
     if (policies !== before) this.#dataplanes[1].judgeAgain();
     this.#writer?.write(this.#machine, policies);
     const { carried, checks } = this.#stale;
@@ -212,22 +212,22 @@ class ServiceProxy {
     done();
   }
 
-  #take({ key, service, slices }: ServiceChange): void {
+  #applyChange({ key, service, slices }: ServiceChange): void {
     const routes = service === undefined ? [] : routesOf(service, slices, this.#routeContext);
-    const { targets, carried } = this.#share?.(routes, this.#machine.nodes, holdsPods(this.#enforced)) ??
+    const { targets, carried } = this.#splitRoutes?.(routes, this.#machine.nodes, holdsPods(this.#enforced)) ??
       { targets: [], carried: routes };
     const check = service === undefined || routes.length === 0
       ? null
       : healthCheckOf(service, slices, this.#config.nodeName);
     this.#writer?.setTargets(key, targets);
     setOrDelete(this.#routeCounts, key, routes.length === 0 ? null : routes.length);
-    if (setOrDelete(this.#carried, key, carried.length === 0 ? null : carried)) this.#stale.carried = true;
+    if (setOrDelete(this.#userspaceRoutes, key, carried.length === 0 ? null : carried)) this.#stale.carried = true;
     if (setOrDelete(this.#checks, key, check)) this.#stale.checks = true;
   }
 
   async #listen(): Promise<void> {
     this.#hostPorts = hostPortRoutes(this.#ownPods?.list() ?? [], this.#config.nodeAddress ?? "");
-    const table = new Map([...tableOf([...this.#carried.values()].flat()), ...this.#hostPorts]);
+    const table = new Map([...tableOf([...this.#userspaceRoutes.values()].flat()), ...this.#hostPorts]);
     await Promise.all(this.#dataplanes.map((each) => each.apply(table)));
   }
 }

@@ -69,19 +69,19 @@ export class Attempts {
 
   make({ info }: QueuedPod, leadership: AbortSignal): void {
     const { view: { snapshot }, queue, frameworkOf } = this.#deps;
-    const turn = { framework: frameworkOf(info.pod), leadership, startedAt: this.#now() };
+    const context = { framework: frameworkOf(info.pod), leadership, startedAt: this.#now() };
     const gangMembers = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
-    const pods = [info, ...gangMembers.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
-    const { extenders } = turn.framework;
+    const pods = [info, ...gangMembers.flatMap((uid) => queue.take(uid, context.startedAt)?.info ?? [])];
+    const { extenders } = context.framework;
     try {
-      if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
+      if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, context);
     } catch (error) {
       return this.#failed(pods, error);
     }
     this.#isCallingExtenders = true;
     this.#runInBackground(
       pods,
-      this.#callExtenders(pods, extenders, turn).finally(() => this.#isCallingExtenders = false),
+      this.#callExtenders(pods, extenders, context).finally(() => this.#isCallingExtenders = false),
     );
   }
 
@@ -101,18 +101,18 @@ export class Attempts {
     const { view: { snapshot }, groups } = this.#deps;
     const [first] = pods;
     if (first === undefined) return;
-    const one = (pod: PodInfo) => place(snapshot, pod, turn.framework.evaluator, this.#config.seed);
+    const placeOne = (pod: PodInfo) => place(snapshot, pod, turn.framework.evaluator, this.#config.seed);
     const needed = shortOfQuorum(snapshot, first);
-    const placements = needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one);
+    const placements = needed === 0 ? pods.map(placeOne) : placeGang(snapshot, pods, needed, placeOne);
     const decidedAt = this.#now();
     turn.framework.metrics.algorithm((decidedAt - turn.startedAt) / 1000);
-    for (const placement of placements) this.#carryOut(placement, turn, decidedAt);
+    for (const placement of placements) this.#applyPlacement(placement, turn, decidedAt);
     const group = groups?.get(first.group ?? "");
     if (group === undefined) return;
     this.#reporter.group(group, snapshot.groups.placed(first.group ?? "") > 0 && shortOfQuorum(snapshot, first) === 0);
   }
 
-  #carryOut(placement: Placement, turn: AttemptContext, decidedAt: number): void {
+  #applyPlacement(placement: Placement, turn: AttemptContext, decidedAt: number): void {
     const { view, queue, client, log } = this.#deps;
     const { pod, decision } = placement;
     const { metrics } = turn.framework;
@@ -204,8 +204,8 @@ export class Attempts {
     const { framework: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
     // Copy these fields, since the queue entry may change or be removed during the bind.
     const { attempts, firstTriedAt, timestamp } = queued;
-    const stands = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
-    this.#binder.start({ pod, node, plugins: binders, stands }, (error) => {
+    const isStillValid = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
+    this.#binder.start({ pod, node, plugins: binders, stands: isStillValid }, (error) => {
       const now = this.#now();
       release(error === null);
       metrics.bound(error === null, (now - decidedAt) / 1000);
@@ -226,7 +226,7 @@ export class Attempts {
       if (stop.aborted) return;
       log.warn("Cannot bind a pod", { pod: pod.key, node, error: error.message });
       // Do not report an error if the pod was deleted or bound by another scheduler.
-      if (!stands() || isNotFound(error.cause) || isConflict(error.cause)) return;
+      if (!isStillValid() || isNotFound(error.cause) || isConflict(error.cause)) return;
       this.#reporter.failed(pod, "SchedulerError", error.message);
     });
   }

@@ -6,7 +6,7 @@ import type { ClusterView } from "./core/view.ts";
 import type { Lookups, Source } from "./lookups.ts";
 
 /** Forwards informer events to the view and the queue. @param apply runs a change with the current time */
-export function followChanges(
+export function watchChanges(
   { nodes, pods, namespaces, storage, devices, groups, selectorsLoaded }: Lookups,
   { view, queue }: { readonly view: ClusterView; readonly queue: SchedulingQueue },
   apply: (change: (now: number) => void) => void,

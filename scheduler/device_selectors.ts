@@ -39,7 +39,10 @@ export async function loadSelectors(): Promise<Selects> {
   const attribute = ({ version, ...other }: DeviceAttribute) =>
     version === undefined ? fromJson(Object.values(other)[0]) : semver({ version });
 
-  function ask(run: ReturnType<typeof programOf>, { device, slice: { driver } }: AvailableDevice): boolean | string {
+  function runSelector(
+    run: ReturnType<typeof programOf>,
+    { device, slice: { driver } }: AvailableDevice,
+  ): boolean | string {
     try {
       const answer = run({
         device: new Map<Key, Value>([
@@ -58,16 +61,16 @@ export async function loadSelectors(): Promise<Selects> {
     }
   }
 
-  const known = new Map<
+  const cache = new Map<
     string,
     { run: ReturnType<typeof programOf>; answers: WeakMap<AvailableDevice, boolean | string> }
   >();
   return (expression, offer) => {
-    let selector = known.get(expression);
+    let selector = cache.get(expression);
     if (selector === undefined) {
-      if (known.size >= limits.maxDeviceSelectors) known.clear();
-      known.set(expression, selector = { run: programOf(expression), answers: new WeakMap() });
+      if (cache.size >= limits.maxDeviceSelectors) cache.clear();
+      cache.set(expression, selector = { run: programOf(expression), answers: new WeakMap() });
     }
-    return selector.answers.getOrInsertComputed(offer, () => ask(selector.run, offer));
+    return selector.answers.getOrInsertComputed(offer, () => runSelector(selector.run, offer));
   };
 }

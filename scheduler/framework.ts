@@ -86,12 +86,12 @@ export class Framework {
       filtered: (tookMs) => this.metrics.filtered(tookMs / 1000),
       scored: (tookMs) => this.metrics.scored(tookMs / 1000),
     });
-    const ours = [
+    const builtInBinders = [
       volumeBinder(client, listers.storage),
       deviceBinder({ client, clock, devices: listers.devices, caughtUp }),
     ];
     this.binders = [
-      ...ours.filter((binder) => this.profile.filters.some((filter) => filter.name === binder.name)),
+      ...builtInBinders.filter((binder) => this.profile.filters.some((filter) => filter.name === binder.name)),
       ...this.extenders === null ? [] : [this.extenders.binder],
       ...this.loadedPlugins.map((loadedPlugin) =>
         bindPluginOf(

@@ -58,21 +58,23 @@ export interface Lookups {
   readonly listers: Listers;
 }
 
-const gatherMs = limits.standbyGatherMs;
+const batchDelayMs = limits.standbyGatherMs;
 
 export function openLookups(inform: Open, { whole, podGroups }: LookupOptions): Lookups {
-  const nodes = inform<Node>(resources.nodes, { ...!whole && { transform: slimNode }, gatherMs });
+  const nodes = inform<Node>(resources.nodes, { ...!whole && { transform: slimNode }, gatherMs: batchDelayMs });
   const pods = inform<Pod>(resources.pods, {
     ...!whole && { transform: slimPod },
-    gatherMs,
+    gatherMs: batchDelayMs,
     indexers: { claim: awaitedClaims },
   });
   const groups = podGroups ? inform<V1alpha2PodGroup>(resources.podGroups) : null;
   const storage = openStorage(inform);
   const devices = openDevices(inform);
-  const replicaSets = inform<ReplicaSet>(resources.replicaSets, { transform: selectorOnly, gatherMs });
+  const replicaSets = inform<ReplicaSet>(resources.replicaSets, { transform: selectorOnly, gatherMs: batchDelayMs });
   const statefulSets = inform<StatefulSet>(resources.statefulSets, { transform: selectorOnly });
-  const replicators = inform<ReplicationController>(resources.replicationControllers, { transform: selectorOnly });
+  const replicationControllers = inform<ReplicationController>(resources.replicationControllers, {
+    transform: selectorOnly,
+  });
   const namespaces = inform<Namespace>(resources.namespaces);
   const services = inform<Service>(resources.services, {
     transform: selectorOnly,
@@ -83,16 +85,18 @@ export function openLookups(inform: Open, { whole, podGroups }: LookupOptions): 
     indexers: { namespace: ({ metadata }) => [metadata?.namespace ?? ""] },
   });
 
-  function ofController({ namespace, pod }: PodInfo): Selector {
+  function controllerSelector({ namespace, pod }: PodInfo): Selector {
     const owner = pod.metadata?.ownerReferences?.find(({ controller }) => controller === true);
     if (owner === undefined) return [];
     const key = `${namespace}/${owner.name}`;
-    if (owner.kind === "ReplicationController") return selectorFromLabels(replicators.get(key)?.spec?.selector);
+    if (owner.kind === "ReplicationController") {
+      return selectorFromLabels(replicationControllers.get(key)?.spec?.selector);
+    }
     const owners = owner.kind === "ReplicaSet" ? replicaSets : owner.kind === "StatefulSet" ? statefulSets : null;
     return lenientSelector(owners?.get(key)?.spec?.selector) ?? [];
   }
 
-  function ofServices({ namespace, pod: { metadata } }: PodInfo): Selector {
+  function serviceSelector({ namespace, pod: { metadata } }: PodInfo): Selector {
     return labelKeys(namespace, metadata?.labels).flatMap((key) => services.byIndex("label", key))
       .map(({ spec }) => selectorFromLabels(spec?.selector))
       .filter((selector) => matchesSelector(selector, metadata?.labels)).flat();
@@ -108,7 +112,7 @@ export function openLookups(inform: Open, { whole, podGroups }: LookupOptions): 
     selectorsLoaded: devices.loaded,
     listers: {
       namespaceLabels: (name) => namespaces.get(name)?.metadata?.labels,
-      peersOf: (pod) => [...ofServices(pod), ...ofController(pod)],
+      peersOf: (pod) => [...serviceSelector(pod), ...controllerSelector(pod)],
       budgets: (namespace) => budgets.byIndex("namespace", namespace),
       storage: { ...storage, promised: new Map() },
       devices,
@@ -140,10 +144,10 @@ function openStorage(inform: Open) {
 
 function openDevices(inform: Open) {
   const inventory = new Inventory();
-  const claims = inform<Claim>(resources.resourceClaims, { gatherMs });
+  const claims = inform<Claim>(resources.resourceClaims, { gatherMs: batchDelayMs });
   const slices = inform<ResourceSlice>(resources.resourceSlices);
-  keepBook(claims, (claim, sign) => inventory.recordClaim(claim, sign));
-  keepBook(slices, (slice, sign) => inventory.recordSlice(slice, sign));
+  trackObjects(claims, (claim, sign) => inventory.recordClaim(claim, sign));
+  trackObjects(slices, (slice, sign) => inventory.recordSlice(slice, sign));
   let selects: Selects | null = null;
   const loaded = new Promise((added) => claims.subscribe({ added })).then(async () => {
     selects = await (await import("./device_selectors.ts")).loadSelectors();
@@ -160,7 +164,10 @@ function openDevices(inform: Open) {
   };
 }
 
-function keepBook<T extends KubeObject>(source: Source<T>, record: (object: Readonly<T>, sign: 1 | -1) => void): void {
+function trackObjects<T extends KubeObject>(
+  source: Source<T>,
+  record: (object: Readonly<T>, sign: 1 | -1) => void,
+): void {
   // A delete event may carry a different version of the object, so remember the one that was recorded.
   const recorded = new Map<string, Readonly<T>>();
   const deleted = (object: T) => {

@@ -24,7 +24,7 @@ export interface SchedulerState {
   readonly cache: { readonly nodes: number; readonly pods: number; readonly assumed: number };
 }
 
-const places = ["active", "backoff", "unschedulable", "gated"] as const;
+const queueNames = ["active", "backoff", "unschedulable", "gated"] as const;
 /** Upstream's buckets from 1 ms, plus finer ones below, since a decision takes microseconds here. */
 const algorithmBuckets = exponentialBuckets(0.001 / 64, 2, 15 + 6);
 /** Upstream groups this many attempts or more under one label. */
@@ -103,7 +103,7 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
 }
 
 /** Registers the metrics that all profiles share. */
-export function showState(metrics: Metrics, state: () => SchedulerState): void {
+export function registerStateMetrics(metrics: Metrics, state: () => SchedulerState): void {
   const pending = metrics.gauge("scheduler_pending_pods", "Waiting pods, by queue.");
   const incoming = metrics.counterView(
     "scheduler_queue_incoming_pods_total",
@@ -112,9 +112,9 @@ export function showState(metrics: Metrics, state: () => SchedulerState): void {
   const cache = metrics.gauge("scheduler_cache_size", "Nodes, pods and assumed pods in the scheduler's cache.");
   metrics.onCollect(() => {
     const now = state();
-    for (const queue of places) pending.set(now.pending[queue], { queue });
+    for (const queue of queueNames) pending.set(now.pending[queue], { queue });
     for (const [event, counts] of now.incoming) {
-      for (const queue of places) if (counts[queue] > 0) incoming.set(counts[queue], { event, queue });
+      for (const queue of queueNames) if (counts[queue] > 0) incoming.set(counts[queue], { event, queue });
     }
     cache.set(now.cache.nodes, { type: "nodes" });
     cache.set(now.cache.pods, { type: "pods" });

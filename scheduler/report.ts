@@ -110,7 +110,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       deps.recorderOf(info).event(referenceTo(pods, info.pod), "Normal", "Scheduled", message);
     },
     failed(info, reason, message, nominated = "") {
-      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", shortened(message));
+      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", truncateMessage(message));
       setCondition(info, reason, message, nominated);
     },
     group(group, isScheduled) {
@@ -132,7 +132,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
   };
 }
 
-function shortened(message: string): string {
+function truncateMessage(message: string): string {
   const suffix = " ...";
   if (message.length <= limits.maxEventMessage) return message;
   return message.slice(0, limits.maxEventMessage - suffix.length) + suffix;

@@ -4,17 +4,17 @@ import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
 import { raceTimeout } from "../platform/async/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { Attempts } from "./attempts.ts";
-import { followChanges } from "./changes.ts";
+import { watchChanges } from "./changes.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import { explain } from "./core/explanation.ts";
 import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import { ClusterView } from "./core/view.ts";
 import { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
-import { type SchedulerState, showState } from "./metrics.ts";
+import { registerStateMetrics, type SchedulerState } from "./metrics.ts";
 import { needsWholeObjects } from "./plugins/settings.ts";
 import { createSources, type Sources } from "./sources.ts";
-import type { Scheduler, SchedulerConfig, SchedulerDeps, Why } from "./types.ts";
+import type { Scheduler, SchedulerConfig, SchedulerDeps, SchedulingExplanation } from "./types.ts";
 
 /**
  * Starts a scheduler. Its informers run even on standby, so that it can schedule as soon as it is elected. `ready`
@@ -39,7 +39,7 @@ class SchedulerProcess implements Scheduler {
   /** The current leadership term's signal, set once the caches have caught up with all earlier writes. */
   #current: AbortSignal | null = null;
   #isSynced = false;
-  #kicked = false;
+  #isRunScheduled = false;
   #wake: Timer | null = null;
   #markStopped: () => void = () => {};
 
@@ -70,24 +70,24 @@ class SchedulerProcess implements Scheduler {
       groups: sources.groups,
       frameworkOf: (pod) => this.#frameworkOf(pod),
       stop: this.#stop.signal,
-      onSettled: () => this.#kick(),
+      onSettled: () => this.#scheduleRun(),
     });
-    showState(deps.metrics, () => this.#state());
+    registerStateMetrics(deps.metrics, () => this.#state());
     this.#election = this.#runElection();
-    this.ready = Promise.race([new Promise<void>((resolve) => this.#markStopped = resolve), this.#learn()]);
+    this.ready = Promise.race([new Promise<void>((resolve) => this.#markStopped = resolve), this.#syncCaches()]);
   }
 
-  async #learn(): Promise<void> {
+  async #syncCaches(): Promise<void> {
     for (const informer of this.#sources.all) informer.start();
     // User plugins gate and sort pods, so load them before subscribing. Informers replay objects to late subscribers.
     await Promise.all(this.#frameworks.map(({ loaded }) => loaded));
-    followChanges(this.#sources, { view: this.#view, queue: this.#queue }, (change) => {
+    watchChanges(this.#sources, { view: this.#view, queue: this.#queue }, (change) => {
       change(this.#now());
-      this.#kick();
+      this.#scheduleRun();
     });
     await Promise.all(this.#sources.all.map(({ synced }) => synced));
     this.#isSynced = true;
-    this.#kick();
+    this.#scheduleRun();
   }
 
   /** Returns a pod's framework, falling back to the first for pods of other schedulers. */
@@ -99,7 +99,7 @@ class SchedulerProcess implements Scheduler {
   #pluginChanged(): void {
     this.#queue.reconsiderAll(this.#now());
     this.#queue.wakeFor({ kind: "PluginChange" }, this.#now());
-    this.#kick();
+    this.#scheduleRun();
   }
 
   get isLeader(): boolean {
@@ -110,7 +110,7 @@ class SchedulerProcess implements Scheduler {
     return this.#attempts.decisions.list(pod);
   }
 
-  why(pod: string): Why | null {
+  why(pod: string): SchedulingExplanation | null {
     const { snapshot } = this.#view;
     const uid = this.#sources.pods.get(pod)?.metadata?.uid ?? "";
     const queued = this.#queue.get(uid);
@@ -182,18 +182,18 @@ class SchedulerProcess implements Scheduler {
     }
     if (leadership.aborted || !this.#leading) return;
     this.#current = leadership;
-    this.#kick();
+    this.#scheduleRun();
   }
 
   /** Schedules the loop as a microtask, so that a burst of changes is handled in one run. */
-  #kick(): void {
-    if (this.#kicked) return;
-    this.#kicked = true;
+  #scheduleRun(): void {
+    if (this.#isRunScheduled) return;
+    this.#isRunScheduled = true;
     Promise.resolve().then(() => this.#run());
   }
 
   #run(): void {
-    this.#kicked = false;
+    this.#isRunScheduled = false;
     if (this.#stop.signal.aborted) return;
     if (this.#current && this.#isSynced) {
       const sliceEnd = this.#now() + limits.sliceMs;
@@ -201,17 +201,17 @@ class SchedulerProcess implements Scheduler {
         const queued = this.#queue.pop(this.#now());
         if (queued === undefined) break;
         this.#attempts.make(queued, this.#current);
-        if (this.#now() >= sliceEnd) return this.#later(0);
+        if (this.#now() >= sliceEnd) return this.#scheduleWake(0);
       }
     }
     const next = this.#queue.nextFlushAt();
-    if (next !== null && this.#current) this.#later(Math.max(0, next - this.#now()));
+    if (next !== null && this.#current) this.#scheduleWake(Math.max(0, next - this.#now()));
   }
 
   /** Runs the loop after `delayMs`, replacing any pending timer. */
-  #later(delayMs: number): void {
+  #scheduleWake(delayMs: number): void {
     this.#wake?.cancel();
-    this.#wake = this.#deps.timers.schedule(delayMs, () => this.#kick());
+    this.#wake = this.#deps.timers.schedule(delayMs, () => this.#scheduleRun());
   }
 
   #state(): SchedulerState {

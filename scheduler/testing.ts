@@ -167,12 +167,12 @@ export function withRandomTerms(random: Prng, plain: Pod): Pod {
   const app = () => `app${random.int(3)}`;
   const some = <T>(oneIn: number, make: () => T) =>
     random.int(oneIn) === 0 ? Array.from({ length: 1 + random.int(2) }, make) : [];
-  const about = () => ({
+  const podSelectorFields = () => ({
     labelSelector: { matchLabels: { app: app() } },
     topologyKey: choose(random, ["zone", "size", "kubernetes.io/hostname", "kubernetes.io/hostname", "rack"]),
   });
   const term = () => ({
-    ...about(),
+    ...podSelectorFields(),
     ...choose(random, [{}, {}, { namespaces: ["other"] }, { namespaceSelector: {} }]),
   });
   const rules = () => ({
@@ -183,7 +183,7 @@ export function withRandomTerms(random: Prng, plain: Pod): Pod {
     ),
   });
   const topologySpreadConstraints = some(3, () => ({
-    ...about(),
+    ...podSelectorFields(),
     maxSkew: 1 + random.int(2),
     minDomains: 1 + random.int(4),
     whenUnsatisfiable: choose(random, ["DoNotSchedule", "ScheduleAnyway"]),

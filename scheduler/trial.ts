@@ -11,7 +11,7 @@ import { profileOf, type ProfileSettings } from "./plugins/settings.ts";
 import { createSources } from "./sources.ts";
 
 /** A simulation with caller-supplied nodes and pods. All other objects come from the real cluster. */
-export interface Trial {
+export interface Simulation {
   setNode(node: Readonly<Node>): void;
   removeNode(name: string): void;
   /** Moves the pod to a node, or removes it if `node` is null. */
@@ -20,12 +20,12 @@ export interface Trial {
   filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
-export interface Trials extends Component {
+export interface Simulator extends Component {
   /** Starts a simulation with no nodes or pods. */
-  begin(profiles?: readonly ProfileSettings[]): Trial;
+  begin(profiles?: readonly ProfileSettings[]): Simulation;
 }
 
-export function startTrials(deps: Parameters<typeof createSources>[0]): Trials {
+export function startSimulator(deps: Parameters<typeof createSources>[0]): Simulator {
   const sources = createSources(deps);
   const needed = sources.all.filter((informer) => informer !== sources.nodes && informer !== sources.pods);
   for (const informer of needed) informer.start();

@@ -55,13 +55,13 @@ export interface Scheduler extends Component {
   /** The last decisions, newest first. @param pod `namespace/name` or uid */
   decisions(pod?: string): readonly DecisionRecord[];
   /** Explains a pod; null if it is unknown, finished or pending for another scheduler. @param pod `namespace/name` */
-  why(pod: string): Why | null;
+  why(pod: string): SchedulingExplanation | null;
   /** Waiting pods, in order of name, bounded by `limits.maxListedPods`. */
   queue(): readonly QueuedPod[];
 }
 
 /** An explanation of why a pod is on its node, or is unscheduled. */
-export interface Why extends Explanation {
+export interface SchedulingExplanation extends Explanation {
   /** The reason why the pod is gated, or null. */
   readonly gate: string | null;
   /** The pod's last decision, if this instance made it and still has the record. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { PersistentVolume, PersistentVolumeClaim } from "../api/gen/types.ts";
 import * as resources from "../api/resources.ts";
-import { bindingMarks } from "../api/volume_binding.ts";
+import { bindingAnnotations } from "../api/volume_binding.ts";
 import { setUp } from "./test_cluster.ts";
 
 const host = "kubernetes.io/hostname";
@@ -34,7 +34,7 @@ async function withClass(storageClass: object) {
         name,
         "default",
       );
-      return metadata?.annotations?.[bindingMarks.selectedNode] ?? `${it.eventsOf(name)[0]?.message}`;
+      return metadata?.annotations?.[bindingAnnotations.selectedNode] ?? `${it.eventsOf(name)[0]?.message}`;
     },
     [Symbol.asyncDispose]: () => it.stop(scheduler),
   };

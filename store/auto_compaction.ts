@@ -13,7 +13,7 @@ export const defaultCompaction: CompactionPolicy = {
   keepRevisions: storeLimits.compactionRetentionRevisions,
 };
 
-export interface AutoCompactionParts {
+export interface AutoCompactionDeps {
   readonly policy: CompactionPolicy;
   readonly state: { readonly revision: number; readonly compactRevision: number };
   readonly clock: Clock;
@@ -27,14 +27,14 @@ export interface AutoCompactionParts {
  * chosen revision. A new leader has no samples, so its first periodic compaction comes a full period later.
  */
 export class AutoCompaction {
-  readonly #parts: AutoCompactionParts;
+  readonly #deps: AutoCompactionDeps;
   /** Samples of the revision over the last retention period, oldest first: at most `compactionSamples` + 2. */
   #samples: { readonly revision: number; readonly atMs: number }[] = [];
   #leading = false;
   #timer: Timer | null = null;
 
-  constructor(parts: AutoCompactionParts) {
-    this.#parts = parts;
+  constructor(parts: AutoCompactionDeps) {
+    this.#deps = parts;
   }
 
   setLeading(leading: boolean): void {
@@ -48,23 +48,23 @@ export class AutoCompaction {
   /** Called for each new revision, to schedule a compaction if one is due. It is cheap. */
   written(): void {
     if (!this.#leading || this.#timer !== null) return;
-    const { policy, timers } = this.#parts;
+    const { policy, timers } = this.#deps;
     if (policy.mode === "off") return;
     if (policy.mode === "periodic") return this.#sample(policy.keepMs);
     if (this.#retainedRevisions <= policy.keepRevisions) return;
     this.#timer = timers.schedule(storeLimits.compactionIntervalMs, () => {
       this.#timer = null;
-      this.#compact(this.#parts.state.revision - policy.keepRevisions);
+      this.#compact(this.#deps.state.revision - policy.keepRevisions);
     });
   }
 
   get #retainedRevisions(): number {
-    return this.#parts.state.revision - this.#parts.state.compactRevision;
+    return this.#deps.state.revision - this.#deps.state.compactRevision;
   }
 
   /** Samples the current revision, and compacts to the newest sample that is at least `keepMs` old. */
   #sample(keepMs: number): void {
-    const { state, clock, timers } = this.#parts;
+    const { state, clock, timers } = this.#deps;
     const now = clock.monotonic();
     this.#samples.push({ revision: state.revision, atMs: now });
     const old = this.#samples.findLastIndex(({ atMs }) => now - atMs >= keepMs);
@@ -77,6 +77,6 @@ export class AutoCompaction {
   }
 
   #compact(revision: number): void {
-    if (revision > this.#parts.state.compactRevision) this.#parts.compact(revision);
+    if (revision > this.#deps.state.compactRevision) this.#deps.compact(revision);
   }
 }

@@ -108,7 +108,7 @@ class PrefixFixture {
   }
 }
 
-async function refused(call: Promise<unknown>, code: StoreErrorCode): Promise<StoreError> {
+async function expectError(call: Promise<unknown>, code: StoreErrorCode): Promise<StoreError> {
   const error = await call.then(() => null, (reason) => reason);
   assert.ok(error instanceof StoreError, `expected ${code}, got ${String(error)}`);
   assert.equal(error.code, code);
@@ -156,18 +156,18 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
       success: [scene.put("a", "1"), scene.put("b", "2")],
       failure: [{ kind: "range", request: { key: scene.key("a") } }],
     };
-    const made = await scene.store.txn(create);
-    assert.equal(made.succeeded, true);
+    const createResponse = await scene.store.txn(create);
+    assert.equal(createResponse.succeeded, true);
     const again = await scene.store.txn(create);
     const [answer] = again.responses;
     assert.equal(again.succeeded, false);
     assert.equal(answer?.kind === "range" && fromUtf8(answer.response.kvs[0]?.value ?? utf8("")), "1");
     const { kvs } = await scene.store.range(scene.all);
-    assert.deepEqual(kvs.map((kv) => kv.modRevision), [made.revision, made.revision]);
+    assert.deepEqual(kvs.map((kv) => kv.modRevision), [createResponse.revision, createResponse.revision]);
     const compare: TxnRequest["compare"] = [
       { key: scene.key("a"), op: "=", target: "value", value: utf8("1") },
       { key: scene.key("a"), op: "!=", target: "version", value: 7 },
-      { key: scene.key("a"), op: "<", target: "create", value: made.revision + 1 },
+      { key: scene.key("a"), op: "<", target: "create", value: createResponse.revision + 1 },
       { key: scene.key("a"), op: "=", target: "lease", value: 0n },
       { ...scene.all, op: ">", target: "mod", value: 0 },
     ];
@@ -195,16 +195,16 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
   },
   "what cannot be done is refused with its code": async (scene) => {
     const { revision } = await scene.run([scene.put("a")]);
-    await refused(scene.store.range({ key: new Uint8Array(0) }), "InvalidArgument");
-    await refused(scene.store.range({ ...scene.all, revision: revision + 100_000 }), "FutureRevision");
-    await refused(scene.run([scene.put("x"), scene.put("x")]), "DuplicateKey");
-    await refused(scene.run(Array.from({ length: 129 }, (_, i) => scene.put(String(i)))), "TooManyOperations");
-    await refused(scene.run([scene.put("none", "", { ignoreValue: true })]), "KeyNotFound");
-    await refused(scene.run([scene.put("a", "v", { lease: 12345n })]), "LeaseNotFound");
-    await refused(scene.run([scene.put("a", "x".repeat(1_700_000))]), "TooLarge");
-    await refused(scene.store.compact(revision + 100_000), "FutureRevision");
-    await refused(scene.store.leaseRevoke(12345n), "LeaseNotFound");
-    await refused(scene.store.leaseKeepAlive(12345n), "LeaseNotFound");
+    await expectError(scene.store.range({ key: new Uint8Array(0) }), "InvalidArgument");
+    await expectError(scene.store.range({ ...scene.all, revision: revision + 100_000 }), "FutureRevision");
+    await expectError(scene.run([scene.put("x"), scene.put("x")]), "DuplicateKey");
+    await expectError(scene.run(Array.from({ length: 129 }, (_, i) => scene.put(String(i)))), "TooManyOperations");
+    await expectError(scene.run([scene.put("none", "", { ignoreValue: true })]), "KeyNotFound");
+    await expectError(scene.run([scene.put("a", "v", { lease: 12345n })]), "LeaseNotFound");
+    await expectError(scene.run([scene.put("a", "x".repeat(1_700_000))]), "TooLarge");
+    await expectError(scene.store.compact(revision + 100_000), "FutureRevision");
+    await expectError(scene.store.leaseRevoke(12345n), "LeaseNotFound");
+    await expectError(scene.store.leaseKeepAlive(12345n), "LeaseNotFound");
   },
   "a watch delivers from a past revision on, each revision's events together, with the pairs before": async (scene) => {
     const first = await scene.run([scene.put("a", "1")]);
@@ -247,10 +247,10 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     const last = await scene.run([{ kind: "delete", key: scene.key("c") }, scene.put("d")]);
     await puts.until(() => puts.calls.at(-1) === last.revision);
     await deletes.until(() => deletes.calls.at(-1) === last.revision);
-    const told = ({ events }: { readonly events: readonly StoreEvent[] }) =>
+    const describeEvents = ({ events }: { readonly events: readonly StoreEvent[] }) =>
       events.map(({ type, kv }) => `${type} ${fromUtf8(kv.key).slice(scene.prefix.length)}`).join();
-    assert.equal(told(puts), "put a,put b,put c,put d");
-    assert.equal(told(deletes), "delete a,delete b,delete c");
+    assert.equal(describeEvents(puts), "put a,put b,put c,put d");
+    assert.equal(describeEvents(deletes), "delete a,delete b,delete c");
     assert.ok(deletes.events.every(({ prevKv }) => prevKv !== undefined));
     assert.equal(neither.events.length, 0);
     for (const watch of [puts, deletes, neither]) watch.cancel();
@@ -276,7 +276,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.deepEqual([told.grantedTtlSeconds, told.keys.map(fromUtf8)], [60, [`${scene.prefix}a`]]);
     assert.ok(told.ttlSeconds > 50 && told.ttlSeconds <= 60);
     assert.ok((await scene.store.leases()).includes(id));
-    await refused(scene.store.leaseGrant(60, id), "LeaseExists");
+    await expectError(scene.store.leaseGrant(60, id), "LeaseExists");
     await scene.store.leaseRevoke(id);
     assert.equal(await scene.names(), "");
     assert.equal((await scene.store.leaseTimeToLive(id)).ttlSeconds, -1);
@@ -317,8 +317,8 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     const first = await scene.run([scene.put("a", "1")]);
     const second = await scene.run([scene.put("a", "2")]);
     await scene.store.compact(second.revision);
-    await refused(scene.store.range({ ...scene.all, revision: first.revision }), "Compacted");
-    await refused(scene.store.compact(second.revision), "Compacted");
+    await expectError(scene.store.range({ ...scene.all, revision: first.revision }), "Compacted");
+    await expectError(scene.store.compact(second.revision), "Compacted");
     assert.equal(await scene.names({ revision: second.revision }), "a");
     const watch = scene.watch({ startRevision: first.revision });
     await watch.until(() => watch.closed() !== undefined);

@@ -2,7 +2,7 @@ import type { Timers } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import type { Mvcc } from "./mvcc/mvcc.ts";
 
-export interface DefragmentParts {
+export interface DefragmentDeps {
   readonly mvcc: Mvcc;
   readonly timers: Timers;
   /** Whether the member has stopped, which aborts the defragmentation. */
@@ -17,7 +17,7 @@ export interface DefragmentParts {
  *
  * Unlike etcd's defragmentation it does not block requests, because it works in bounded steps.
  */
-export async function defragment({ mvcc, timers, closed, snapshot }: DefragmentParts): Promise<void> {
+export async function defragment({ mvcc, timers, closed, snapshot }: DefragmentDeps): Promise<void> {
   while (!closed() && mvcc.compactStep(storeLimits.compactionStepEntries)) {
     await timers.sleep(storeLimits.compactionStepMs);
   }

@@ -41,7 +41,7 @@ const removedMax = 4096;
  * The replicated list of members and their announced addresses at the applied index. `config` entries change it and
  * snapshots include it. `MemberTable` reconciles these addresses with the ones given at startup.
  */
-export class Directory {
+export class MemberDirectory {
   configuration: Configuration;
   readonly #addresses = new Map<string, MemberAddresses>();
   readonly #removed = new Set<string>();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { concatBytes, utf8 } from "../base/bytes.ts";
 import { crc32 } from "../platform/crc32.ts";
-import { Directory } from "./directory.ts";
+import { MemberDirectory } from "./directory.ts";
 import { createMachine } from "./front.ts";
 import { encodeSnapshot } from "./mvcc/snapshot.ts";
 import { votersOnly } from "./raft/configuration.ts";
@@ -44,7 +44,7 @@ Deno.test("docs/store-format.md shows a snapshot as it is written", async () => 
   const { machine, mvcc } = createMachine(decodeCommand);
   machine.run({ kind: "txn", request });
   machine.run({ kind: "leaseGrant", id: 7n, ttlSeconds: 60 });
-  const data = concatBytes([new Directory(votersOnly(["store-0"])).encode(), encodeSnapshot(mvcc)]);
+  const data = concatBytes([new MemberDirectory(votersOnly(["store-0"])).encode(), encodeSnapshot(mvcc)]);
   const header = encodeSnapshotHeader({ index: 3, term: 1 }, data.length, crc32(data));
   const bytes = concatBytes([header, data]).toHex();
   assert.equal(bytes, await documented("snapshot-0000000000000003-0000000000000001"));

@@ -9,7 +9,7 @@ import { storeLimits } from "./limits.ts";
 import { fixedMembership } from "./membership.ts";
 import { defragment } from "./defragment.ts";
 import { checkTxn, hasPut, isReadOnly } from "./mvcc/check.ts";
-import type { Command, CommandResult, Refusal } from "./mvcc/command.ts";
+import type { Command, CommandRejection, CommandResult } from "./mvcc/command.ts";
 import { type AppliedHook, StoreMachine } from "./mvcc/machine.ts";
 import { hashKv } from "./mvcc/hash_kv.ts";
 import { Mvcc } from "./mvcc/mvcc.ts";
@@ -180,8 +180,8 @@ export class StoreFront implements Store {
     trace: TraceContext | undefined,
   ): Promise<TxnResponse> {
     this.#assertOpen();
-    const refusal = checkTxn(request);
-    if (refusal !== null) throw errorOf(refusal);
+    const rejection = checkTxn(request);
+    if (rejection !== null) throw errorOf(rejection);
     if (isReadOnly(request)) {
       await this.#consensus.readIndex();
       return txnOf(this.#mvcc.readTxn(request));
@@ -192,11 +192,13 @@ export class StoreFront implements Store {
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }
     const command: Command = { kind: "txn", request };
-    const kept = encoded && this.#proposed.copy(encoded);
-    if (kept !== undefined) this.#machine.expect(kept, command);
+    const pooledCopy = encoded && this.#proposed.copy(encoded);
+    if (pooledCopy !== undefined) this.#machine.expect(pooledCopy, command);
     const { tracer } = this.#deps;
-    if (trace !== undefined && tracer !== undefined) return await this.#proposeTraced(tracer, trace, command, kept);
-    return txnOf(await this.#consensus.propose(command, kept));
+    if (trace !== undefined && tracer !== undefined) {
+      return await this.#proposeTraced(tracer, trace, command, pooledCopy);
+    }
+    return txnOf(await this.#consensus.propose(command, pooledCopy));
   }
 
   /** Proposes a transaction in a tracing span, which ends when the entry is applied. */
@@ -290,13 +292,13 @@ export class StoreFront implements Store {
     }
     await this.#consensus.readIndex();
     const leases = this.#mvcc.leases;
-    const leftMs = leases.remainingMs(id, this.#deps.clock.monotonic());
-    if (leftMs === undefined) return { id, ttlSeconds: -1, grantedTtlSeconds: 0, keys: [] };
-    if (leftMs === Infinity) {
+    const remainingMs = leases.remainingMs(id, this.#deps.clock.monotonic());
+    if (remainingMs === undefined) return { id, ttlSeconds: -1, grantedTtlSeconds: 0, keys: [] };
+    if (remainingMs === Infinity) {
       throw new StoreError("NotLeader", "Cannot tell a lease's time: this member no longer leads");
     }
     const keys = options.keys === true ? leases.keys(id).map(fromLatin1) : [];
-    return { id, ttlSeconds: Math.floor(leftMs / 1000), grantedTtlSeconds: leases.ttlSeconds(id) ?? 0, keys };
+    return { id, ttlSeconds: Math.floor(remainingMs / 1000), grantedTtlSeconds: leases.ttlSeconds(id) ?? 0, keys };
   }
 
   async leases(): Promise<readonly LeaseId[]> {
@@ -462,9 +464,9 @@ export class StoreFront implements Store {
     this.#leaseTimer ??= this.#deps.timers.schedule(storeLimits.leaseExpiryIntervalMs, () => {
       this.#leaseTimer = null;
       const now = this.#deps.clock.monotonic();
-      const over = this.#mvcc.leases.expire(now, storeLimits.leaseExpiryBatch);
+      const expiredLeases = this.#mvcc.leases.expire(now, storeLimits.leaseExpiryBatch);
       // A failed proposal is made again in the next round, as long as this member leads.
-      for (const id of over) this.#consensus.propose({ kind: "leaseRevoke", id }).catch(() => {});
+      for (const id of expiredLeases) this.#consensus.propose({ kind: "leaseRevoke", id }).catch(() => {});
       const { leaseCheckpointIntervalMs: intervalMs } = this.#config;
       const leases = intervalMs === undefined
         ? []
@@ -491,7 +493,7 @@ export class StoreFront implements Store {
   }
 }
 
-export function errorOf(refusal: Refusal): StoreError {
+export function errorOf(refusal: CommandRejection): StoreError {
   const { compactRevision } = refusal;
   return new StoreError(refusal.code, refusal.message, compactRevision === undefined ? {} : { compactRevision });
 }

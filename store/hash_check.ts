@@ -5,7 +5,7 @@ import type { Mvcc } from "./mvcc/mvcc.ts";
 import { encodeNote, noteKind } from "./notes.ts";
 import { asInteger, asText } from "./wire.ts";
 
-export interface HashCheckParts {
+export interface HashCheckDeps {
   readonly id: string;
   readonly mvcc: Mvcc;
   /** Returns all members, including this one. */
@@ -51,7 +51,7 @@ interface Round {
  * is compared, so even a deposed leader's result is valid.
  */
 export class HashCheck {
-  readonly #parts: HashCheckParts;
+  readonly #deps: HashCheckDeps;
   #checkTimer: Timer | null = null;
   #retry: Timer | null = null;
   #round: Round | null = null;
@@ -61,15 +61,15 @@ export class HashCheck {
   /** The number of requests left in this check. */
   #requestsLeft = 0;
 
-  constructor(parts: HashCheckParts) {
-    this.#parts = parts;
+  constructor(parts: HashCheckDeps) {
+    this.#deps = parts;
   }
 
   setLeading(leading: boolean): void {
     this.#checkTimer?.cancel();
     this.#checkTimer = null;
     this.#round = null;
-    if (leading && this.#parts.intervalMs > 0) this.#scheduleCheck();
+    if (leading && this.#deps.intervalMs > 0) this.#scheduleCheck();
   }
 
   close(): void {
@@ -85,7 +85,7 @@ export class HashCheck {
   }
 
   #scheduleCheck(): void {
-    this.#checkTimer = this.#parts.timers.schedule(this.#parts.intervalMs, () => {
+    this.#checkTimer = this.#deps.timers.schedule(this.#deps.intervalMs, () => {
       this.#scheduleCheck();
       this.#compareHashes(); // Finish the previous round without the members that have not responded.
       this.#requestsLeft = storeLimits.hashCheckQuestions;
@@ -94,24 +94,31 @@ export class HashCheck {
   }
 
   #sendRequest(): void {
-    const { id, mvcc, members, connected, appliedIndex } = this.#parts;
+    const { id, mvcc, members, connected, appliedIndex } = this.#deps;
     const all = members();
     const others = all.filter((member) => member !== id && connected(member));
     if (others.length === 0 || this.#requestsLeft-- <= 0) return;
     const from = this.#from;
     const { revision, compactRevision } = mvcc;
-    const own = hashSection(mvcc, revision, { from, to: null }, storeLimits.hashCheckBytes);
-    const question = { number: ++this.#number, index: appliedIndex(), revision, compactRevision, from, to: own.next };
-    this.#from = own.next ?? "";
-    if (own.next === null) this.#requestsLeft = 0;
-    this.#round = { question, asked: others, size: all.length, hashes: new Map([[id, own.hash]]) };
-    const note = encodeNote(noteKind.hashQuestion, ...Object.values(question));
-    for (const member of others) this.#parts.tell(member, note);
+    const ownHash = hashSection(mvcc, revision, { from, to: null }, storeLimits.hashCheckBytes);
+    const request = {
+      number: ++this.#number,
+      index: appliedIndex(),
+      revision,
+      compactRevision,
+      from,
+      to: ownHash.next,
+    };
+    this.#from = ownHash.next ?? "";
+    if (ownHash.next === null) this.#requestsLeft = 0;
+    this.#round = { question: request, asked: others, size: all.length, hashes: new Map([[id, ownHash.hash]]) };
+    const note = encodeNote(noteKind.hashQuestion, ...Object.values(request));
+    for (const member of others) this.#deps.tell(member, note);
   }
 
   /** Responds to a hash request. It retries while this member lags behind `index`, which is normal under load. */
   #respond(to: string, question: HashRequest, tries: number): void {
-    const { mvcc, appliedIndex, timers } = this.#parts;
+    const { mvcc, appliedIndex, timers } = this.#deps;
     this.#retry?.cancel();
     this.#retry = null;
     if (appliedIndex() < question.index) {
@@ -122,7 +129,7 @@ export class HashCheck {
     }
     const same = mvcc.compactRevision === question.compactRevision;
     const hash = same ? hashSection(mvcc, question.revision, question, Infinity).hash : null;
-    this.#parts.tell(to, encodeNote(noteKind.hashAnswer, hash, ...Object.values(question)));
+    this.#deps.tell(to, encodeNote(noteKind.hashAnswer, hash, ...Object.values(question)));
   }
 
   /** Records a response. The whole request is compared, because request numbers restart with the process. */
@@ -142,14 +149,16 @@ export class HashCheck {
     const hashes = [...round.hashes].flatMap(([member, hash]) => hash === null ? [] : [{ member, hash }]);
     if (new Set(hashes.map(({ hash }) => hash)).size <= 1) return;
     const count = (wanted: number) => hashes.filter(({ hash }) => hash === wanted).length;
-    const right = hashes.find(({ hash }) => count(hash) > round.size / 2)?.hash;
-    const wrong = right === undefined ? [""] : hashes.flatMap(({ member, hash }) => hash === right ? [] : [member]);
+    const majority = hashes.find(({ hash }) => count(hash) > round.size / 2)?.hash;
+    const mismatched = majority === undefined
+      ? [""]
+      : hashes.flatMap(({ member, hash }) => hash === majority ? [] : [member]);
     const { revision, compactRevision, from, to } = round.question;
-    const shown = hashes.map(({ member, hash }) => `${member} ${hash >>> 0}`).join(", ");
-    const where = { revision, compactRevision, from, to: to ?? "", hashes: shown };
-    for (const member of wrong) {
-      this.#parts.log.error("the members' data differ", { member: member === "" ? "unknown" : member, ...where });
-      this.#parts.raise(member);
+    const hashTexts = hashes.map(({ member, hash }) => `${member} ${hash >>> 0}`).join(", ");
+    const where = { revision, compactRevision, from, to: to ?? "", hashes: hashTexts };
+    for (const member of mismatched) {
+      this.#deps.log.error("the members' data differ", { member: member === "" ? "unknown" : member, ...where });
+      this.#deps.raise(member);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { backoffMs, withJitter } from "../base/backoff.ts";
 import type { Address, FrameConnection, Platform, Timer } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
-import { answer, asError, MessageReader, overdueCode, sendMessage, watchCode, watchFields } from "./messages.ts";
+import { asError, MessageReader, overdueCode, responseKind, sendMessage, watchCode, watchFields } from "./messages.ts";
 import type { Routes } from "./routes.ts";
 import { type Revision, StoreError, type WatchRequest, type WatchSink } from "./types.ts";
 import { asArray, asBytes, asInteger, asText, decodeEvents, pack, unpack } from "./wire.ts";
@@ -21,8 +21,8 @@ export interface LeaderHint {
 }
 
 /** The connection broke or the leader changed before a response arrived. The call may or may not have run. */
-export class LostError extends Error {
-  override readonly name = "LostError";
+export class ConnectionLostError extends Error {
+  override readonly name = "ConnectionLostError";
 }
 
 export interface Reply {
@@ -99,15 +99,15 @@ export class Link {
     const id = this.#nextId++;
     this.#watches.set(id, sink);
     sendMessage(connection, pack([watchCode.begin, id, ...watchFields(request)]));
-    const tell = (kind: number) => {
+    const sendControl = (kind: number) => {
       if (this.#watches.has(id)) this.#connection?.send(pack([kind, id]));
     };
     return {
       cancel: () => {
-        tell(watchCode.cancel);
+        sendControl(watchCode.cancel);
         this.#watches.delete(id);
       },
-      requestProgress: () => tell(watchCode.progress),
+      requestProgress: () => sendControl(watchCode.progress),
     };
   }
 
@@ -185,7 +185,7 @@ export class Link {
   #failPending(message: string): void {
     const pending = [...this.#pending.values()];
     this.#pending.clear();
-    for (const each of pending) each.reject(new LostError(message));
+    for (const each of pending) each.reject(new ConnectionLostError(message));
   }
 
   /** Schedules the timeout check for the earliest deadline, so that an idle link does not poll. */
@@ -201,7 +201,7 @@ export class Link {
       for (const [id, each] of this.#pending) {
         if (each.deadlineMs > now) continue;
         this.#pending.delete(id);
-        each.reject(new LostError(`${this.#endpoint} has not answered in time`));
+        each.reject(new ConnectionLostError(`${this.#endpoint} has not answered in time`));
       }
       this.#scheduleSweep();
     });
@@ -222,20 +222,20 @@ export class Link {
     const message = unpack(bytes);
     const id = asInteger(message[1]);
     switch (message[0]) {
-      case answer.ok: {
+      case responseKind.ok: {
         const pending = this.#pending.get(id);
         this.#pending.delete(id);
         return pending?.resolve({ fields: message[2], copy: bytes.length > storeLimits.sharedMessageBytesMax });
       }
-      case answer.error: {
+      case responseKind.error: {
         const pending = this.#pending.get(id);
         this.#pending.delete(id);
         return pending?.reject(asError(asArray(message[2])));
       }
-      case answer.leader: {
+      case responseKind.leader: {
         // Members from earlier releases do not send a cluster ID.
-        const isOther = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
-        if (isOther) return this.#drop("it belongs to another store");
+        const isOtherCluster = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
+        if (isOtherCluster) return this.#drop("it belongs to another store");
         this.#leaderHint = {
           memberId: asText(message[2]),
           leaderId: asText(message[3]),
@@ -253,13 +253,13 @@ export class Link {
     const sink = this.#watches.get(id);
     if (sink === undefined) return;
     switch (message[0]) {
-      case answer.watchCreated:
+      case responseKind.watchCreated:
         return sink.onCreated?.(asInteger(message[2]) as Revision);
-      case answer.watchEvents:
+      case responseKind.watchEvents:
         return sink.onEvents(decodeEvents(asBytes(message[3]), copy), asInteger(message[2]) as Revision);
-      case answer.watchProgress:
+      case responseKind.watchProgress:
         return sink.onProgress?.(asInteger(message[2]) as Revision);
-      case answer.watchClosed:
+      case responseKind.watchClosed:
         this.#watches.delete(id);
         return sink.onClose(message[2] === null ? null : asError(asArray(message[2])));
     }

@@ -5,7 +5,7 @@ import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
 import { type Consensus, createMachine, type MachineRule, StoreFront } from "./front.ts";
 import { HashCheck } from "./hash_check.ts";
 import { storeLimits } from "./limits.ts";
-import { showStatus } from "./member_metrics.ts";
+import { registerStatusMetrics } from "./member_metrics.ts";
 import { createMembership } from "./membership.ts";
 import type { CommandResult } from "./mvcc/command.ts";
 import type { Mvcc } from "./mvcc/mvcc.ts";
@@ -148,15 +148,15 @@ export async function startMember(
       throw error;
     });
 
-  let leaderless: Timer | null = null;
+  let leaderlessTimer: Timer | null = null;
   const onLeader = (leaderId: string | null) => {
     front.setLeading(leaderId === config.id);
     hashCheck.setLeading(leaderId === config.id);
     server.leaderChanged();
-    leaderless?.cancel();
+    leaderlessTimer?.cancel();
     if (leaderId !== null) noSpaceMonitor.led();
     // An isolated member's watches receive no events, so end them and let clients use another member.
-    leaderless = leaderId !== null ? null : platform.timers.schedule(
+    leaderlessTimer = leaderId !== null ? null : platform.timers.schedule(
       electionMs * storeLimits.leaderlessElections,
       () => front.closeWatches(`Member ${config.id} has lost the leader`),
     );
@@ -185,7 +185,7 @@ export async function startMember(
     unsubscribeNotes();
     hashCheck.close();
     noSpaceMonitor.close();
-    leaderless?.cancel();
+    leaderlessTimer?.cancel();
     front.close();
     server.close();
     await listener.close();
@@ -200,7 +200,7 @@ export async function startMember(
     await replica.stop();
     await (closing ??= close());
   };
-  showStatus(platform.metrics, () => front.statusNow());
+  registerStatusMetrics(platform.metrics, () => front.statusNow());
   let stopping: Promise<void> | null = null;
   return {
     ready: Promise.resolve(),

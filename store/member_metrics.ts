@@ -2,7 +2,7 @@ import type { Metrics } from "../platform/mod.ts";
 import type { StoreStatus } from "./types.ts";
 
 /** Registers a member's status metrics under etcd's names. `status` is called on each scrape. */
-export function showStatus(metrics: Metrics, status: () => StoreStatus): void {
+export function registerStatusMetrics(metrics: Metrics, status: () => StoreStatus): void {
   const server = (name: string, help: string) => metrics.gauge(`etcd_server_${name}`, help);
   const hasLeader = server("has_leader", "1 while this member knows a leader.");
   const isLeader = server("is_leader", "1 while this member leads.");

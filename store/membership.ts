@@ -54,8 +54,8 @@ export function createMembership(
     remove: async (id) => {
       await requireLeader(self, replica);
       const { isLearner } = known(id);
-      const left = voters(replica).filter((voter) => voter !== id);
-      if (!isLearner) checkStarted(replica, left, null);
+      const remainingVoters = voters(replica).filter((voter) => voter !== id);
+      if (!isLearner) checkStarted(replica, remainingVoters, null);
       if (id === self) {
         // The next leader makes the change, because a leader that removes itself could leave before the others know.
         await replica.transferLeadership();

@@ -14,7 +14,7 @@ export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 export const overdueCode = 17;
 
 /** The kinds of a server's messages, which have the form `[kind, id, ...]`. */
-export const answer = {
+export const responseKind = {
   ok: 0,
   error: 1,
   watchCreated: 2,

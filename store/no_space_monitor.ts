@@ -26,7 +26,7 @@ export interface NoSpaceMonitorDeps {
  * in etcd, unless it is on at start-up, when its cause is unknown.
  */
 export class NoSpaceMonitor {
-  readonly #parts: NoSpaceMonitorDeps;
+  readonly #deps: NoSpaceMonitorDeps;
   #timer: Timer | null = null;
   #check: Timer | null = null;
   #started = false;
@@ -34,7 +34,7 @@ export class NoSpaceMonitor {
   #closed = false;
 
   constructor(parts: NoSpaceMonitorDeps) {
-    this.#parts = parts;
+    this.#deps = parts;
   }
 
   full(): void {
@@ -59,12 +59,12 @@ export class NoSpaceMonitor {
   #checkLater(): void {
     this.#check?.cancel();
     if (!this.#closed) {
-      this.#check = this.#parts.timers.schedule(storeLimits.spaceCheckMs, () => void this.#checkSpace());
+      this.#check = this.#deps.timers.schedule(storeLimits.spaceCheckMs, () => void this.#checkSpace());
     }
   }
 
   async #checkSpace(): Promise<void> {
-    const { id, leaderId, raised, end, hasSpace, hasMetQuota, tell } = this.#parts;
+    const { id, leaderId, raised, end, hasSpace, hasMetQuota, tell } = this.#deps;
     this.#check = null;
     if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
     if (await hasSpace()) {
@@ -77,7 +77,7 @@ export class NoSpaceMonitor {
   }
 
   #reportFull(tries: number): void {
-    const { id, leaderId, raised, raise, tell, timers } = this.#parts;
+    const { id, leaderId, raised, raise, tell, timers } = this.#deps;
     this.#timer = null;
     if (raised()) return;
     const leader = leaderId();

@@ -2,19 +2,19 @@ import { concatBytes } from "../base/bytes.ts";
 import { storeLimits } from "./limits.ts";
 import { type KeyValue, type Store, StoreError } from "./types.ts";
 
-const everything = new Uint8Array([0]);
+const allKeys = new Uint8Array([0]);
 
 /**
  * Yields all pairs at `revision` in key order, in pages of about {@linkcode storeLimits.pageBytes}. A page can be
  * larger if big pairs follow small ones. @throws StoreError Compacted if `revision` is compacted meanwhile
  */
 export async function* pagesAt(store: Store, revision: number): AsyncGenerator<readonly KeyValue[]> {
-  let key = everything;
+  let key = allKeys;
   let limit: number = storeLimits.pageKeysFirst;
   for (;;) {
     let page;
     try {
-      page = await store.range({ key, rangeEnd: everything, revision, limit });
+      page = await store.range({ key, rangeEnd: allKeys, revision, limit });
     } catch (error) {
       if (!(error instanceof StoreError && error.code === "TooLarge") || limit === 1) throw error;
       limit = Math.ceil(limit / 4);
@@ -23,7 +23,7 @@ export async function* pagesAt(store: Store, revision: number): AsyncGenerator<r
     yield page.kvs;
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined) return;
-    key = concatBytes([last.key, everything]); // The smallest key after `last`.
+    key = concatBytes([last.key, allKeys]); // The smallest key after `last`.
     limit = nextLimit(page.kvs);
   }
 }
@@ -38,6 +38,6 @@ function nextLimit(kvs: readonly KeyValue[]): number {
 
 /** Returns the store's current revision. */
 export async function revisionOf(store: Store): Promise<number> {
-  const { revision } = await store.range({ key: everything, rangeEnd: everything, countOnly: true });
+  const { revision } = await store.range({ key: allKeys, rangeEnd: allKeys, countOnly: true });
   return revision;
 }

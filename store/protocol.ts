@@ -79,19 +79,19 @@ export interface TxnCommand {
 /** The encoding overhead that is allowed on top of the size limit for keys and values. */
 const envelopeBytes = 64 * 1024;
 
-const same = <T>(decode: (field: unknown) => T): Codec<T> => ({ encode: (value) => value, decode });
-const integer = same(asInteger);
-const revision = same((field) => asInteger(field) as Revision);
-const text = same(asText);
-const flag = same((field) => field === true);
+const identityCodec = <T>(decode: (field: unknown) => T): Codec<T> => ({ encode: (value) => value, decode });
+const integer = identityCodec(asInteger);
+const revision = identityCodec((field) => asInteger(field) as Revision);
+const text = identityCodec(asText);
+const flag = identityCodec((field) => field === true);
 const bytes: Codec<Uint8Array> = {
   encode: (value) => value,
   decode: (field, copy) => copy ? asBytes(field).slice() : asBytes(field),
 };
 const lease: Codec<LeaseId> = { encode: leaseField, decode: asLease };
-const alarmKind: Codec<AlarmKind> = same(asAlarmKind);
+const alarmKind: Codec<AlarmKind> = identityCodec(asAlarmKind);
 const member: Codec<ClusterMember> = { encode: memberFields, decode: asMember };
-const nothing: Codec<void> = { encode: () => null, decode: () => {} };
+const voidCodec: Codec<void> = { encode: () => null, decode: () => {} };
 
 function list<T>(of: Codec<T>): Codec<readonly T[]> {
   return {
@@ -152,7 +152,7 @@ const statusFields = record<StoreStatus>({
   databaseBytes: integer,
   isLearner: flag,
   allocatedBytes: integer,
-  quotaBytes: same((field) => typeof field === "number" ? asInteger(field) : null),
+  quotaBytes: identityCodec((field) => typeof field === "number" ? asInteger(field) : null),
 });
 const status: Codec<StoreStatus> = {
   encode: statusFields.encode,
@@ -198,7 +198,7 @@ export const methods = {
   leaseRevoke: method<[id: LeaseId], void>({
     code: 7,
     takes: [lease],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
@@ -226,7 +226,7 @@ export const methods = {
   compact: method<[revision: number], void>({
     code: 9,
     takes: [integer],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
@@ -241,7 +241,7 @@ export const methods = {
   defragment: method<[], void>({
     code: 16,
     takes: [],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "any",
     repeatable: true,
     timeoutMs: storeLimits.defragmentTimeoutMs,
@@ -292,7 +292,7 @@ export const methods = {
     code: 15,
     verb: "remove",
     takes: [text],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
@@ -300,7 +300,7 @@ export const methods = {
     code: 15,
     verb: "promote",
     takes: [text],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
@@ -308,8 +308,8 @@ export const methods = {
   memberUpdate: method<[id: string, peerAddress: string, clientAddress: string | null], void>({
     code: 15,
     verb: "update",
-    takes: [text, text, same((field) => typeof field === "string" ? field : null)],
-    answers: nothing,
+    takes: [text, text, identityCodec((field) => typeof field === "string" ? field : null)],
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
@@ -317,14 +317,14 @@ export const methods = {
     code: 15,
     verb: "moveLeader",
     takes: [text],
-    answers: nothing,
+    answers: voidCodec,
     askedOf: "leader",
     repeatable: false,
   }),
 } as const;
 
 /** Returns the fields of a request that follow its code and ID. */
-export function questionFields<Args extends readonly unknown[]>(of: Method<Args, unknown>, args: Args): unknown[] {
+export function requestFields<Args extends readonly unknown[]>(of: Method<Args, unknown>, args: Args): unknown[] {
   const fields = of.takes.map((codec: Codec<unknown>, i) => codec.encode(args[i]));
   while (fields.length > 0 && fields.at(-1) === undefined) fields.pop();
   return of.verb === undefined ? fields : [of.verb, ...fields];

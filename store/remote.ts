@@ -2,10 +2,10 @@ import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Address, Network, Platform, Timer } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
-import { type LeaderHint, Link, LostError, type Reply } from "./link.ts";
+import { ConnectionLostError, type LeaderHint, Link, type Reply } from "./link.ts";
 import { checkTxn } from "./mvcc/check.ts";
 import { errorOf } from "./front.ts";
-import { type Method, methods, questionFields, type Route, txnCommandOf } from "./protocol.ts";
+import { type Method, methods, requestFields, type Route, txnCommandOf } from "./protocol.ts";
 import { type RouteConfig, Routes } from "./routes.ts";
 import {
   type Alarm,
@@ -66,21 +66,21 @@ class RemoteStore implements Store {
   readonly #clusterId: string | undefined;
   readonly #timeoutMs: number;
   readonly #watchRoute: Route;
-  readonly #only: boolean;
+  readonly #skipsDiscovery: boolean;
   readonly #currentEndpoints: (() => readonly Address[]) | undefined;
   /** The calls that are waiting for a link or the leader to change. */
   readonly #waiting = new Set<() => void>();
   #leader: LeaderHint | null = null;
   /** The discovery timer, which runs while there is no link to the leader. */
-  #searching: Timer | null = null;
-  readonly #graces = new Set<Timer>();
+  #discoveryTimer: Timer | null = null;
+  readonly #graceTimers = new Set<Timer>();
   #closed = false;
 
   constructor(config: RemoteStoreConfig, deps: RemoteStoreDeps) {
     this.#deps = deps;
     this.#timeoutMs = config.requestTimeoutMs ?? storeLimits.requestTimeoutMs;
     this.#watchRoute = config.watchAt === "first" ? "any" : "leaderOrAny";
-    this.#only = config.only ?? false;
+    this.#skipsDiscovery = config.only ?? false;
     this.#currentEndpoints = config.currentEndpoints;
     this.#routes = new Routes(deps.network.frames, config);
     this.#clusterId = config.clusterId;
@@ -96,24 +96,24 @@ class RemoteStore implements Store {
   }
 
   readonly membership: Membership = {
-    list: () => this.#ask(methods.memberList),
+    list: () => this.#request(methods.memberList),
     add: ({ id = "", peerAddress, clientAddress = "", isLearner = false }) =>
-      this.#ask(methods.memberAdd, { id, peerAddress, clientAddress, isLearner }),
-    remove: (id) => this.#ask(methods.memberRemove, id),
-    promote: (id) => this.#ask(methods.memberPromote, id),
+      this.#request(methods.memberAdd, { id, peerAddress, clientAddress, isLearner }),
+    remove: (id) => this.#request(methods.memberRemove, id),
+    promote: (id) => this.#request(methods.memberPromote, id),
     update: (id, { peerAddress, clientAddress = null }) =>
-      this.#ask(methods.memberUpdate, id, peerAddress, clientAddress),
-    moveLeader: (id) => this.#ask(methods.moveLeader, id),
+      this.#request(methods.memberUpdate, id, peerAddress, clientAddress),
+    moveLeader: (id) => this.#request(methods.moveLeader, id),
   };
 
   range(request: RangeRequest): Promise<RangeResponse> {
-    return this.#ask(methods.range, request);
+    return this.#request(methods.range, request);
   }
 
   async txn(request: TxnRequest, trace?: TraceContext): Promise<TxnResponse> {
-    const refusal = checkTxn(request);
-    if (refusal !== null) throw errorOf(refusal);
-    return await this.#ask(methods.txn, txnCommandOf(request), trace);
+    const rejection = checkTxn(request);
+    if (rejection !== null) throw errorOf(rejection);
+    return await this.#request(methods.txn, txnCommandOf(request), trace);
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
@@ -156,68 +156,68 @@ class RemoteStore implements Store {
   }
 
   leaseGrant(ttlSeconds: number, id: LeaseId = 0n): Promise<LeaseGrantResponse> {
-    return this.#ask(methods.leaseGrant, ttlSeconds, id);
+    return this.#request(methods.leaseGrant, ttlSeconds, id);
   }
 
   leaseRevoke(id: LeaseId): Promise<void> {
-    return this.#ask(methods.leaseRevoke, id);
+    return this.#request(methods.leaseRevoke, id);
   }
 
   leaseKeepAlive(id: LeaseId): Promise<number> {
-    return this.#ask(methods.leaseKeepAlive, id);
+    return this.#request(methods.leaseKeepAlive, id);
   }
 
   async leaseTimeToLive(id: LeaseId, options: { readonly keys?: boolean } = {}): Promise<LeaseTimeToLive> {
-    return { id, ...await this.#ask(methods.leaseTimeToLive, id, options.keys === true) };
+    return { id, ...await this.#request(methods.leaseTimeToLive, id, options.keys === true) };
   }
 
   leases(): Promise<readonly LeaseId[]> {
-    return this.#ask(methods.leases);
+    return this.#request(methods.leases);
   }
 
   hashKv(revision = 0): Promise<HashKvResponse> {
-    return this.#ask(methods.hashKv, revision);
+    return this.#request(methods.hashKv, revision);
   }
 
   alarm(request: AlarmRequest): Promise<readonly Alarm[]> {
-    if (request.action === "list") return this.#ask(methods.alarmList);
+    if (request.action === "list") return this.#request(methods.alarmList);
     const method = request.action === "activate" ? methods.alarmActivate : methods.alarmDisarm;
-    return this.#ask(method, request.memberId, request.kind);
+    return this.#request(method, request.memberId, request.kind);
   }
 
   compact(revision: number): Promise<void> {
-    return this.#ask(methods.compact, revision);
+    return this.#request(methods.compact, revision);
   }
 
   status(): Promise<StoreStatus> {
-    return this.#ask(methods.status);
+    return this.#request(methods.status);
   }
 
   defragment(): Promise<void> {
-    return this.#ask(methods.defragment);
+    return this.#request(methods.defragment);
   }
 
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    for (const timer of this.#graces) timer.cancel();
-    this.#searching?.cancel();
+    for (const timer of this.#graceTimers) timer.cancel();
+    this.#discoveryTimer?.cancel();
     for (const link of this.#links) link.close();
     this.#wake();
   }
 
-  #ask<Args extends readonly unknown[], Result>(method: Method<Args, Result>, ...args: Args): Promise<Result> {
+  #request<Args extends readonly unknown[], Result>(method: Method<Args, Result>, ...args: Args): Promise<Result> {
     const { askedOf } = method;
-    return this.#askOf(typeof askedOf === "function" ? askedOf(...args) : askedOf, method, ...args);
+    return this.#requestVia(typeof askedOf === "function" ? askedOf(...args) : askedOf, method, ...args);
   }
 
-  async #askOf<Args extends readonly unknown[], Result>(
+  async #requestVia<Args extends readonly unknown[], Result>(
     route: Route,
     method: Method<Args, Result>,
     ...args: Args
   ): Promise<Result> {
     const repeatable = typeof method.repeatable === "function" ? method.repeatable(...args) : method.repeatable;
-    const fields = questionFields(method, args);
+    const fields = requestFields(method, args);
     const reply = await this.#call(route, method.code, fields, repeatable, method.timeoutMs ?? this.#timeoutMs);
     return method.answers.decode(reply.fields, reply.copy);
   }
@@ -238,7 +238,7 @@ class RemoteStore implements Store {
         return await link.call(code, fields, deadlineMs);
       } catch (error) {
         const late = this.#closed || this.#deps.clock.monotonic() >= deadlineMs;
-        if (error instanceof LostError) {
+        if (error instanceof ConnectionLostError) {
           if (repeatable && !late) continue;
           throw new StoreError("Unavailable", `The outcome is unknown: ${error.message}`, { cause: error });
         }
@@ -273,12 +273,12 @@ class RemoteStore implements Store {
         if (link.inFlight < storeLimits.clientInFlightMax) return link;
         throw new StoreError("Overloaded", `Cannot send: ${link.inFlight} requests wait for an answer`);
       }
-      const leftMs = deadlineMs - this.#deps.clock.monotonic();
-      if (leftMs <= 0) throw new StoreError("NoLeader", `No leader was found within ${this.#timeoutMs} ms`);
+      const remainingMs = deadlineMs - this.#deps.clock.monotonic();
+      if (remainingMs <= 0) throw new StoreError("NoLeader", `No leader was found within ${this.#timeoutMs} ms`);
       if (this.#waiting.size >= storeLimits.clientWaitingMax) {
         throw new StoreError("Overloaded", `Cannot wait for a leader: ${this.#waiting.size} calls do already`);
       }
-      await this.#changeWithin(leftMs);
+      await this.#changeWithin(remainingMs);
     }
   }
 
@@ -291,8 +291,8 @@ class RemoteStore implements Store {
     }
     // A member that knows a leader is up to date; one that does not may be cut off from the others.
     const up = this.#links.filter((link) => link.up);
-    const informed = up.find((link) => link.news?.leaderId !== "");
-    return informed ?? (route === "preferLeader" ? null : up[0] ?? null);
+    const linkWithLeader = up.find((link) => link.news?.leaderId !== "");
+    return linkWithLeader ?? (route === "preferLeader" ? null : up[0] ?? null);
   }
 
   #onChange(): void {
@@ -320,9 +320,9 @@ class RemoteStore implements Store {
 
   /** Asks the members for the others, since the leader may have been added after this client was configured. */
   #searchLeader(): void {
-    if (this.#only || this.#closed || this.#searching !== null || this.#knowsLeader()) return;
-    this.#searching = this.#deps.timers.schedule(storeLimits.clientMembersMs, () => {
-      if (this.#knowsLeader()) this.#searching = null;
+    if (this.#skipsDiscovery || this.#closed || this.#discoveryTimer !== null || this.#knowsLeader()) return;
+    this.#discoveryTimer = this.#deps.timers.schedule(storeLimits.clientMembersMs, () => {
+      if (this.#knowsLeader()) this.#discoveryTimer = null;
       else void this.#discoverMembers();
     });
   }
@@ -330,21 +330,21 @@ class RemoteStore implements Store {
   async #discoverMembers(): Promise<void> {
     try {
       if (!this.#closed) { for (const endpoint of this.#currentEndpoints?.() ?? []) this.#connect(endpoint); }
-      for (const { clientAddress } of await this.#askOf("any", methods.memberList)) {
+      for (const { clientAddress } of await this.#requestVia("any", methods.memberList)) {
         if (this.#closed || this.#links.length >= storeLimits.clientEndpointsMax) break;
         this.#connect(clientAddress);
       }
     } catch (error) {
       this.#deps.log.info("cannot list the store's members", { error: String(error) });
     }
-    this.#searching = null;
+    this.#discoveryTimer = null;
     this.#searchLeader();
   }
 
   /** After a grace period, fails the calls pending on former leaders, which may be isolated and never respond. */
   #abandonOthers(leaderId: string): void {
     const timer = this.#deps.timers.schedule(storeLimits.clientLeaderGraceMs, () => {
-      this.#graces.delete(timer);
+      this.#graceTimers.delete(timer);
       if (this.#leader?.leaderId !== leaderId) return;
       const { term } = this.#leader;
       for (const link of this.#links) {
@@ -353,7 +353,7 @@ class RemoteStore implements Store {
         if (isBehind && this.#watchRoute !== "any" && this.#knowsLeader()) link.endWatches("it has missed an election");
       }
     });
-    this.#graces.add(timer);
+    this.#graceTimers.add(timer);
   }
 
   #wake(): void {

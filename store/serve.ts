@@ -2,7 +2,7 @@ import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { Clock, FrameConnection, Log, Timer, Timers } from "../platform/mod.ts";
 import { type StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
-import { answer, asWatch, errorFields, MessageReader, overdueCode, sendMessage, watchCode } from "./messages.ts";
+import { asWatch, errorFields, MessageReader, overdueCode, responseKind, sendMessage, watchCode } from "./messages.ts";
 import { dispatcher, type Handlers } from "./protocol.ts";
 import { type RangeResponse, StoreError, type StoreEvent, type Watch, type WatchSink } from "./types.ts";
 import { asInteger, encodeEvents, pack, unpack, WireError } from "./wire.ts";
@@ -21,22 +21,22 @@ export class ClientServer {
   readonly #log: Log;
   readonly #clusterId: string | undefined;
   readonly #rest: Rest | undefined;
-  readonly #answer: (question: readonly unknown[]) => Promise<unknown>;
+  readonly #dispatch: (question: readonly unknown[]) => Promise<unknown>;
   readonly #sessions = new Set<Session>();
   /** Caches encoded events, so that watches that receive the same list share one encoding. */
   readonly #encoded = new WeakMap<readonly StoreEvent[], Uint8Array>();
-  #beat: Timer | null = null;
+  #heartbeatTimer: Timer | null = null;
   #closed = false;
 
   constructor(parts: { front: StoreFront; clock: Clock; timers: Timers; log: Log; clusterId?: string; rest?: Rest }) {
     this.#rest = parts.rest;
     this.#clusterId = parts.clusterId;
     this.#front = parts.front;
-    this.#answer = dispatcher(handlersOf(parts.front));
+    this.#dispatch = dispatcher(handlersOf(parts.front));
     this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
-    this.#scheduleBeat();
+    this.#scheduleHeartbeat();
   }
 
   accept(connection: FrameConnection): void {
@@ -44,7 +44,7 @@ export class ClientServer {
     const session = new Session({
       connection,
       front: this.#front,
-      answer: this.#answer,
+      answer: this.#dispatch,
       encode: (events) => this.#encode(events),
       overdue: () => this.#rest?.overdue(),
       ended: (error) => {
@@ -65,21 +65,21 @@ export class ClientServer {
 
   close(): void {
     this.#closed = true;
-    this.#beat?.cancel();
+    this.#heartbeatTimer?.cancel();
     for (const session of [...this.#sessions]) session.end();
   }
 
   #leaderMessage(): Uint8Array {
     const { memberId, leaderId, term } = this.#front.statusNow();
-    const fields = [answer.leader, 0, memberId, leaderId, term];
+    const fields = [responseKind.leader, 0, memberId, leaderId, term];
     if (this.#rest?.isResting()) return pack([...fields, this.#clusterId ?? null, true]);
     return pack(this.#clusterId === undefined ? fields : [...fields, this.#clusterId]);
   }
 
-  #scheduleBeat(): void {
-    this.#beat = this.#timers.schedule(alignedDelayMs(this.#clock.now(), storeLimits.serverBeatMs), () => {
+  #scheduleHeartbeat(): void {
+    this.#heartbeatTimer = this.#timers.schedule(alignedDelayMs(this.#clock.now(), storeLimits.serverBeatMs), () => {
       this.leaderChanged();
-      this.#scheduleBeat();
+      this.#scheduleHeartbeat();
     });
   }
 
@@ -162,13 +162,13 @@ class Session {
     }
     this.#inFlight++;
     this.#deps.answer(message).then(
-      (fields) => this.send(pack([answer.ok, id, fields])),
+      (fields) => this.send(pack([responseKind.ok, id, fields])),
       (error) => this.#fail(id, error),
     ).finally(() => this.#inFlight--);
   }
 
   #fail(id: number, error: unknown): void {
-    if (error instanceof StoreError) return this.send(pack([answer.error, id, errorFields(error)]));
+    if (error instanceof StoreError) return this.send(pack([responseKind.error, id, errorFields(error)]));
     this.end(error);
   }
 
@@ -176,18 +176,18 @@ class Session {
     if (this.#watches.has(id)) throw new WireError(`Watch ${id} is there already`);
     const closed = (error: StoreError | null) => {
       this.#watches.delete(id);
-      this.send(pack([answer.watchClosed, id, error === null ? null : errorFields(error)]));
+      this.send(pack([responseKind.watchClosed, id, error === null ? null : errorFields(error)]));
     };
     const request = asWatch(fields);
     if (this.#watches.size >= storeLimits.watchesPerConnectionMax) {
       return closed(new StoreError("Overloaded", `Cannot watch: ${this.#watches.size} watches on this connection`));
     }
     const sink: WatchSink = {
-      onCreated: (revision) => this.send(pack([answer.watchCreated, id, revision])),
+      onCreated: (revision) => this.send(pack([responseKind.watchCreated, id, revision])),
       // Delay the event a few microtasks, so that the response to its txn goes first, in the same socket write.
       onEvents: (events, revision) =>
-        this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)]), true),
-      onProgress: (revision) => this.send(pack([answer.watchProgress, id, revision])),
+        this.send(pack([responseKind.watchEvents, id, revision, this.#deps.encode(events)]), true),
+      onProgress: (revision) => this.send(pack([responseKind.watchProgress, id, revision])),
       onClose: closed,
       congested: () => this.#deps.connection.bufferedBytes > storeLimits.connectionCongestedBytes,
     };
@@ -198,7 +198,7 @@ class Session {
 function handlersOf(front: StoreFront): Handlers {
   const { membership } = front;
   return {
-    range: async (request) => sized(await front.range(request)),
+    range: async (request) => checkResponseSize(await front.range(request)),
     txn: ({ request, encoded }, trace) => front.txnEncoded(request, encoded, trace),
     leaseGrant: (ttlSeconds, id) => front.leaseGrant(ttlSeconds, id),
     leaseRevoke: (id) => front.leaseRevoke(id),
@@ -222,7 +222,7 @@ function handlersOf(front: StoreFront): Handlers {
   };
 }
 
-function sized(response: RangeResponse): RangeResponse {
+function checkResponseSize(response: RangeResponse): RangeResponse {
   let bytes = 0;
   for (const kv of response.kvs) bytes += kv.key.length + kv.value.length;
   if (bytes <= storeLimits.rangeResponseBytesMax) return response;

@@ -4,7 +4,7 @@ import { type Edge, isTest } from "./import_rules.ts";
  * An import cycle between folders of one package. `folders` repeats the first at the end; `imports` has one edge per
  * step.
  */
-export interface Circle {
+export interface ImportCycle {
   readonly folders: readonly string[];
   readonly imports: readonly Edge[];
 }
@@ -26,16 +26,16 @@ function foldersOf({ from, to }: Edge): readonly [string, string] | null {
  * Returns the shortest import cycle through each folder, without duplicates. Type-only imports are ignored because they
  * are erased at run time and cannot affect load order.
  */
-export function circles(edges: readonly Edge[]): Circle[] {
-  return circlesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
+export function folderCycles(edges: readonly Edge[]): ImportCycle[] {
+  return cyclesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
 }
 
 /** Returns the import cycles between files, including type-only and dynamic imports. */
-export function fileCircles(edges: readonly Edge[]): Circle[] {
-  return circlesAmong(edges, ({ from, to }) => [from, to]);
+export function fileCycles(edges: readonly Edge[]): ImportCycle[] {
+  return cyclesAmong(edges, ({ from, to }) => [from, to]);
 }
 
-function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [string, string] | null): Circle[] {
+function cyclesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [string, string] | null): ImportCycle[] {
   const graph = new Map<string, Map<string, Edge>>();
   for (const edge of edges) {
     const joined = edge.from === edge.to ? null : endsOf(edge);
@@ -45,7 +45,7 @@ function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [
     if (!targets.has(to)) targets.set(to, edge);
     graph.set(from, targets);
   }
-  const found = new Map<string, Circle>();
+  const found = new Map<string, ImportCycle>();
   for (const start of [...graph.keys()].sort()) {
     const imports = shortestCycle(graph, start);
     if (imports === null) continue;

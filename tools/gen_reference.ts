@@ -1,7 +1,7 @@
 /** Writes docs/reference.md from the definitions of the CLI's verbs. */
-import { dashed } from "../base/values/mod.ts";
-import { helpOf, offered, shown } from "../cli/man.ts";
-import { manualWords } from "../cli/man_words.ts";
+import { kebabCase } from "../base/values/mod.ts";
+import { argumentSyntax, choicesText, helpOf } from "../cli/man.ts";
+import { manualText } from "../cli/man_words.ts";
 import type { Verb } from "../cli/verb.ts";
 import { verbs } from "../cli/verbs/mod.ts";
 
@@ -15,21 +15,21 @@ export function referencePage(): string {
       "verbs" in each ? each.verbs.flatMap((verb) => section(verb, `${each.name} `)) : section(each, "")
     ),
     "## Exit codes",
-    table("code", manualWords.exitCodes),
+    table("code", manualText.exitCodes),
     "## Environment",
-    table("variable", manualWords.environment),
+    table("variable", manualText.environment),
     "## Files",
-    table("path", manualWords.files),
+    table("path", manualText.files),
   ];
   return `${sections.join("\n\n")}\n`;
 }
 
 function section({ name, summary, takes, flags, notes }: Verb, group: string): string[] {
-  const positional = Object.entries(takes).map(([argument, definition]) => shown(argument, definition));
+  const positional = Object.entries(takes).map(([argument, definition]) => argumentSyntax(argument, definition));
   const rows = [
-    ...Object.values(takes).map(({ help, choices }, i) => [positional[i] ?? "", help + offered(choices)] as const),
+    ...Object.values(takes).map(({ help, choices }, i) => [positional[i] ?? "", help + choicesText(choices)] as const),
     ...Object.entries(flags).map(([flag, definition]) => {
-      const spelling = [definition.short && `${definition.short},`, `--${dashed(flag)}`, definition.value];
+      const spelling = [definition.short && `${definition.short},`, `--${kebabCase(flag)}`, definition.value];
       return [spelling.filter(Boolean).join(" "), helpOf(definition)] as const;
     }),
   ];

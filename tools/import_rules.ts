@@ -140,8 +140,10 @@ function coreViolation({ from, to }: Edge): string | null {
   const target = packageOf(to);
   if (target === "base" || (target === "api" && source !== "store")) return null;
   // A package's types.ts and limits.ts have no side effects. Each add-on counts as a package.
-  const home = /^addons\/[^/]+/.exec(from)?.[0] ?? source;
-  if (target === source && (isCore(to) || to === `${home}/types.ts` || to === `${home}/limits.ts`)) return null;
+  const ownPackage = /^addons\/[^/]+/.exec(from)?.[0] ?? source;
+  if (target === source && (isCore(to) || to === `${ownPackage}/types.ts` || to === `${ownPackage}/limits.ts`)) {
+    return null;
+  }
   return source === "store"
     ? "a store core imports only base and pure siblings (other cores, types.ts, limits.ts)"
     : "a core imports only base, api and pure siblings (other cores, types.ts, limits.ts)";

@@ -2,7 +2,7 @@
  * Fails on any import that tools/import_rules.ts forbids, and on import cycles: `deno run -A tools/layers.ts [repository]`.
  * Reads the module graph that Deno itself resolves, types and dynamic imports included.
  */
-import { circles, fileCircles } from "./circles.ts";
+import { fileCycles, folderCycles } from "./circles.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnly } from "./linux_only.ts";
 import { type Edge, violation } from "./import_rules.ts";
@@ -84,8 +84,8 @@ if (import.meta.main) {
   const edges = edgesOf(await readGraph(root), root);
   const found = violations(edges);
   for (const { from, to, rule } of found) console.error(`${from} imports ${to}: ${rule}`);
-  const round = [...circles(edges), ...fileCircles(edges)];
-  for (const { folders, imports } of round) {
+  const cycles = [...folderCycles(edges), ...fileCycles(edges)];
+  for (const { folders, imports } of cycles) {
     console.error(
       `${
         folders.every((each) => each.endsWith(".ts")) ? "files" : "folders of a package"
@@ -93,10 +93,10 @@ if (import.meta.main) {
     );
     for (const { from, to } of imports) console.error(`  ${from} imports ${to}`);
   }
-  const bound = linuxOnly(edges);
-  for (const path of bound) {
+  const linuxOnlyPaths = linuxOnly(edges);
+  for (const path of linuxOnlyPaths) {
     console.error(`only Linux could start this: ${path.join(" -> ")}; load it with await import()`);
   }
-  console.log(`layers: ${edges.length} imports, ${found.length} forbidden, ${round.length} circles`);
-  if (found.length + round.length + bound.length > 0) Deno.exit(1);
+  console.log(`layers: ${edges.length} imports, ${found.length} forbidden, ${cycles.length} circles`);
+  if (found.length + cycles.length + linuxOnlyPaths.length > 0) Deno.exit(1);
 }

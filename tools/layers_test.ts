@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { checkCores } from "./check_cores.ts";
-import { circles, fileCircles } from "./circles.ts";
+import { fileCycles, folderCycles } from "./circles.ts";
 import { edgesOf, readGraph, violations } from "./layers.ts";
 import { violation } from "./import_rules.ts";
 
@@ -41,7 +41,7 @@ Deno.test("layers reports file, import and rule of each forbidden edge of a repo
   });
 });
 
-Deno.test("circles() finds folders of a package that need each other at run time, by the shortest way round", async () => {
+Deno.test("folderCycles() finds folders of a package that need each other at run time, by the shortest way round", async () => {
   const files = {
     "shop/till/open.ts": `import "../stock/count.ts"; export const open = 1;`,
     "shop/stock/count.ts": `import "../order.ts"; export interface Count { n: number }`,
@@ -57,7 +57,7 @@ Deno.test("circles() finds folders of a package that need each other at run time
     "yard/barn/oats/sack.ts": `import "../hay/fork.ts";`,
   };
   await withRepository(files, async (root) => {
-    const found = circles(edgesOf(await readGraph(root), root));
+    const found = folderCycles(edgesOf(await readGraph(root), root));
     deepEqual(found.map(({ folders }) => folders), [
       ["shop/order.ts", "shop/till", "shop/stock", "shop/order.ts"],
       ["yard/barn/hay", "yard/barn/oats", "yard/barn/hay"],
@@ -119,11 +119,11 @@ Deno.test("violation() follows the table of who may import whom", () => {
   for (const [from, to] of forbidden) ok(violation({ from, to }) !== null, `${from} -> ${to}`);
 });
 
-Deno.test("fileCircles() finds files that import each other's types", () => {
+Deno.test("fileCycles() finds files that import each other's types", () => {
   const forth = { from: "cluster/model/a.ts", to: "cluster/model/b.ts" };
   const back = { from: forth.to, to: forth.from, typeOnly: true };
-  equal(fileCircles([forth]).length, 0);
-  equal(fileCircles([forth, back])[0]?.folders.join(" "), "cluster/model/a.ts cluster/model/b.ts cluster/model/a.ts");
+  equal(fileCycles([forth]).length, 0);
+  equal(fileCycles([forth, back])[0]?.folders.join(" "), "cluster/model/a.ts cluster/model/b.ts cluster/model/a.ts");
 });
 
 Deno.test("checkCores() fails on an ambient effect in a core and passes pure code", async () => {

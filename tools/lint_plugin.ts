@@ -122,8 +122,10 @@ const noRetiredName: Deno.lint.Rule = {
     if (relative(context.filename) === "tools/retired_names.ts") return {};
     return {
       Identifier(node) {
-        const instead = retiredNames.get(node.name);
-        if (instead !== undefined) context.report({ node, message: `${node.name} is retired`, hint: `Use ${instead}` });
+        const replacement = retiredNames.get(node.name);
+        if (replacement !== undefined) {
+          context.report({ node, message: `${node.name} is retired`, hint: `Use ${replacement}` });
+        }
       },
     };
   },

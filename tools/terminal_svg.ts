@@ -27,12 +27,12 @@ export function terminalSvg(title: string, text: string): string {
     const y = barHeight + margin + (i + 0.75) * lineHeight;
     return `<text x="${margin}" y="${y}" xml:space="preserve">${spans(line)}</text>`;
   });
-  const lights = ["#ff5f57", "#febc2e", "#28c840"].map((colour, i) =>
+  const windowButtons = ["#ff5f57", "#febc2e", "#28c840"].map((colour, i) =>
     `<circle cx="${margin + 4 + 18 * i}" cy="${barHeight / 2}" r="5.5" fill="${colour}"/>`
   );
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" ` +
     `font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="${fontSize}">\n` +
-    `<rect width="${width}" height="${height}" rx="9" fill="#0d1117"/>\n${lights.join("")}\n` +
+    `<rect width="${width}" height="${height}" rx="9" fill="#0d1117"/>\n${windowButtons.join("")}\n` +
     `<text x="${width / 2}" y="${barHeight / 2 + 4}" text-anchor="middle" fill="#7d8590">${escape(title)}</text>\n` +
     `<g fill="#e6edf3">\n${rows.join("\n")}\n</g>\n</svg>\n`;
 }

@@ -9,18 +9,20 @@ export type Check = readonly [cel: string, message: string];
 export function object(fields: Readonly<Record<string, Schema>>, ...checks: Check[]): Schema {
   const required = Object.keys(fields).filter((name) => name.endsWith("!")).map((name) => name.slice(0, -1));
   const properties = Object.fromEntries(Object.entries(fields).map(([name, each]) => [name.replace("!", ""), each]));
-  return checked({ type: "object", properties, ...(required.length > 0 ? { required } : {}) }, ...checks);
+  return withChecks({ type: "object", properties, ...(required.length > 0 ? { required } : {}) }, ...checks);
 }
 
-export function checked(schema: Schema, ...checks: Check[]): Schema {
+export function withChecks(schema: Schema, ...checks: Check[]): Schema {
   if (checks.length === 0) return schema;
   return { ...schema, "x-kubernetes-validations": checks.map(([rule, message]) => ({ rule, message })) };
 }
 
 /** @param key the field that uniquely identifies an item */
 export function list(items: Schema, maxItems: number, key?: string): Schema {
-  const keyed = key === undefined ? {} : { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key] };
-  return { type: "array", items, maxItems, ...keyed };
+  const listMapFields = key === undefined
+    ? {}
+    : { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key] };
+  return { type: "array", items, maxItems, ...listMapFields };
 }
 
 export function text(maxLength: number, pattern?: string): Schema {
@@ -65,7 +67,7 @@ export function optional(field: string, zero = "''"): string {
 export const string: Schema = { type: "string" };
 
 /** Returns a builder of single-version CRDs with JSONPath columns. @param approvalUrl required for k8s.io groups */
-export function definer(
+export function crdBuilder(
   approvalUrl?: string,
 ): (info: ResourceInfo, schema: Schema, columns: Readonly<Record<string, string>>) => Manifest {
   return (info, openAPIV3Schema, columns) => {

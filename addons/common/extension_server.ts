@@ -57,7 +57,7 @@ export async function serveExtension(
  * @param what the action for the error message, such as `get path "/x"`
  * @throws ApiError if the caller is not allowed
  */
-export async function demandAccess(
+export async function requireAccess(
   { auth, proxyNames }: RequestAuth,
   { request, context }: { readonly request: Request; readonly context: RequestContext },
   attributes: AccessAttributes,

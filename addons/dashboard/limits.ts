@@ -13,7 +13,7 @@ export const ownBodyBytesMax = 64 * 1024;
 export const backlogBytes = 1024 * 1024;
 export const backlogPollMs = 20;
 /** Sauropod's apiserver may batch watch events for this long. Other apiservers ignore the setting. */
-export const gatherMs = 50;
+export const batchWindowMs = 50;
 /** A terminal has no backpressure, so it is disconnected when its backlog exceeds this size. */
 export const terminalBacklogBytesMax = 16 * 1024 * 1024;
 export const reviewTimeoutMs = 5_000;

@@ -4,9 +4,9 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { chunksOf } from "../../client/wire.ts";
 import { readUpTo } from "../../platform/async/mod.ts";
 import type { Address, Component, Platform, RequestContext } from "../../platform/mod.ts";
-import { guardHeaders, refusal } from "./core/guard.ts";
+import { rejectionReason, securityHeaders } from "./core/guard.ts";
 import * as limits from "./limits.ts";
-import { requireRight, type Session, Sessions } from "./sessions.ts";
+import { requirePermission, type Session, Sessions } from "./sessions.ts";
 import { asApiError, relayBody, relayExec } from "./sockets.ts";
 import { faultActions, type PageFiles, type Plane, sessionHeader, socketProtocol } from "./types.ts";
 import { type Credentials, Upstream } from "./upstream.ts";
@@ -75,8 +75,11 @@ export function startDashboard(
   async function handle(request: Request, context: RequestContext): Promise<Response> {
     const { method, headers } = request;
     const url = new URL(request.url);
-    const refused = refusal({ host: headers.get("host") ?? url.host, origin: headers.get("origin") }, owner !== null);
-    if (refused !== null) return json(status.failure("Forbidden", refused), 403);
+    const rejection = rejectionReason(
+      { host: headers.get("host") ?? url.host, origin: headers.get("origin") },
+      owner !== null,
+    );
+    if (rejection !== null) return json(status.failure("Forbidden", rejection), 403);
     const route = `${method} ${url.pathname}`;
     const file = method === "GET" ? fileResponse(files, url.pathname.slice(1) || "index.html") : null;
     if (file !== null) return file;
@@ -95,21 +98,21 @@ export function startDashboard(
       return json({});
     }
     if (route === "GET /plane" && plane !== null) {
-      await requireRight(session, "look", clock);
+      await requirePermission(session, "look", clock);
       return json(await plane.view());
     }
     if (route === "POST /faults" && plane !== null) {
-      const given = await readJson(request);
-      const action = faultActions.find((each) => each === given.action);
+      const requestJson = await readJson(request);
+      const action = faultActions.find((each) => each === requestJson.action);
       if (action === undefined) throw status.badRequest(`action must be one of ${faultActions.join(", ")}`);
-      await requireRight(session, action === "heal" ? "heal" : "break", clock);
-      await plane.inject({ action, target: text(given.target) }, session.identity.user);
+      await requirePermission(session, action === "heal" ? "heal" : "break", clock);
+      await plane.inject({ action, target: text(requestJson.target) }, session.identity.user);
       return json({});
     }
     throw status.pathNotFound();
   }
 
-  const listening = network.http.serve({
+  const httpListener = network.http.serve({
     address,
     handler: (request, context) =>
       handle(request, context).catch((cause) => {
@@ -118,15 +121,15 @@ export function startDashboard(
       }),
   });
   return {
-    ready: listening.then(() => {}),
+    ready: httpListener.then(() => {}),
     async link(uses) {
       const key = random.bytes(24).toHex();
       keys.set(key, uses);
-      return `${(await listening).url}/#key=${key}`;
+      return `${(await httpListener).url}/#key=${key}`;
     },
     async stop() {
       sessions.closeAll();
-      await listening.then((listener) => listener.close(), () => {});
+      await httpListener.then((listener) => listener.close(), () => {});
       tokenClient.close();
     },
   };
@@ -142,18 +145,18 @@ async function proxyToApi(request: Request, path: string, { upstream }: Session)
     headers: pickHeaders(request.headers, "accept", "content-type"),
     body: body.length === 0 ? null : body,
   });
-  const headers = { ...guardHeaders, ...pickHeaders(answer.headers, "content-type") };
+  const headers = { ...securityHeaders, ...pickHeaders(answer.headers, "content-type") };
   return new Response(answer.body, { status: answer.status, headers });
 }
 
 function fileResponse(files: PageFiles, name: string): Response | null {
   const [bytes, type] = [files.get(name), contentTypes[name.slice(name.lastIndexOf(".") + 1)]];
   if (bytes === undefined || type === undefined) return null;
-  return new Response(bytes, { headers: { ...guardHeaders, "content-type": type, "content-encoding": "gzip" } });
+  return new Response(bytes, { headers: { ...securityHeaders, "content-type": type, "content-encoding": "gzip" } });
 }
 
 function json(value: unknown, code = 200): Response {
-  return Response.json(value, { status: code, headers: guardHeaders });
+  return Response.json(value, { status: code, headers: securityHeaders });
 }
 
 async function readBody({ body }: Request, bytesMax: number): Promise<Uint8Array<ArrayBuffer>> {

@@ -1,10 +1,10 @@
 import { ApiError, forbidden, unauthorized } from "../../api/status.ts";
 import type { Clock, Platform } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
-import { type Identity, planeRights } from "./types.ts";
+import { type Identity, planePermissions } from "./types.ts";
 import type { Upstream } from "./upstream.ts";
 
-type Right = keyof typeof planeRights;
+type Permission = keyof typeof planePermissions;
 
 export interface Session {
   readonly id: string;
@@ -13,7 +13,7 @@ export interface Session {
   /** A close function for each of the session's WebSockets. */
   readonly sockets: Set<() => void>;
   /** When the API last granted each permission. */
-  readonly granted: Map<Right, number>;
+  readonly granted: Map<Permission, number>;
   /** When the permissions were last checked. */
   reviewedAt: number;
   usedAt: number;
@@ -25,7 +25,7 @@ export interface Session {
  */
 export class Sessions {
   /** Sessions by ID, least recently used first. */
-  readonly #all = new Map<string, Session>();
+  readonly #sessions = new Map<string, Session>();
   readonly #deps: Pick<Platform, "clock" | "random">;
 
   constructor(deps: Pick<Platform, "clock" | "random">) {
@@ -33,9 +33,13 @@ export class Sessions {
   }
 
   open(identity: Identity, upstream: Upstream): Session {
-    const all = [...this.#all.values()];
-    const own = all.filter((each) => each.identity.user === identity.user);
-    const [oldest] = own.length >= limits.sessionsOfUserMax ? own : all.length >= limits.sessionsMax ? all : [];
+    const all = [...this.#sessions.values()];
+    const userSessions = all.filter((each) => each.identity.user === identity.user);
+    const [oldest] = userSessions.length >= limits.sessionsOfUserMax
+      ? userSessions
+      : all.length >= limits.sessionsMax
+      ? all
+      : [];
     if (oldest !== undefined) this.close(oldest);
     const session: Session = {
       id: this.#deps.random.bytes(24).toHex(),
@@ -46,28 +50,28 @@ export class Sessions {
       reviewedAt: -Infinity,
       usedAt: this.#deps.clock.monotonic(),
     };
-    this.#all.set(session.id, session);
+    this.#sessions.set(session.id, session);
     return session;
   }
 
   /** Returns the session and marks it as used. @throws {ApiError} 401 if it is unknown or expired */
   use(id: string): Session {
-    const session = this.#all.get(id);
+    const session = this.#sessions.get(id);
     const now = this.#deps.clock.monotonic();
     if (session !== undefined && now - session.usedAt > limits.sessionIdleMs) this.close(session);
-    if (session === undefined || !this.#all.delete(id)) throw unauthorized("Not signed in");
+    if (session === undefined || !this.#sessions.delete(id)) throw unauthorized("Not signed in");
     session.usedAt = now;
-    this.#all.set(id, session);
+    this.#sessions.set(id, session);
     return session;
   }
 
   close(session: Session): void {
-    this.#all.delete(session.id);
+    this.#sessions.delete(session.id);
     for (const end of session.sockets) end();
   }
 
   closeAll(): void {
-    for (const session of this.#all.values()) this.close(session);
+    for (const session of this.#sessions.values()) this.close(session);
   }
 }
 
@@ -76,9 +80,9 @@ export class Sessions {
  * the API is down, so they fall back to the cached result.
  * @throws {ApiError}
  */
-export async function requireRight(session: Session, to: "look" | "break" | "heal", clock: Clock): Promise<void> {
-  const right = to === "look" ? "view" : "inject";
-  const isGranted = () => clock.monotonic() - (session.granted.get(right) ?? -Infinity) < limits.rightStaleMs;
+export async function requirePermission(session: Session, to: "look" | "break" | "heal", clock: Clock): Promise<void> {
+  const permission = to === "look" ? "view" : "inject";
+  const isGranted = () => clock.monotonic() - (session.granted.get(permission) ?? -Infinity) < limits.rightStaleMs;
   const ageMs = clock.monotonic() - session.reviewedAt;
   // Refresh in the background for a polling page, so that the map does not hang when the apiserver does.
   if (to === "look" && isGranted() && ageMs < 2 * limits.rightFreshMs) {
@@ -89,7 +93,7 @@ export async function requireRight(session: Session, to: "look" | "break" | "hea
     if (to === "break" || !isGranted()) throw error;
   });
   if (isGranted()) return;
-  const { verb, group, resource } = planeRights[right];
+  const { verb, group, resource } = planePermissions[permission];
   const why = `User "${session.identity.user}" cannot ${verb} resource "${resource}" in API group "${group}"`;
   throw forbidden({ group, resource }, "", why);
 }
@@ -98,7 +102,7 @@ async function review(session: Session, clock: Clock): Promise<void> {
   session.reviewedAt = clock.monotonic();
   await Promise.all((["view", "inject"] as const).map(async (right) => {
     try {
-      if (await session.upstream.may(planeRights[right])) session.granted.set(right, clock.monotonic());
+      if (await session.upstream.may(planePermissions[right])) session.granted.set(right, clock.monotonic());
       else session.granted.delete(right);
     } catch (error) {
       if (error instanceof ApiError && (error.code === 401 || error.code === 403)) session.granted.clear();

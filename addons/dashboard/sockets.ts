@@ -19,7 +19,7 @@ export function relayBody(
 ): Promise<void> {
   return whileOpen(browser, session, async (signal) => {
     const response = await session.upstream.fetch(path, {
-      headers: { accept, prefer: `gather=${limits.gatherMs}` },
+      headers: { accept, prefer: `gather=${limits.batchWindowMs}` },
       signal,
     });
     if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
@@ -61,12 +61,12 @@ async function whileOpen(
   { sockets }: Session,
   relay: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  const left = new AbortController();
-  const end = () => left.abort();
+  const disconnect = new AbortController();
+  const end = () => disconnect.abort();
   browser.onClose = end;
   sockets.add(end);
   try {
-    await relay(left.signal);
+    await relay(disconnect.signal);
   } catch (error) {
     browser.send(JSON.stringify(asApiError(error).status));
   } finally {

@@ -76,7 +76,7 @@ export interface Plane {
 }
 
 /** The permissions that RBAC must grant. These resources appear only in roles; no apiserver serves them. */
-export const planeRights = {
+export const planePermissions = {
   view: { verb: "list", group: "sauropod.dev", resource: "components" },
   inject: { verb: "create", group: "sauropod.dev", resource: "faults" },
 } as const;

@@ -21,7 +21,7 @@ export interface WatchedCluster extends ClusterView {
 const serviceLabel = "kubernetes.io/service-name";
 
 /** Drops managedFields and annotations, which DNS never reads, to save memory. */
-function slim<T extends KubeObject>(object: T): T {
+function stripMetadata<T extends KubeObject>(object: T): T {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = object.metadata ?? {};
   return { ...object, metadata };
 }
@@ -45,13 +45,13 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     informer.start();
     return informer;
   }
-  const seen = {
-    namespaces: watch<Namespace & KubeObject>(namespaces, slim, {}),
-    services: watch<Service & KubeObject>(services, slim, {
+  const informersByKind = {
+    namespaces: watch<Namespace & KubeObject>(namespaces, stripMetadata, {}),
+    services: watch<Service & KubeObject>(services, stripMetadata, {
       address: (service) => clusterAddresses(service).map(addressKey),
       import: (service) => keysByLabel(service, importNameLabel),
     }),
-    slices: watch<EndpointSlice & KubeObject>(endpointSlices, slim, {
+    slices: watch<EndpointSlice & KubeObject>(endpointSlices, stripMetadata, {
       service: (slice) => keysByLabel(slice, serviceLabel),
       import: (slice) => keysByLabel(slice, importNameLabel),
       address: ({ endpoints }) => (endpoints ?? []).flatMap((each) => (each.addresses ?? []).map(addressKey)),
@@ -59,13 +59,13 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
   };
   let imports = 0;
   const count = (service: Readonly<Service>) => keysByLabel(service, importNameLabel).length;
-  seen.services.subscribe({
+  informersByKind.services.subscribe({
     added: (service) => imports += count(service),
     updated: (old, service) => imports += count(service) - count(old),
     deleted: (service) => imports -= count(service),
   });
   let podInformer: Informer<Pod & KubeObject> | null = null;
-  const informers = Object.values(seen);
+  const informers = Object.values(informersByKind);
 
   return {
     synced: Promise.all(informers.map((each) => each.synced)).then(() => {}),
@@ -78,20 +78,20 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     get serial() {
       return serial;
     },
-    hasNamespace: (name) => seen.namespaces.get(name) !== undefined,
-    service: (key) => seen.services.get(key),
-    slices: (key) => seen.slices.byIndex("service", key),
-    importedService: (key) => seen.services.byIndex("import", key)[0],
-    importedSlices: (key) => seen.slices.byIndex("import", key),
+    hasNamespace: (name) => informersByKind.namespaces.get(name) !== undefined,
+    service: (key) => informersByKind.services.get(key),
+    slices: (key) => informersByKind.slices.byIndex("service", key),
+    importedService: (key) => informersByKind.services.byIndex("import", key)[0],
+    importedSlices: (key) => informersByKind.slices.byIndex("import", key),
     get hasImports() {
       return imports > 0;
     },
-    servicesAt: (address) => seen.services.byIndex("address", address),
-    slicesAt: (address) => seen.slices.byIndex("address", address),
+    servicesAt: (address) => informersByKind.services.byIndex("address", address),
+    slicesAt: (address) => informersByKind.slices.byIndex("address", address),
     hasPod: (namespace, address) =>
       (podInformer?.byIndex("address", `${namespace}/${addressKey(address)}`) ?? []).length > 0,
     watchPods() {
-      podInformer ??= watch<Pod & KubeObject>(pods, ({ spec: _, ...pod }) => slim(pod), {
+      podInformer ??= watch<Pod & KubeObject>(pods, ({ spec: _, ...pod }) => stripMetadata(pod), {
         address: ({ metadata, status }) =>
           (status?.podIPs ?? []).map(({ ip }) => `${metadata?.namespace}/${addressKey(ip)}`),
       });

@@ -27,23 +27,23 @@ interface WatcherDeps extends InformerDeps {
 export async function watchCorefile(first: string, deps: WatcherDeps): Promise<CorefileWatcher> {
   const { client, log } = deps;
   let lastText: string | null = null;
-  let reloads = true;
+  let isReloadEnabled = true;
   const mutex = new Mutex();
 
   async function serve(text: string): Promise<void> {
-    if (text === lastText || !reloads) return;
+    if (text === lastText || !isReloadEnabled) return;
     const isFirst = lastText === null;
     lastText = text;
     try {
       const settings = readCorefile(text);
       await deps.apply(settings);
-      reloads = settings.reload;
+      isReloadEnabled = settings.reload;
       if (!isFirst) log.info("reloaded the Corefile");
     } catch (error) {
       if (!(error instanceof CorefileError)) throw error;
-      const meanwhile = isFirst ? "using the default Corefile until it is fixed" : "keeping the previous Corefile";
-      log.error("failed to load the Corefile", { error: error.message, meanwhile });
-      deps.refused(`${error.message}; ${meanwhile}`);
+      const fallbackNote = isFirst ? "using the default Corefile until it is fixed" : "keeping the previous Corefile";
+      log.error("failed to load the Corefile", { error: error.message, meanwhile: fallbackNote });
+      deps.refused(`${error.message}; ${fallbackNote}`);
       if (isFirst) await deps.apply(readCorefile(defaultCorefile));
     }
   }

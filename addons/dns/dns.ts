@@ -42,8 +42,8 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   const probes = new Map<string, () => void>();
   let resolver: Resolver | null = null;
   let applied: { readonly settings: Settings; readonly upstreams: string } | null = null;
-  const applying = new Mutex();
-  const stopped = new AbortController();
+  const applyMutex = new Mutex();
+  const shutdown = new AbortController();
   let reloads = 0;
   let lameduckMs = limits.lameduckMs;
   let listener: DnsListener | null = null;
@@ -51,13 +51,13 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   let stopping: Promise<void> | null = null;
 
   function recordWarning(reason: string, message: string): void {
-    const about = {
+    const involvedObject = {
       apiVersion: apiVersionOf(configMaps),
       kind: "ConfigMap",
       namespace: "kube-system",
       name: "coredns",
     };
-    events.event(about, "Warning", reason, message);
+    events.event(involvedObject, "Warning", reason, message);
   }
 
   async function textOf(path: string): Promise<string> {
@@ -98,8 +98,8 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   }
 
   async function followUpstreams(): Promise<void> {
-    while (await timers.sleep(limits.upstreamCheckMs, stopped.signal).then(() => true, () => false)) {
-      await applying.run(async () => {
+    while (await timers.sleep(limits.upstreamCheckMs, shutdown.signal).then(() => true, () => false)) {
+      await applyMutex.run(async () => {
         if (applied === null || await upstreamTexts(applied.settings) === applied.upstreams) return;
         log.info("the upstream resolvers have changed");
         await apply(applied.settings);
@@ -152,13 +152,13 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
 
   /** Opens and closes HTTP listeners to match `ports`. For simplicity, every port serves all paths. */
   async function serveHttp(ports: readonly (number | null)[]): Promise<void> {
-    const wanted = new Set(ports.filter((port) => port !== null));
+    const desiredPorts = new Set(ports.filter((port) => port !== null));
     for (const [port, server] of http) {
-      if (wanted.has(port)) continue;
+      if (desiredPorts.has(port)) continue;
       http.delete(port);
       await server.close();
     }
-    for (const port of wanted) {
+    for (const port of desiredPorts) {
       if (http.has(port)) continue;
       http.set(port, await network.http.serve({ address: `tcp:${config.host}:${port}`, handler: handleHttp }));
     }
@@ -181,7 +181,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   async function start(): Promise<void> {
     watcher = await watchCorefile(await textOf(config.corefile), {
       ...deps,
-      apply: (settings) => applying.run(() => apply(settings)),
+      apply: (settings) => applyMutex.run(() => apply(settings)),
       refused(message) {
         metrics.reloaded(false);
         recordWarning("InvalidCorefile", message);
@@ -189,9 +189,9 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     });
     void followUpstreams();
     // Wait for the informers to sync, because clients would trust an NXDOMAIN from an empty cache.
-    const late = Promise.withResolvers<void>();
-    const timer = timers.schedule(limits.startUpMs, late.resolve);
-    await Promise.race([view.synced, late.promise]);
+    const timeout = Promise.withResolvers<void>();
+    const timer = timers.schedule(limits.startUpMs, timeout.resolve);
+    await Promise.race([view.synced, timeout.promise]);
     timer.cancel();
     listener = await listenForQueries(config, { ...deps, metrics, answer, version: () => view.changes + reloads });
     log.info("serving DNS", { at: `${config.host}:${config.port}` });
@@ -204,7 +204,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
       stopping ??= (async () => {
         await ready.catch(() => {});
         watcher?.stop();
-        stopped.abort();
+        shutdown.abort();
         // Keep serving while unready, because clients may not have noticed the shutdown yet.
         await timers.sleep(lameduckMs);
         await listener?.close();

@@ -14,13 +14,13 @@ export interface ExchangeDeps {
   readonly timers: Platform["timers"];
 }
 
-export interface Exchanged {
+export interface ExchangeResult {
   readonly message: Message;
   /** The message's encoded size. */
   readonly bytes: number;
 }
 
-interface Exchange {
+interface ExchangeOptions {
   readonly overTcp: boolean;
   readonly timeoutMs: number;
 }
@@ -33,15 +33,15 @@ interface Exchange {
 export async function exchange(
   server: DnsServer,
   message: Message,
-  { overTcp, timeoutMs }: Exchange,
+  { overTcp, timeoutMs }: ExchangeOptions,
   deps: ExchangeDeps,
-): Promise<Exchanged> {
+): Promise<ExchangeResult> {
   const failure = Promise.withResolvers<never>();
   const timer = deps.timers.schedule(timeoutMs, () => {
     failure.reject(new NetworkError(`${server.host}:${server.port} did not answer in ${timeoutMs} ms`));
   });
   try {
-    return await (overTcp ? byStream : byDatagram)(server, message, failure.promise, deps);
+    return await (overTcp ? exchangeTcp : exchangeUdp)(server, message, failure.promise, deps);
   } finally {
     timer.cancel();
     failure.promise.catch(() => {});
@@ -49,28 +49,29 @@ export async function exchange(
 }
 
 /** Decodes `bytes` as the response to `message`. Returns null if it is malformed or does not match. */
-function readAnswer(bytes: Uint8Array, message: Message): Exchanged | null {
+function readAnswer(bytes: Uint8Array, message: Message): ExchangeResult | null {
   try {
     const answer = decodeMessage(bytes);
     const [asked, answered] = [message.questions[0], answer.questions[0]];
-    const isOurs = answer.isResponse && answer.id === message.id && asked !== undefined && answered !== undefined &&
+    const matchesQuery = answer.isResponse && answer.id === message.id && asked !== undefined &&
+      answered !== undefined &&
       asked.type === answered.type && nameKey(asked.name) === nameKey(answered.name);
-    return isOurs ? { message: answer, bytes: bytes.length } : null;
+    return matchesQuery ? { message: answer, bytes: bytes.length } : null;
   } catch (error) {
     if (error instanceof MessageError) return null;
     throw error;
   }
 }
 
-async function byDatagram(
+async function exchangeUdp(
   { host, port }: DnsServer,
   message: Message,
   failure: Promise<never>,
   { network }: ExchangeDeps,
-): Promise<Exchanged> {
-  const answered = Promise.withResolvers<Exchanged>();
-  const own = host.includes(":") ? "::" : "0.0.0.0";
-  const socket = await network.datagrams.bind({ host: own, port: 0 }, (datagram, from) => {
+): Promise<ExchangeResult> {
+  const answered = Promise.withResolvers<ExchangeResult>();
+  const bindHost = host.includes(":") ? "::" : "0.0.0.0";
+  const socket = await network.datagrams.bind({ host: bindHost, port: 0 }, (datagram, from) => {
     if (from.port !== port || from.host !== host) return;
     const answer = readAnswer(datagram, message);
     if (answer !== null) answered.resolve(answer);
@@ -83,12 +84,12 @@ async function byDatagram(
   }
 }
 
-async function byStream(
+async function exchangeTcp(
   { host, port }: DnsServer,
   message: Message,
   failure: Promise<never>,
   { network }: ExchangeDeps,
-): Promise<Exchanged> {
+): Promise<ExchangeResult> {
   const abort = new AbortController();
   const dialling = network.streams.dial(tcpAddress(host, port), { signal: abort.signal });
   const connection = await Promise.race([dialling, failure]).catch((error) => {

@@ -2,12 +2,12 @@ import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { type Message, query, type Question } from "./core/message.ts";
 import { nameKey, withinZone } from "./core/names.ts";
 import type { ForwardSettings } from "./core/settings.ts";
-import { type DnsServer, exchange, type Exchanged, type ExchangeDeps } from "./exchange.ts";
+import { type DnsServer, exchange, type ExchangeDeps, type ExchangeResult } from "./exchange.ts";
 import * as limits from "./limits.ts";
 
 export type ForwarderDeps = ExchangeDeps & Pick<Platform, "clock" | "random">;
 
-export interface AskOptions {
+export interface QueryOptions {
   /** The client uses TCP and accepts long responses. A UDP client gets a truncated one and retries itself. */
   readonly overTcp: boolean;
   readonly dnssecOk: boolean;
@@ -23,7 +23,7 @@ export class Forwarder {
   readonly #backoffUntil = new Map<DnsServer, number>();
   /** Names for which all servers failed are rejected immediately until this time. The oldest entry is first. */
   readonly #failedUntil = new Map<string, number>();
-  #turn = 0;
+  #roundRobinIndex = 0;
   #inFlight = 0;
 
   constructor(settings: ForwardSettings, servers: readonly DnsServer[], deps: ForwarderDeps) {
@@ -42,7 +42,7 @@ export class Forwarder {
   }
 
   /** Tries the servers in turn and returns the first response. @throws {NetworkError} if none responds in time */
-  async ask(question: Question, options: AskOptions): Promise<Exchanged> {
+  async ask(question: Question, options: QueryOptions): Promise<ExchangeResult> {
     const { clock, random } = this.#deps;
     if (this.#servers.length === 0) throw new NetworkError("no upstream resolver is configured");
     if (this.#inFlight >= this.#settings.maxConcurrent) throw new NetworkError("too many queries in flight");
@@ -57,8 +57,8 @@ export class Forwarder {
       let failure: unknown;
       for (let i = 0;; i++) {
         const server = order[i % order.length];
-        const leftMs = deadline - clock.monotonic();
-        if (server === undefined || leftMs <= 0) throw failure;
+        const remainingMs = deadline - clock.monotonic();
+        if (server === undefined || remainingMs <= 0) throw failure;
         const edns = { udpBytes: limits.maxUdpBytes, version: 0, dnssecOk: options.dnssecOk };
         const message: Message = {
           ...query(random.int(0x10000), question, edns),
@@ -67,7 +67,7 @@ export class Forwarder {
         // Try UDP first, whatever the client used, because some resolvers support only UDP.
         const overTcp = this.#settings.forceTcp;
         try {
-          const timeoutMs = Math.min(limits.forwardTryMs, leftMs);
+          const timeoutMs = Math.min(limits.forwardTryMs, remainingMs);
           const answer = await exchange(server, message, { overTcp, timeoutMs }, this.#deps);
           this.#backoffUntil.delete(server);
           if (!answer.message.isTruncated || overTcp || !options.overTcp) return answer;
@@ -100,7 +100,11 @@ export class Forwarder {
     const { clock, random } = this.#deps;
     const { policy } = this.#settings;
     const count = this.#servers.length;
-    const first = policy === "sequential" ? 0 : policy === "random" ? random.int(count) : this.#turn++ % count;
+    const first = policy === "sequential"
+      ? 0
+      : policy === "random"
+      ? random.int(count)
+      : this.#roundRobinIndex++ % count;
     const order = [...this.#servers.slice(first), ...this.#servers.slice(0, first)];
     const now = clock.monotonic();
     const isInBackoff = (server: DnsServer) => (this.#backoffUntil.get(server) ?? -Infinity) > now;

@@ -1,7 +1,7 @@
 import { tcpAddress } from "../../platform/address.ts";
 import type { ByteConnection, DatagramSocket, Platform, StreamListener } from "../../platform/mod.ts";
 import { type Edns, type Message, rcodes } from "./core/message.ts";
-import { Replies } from "./core/replies.ts";
+import { ReplyCache } from "./core/replies.ts";
 import { decodeMessage, encodeMessage, MessageError } from "./core/wire.ts";
 import { frame, FrameStream } from "./exchange.ts";
 import * as limits from "./limits.ts";
@@ -29,14 +29,14 @@ export async function listenForQueries(
 ): Promise<DnsListener> {
   const { network, timers, log } = deps;
   const connections = new Set<ByteConnection>();
-  const replies = new Replies<CountAnswer>();
+  const replies = new ReplyCache<CountAnswer>();
   let inFlight = 0;
 
   const socket: DatagramSocket = await network.datagrams.bind({ host, port }, (datagram, from) => {
-    const kept = replies.get(datagram, deps.version());
-    if (kept !== undefined) {
-      kept.note(0); // A cache hit takes far less than the smallest histogram bucket.
-      return socket.send(kept.bytes, from);
+    const cachedReply = replies.get(datagram, deps.version());
+    if (cachedReply !== undefined) {
+      cachedReply.note(0); // A cache hit takes far less than the smallest histogram bucket.
+      return socket.send(cachedReply.bytes, from);
     }
     if (inFlight >= limits.maxQueries || datagram.length > limits.maxQueryBytes) return;
     inFlight++;
@@ -82,7 +82,7 @@ async function respond(
   bytes: Uint8Array,
   overTcp: boolean,
   deps: ListenerDeps,
-  replies?: Replies<CountAnswer>,
+  replies?: ReplyCache<CountAnswer>,
 ): Promise<Uint8Array | null> {
   const { metrics, clock } = deps;
   let query: Message;
@@ -101,7 +101,7 @@ async function respond(
     : query.edns !== null && query.edns.version !== 0
     ? rcodes.badVersion
     : null;
-  if (refusal !== null || question === undefined) return encodeMessage(replyTo(query, refused(refusal ?? 1)));
+  if (refusal !== null || question === undefined) return encodeMessage(replyTo(query, errorAnswer(refusal ?? 1)));
   const startedAt = clock.monotonic();
   const version = deps.version();
   const answer = await deps.answer(query, overTcp);
@@ -117,7 +117,7 @@ async function respond(
   return reply;
 }
 
-function refused(rcode: number): Answer {
+function errorAnswer(rcode: number): Answer {
   return { rcode, isAuthoritative: false, isTruncated: false, answers: [], authorities: [], additionals: [] };
 }
 

@@ -1,6 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
 import { reverseName } from "./core/addresses.ts";
-import { internet, parseType, query, rcodes, recordTypes } from "./core/message.ts";
+import { internetClass, parseType, query, rcodes, recordTypes } from "./core/message.ts";
 import { type Name, nameText, parseName } from "./core/names.ts";
 import { recordText } from "./core/record_text.ts";
 import { type DnsServer, exchange, type ExchangeDeps } from "./exchange.ts";
@@ -24,7 +24,7 @@ export interface LookupResult {
   readonly outcome: "found" | "noData" | "nameError" | "failed";
 }
 
-const dotsMin = 5;
+const ndots = 5;
 
 /**
  * Resolves a name as a pod would: names with few dots try the search path first (`options ndots:5`).
@@ -36,24 +36,26 @@ export async function lookUp(
   deps: ExchangeDeps & Pick<Platform, "random">,
 ): Promise<LookupResult> {
   const reverse = reverseName(name);
-  const wanted = type === undefined ? (reverse === null ? recordTypes.A : recordTypes.PTR) : parseType(type);
-  if (wanted === null) throw new TypeError(`"${type}" is no type of records: A, AAAA, SRV, PTR, CNAME, TXT`);
+  const queryType = type === undefined ? (reverse === null ? recordTypes.A : recordTypes.PTR) : parseType(type);
+  if (queryType === null) throw new TypeError(`"${type}" is no type of records: A, AAAA, SRV, PTR, CNAME, TXT`);
   const plain = reverse ?? parseName(name);
   if (plain === null) throw new TypeError(`"${name}" is no domain name`);
-  const tried: string[] = [];
+  const triedNames: string[] = [];
   let hasName = false;
   let hasFailed = false;
   for (const each of reverse === null ? candidates(plain, name.endsWith("."), searches) : [plain]) {
-    tried.push(nameText(each));
-    const question = { name: each, type: wanted, class: internet };
+    triedNames.push(nameText(each));
+    const question = { name: each, type: queryType, class: internetClass };
     // Use TCP, because a Service does not reply to datagrams from a socket bound to the wildcard address.
-    const how = { overTcp: true, timeoutMs: limits.forwardTimeoutMs + 500 };
-    const { message } = await exchange(server, query(deps.random.int(0x10000), question, null), how, deps);
-    if (message.answers.length > 0) return { answers: message.answers.map(recordText), tried, outcome: "found" };
+    const exchangeOptions = { overTcp: true, timeoutMs: limits.forwardTimeoutMs + 500 };
+    const { message } = await exchange(server, query(deps.random.int(0x10000), question, null), exchangeOptions, deps);
+    if (message.answers.length > 0) {
+      return { answers: message.answers.map(recordText), tried: triedNames, outcome: "found" };
+    }
     if (message.rcode === rcodes.noError) hasName = true;
     else if (message.rcode !== rcodes.nameError) hasFailed = true;
   }
-  return { answers: [], tried, outcome: hasName ? "noData" : hasFailed ? "failed" : "nameError" };
+  return { answers: [], tried: triedNames, outcome: hasName ? "noData" : hasFailed ? "failed" : "nameError" };
 }
 
 function candidates(name: Name, isAbsolute: boolean, searches: readonly string[]): Name[] {
@@ -62,5 +64,5 @@ function candidates(name: Name, isAbsolute: boolean, searches: readonly string[]
     const full = parseName(`${name.join(".")}.${search}`);
     return full === null ? [] : [full];
   });
-  return name.length - 1 >= dotsMin ? [name, ...searched] : [...searched, name];
+  return name.length - 1 >= ndots ? [name, ...searched] : [...searched, name];
 }

@@ -2,12 +2,19 @@ import type { Platform } from "../../platform/mod.ts";
 import { AnswerCache } from "./core/cache.ts";
 import { answerCluster, answerReverse, type LookupResult } from "./core/cluster.ts";
 import { answerHosts, type HostsTable } from "./core/hosts.ts";
-import { internet, type Message, type Question, rcodes, recordTypes, type ResourceRecord } from "./core/message.ts";
+import {
+  internetClass,
+  type Message,
+  type Question,
+  rcodes,
+  recordTypes,
+  type ResourceRecord,
+} from "./core/message.ts";
 import { closestZone, type Name, nameKey, nameText, withinZone } from "./core/names.ts";
 import { authorityRecord } from "./core/records.ts";
 import { restoreName, rewriteName } from "./core/rewrite.ts";
 import type { ClusterSettings, Fallthrough, ServerBlock } from "./core/settings.ts";
-import type { AskOptions, Forwarder } from "./forwarder.ts";
+import type { Forwarder, QueryOptions } from "./forwarder.ts";
 import * as limits from "./limits.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import type { ClusterView } from "./types.ts";
@@ -42,7 +49,7 @@ export class Resolver {
   readonly #blocks: readonly (ResolverBlock & { readonly kept: AnswerCache | null })[];
   readonly #deps: ResolverDeps;
   /** The zones in which a forwarding loop was detected. */
-  readonly #looping = new Set<string>();
+  readonly #loopingZones = new Set<string>();
 
   constructor(blocks: readonly ResolverBlock[], deps: ResolverDeps) {
     this.#blocks = blocks.map((block) => {
@@ -58,20 +65,21 @@ export class Resolver {
 
   /** Disables forwarding for the block's zone. */
   stopForwarding({ zone }: ServerBlock): void {
-    this.#looping.add(nameKey(zone));
+    this.#loopingZones.add(nameKey(zone));
   }
 
-  async answer(question: Question, options: AskOptions): Promise<Answer> {
+  async answer(question: Question, options: QueryOptions): Promise<Answer> {
     return await this.#answer(question, options, 0);
   }
 
-  async #answer(question: Question, options: AskOptions, aliases: number): Promise<Answer> {
+  async #answer(question: Question, options: QueryOptions, aliases: number): Promise<Answer> {
     const block = closestZone(question.name, this.#blocks);
-    if (block === null || question.class !== internet) return refused;
+    if (block === null || question.class !== internetClass) return refused;
     const name = rewriteName(question.name, block.rewrites);
-    const asked = name === question.name ? question : { ...question, name };
-    const answer = this.#fromHosts(asked, block) ?? await this.#fromCluster(asked, block, options, aliases) ??
-      await this.#fromUpstream(asked, block, options);
+    const rewrittenQuestion = name === question.name ? question : { ...question, name };
+    const answer = this.#fromHosts(rewrittenQuestion, block) ??
+      await this.#fromCluster(rewrittenQuestion, block, options, aliases) ??
+      await this.#fromUpstream(rewrittenQuestion, block, options);
     const restored = name === question.name ? answer : restoreName(answer, question.name, name);
     return block.loadbalance && aliases === 0 ? this.#shuffle(restored) : restored;
   }
@@ -88,7 +96,7 @@ export class Resolver {
   async #fromCluster(
     question: Question,
     { cluster }: ResolverBlock,
-    options: AskOptions,
+    options: QueryOptions,
     aliases: number,
   ): Promise<Answer | null> {
     if (cluster === null) return null;
@@ -123,7 +131,7 @@ export class Resolver {
     cluster: ClusterSettings,
   ): LookupResult {
     const { view, ownAddress } = this.#deps;
-    const exposed = cluster.namespaces.length === 0 ? view : {
+    const filteredView = cluster.namespaces.length === 0 ? view : {
       ...view,
       serial: view.serial,
       hasNamespace: (name: string) => cluster.namespaces.includes(name) && view.hasNamespace(name),
@@ -132,15 +140,15 @@ export class Resolver {
     if (zone.at(-1)?.toLowerCase() === "arpa") {
       // PTR targets belong to the first zone that is not a reverse zone.
       const forward = cluster.zones.find((each) => each.at(-1)?.toLowerCase() !== "arpa");
-      return forward === undefined ? { kind: "nameError" } : answerReverse(question, forward, exposed, settings);
+      return forward === undefined ? { kind: "nameError" } : answerReverse(question, forward, filteredView, settings);
     }
-    return answerCluster(question, withinZone(question.name, zone) ?? [], zone, exposed, settings);
+    return answerCluster(question, withinZone(question.name, zone) ?? [], zone, filteredView, settings);
   }
 
   async #fromUpstream(
     question: Question,
     block: ResolverBlock & { readonly kept: AnswerCache | null },
-    options: AskOptions,
+    options: QueryOptions,
   ): Promise<Answer> {
     const { clock, log, metrics } = this.#deps;
     const forwarder = block.forwarders.find((each) => each.takes(question));
@@ -149,7 +157,7 @@ export class Resolver {
     const cached = block.kept?.get(question, { now: clock.monotonic(), dnssecOk }) ?? null;
     metrics.cached(cached !== null);
     if (cached !== null) return answerOf(cached);
-    if (this.#looping.has(nameKey(block.zone))) return serverFailure;
+    if (this.#loopingZones.has(nameKey(block.zone))) return serverFailure;
     try {
       const { message, bytes } = await forwarder.ask(question, options);
       block.kept?.put(question, message, { now: clock.monotonic(), dnssecOk, bytes });
@@ -174,8 +182,8 @@ export class Resolver {
     const addresses = answer.answers.filter(isAddress);
     if (addresses.length < 2) return answer;
     const from = this.#deps.random.int(addresses.length);
-    const turned = [...addresses.slice(from), ...addresses.slice(0, from)];
-    return { ...answer, answers: [...answer.answers.filter((each) => !isAddress(each)), ...turned] };
+    const rotated = [...addresses.slice(from), ...addresses.slice(0, from)];
+    return { ...answer, answers: [...answer.answers.filter((each) => !isAddress(each)), ...rotated] };
   }
 }
 

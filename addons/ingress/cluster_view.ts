@@ -15,7 +15,7 @@ import { emptyPlan, type Plan } from "./core/plan.ts";
 import type { Certificate } from "./core/site.ts";
 
 /** The names of the ingress controller's own objects. */
-export interface Home {
+export interface ControllerLocation {
   readonly namespace: string;
   /** The Service in front of the controller's pods. */
   readonly service: string;
@@ -51,10 +51,10 @@ export interface ClusterView {
 }
 
 /** Watches the objects that routing needs. A Service or Secret triggers replanning only if the last plan read it. */
-export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDeps): ClusterView {
+export function watchCluster(home: ControllerLocation, listeners: ViewListeners, deps: ViewDeps): ClusterView {
   const informers = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
-  const routing = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
-  const read = new Set<string>();
+  const routingInformers = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
+  const dependencyKeys = new Set<string>();
   const certificates = new WeakMap<Secret, Certificate | string>();
 
   function watch<T extends KubeObject>(
@@ -62,7 +62,7 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
     options: InformerOptions<T>,
     on: (object: T, old?: T) => void,
   ) {
-    const informer = createInformer<T>(deps.client, info, { ...options, transform: slim }, deps);
+    const informer = createInformer<T>(deps.client, info, { ...options, transform: stripMetadata }, deps);
     informer.subscribe({ added: on, updated: (old, object) => on(object, old), deleted: on });
     informers.set(info, informer);
     informer.start();
@@ -76,10 +76,10 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
         listeners.statusChanged(object.metadata?.uid ?? "");
       } else listeners.changed();
     });
-    routing.set(info, informer);
+    routingInformers.set(info, informer);
     return informer;
   }
-  const ifRead = (object: KubeObject) => void (read.has(keyOf(object)) && listeners.changed());
+  const notifyIfDependency = (object: KubeObject) => void (dependencyKeys.has(keyOf(object)) && listeners.changed());
   const isOfGateway = ({ metadata }: Service) =>
     metadata?.namespace === home.namespace && metadata.labels?.[gatewayLabel];
 
@@ -90,14 +90,14 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
   const httpRoutes = watchRouting<api.Route>(api.httpRoutes);
   const grpcRoutes = watchRouting<api.Route>(api.grpcRoutes);
   const grants = watchRouting<api.ReferenceGrant>(api.referenceGrants);
-  const namespaces = watch<Namespace>(kinds.namespaces, {}, ifRead);
-  const secrets = watch<Secret>(kinds.secrets, { fieldSelector: "type=kubernetes.io/tls" }, ifRead);
+  const namespaces = watch<Namespace>(kinds.namespaces, {}, notifyIfDependency);
+  const secrets = watch<Secret>(kinds.secrets, { fieldSelector: "type=kubernetes.io/tls" }, notifyIfDependency);
   const services = watch<Service>(
     kinds.services,
     { indexers: { ofGateway: (it) => isOfGateway(it) ? [""] : [] } },
     (it) => {
       if (isOfGateway(it)) listeners.changed();
-      else ifRead(it);
+      else notifyIfDependency(it);
     },
   );
   const slices = watch<EndpointSlice>(
@@ -107,16 +107,16 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
       for (const service of new Set([it, old ?? it].map(serviceOf))) listeners.endpointsChanged(service);
     },
   );
-  const knowsGateways = () => routing.values().every(({ hasSynced }) => hasSynced);
-  const gatewayServices = () => knowsGateways() ? services.byIndex("ofGateway", "") : [];
+  const gatewaysSynced = () => routingInformers.values().every(({ hasSynced }) => hasSynced);
+  const gatewayServices = () => gatewaysSynced() ? services.byIndex("ofGateway", "") : [];
 
   function get<T extends KubeObject>(informer: Informer<T>, key: string): Readonly<T> | undefined {
-    read.add(key);
+    dependencyKeys.add(key);
     return informer.get(key);
   }
 
   function plan(): Plan {
-    read.clear();
+    dependencyKeys.clear();
     const lookup: GatewayLookup = {
       service: (key) => get(services, key),
       certificate(key) {
@@ -130,14 +130,14 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
       own: get(services, `${home.namespace}/${home.service}`),
       nowMs: deps.clock.now(),
     };
-    const made = emptyPlan();
+    const newPlan = emptyPlan();
     const defaultCertificate = `${home.namespace}/${home.secret}`;
-    planIngresses({ classes: classes.list(), ingresses: ingresses.list(), defaultCertificate }, lookup, made);
+    planIngresses({ classes: classes.list(), ingresses: ingresses.list(), defaultCertificate }, lookup, newPlan);
     const routes = { httpRoutes: httpRoutes.list(), grpcRoutes: grpcRoutes.list(), services: gatewayServices() };
-    if (knowsGateways()) {
-      planGateways({ classes: gatewayClasses.list(), gateways: gateways.list(), ...routes }, lookup, made);
+    if (gatewaysSynced()) {
+      planGateways({ classes: gatewayClasses.list(), gateways: gateways.list(), ...routes }, lookup, newPlan);
     }
-    return made;
+    return newPlan;
   }
 
   /** Waits for an informer to sync, unless its Gateway API kind is not installed: that must not block Ingresses. */
@@ -152,14 +152,15 @@ export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDep
     synced: Promise.all([...informers].map(synced)).then(() => {}),
     plan,
     slicesOf: (service) => slices.byIndex("service", service),
-    find: (uid) => [...routing].flatMap(([info, each]) => each.byIndex("uid", uid).map((it) => [info, it] as const))[0],
+    find: (uid) =>
+      [...routingInformers].flatMap(([info, each]) => each.byIndex("uid", uid).map((it) => [info, it] as const))[0],
     gatewayServices,
     service: (key) => services.get(key),
     stop: () => informers.forEach((each) => each.stop()),
   };
 }
 
-function slim<T extends KubeObject>(object: T): T {
+function stripMetadata<T extends KubeObject>(object: T): T {
   const { managedFields: _, ...metadata } = object.metadata ?? {};
   return { ...object, metadata };
 }

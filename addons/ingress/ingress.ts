@@ -1,16 +1,16 @@
 import { createWorkQueue, type LeaderElection, runLeaderElection, runWorkers } from "../../client/mod.ts";
 import { tcpAddress } from "../../platform/address.ts";
 import { type Component, type Listener, metricsContentType, type Platform } from "../../platform/mod.ts";
-import { type Home, type ViewDeps, watchCluster } from "./cluster_view.ts";
+import { type ControllerLocation, type ViewDeps, watchCluster } from "./cluster_view.ts";
 import { endpointsOf, isSimulatedAddress } from "./core/endpoints.ts";
 import * as limits from "./limits.ts";
 import { HttpProxy } from "./proxy/proxy.ts";
-import { type Reporter, startReporter } from "./reporter.ts";
+import { startReporter, type StatusReporter } from "./reporter.ts";
 
 export interface IngressConfig {
   /** The address to listen on. */
   readonly host: string;
-  readonly home: Home;
+  readonly home: ControllerLocation;
   /** The leader election identity, unique per controller pod. */
   readonly identity: string;
   /** Ignores endpoints in 100.64.0.0/10, which belong to simulated pods. */
@@ -22,10 +22,10 @@ export type IngressDeps = ViewDeps & Pick<Platform, "random" | "network" | "metr
 /** Starts the Ingress and Gateway controller and its proxy. Every pod serves all routes. */
 export function startIngress({ host, home, identity, skipsSimulated }: IngressConfig, deps: IngressDeps): Component {
   const { clock, network, metrics, log } = deps;
-  const due = createWorkQueue<"plan">(deps);
+  const replanQueue = createWorkQueue<"plan">(deps);
   let replanDelayMs = limits.rebuildMs;
   let isServing = false;
-  let reporter: Reporter | undefined;
+  let reporter: StatusReporter | undefined;
   let running: { election: LeaderElection; health: Listener; planning: Promise<void> } | undefined;
   let stopping: Promise<void> | undefined;
 
@@ -35,7 +35,7 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
     endpointsOf: ({ service, portName }) => endpointsOf(view.slicesOf(service), portName, mayDial),
   });
   const view = watchCluster(home, {
-    changed: () => due.addAfter("plan", replanDelayMs),
+    changed: () => replanQueue.addAfter("plan", replanDelayMs),
     endpointsChanged: (service) => proxy.backends.changed(service),
     statusChanged: (uid) => reporter?.check(uid),
   }, deps);
@@ -43,9 +43,9 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
   async function replan(): Promise<void> {
     const startedAt = clock.monotonic();
     const plan = view.plan();
-    replanDelayMs = Math.max(limits.rebuildMs, (clock.monotonic() - startedAt) * limits.rebuildRest);
+    replanDelayMs = Math.max(limits.rebuildMs, (clock.monotonic() - startedAt) * limits.rebuildDelayFactor);
     if (await proxy.serve(plan.sites)) isServing = true;
-    else due.addAfter("plan", limits.listenRetryMs);
+    else replanQueue.addAfter("plan", limits.listenRetryMs);
     // Report only after the routes are live, because a client may connect as soon as it sees the status.
     reporter?.report(plan);
   }
@@ -65,7 +65,7 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
     await replan();
     running = {
       health: await network.http.serve({ address: tcpAddress(host, limits.podPorts.health), handler }),
-      planning: runWorkers(due, 1, replan, log),
+      planning: runWorkers(replanQueue, 1, replan, log),
       election: runLeaderElection({
         ...limits.election,
         namespace: home.namespace,
@@ -73,7 +73,7 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
         identity,
         onStartedLeading(leadership) {
           reporter = startReporter(view, home.namespace, leadership, deps);
-          due.add("plan");
+          replanQueue.add("plan");
         },
       }, deps),
     };
@@ -83,7 +83,7 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
     // Keep watching routes and endpoints until draining has finished.
     if (running !== undefined) await Promise.all([running.election.stop(), proxy.drain()]);
     view.stop();
-    due.shutdown();
+    replanQueue.shutdown();
     await running?.planning;
     await Promise.all([proxy.close(), running?.health.close()]);
   }

@@ -25,7 +25,7 @@ export const sweepMs = 250;
 
 export const attemptsMax = 3;
 /** An unreachable endpoint is tried last for this long. */
-export const shunMs = 3_000;
+export const ejectionMs = 3_000;
 export const mirrorBytesMax = 1024 ** 2;
 export const mirrorPiecesMax = 1024;
 export const mirrorsMax = 128;
@@ -34,9 +34,9 @@ export const mirrorsMax = 128;
 export const lameduckMs = 2_000;
 export const drainMs = 25_000;
 
-/** Changes are batched for this long, or for `rebuildRest` times the duration of the last rebuild if that is longer. */
+/** Changes are batched for this long, or for `rebuildDelayFactor` times the duration of the last rebuild if that is longer. */
 export const rebuildMs = 10;
-export const rebuildRest = 5;
+export const rebuildDelayFactor = 5;
 export const listenRetryMs = 1_000;
 export const statusWriters = 4;
 export const election = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 4_000 };

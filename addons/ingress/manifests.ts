@@ -1,7 +1,7 @@
 import { ingressClasses, services } from "../../api/resources.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import * as common from "../common/manifests.ts";
-import type { Home } from "./cluster_view.ts";
+import type { ControllerLocation } from "./cluster_view.ts";
 import { gatewayClasses, group } from "./core/gateway/objects.ts";
 import { defaultClassAnnotation } from "./core/ingresses.ts";
 import { controllerName } from "./core/plan.ts";
@@ -12,12 +12,12 @@ const { manifest, namespace, rule } = common;
 const name = "ingress";
 const className = "sauropod";
 
-export const ingressHome: Home = { namespace, service: name, secret: `${name}-default-tls` };
+export const controllerLocation: ControllerLocation = { namespace, service: name, secret: `${name}-default-tls` };
 
 /** Returns the add-on's objects in creation order. */
 export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
   const labels = common.labelsOf(name);
-  const usersKinds = "gateways httproutes grpcroutes referencegrants";
+  const userResources = "gateways httproutes grpcroutes referencegrants";
   const ports = [{ name: "http", port: 80, targetPort: "http" }, { name: "https", port: 443, targetPort: "https" }];
   return [
     ...gatewayDefinitions(),
@@ -28,7 +28,7 @@ export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
         rule("list watch", "discovery.k8s.io", "endpointslices"),
         rule("list watch", "networking.k8s.io", "ingresses ingressclasses"),
         rule("update", "networking.k8s.io", "ingresses/status"),
-        rule("list watch", group, `gatewayclasses ${usersKinds}`),
+        rule("list watch", group, `gatewayclasses ${userResources}`),
         rule("update", group, "gatewayclasses/status gateways/status httproutes/status grpcroutes/status"),
       ],
       atHome: [
@@ -37,12 +37,12 @@ export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
         { ...rule("get list watch update", "coordination.k8s.io", "leases"), resourceNames: [name] },
       ],
     }),
-    common.aggregatedRole("view", "system:gateway-view", [rule("get list watch", group, usersKinds)]),
+    common.aggregatedRole("view", "system:gateway-view", [rule("get list watch", group, userResources)]),
     // Gateways are excluded, because each consumes an address that no namespace quota counts.
     common.aggregatedRole("edit", "system:gateway-edit", [
       rule("create update patch delete deletecollection", group, "httproutes grpcroutes referencegrants"),
     ]),
-    common.tlsSecret(ingressHome.secret, defaultCertificate),
+    common.tlsSecret(controllerLocation.secret, defaultCertificate),
     manifest(services, { name, labels }, { spec: { type: "LoadBalancer", selector: labels, ports } }),
     common.workload({
       name,

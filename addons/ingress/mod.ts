@@ -1,2 +1,2 @@
 export { type IngressConfig, type IngressDeps, startIngress } from "./ingress.ts";
-export { ingressHome, ingressObjects } from "./manifests.ts";
+export { controllerLocation, ingressObjects } from "./manifests.ts";

@@ -14,7 +14,7 @@ import type { ClusterView } from "./cluster_view.ts";
 import { emptyPlan, type Plan } from "./core/plan.ts";
 import { statusWriters } from "./limits.ts";
 
-export interface Reporter {
+export interface StatusReporter {
   report(plan: Plan): void;
   /** Rechecks an object's status after it has changed. */
   check(uid: string): void;
@@ -26,11 +26,11 @@ export function startReporter(
   namespace: string,
   leadership: AbortSignal,
   deps: EventRecorderDeps,
-): Reporter {
+): StatusReporter {
   const { client, clock, log } = deps;
   const events = createEventRecorder({ component: "ingress" }, deps);
-  const uids = createWorkQueue<string>(deps);
-  const serviceNames = createWorkQueue<string>(deps);
+  const statusQueue = createWorkQueue<string>(deps);
+  const serviceQueue = createWorkQueue<string>(deps);
   let plan = emptyPlan();
   let reportedWarnings = new Set<string>();
 
@@ -54,7 +54,7 @@ export function startReporter(
     await client.patch(services, { name, namespace }, "merge", { metadata: { resourceVersion }, spec });
   }
 
-  for (const [queue, write] of [[uids, writeStatus], [serviceNames, writeService]] as const) {
+  for (const [queue, write] of [[statusQueue, writeStatus], [serviceQueue, writeService]] as const) {
     void runWorkers(queue, statusWriters, async (key) => {
       if (leadership.aborted) return;
       await write(key).catch((error) => {
@@ -67,12 +67,12 @@ export function startReporter(
   leadership.addEventListener("abort", () => events.stop());
 
   return {
-    check: (uid) => uids.add(uid),
+    check: (uid) => statusQueue.add(uid),
     report(next) {
       plan = next;
-      for (const uid of plan.statuses.keys()) uids.add(uid);
-      for (const name of plan.services.keys()) serviceNames.add(name);
-      for (const { metadata } of view.gatewayServices()) serviceNames.add(metadata?.name ?? "");
+      for (const uid of plan.statuses.keys()) statusQueue.add(uid);
+      for (const name of plan.services.keys()) serviceQueue.add(name);
+      for (const { metadata } of view.gatewayServices()) serviceQueue.add(metadata?.name ?? "");
       const warnings = new Map(plan.warnings.map((each) => [`${each.about.uid} ${each.message}`, each]));
       for (const [key, { about, reason, message }] of warnings) {
         if (!reportedWarnings.has(key)) events.event(about, "Warning", reason, message);

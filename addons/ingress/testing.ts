@@ -3,7 +3,7 @@ import type { GatewayLookup } from "./core/gateway/grants.ts";
 import { planIngresses } from "./core/ingresses.ts";
 import type { Field } from "./core/message.ts";
 import { controllerName, emptyPlan, type Plan } from "./core/plan.ts";
-import { decide, type Site } from "./core/site.ts";
+import { routeRequest, type Site } from "./core/site.ts";
 
 /** A lookup in which no Secret exists, and every Service not named `missing` exists with port 80. */
 export const testLookup: GatewayLookup = {
@@ -56,7 +56,7 @@ export function outcome(site: Site | undefined, url: string, more: { fields?: Fi
   const [authority = ""] = url.split("/");
   const { fields = [], random = 0 } = more;
   const head = { method: "GET", authority, target: url.slice(authority.length), fields, length: null, upgrade: "" };
-  const decision = decide(site, head, { address: "192.0.2.1", serverName: authority }, () => random);
+  const decision = routeRequest(site, head, { address: "192.0.2.1", serverName: authority }, () => random);
   if ("status" in decision) return `${decision.status} ${decision.fields?.[0]?.[1] ?? ""}`.trim();
   return `${decision.target.service.split("/")[1]} ${decision.head.target}`;
 }

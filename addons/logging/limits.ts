@@ -28,7 +28,7 @@ export const clausesMax = 4_096;
 export const patternLengthMax = 256;
 /** Elasticsearch's defaults for `from + size`, `track_total_hits` and buckets per response. */
 export const windowMax = 10_000;
-export const countedHits = 10_000;
+export const totalHitsMax = 10_000;
 export const bucketsMax = 65_536;
 /** The maximum number of buckets and distinct values that a search keeps in memory. */
 export const heldValuesMax = 250_000;
@@ -37,7 +37,7 @@ export const answerLengthMax = 64 * mebibyte;
 export const searchesMax = 64;
 export const searchMs = 30_000;
 /** A search yields to other requests after this long. */
-export const turnMs = 25;
+export const timeSliceMs = 25;
 /** The batch sizes for reading the index. The first is small because most searches need no more. */
 export const page = { first: 256, max: 16_384 };
 

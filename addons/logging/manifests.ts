@@ -2,13 +2,13 @@ import * as kinds from "../../api/resources.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import * as common from "../common/manifests.ts";
-import { excludeAnnotation, logCollector, logDataDirectory, logsApi, logStore, rightsGroup } from "./names.ts";
+import { excludeAnnotation, logCollector, logDataDirectory, logsApi, logStore, permissionsGroup } from "./names.ts";
 
 const { manifest, rule } = common;
 const image = "sauropod.dev/logging:1";
 const resources = { requests: { cpu: "50m", memory: "64Mi" } };
 const dataMount = { name: "data", mountPath: logDataDirectory };
-const writing = rule("create", rightsGroup, "lines");
+const writeRule = rule("create", permissionsGroup, "lines");
 
 /** Returns the add-on's objects in creation order. @param serving a self-signed certificate */
 export function loggingObjects(serving: KeyPair): common.Manifest[] {
@@ -26,7 +26,7 @@ function roles(): common.Manifest[] {
       roleRef: { apiGroup, kind: "ClusterRole", name },
       subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
     }),
-    manifest(kinds.clusterRoles, { name: "log-writer" }, { rules: [writing] }),
+    manifest(kinds.clusterRoles, { name: "log-writer" }, { rules: [writeRule] }),
   ];
 }
 
@@ -78,7 +78,7 @@ function collectorObjects(): common.Manifest[] {
   };
   return [
     ...common.account(name, {
-      everywhere: [rule("list watch", "", "pods"), rule("get", "", "pods/log"), writing],
+      everywhere: [rule("list watch", "", "pods"), rule("get", "", "pods/log"), writeRule],
       atHome: [],
     }),
     manifest(kinds.services, { name, labels }, { spec: { selector: labels, ports: [{ name: "forward", port }] } }),

@@ -2,7 +2,7 @@ import { namespace } from "../common/manifests.ts";
 
 export const logsApi = { group: "logs.sauropod.dev", version: "v1", resource: "elasticsearch" };
 /** The API group of the permissions that the store checks. The served group cannot be used: it is open to all users. */
-export const rightsGroup = "logstore.sauropod.dev";
+export const permissionsGroup = "logstore.sauropod.dev";
 /** The path at which the API server proxies the Elasticsearch API to the store. */
 export const logsPath = `/apis/${logsApi.group}/${logsApi.version}/${logsApi.resource}`;
 

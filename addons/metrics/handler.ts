@@ -1,7 +1,7 @@
 import { ApiError, methodNotAllowed, pathNotFound } from "../../api/status.ts";
 import type { Clock, HttpHandler } from "../../platform/mod.ts";
-import { demandAccess, type RequestAuth } from "../common/extension_server.ts";
-import { answer, readPath } from "./core/apis.ts";
+import { type RequestAuth, requireAccess } from "../common/extension_server.ts";
+import { handleRequest, readPath } from "./core/apis.ts";
 import { answerModel, modelPath, modelScope } from "./core/model_api.ts";
 import type { MetricsView } from "./types.ts";
 
@@ -20,14 +20,14 @@ export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerD
     if (path === "/readyz") return isReady() ? new Response("ok") : new Response("no metrics yet", { status: 503 });
     if (path.startsWith(modelPath)) {
       const resourceAttributes = { verb: "list", group: "metrics.k8s.io", ...modelScope(path) };
-      await demandAccess(requestAuth, { request, context }, { resourceAttributes }, `get path "${path}"`);
+      await requireAccess(requestAuth, { request, context }, { resourceAttributes }, `get path "${path}"`);
       return await model(request, context);
     }
     const parts = readPath(path);
     if (request.method !== "GET") throw methodNotAllowed(parts, request.method.toLowerCase());
     const isDiscovery = parts.resource === "";
     const verb = isDiscovery || parts.name !== "" ? "get" : "list";
-    await demandAccess(
+    await requireAccess(
       requestAuth,
       { request, context },
       isDiscovery ? { nonResourceAttributes: { verb, path } } : { resourceAttributes: { verb, ...parts } },
@@ -35,7 +35,7 @@ export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerD
     );
     const wantsTable = /^[^,]*;\s*as=Table/.test(request.headers.get("accept") ?? "");
     return Response.json(
-      answer({ ...parts, query: Object.fromEntries(searchParams), wantsTable }, view, clock.now()),
+      handleRequest({ ...parts, query: Object.fromEntries(searchParams), wantsTable }, view, clock.now()),
     );
   });
 }

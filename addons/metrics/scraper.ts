@@ -30,38 +30,38 @@ export function startScraper<State>(
 ): Scraper<State> {
   const queue = createWorkQueue<string>({ clock, timers });
   const states = new Map<string, State>();
-  const followed = new Set<string>();
-  const failing = new Set<string>();
+  const targetKeys = new Set<string>();
+  const failingTargets = new Set<string>();
   const inFlight = new Set<AbortController>();
   let isStopped = false;
 
   async function scrape(key: string): Promise<void> {
     const url = isStopped ? null : options.urlOf(key);
-    if (url === null) return [states, followed, failing].forEach((each) => each.delete(key));
-    const attempt = new AbortController();
-    inFlight.add(attempt);
-    const timer = timers.schedule(limits.scrapeTimeoutMs, () => attempt.abort(new Error("no answer in time")));
+    if (url === null) return [states, targetKeys, failingTargets].forEach((each) => each.delete(key));
+    const scrapeAbort = new AbortController();
+    inFlight.add(scrapeAbort);
+    const timer = timers.schedule(limits.scrapeTimeoutMs, () => scrapeAbort.abort(new Error("no answer in time")));
     try {
-      const init = { headers: options.headers(), signal: attempt.signal, redirect: "manual" } as const;
+      const init = { headers: options.headers(), signal: scrapeAbort.signal, redirect: "manual" } as const;
       const text = await textOf(await options.http.fetch(url, init));
       states.set(key, options.read(readExposition(text, clock.now()), states.get(key), clock.now(), key));
-      failing.delete(key);
+      failingTargets.delete(key);
     } catch (error) {
-      if (!failing.has(key) && !isStopped) log.warn("cannot read metrics", { url, error: String(error) });
-      failing.add(key);
+      if (!failingTargets.has(key) && !isStopped) log.warn("cannot read metrics", { url, error: String(error) });
+      failingTargets.add(key);
       states.delete(key);
     }
     timer.cancel();
-    inFlight.delete(attempt);
+    inFlight.delete(scrapeAbort);
     queue.addAfter(key, options.intervalMs);
   }
 
-  const working = runWorkers(queue, limits.scrapesMax, scrape, log);
+  const workers = runWorkers(queue, limits.scrapesMax, scrape, log);
   return {
     states,
     follow(key) {
-      if (followed.has(key) || options.urlOf(key) === null) return;
-      followed.add(key);
+      if (targetKeys.has(key) || options.urlOf(key) === null) return;
+      targetKeys.add(key);
       queue.add(key);
     },
     async stop() {
@@ -69,7 +69,7 @@ export function startScraper<State>(
       isStopped = true;
       queue.shutdown();
       for (const attempt of inFlight) attempt.abort();
-      await working;
+      await workers;
       options.http.close();
     },
   };

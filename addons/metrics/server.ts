@@ -7,7 +7,7 @@ import type { Address, Component, HttpListener, Platform, TlsIdentity } from "..
 import { type ExtensionOptions, serveExtension } from "../common/extension_server.ts";
 import { History } from "./core/history.ts";
 import { metricsUrlOf, readSeries } from "./core/pod_series.ts";
-import { checkedUsage, simulateMeters, usageMistake } from "./core/simulated.ts";
+import { checkedUsage, simulateMeters, usageAnnotationError } from "./core/simulated.ts";
 import { type NodeMeters, readMeters } from "./core/usage.ts";
 import { createHandler, createOpenModelHandler } from "./handler.ts";
 import * as limits from "./limits.ts";
@@ -39,14 +39,14 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
   const history = new History();
   const pods = createInformer<Pod>(client, kinds.pods, {
     fieldSelector: "status.phase=Running",
-    transform: slim,
+    transform: slimPod,
     indexers: {
       namespace: ({ metadata }) => [metadata?.namespace ?? ""],
       scraped: (pod) => metricsUrlOf(pod) === null ? [] : [pod.metadata?.uid ?? ""],
     },
   }, deps);
   const { token, ...tls } = config.kubelets;
-  const kubelets = startScraper<NodeMeters>({
+  const kubeletScraper = startScraper<NodeMeters>({
     intervalMs: config.resolutionMs ?? limits.resolutionMs,
     http: http.client({ tls, direct: true }),
     headers: () => token() === "" ? {} : { authorization: `Bearer ${token()}` },
@@ -57,7 +57,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
       return meters;
     },
   }, deps);
-  const programs = startScraper({
+  const podScraper = startScraper({
     intervalMs: limits.podResolutionMs,
     http: http.client({ http2: false, direct: true }),
     headers: () => ({ accept: "text/plain;version=0.0.4" }),
@@ -75,11 +75,11 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
 
   /** Returns a node's meters. Those of hollow nodes are computed lazily, since there may be thousands. */
   function metersOf(node: string): NodeMeters | undefined {
-    if (realNode(node) !== undefined) return kubelets.states.get(node);
+    if (realNode(node) !== undefined) return kubeletScraper.states.get(node);
     if (clock.monotonic() >= simulated.untilMs) {
-      const hollow = nodes.list().filter(isHollow).map(({ metadata }) => metadata?.name ?? "");
+      const hollowNodes = nodes.list().filter(isHollow).map(({ metadata }) => metadata?.name ?? "");
       simulated = {
-        meters: simulateMeters(hollow, pods.list(), clock.now(), usageOf),
+        meters: simulateMeters(hollowNodes, pods.list(), clock.now(), usageOf),
         untilMs: clock.monotonic() + limits.resolutionMs,
       };
     }
@@ -87,9 +87,11 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
   }
 
   function onPod(pod: Readonly<Pod>): void {
-    programs.follow(pod.metadata?.uid ?? "");
-    const mistake = usageMistake(pod);
-    if (mistake !== undefined) events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", mistake);
+    podScraper.follow(pod.metadata?.uid ?? "");
+    const annotationError = usageAnnotationError(pod);
+    if (annotationError !== undefined) {
+      events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", annotationError);
+    }
   }
 
   const view: MetricsView = {
@@ -97,7 +99,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     pods: (namespace) => namespace === "" ? pods.list() : pods.byIndex("namespace", namespace),
     metersOf,
     history,
-    series: programs.states,
+    series: podScraper.states,
   };
   const listeners: HttpListener[] = [];
 
@@ -105,10 +107,10 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     nodes.start();
     pods.start();
     await Promise.all([nodes.synced, pods.synced]);
-    const onNode = ({ metadata }: Readonly<Node>) => kubelets.follow(metadata?.name ?? "");
+    const onNode = ({ metadata }: Readonly<Node>) => kubeletScraper.follow(metadata?.name ?? "");
     nodes.subscribe({ added: onNode, updated: (_, node) => onNode(node) });
     pods.subscribe({ added: onPod, updated: (_, pod) => onPod(pod) });
-    const isReady = () => kubelets.states.values().some(({ node }) => node.usage !== undefined);
+    const isReady = () => kubeletScraper.states.values().some(({ node }) => node.usage !== undefined);
     listeners.push(
       await serveExtension(config, (requestAuth) => createHandler({ ...requestAuth, view, clock, isReady }), deps),
     );
@@ -124,7 +126,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
       nodes.stop();
       pods.stop();
       events.stop();
-      await Promise.all([kubelets.stop(), programs.stop(), ...listeners.map((each) => each.close())]);
+      await Promise.all([kubeletScraper.stop(), podScraper.stop(), ...listeners.map((each) => each.close())]);
     },
   };
 }
@@ -148,13 +150,15 @@ function slimNode({ metadata, status }: Node): Node {
 }
 
 /** Strips a pod to the fields that are needed, because every running pod is cached. */
-function slim({ metadata, spec, status }: Pod): Pod {
+function slimPod({ metadata, spec, status }: Pod): Pod {
   const { managedFields: _managed, annotations = {}, ...kept } = metadata ?? {};
-  const ours = Object.entries(annotations).filter(([key]) => /^(prometheus\.io|sauropod\.dev)\//.test(key));
+  const relevantAnnotations = Object.entries(annotations).filter(([key]) =>
+    /^(prometheus\.io|sauropod\.dev)\//.test(key)
+  );
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
   const containers = [...spec?.containers ?? [], ...sidecars].map(({ name, ports = [] }) => ({ name, ports }));
   return {
-    metadata: { ...kept, annotations: Object.fromEntries(ours) },
+    metadata: { ...kept, annotations: Object.fromEntries(relevantAnnotations) },
     spec: { nodeName: spec?.nodeName ?? "", containers },
     status: { phase: status?.phase ?? "", podIP: status?.podIP ?? "" },
   };

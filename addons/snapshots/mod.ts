@@ -4,7 +4,7 @@ import { localProvisioner } from "../../api/volume_binding.ts";
 import { aggregatedRole, type Manifest, manifest, rule } from "../common/manifests.ts";
 import {
   type Check,
-  definer,
+  crdBuilder,
   object,
   oneOf,
   type Schema,
@@ -67,7 +67,7 @@ function staysOnceSet(field: string): Check {
 }
 
 function source(toTake: string, existing: string): Schema {
-  const one: Check = [
+  const exactlyOneSource: Check = [
     `has(self.${toTake}) != has(self.${existing})`,
     `exactly one of ${toTake} and ${existing} must be set`,
   ];
@@ -76,7 +76,7 @@ function source(toTake: string, existing: string): Schema {
       [toTake]: withDescription("What a new snapshot is taken of.", text(4096)),
       [existing]: withDescription("A snapshot that exists already.", text(4096)),
     },
-    one,
+    exactlyOneSource,
     staysOnceSet(toTake),
     staysOnceSet(existing),
   );
@@ -137,4 +137,4 @@ const content = withDescription(
   }),
 );
 
-const definition = definer("https://github.com/kubernetes-csi/external-snapshotter/pull/814");
+const definition = crdBuilder("https://github.com/kubernetes-csi/external-snapshotter/pull/814");

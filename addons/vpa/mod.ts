@@ -2,9 +2,9 @@
 import { clusterRoleBindings, clusterRoles } from "../../api/resources.ts";
 import { recommenderRole, usageCheckpoints, verticalAutoscalers } from "../../api/vertical_autoscalers.ts";
 import { aggregatedRole, type Manifest, manifest, rule } from "../common/manifests.ts";
-import { definer, integer, list, object, oneOf, string, withDescription } from "../common/definitions.ts";
+import { crdBuilder, integer, list, object, oneOf, string, withDescription } from "../common/definitions.ts";
 
-const definition = definer("https://github.com/kubernetes/kubernetes/pull/63797");
+const definition = crdBuilder("https://github.com/kubernetes/kubernetes/pull/63797");
 const containersMax = 1_000;
 const time = { type: "string", format: "date-time", nullable: true };
 const quantity = {

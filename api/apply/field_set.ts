@@ -75,13 +75,13 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
 
 /** Returns the set plus the parent fields of its paths, so that owning a field keeps its parent struct. */
 export function withNamedParents(set: FieldSet): FieldSet {
-  const grown: FieldSet = { member: set.member, children: new Map() };
+  const expanded: FieldSet = { member: set.member, children: new Map() };
   for (const [key, child] of set.children) {
     const inner = withNamedParents(child);
     if (key.startsWith("f:") && inner.children.size > 0) inner.member = true;
-    grown.children.set(key, inner);
+    expanded.children.set(key, inner);
   }
-  return grown;
+  return expanded;
 }
 
 /** Encodes a set with sorted keys, like upstream. A leaf is `{}`; a member with children has a `.` key. */

@@ -66,14 +66,14 @@ function capUpdateManagers(managers: readonly FieldManager[]): FieldManager[] {
   const updaters = managers.filter((it) => it.operation === "Update").sort(compareManagers);
   const excess = updaters.length - maxUpdateManagers;
   if (excess <= 0) return [...managers];
-  const kept = managers.filter((it) => !updaters.slice(0, excess + 1).includes(it));
+  const retainedManagers = managers.filter((it) => !updaters.slice(0, excess + 1).includes(it));
   const merged = new Map<string, FieldManager>();
   for (const old of updaters.slice(0, excess + 1)) {
     const before = merged.get(old.apiVersion);
     const fields = before === undefined ? old.fields : union(before.fields, old.fields);
     merged.set(old.apiVersion, { ...old, manager: mergedManagerName, subresource: "", fields });
   }
-  return [...kept, ...merged.values()];
+  return [...retainedManagers, ...merged.values()];
 }
 
 /** Returns whether two entries identify the same manager. The API version is ignored for Apply managers. */

@@ -35,23 +35,25 @@ export function atomicPaths(config: unknown, type: ApplyType, path = ""): string
 
 /** Merges keyed lists in the order of `config`. Items found only in `live` keep their relative position. */
 function mergeLists(live: readonly unknown[], config: readonly unknown[], type: ApplyType & { kind: "list" }) {
-  const mine = itemsByKey(type, live);
-  const theirs = itemsByKey(type, config);
-  const order = [...mine.keys()];
+  const liveItems = itemsByKey(type, live);
+  const configItems = itemsByKey(type, config);
+  const order = [...liveItems.keys()];
   const merged: unknown[] = [];
   let at = 0;
-  const takeUnshared = () => {
-    while (at < order.length && !theirs.has(order[at] as string)) merged.push(mine.get(order[at++] as string));
+  const appendLiveOnly = () => {
+    while (at < order.length && !configItems.has(order[at] as string)) {
+      merged.push(liveItems.get(order[at++] as string));
+    }
   };
-  const taken = new Set<string>();
-  for (const [key, item] of theirs) {
-    takeUnshared();
-    merged.push(mergeValues(mine.get(key), item, type.of));
-    taken.add(key);
-    while (at < order.length && taken.has(order[at] as string)) at++;
+  const mergedKeys = new Set<string>();
+  for (const [key, item] of configItems) {
+    appendLiveOnly();
+    merged.push(mergeValues(liveItems.get(key), item, type.of));
+    mergedKeys.add(key);
+    while (at < order.length && mergedKeys.has(order[at] as string)) at++;
   }
   for (; at < order.length; at++) {
-    if (!theirs.has(order[at] as string)) merged.push(mine.get(order[at] as string));
+    if (!configItems.has(order[at] as string)) merged.push(liveItems.get(order[at] as string));
   }
   return merged;
 }
@@ -60,21 +62,21 @@ function mergeLists(live: readonly unknown[], config: readonly unknown[], type: 
 export function removePaths(value: unknown, set: FieldSet, type: ApplyType): unknown {
   if (set.children.size === 0 || isLeaf(type, value)) return value;
   if (type.kind === "list") {
-    const left: unknown[] = [];
+    const remainingItems: unknown[] = [];
     for (const item of value as readonly unknown[]) {
       const node = set.children.get(itemKey(type, item));
       if (node?.member === true) continue;
-      left.push(node === undefined ? item : removePaths(item, node, type.of) ?? item);
+      remainingItems.push(node === undefined ? item : removePaths(item, node, type.of) ?? item);
     }
-    return left.length === 0 ? undefined : left;
+    return remainingItems.length === 0 ? undefined : remainingItems;
   }
   const left: Json = {};
   for (const [name, inner] of Object.entries(value as Json)) {
     const node = set.children.get(`f:${name}`);
     if (node?.member === true) continue;
     const innerType = childType(type, name);
-    const kept = node === undefined || innerType === undefined ? inner : removePaths(inner, node, innerType);
-    if (kept !== undefined) setOwn(left, name, kept);
+    const remainingValue = node === undefined || innerType === undefined ? inner : removePaths(inner, node, innerType);
+    if (remainingValue !== undefined) setOwn(left, name, remainingValue);
   }
   return Object.keys(left).length === 0 ? undefined : left;
 }

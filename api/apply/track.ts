@@ -20,7 +20,7 @@ const unownedFields: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns a shallow copy of `object` without the fields that no manager can own. */
-export function ownable(object: unknown): Json {
+export function ownableFields(object: unknown): Json {
   if (!isRecord(object)) return {};
   const { apiVersion: _apiVersion, kind: _kind, metadata, ...rest } = object;
   const meta: Json = {};
@@ -48,32 +48,32 @@ export function trackUpdate(
   after: unknown,
   type: ApplyType,
 ): readonly FieldManager[] {
-  const { added, modified, removed } = compareValues(ownable(before), ownable(after), type);
-  const taken = union(added, modified);
-  const given = union(taken, removed);
-  if (isEmpty(given)) return managers;
+  const { added, modified, removed } = compareValues(ownableFields(before), ownableFields(after), type);
+  const changedFields = union(added, modified);
+  const touchedFields = union(changedFields, removed);
+  if (isEmpty(touchedFields)) return managers;
   const self = { ...writer, operation: "Update" as const };
-  const own = managers.find((it) => isSame(it, self));
+  const ownEntry = managers.find((it) => isSame(it, self));
   const next: FieldManager[] = [];
   for (const it of managers) {
-    const fields = difference(it.fields, given);
-    if (it !== own) { if (!isEmpty(fields)) next.push({ ...it, fields }); }
-    else if (isEmpty(taken) && !isEmpty(fields)) next.push({ ...it, fields });
+    const fields = difference(it.fields, touchedFields);
+    if (it !== ownEntry) { if (!isEmpty(fields)) next.push({ ...it, fields }); }
+    else if (isEmpty(changedFields) && !isEmpty(fields)) next.push({ ...it, fields });
   }
-  if (isEmpty(taken)) return next;
-  const kept = own === undefined ? emptySet() : difference(own.fields, removed);
-  return [...next, { ...self, fields: union(kept, taken) }];
+  if (isEmpty(changedFields)) return next;
+  const retainedFields = ownEntry === undefined ? emptySet() : difference(ownEntry.fields, removed);
+  return [...next, { ...self, fields: union(retainedFields, changedFields) }];
 }
 
 /** Returns the managedFields of a newly created object. @param blank an empty object of the same kind */
 export function trackNew(writer: Writer, object: unknown, type: ApplyType, blank: Json): ManagedFieldsEntry[] {
-  const fieldsV1 = createdFields(ownable(object), type, blank);
+  const fieldsV1 = createdFields(ownableFields(object), type, blank);
   if (Object.keys(fieldsV1).length === 0) return [];
   const { manager, apiVersion, time } = writer;
   return [{ manager, operation: "Update", apiVersion, time, fieldsType: "FieldsV1", fieldsV1 }];
 }
 
-export type Applied =
+export type ApplyResult =
   | { readonly kind: "applied"; readonly object: Json; readonly managers: readonly FieldManager[] }
   | { readonly kind: "conflict"; readonly conflicts: readonly FieldConflict[] };
 
@@ -95,26 +95,28 @@ export function applyConfig(
   config: Json,
   type: ApplyType,
   options: ApplyOptions,
-): Applied {
+): ApplyResult {
   const self = { ...options.writer, operation: "Apply" as const };
-  const wanted: Json = {};
-  for (const [name, value] of Object.entries(ownable(config))) if (!options.ignored(name)) wanted[name] = value;
-  const claimed = fieldSetOf(wanted, type);
+  const appliedConfig: Json = {};
+  for (const [name, value] of Object.entries(ownableFields(config))) {
+    if (!options.ignored(name)) appliedConfig[name] = value;
+  }
+  const appliedFields = fieldSetOf(appliedConfig, type);
   const before = managers.find((it) => isSame(it, self));
   const others = managers.filter((it) => it !== before);
-  const merged = mergeValues(live, wanted, type) as Json;
-  const object = before === undefined ? merged : pruned(merged, before.fields, claimed, others, type);
-  const changes = compareValues(ownable(live), ownable(object), type);
+  const merged = mergeValues(live, appliedConfig, type) as Json;
+  const object = before === undefined ? merged : pruneFields(merged, before.fields, appliedFields, others, type);
+  const changes = compareValues(ownableFields(live), ownableFields(object), type);
   const conflicts = conflictsOf(others, self, union(changes.added, changes.modified));
   if (conflicts.length > 0 && !options.force) return { kind: "conflict", conflicts };
   return { kind: "applied", object, managers: [...withoutChangedFields(others, changes), owner()] };
 
   function owner(): FieldManager {
-    return { ...self, time: isUnchanged(changes) ? before?.time : options.writer.time, fields: claimed };
+    return { ...self, time: isUnchanged(changes) ? before?.time : options.writer.time, fields: appliedFields };
   }
 }
 
-function pruned(
+function pruneFields(
   merged: Json,
   last: FieldSet,
   claimed: FieldSet,
@@ -123,14 +125,16 @@ function pruned(
 ): Json {
   const owned = others.reduce((all, it) => union(all, it.fields), claimed);
   const dropped = difference(withNamedParents(last), withNamedParents(owned));
-  const left = removePaths(merged, dropped, type);
-  return isRecord(left) ? left : {};
+  const remaining = removePaths(merged, dropped, type);
+  return isRecord(remaining) ? remaining : {};
 }
 
 /** Removes the added, modified and removed fields from every manager's field set. */
 function withoutChangedFields(managers: readonly FieldManager[], changes: Comparison): FieldManager[] {
-  const lost = union(union(changes.added, changes.modified), changes.removed);
-  return managers.map((it) => ({ ...it, fields: difference(it.fields, lost) })).filter((it) => !isEmpty(it.fields));
+  const overwrittenFields = union(union(changes.added, changes.modified), changes.removed);
+  return managers.map((it) => ({ ...it, fields: difference(it.fields, overwrittenFields) })).filter((it) =>
+    !isEmpty(it.fields)
+  );
 }
 
 function isUnchanged(changes: Comparison): boolean {

@@ -55,13 +55,13 @@ function structOf(type: string, mapType: "atomic" | "granular" | undefined): App
     kind: "struct",
     atomic: mapType === undefined ? schema.atomic : mapType === "atomic",
     field: (name) => {
-      const made = fields.get(name);
-      if (made !== undefined) return made;
+      const cachedType = fields.get(name);
+      if (cachedType !== undefined) return cachedType;
       const field = schema.fields.get(name);
       if (field === undefined) return undefined;
-      const made2 = fieldOf(field);
-      fields.set(name, made2);
-      return made2;
+      const newType = fieldOf(field);
+      fields.set(name, newType);
+      return newType;
     },
   };
 }

@@ -49,11 +49,11 @@ export function itemKey(type: ApplyType & { kind: "list" }, item: unknown): stri
  */
 export function fieldSetOf(value: unknown, type: ApplyType): FieldSet {
   const set = emptySet();
-  claim(set, value, type);
+  collectFields(set, value, type);
   return set;
 }
 
-function claim(node: FieldSet, value: unknown, type: ApplyType): void {
+function collectFields(node: FieldSet, value: unknown, type: ApplyType): void {
   if (isLeaf(type, value)) {
     node.member = true;
     return;
@@ -61,7 +61,7 @@ function claim(node: FieldSet, value: unknown, type: ApplyType): void {
   if (type.kind === "list") {
     for (const item of value as readonly unknown[]) {
       const child = childOf(node, itemKey(type, item));
-      claim(child, item, type.of);
+      collectFields(child, item, type.of);
       child.member = true;
     }
     return;
@@ -70,7 +70,7 @@ function claim(node: FieldSet, value: unknown, type: ApplyType): void {
     if (inner === undefined) continue;
     const child = childOf(node, `f:${name}`);
     const innerType = childType(type, name);
-    if (innerType !== undefined && inner !== null) claim(child, inner, innerType);
+    if (innerType !== undefined && inner !== null) collectFields(child, inner, innerType);
     const isField = type.kind === "struct" && innerType !== undefined;
     if (!isField || inner === null || (isRecord(inner) && Object.keys(inner).length === 0)) child.member = true;
     // Drop fields that claim nothing, such as an empty keyed list or a struct that contains only one.
@@ -102,7 +102,7 @@ export function createdFields(value: unknown, type: ApplyType, blank: unknown): 
   for (const name of Object.keys(object).sort()) {
     const inner = object[name];
     const innerType = childType(type, name);
-    const innerBlank = isRecord(blank) ? own(blank, name) : undefined;
+    const innerBlank = isRecord(blank) ? ownProperty(blank, name) : undefined;
     if (inner === undefined || innerType === undefined) continue;
     if (innerBlank !== undefined && equalJson(inner, innerBlank)) continue;
     fields[`f:${name}`] = createdFields(inner, innerType, innerBlank);
@@ -138,19 +138,19 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
     return;
   }
   if (type.kind === "list") {
-    const mine = ownedItems(type, before);
-    const theirs = ownedItems(type, after);
-    for (const [key, item] of mine) {
-      const now = theirs.get(key);
+    const beforeItems = ownedItems(type, before);
+    const afterItems = ownedItems(type, after);
+    for (const [key, item] of beforeItems) {
+      const now = afterItems.get(key);
       const replaced = now !== undefined && Array.isArray(now) !== Array.isArray(item);
       step(found, path, key, item, replaced ? undefined : now, type.of);
       if (replaced) step(found, path, key, undefined, now, type.of);
     }
-    for (const [key, item] of theirs) if (!mine.has(key)) step(found, path, key, undefined, item, type.of);
+    for (const [key, item] of afterItems) if (!beforeItems.has(key)) step(found, path, key, undefined, item, type.of);
   } else {
     const mine = isRecord(before) ? before : {};
     const theirs = isRecord(after) ? after : {};
-    for (const name of Object.keys(mine)) stepField(found, path, name, mine[name], own(theirs, name), type);
+    for (const name of Object.keys(mine)) stepField(found, path, name, mine[name], ownProperty(theirs, name), type);
     for (const name of Object.keys(theirs)) {
       if (!Object.hasOwn(mine, name)) stepField(found, path, name, undefined, theirs[name], type);
     }
@@ -161,7 +161,7 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
   else if (after === undefined) insert(found.removed, path);
 }
 
-function own(object: Json, name: string): unknown {
+function ownProperty(object: Json, name: string): unknown {
   return Object.hasOwn(object, name) ? object[name] : undefined;
 }
 

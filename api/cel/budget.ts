@@ -5,20 +5,20 @@ import { BudgetError } from "./values.ts";
  * each step.
  */
 export class Budget {
-  #left: number;
+  #remaining: number;
 
   constructor(left: number) {
-    this.#left = left;
+    this.#remaining = left;
   }
 
   get left(): number {
-    return this.#left;
+    return this.#remaining;
   }
 
   /** @throws BudgetError */
   spend(cost: number): void {
-    this.#left -= cost;
-    if (this.#left < 0) throw new BudgetError();
+    this.#remaining -= cost;
+    if (this.#remaining < 0) throw new BudgetError();
   }
 
   /** Charges one step plus 0.1 per character, which is cel-go's estimate for text. */

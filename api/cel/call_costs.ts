@@ -20,21 +20,21 @@ export interface CallCost {
   readonly size?: number;
 }
 
-export function times(a: number, b: number): number {
+export function saturatingMultiply(a: number, b: number): number {
   return Math.min(a * b, unbounded);
 }
 
 /** Returns the cost of scanning text, by default 0.1 per byte. */
-function scan(size: number, factor = 0.1): number {
+function scanCost(size: number, factor = 0.1): number {
   return Math.ceil(size * factor);
 }
 
-function newList(size: number, factor = 1): CallCost {
+function newListCost(size: number, factor = 1): CallCost {
   return { cost: Math.ceil(size * factor) + 11, size };
 }
 
 export function sortCost(size: number, keys: Type | undefined): CallCost {
-  return newList(times(size, size), isText(keys) ? 2.1 : 2);
+  return newListCost(saturatingMultiply(size, size), isText(keys) ? 2.1 : 2);
 }
 
 function isText(type: Type | undefined): boolean {
@@ -54,45 +54,45 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
   switch (name.replace(/^_\.(?!matches|ip)/, "")) {
     case "_==_":
       if (a.type.name === b.type.name && /^(net|kubernetes)\./.test(a.type.name) && a.type.field === undefined) {
-        if (a.type.name === "kubernetes.NamedFormat") return { cost: scan(64) };
-        return { cost: a.type.name === "kubernetes.URL" && b.size < unbounded ? scan(b.size) : 1 };
+        if (a.type.name === "kubernetes.NamedFormat") return { cost: scanCost(64) };
+        return { cost: a.type.name === "kubernetes.URL" && b.size < unbounded ? scanCost(b.size) : 1 };
       }
-      return { cost: scan(Math.min(a.size, b.size)) };
+      return { cost: scanCost(Math.min(a.size, b.size)) };
     case "_!=_":
-      return { cost: scan(Math.min(a.size, b.size)) };
+      return { cost: scanCost(Math.min(a.size, b.size)) };
     case "_<_":
     case "_<=_":
     case "_>_":
     case "_>=_":
-      return { cost: isText(first) ? scan(Math.min(a.size, b.size)) : 1 };
+      return { cost: isText(first) ? scanCost(Math.min(a.size, b.size)) : 1 };
     case "_+_":
-      if (isText(first)) return { cost: scan(a.size + b.size), size: a.size + b.size };
+      if (isText(first)) return { cost: scanCost(a.size + b.size), size: a.size + b.size };
       return first?.name === "list" ? { cost: 1, size: a.size + b.size } : { cost: 1 };
     case "@in":
       return { cost: second?.name === "list" ? b.size : 1 };
     case "bytes":
-      return first?.name === "string" ? { cost: scan(a.size), size: times(a.size, 4) } : { cost: 1 };
+      return first?.name === "string" ? { cost: scanCost(a.size), size: saturatingMultiply(a.size, 4) } : { cost: 1 };
     case "string":
-      return first?.name === "bytes" ? { cost: scan(a.size), size: a.size } : { cost: 1 };
+      return first?.name === "bytes" ? { cost: scanCost(a.size), size: a.size } : { cost: 1 };
     case "strings.quote":
-      return { cost: scan(a.size), size: 2 * a.size + 2 };
+      return { cost: scanCost(a.size), size: 2 * a.size + 2 };
     case "startsWith":
     case "endsWith":
-      return { cost: scan(b.size) };
+      return { cost: scanCost(b.size) };
     case "contains":
-      return { cost: times(scan(a.size), scan(b.size)) };
+      return { cost: saturatingMultiply(scanCost(a.size), scanCost(b.size)) };
     case "_.matches":
-      return { cost: times(scan(a.size + 1), scan(b.size, 0.25)) };
+      return { cost: saturatingMultiply(scanCost(a.size + 1), scanCost(b.size, 0.25)) };
     case "find":
     case "findAll":
-      return { cost: times(scan(a.size + 1), scan(b.size, 0.25)), size: a.size };
+      return { cost: saturatingMultiply(scanCost(a.size + 1), scanCost(b.size, 0.25)), size: a.size };
     case "lowerAscii":
     case "upperAscii":
     case "substring":
     case "trim":
     case "url":
     case "jsonpatch.escapeKey":
-      return { cost: scan(a.size), size: a.size };
+      return { cost: scanCost(a.size), size: a.size };
     case "format":
     case "ip":
     case "cidr":
@@ -102,19 +102,20 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
     case "isCIDR":
     case "isQuantity":
     case "isSemver":
-      return { cost: scan(a.size) };
+      return { cost: scanCost(a.size) };
     case "ip.isCanonical":
-      return { cost: scan(a.size, 0.2) };
+      return { cost: scanCost(a.size, 0.2) };
     case "replace":
       return {
-        cost: scan(a.size, 0.2),
+        cost: scanCost(a.size, 0.2),
         size: replacedSize(a.size, typeof b.constant === "string" ? b.size : 0, c.size),
       };
     case "split":
-      return { cost: scan(a.size, 0.2), size: Number(c.constant) < 0 ? unbounded : countOr(c, a.size) };
+      return { cost: scanCost(a.size, 0.2), size: Number(c.constant) < 0 ? unbounded : countOr(c, a.size) };
     case "join": {
-      const size = times(a.size, a.type.name === "list" ? a.itemSize : 0) + times(Math.max(0, a.size - 1), b.size);
-      return { cost: scan(size), size };
+      const size = saturatingMultiply(a.size, a.type.name === "list" ? a.itemSize : 0) +
+        saturatingMultiply(Math.max(0, a.size - 1), b.size);
+      return { cost: scanCost(size), size };
     }
     case "isSorted":
     case "sum":
@@ -122,34 +123,34 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
     case "max":
     case "indexOf":
     case "lastIndexOf":
-      if (a.type.name !== "list") return { cost: scan(a.size) };
-      return { cost: times(a.size, 1 + (isText(a.type.params[0]) ? scan(a.itemSize) : 0)) };
+      if (a.type.name !== "list") return { cost: scanCost(a.size) };
+      return { cost: saturatingMultiply(a.size, 1 + (isText(a.type.params[0]) ? scanCost(a.itemSize) : 0)) };
     case "sets.contains":
     case "sets.intersects":
-      return { cost: times(a.size, b.size) + 1 };
+      return { cost: saturatingMultiply(a.size, b.size) + 1 };
     case "sets.equivalent":
-      return { cost: 2 * times(a.size, b.size) + 1 };
+      return { cost: 2 * saturatingMultiply(a.size, b.size) + 1 };
     case "slice":
-      return newList(Math.max(0, countOr(c, a.size) - countOr(b, 0)));
+      return newListCost(Math.max(0, countOr(c, a.size) - countOr(b, 0)));
     case "lists.range":
-      return newList(countOr(a, unbounded));
+      return newListCost(countOr(a, unbounded));
     case "reverse":
-      return newList(a.size);
+      return newListCost(a.size);
     case "flatten":
-      return newList(a.size, b === absent ? 1 : countOr(b, unbounded));
+      return newListCost(a.size, b === absent ? 1 : countOr(b, unbounded));
     case "distinct":
       return sortCost(a.size, undefined);
     case "sort":
       return sortCost(a.size, first?.params[0]);
     case "containsIP":
-      return { cost: 4 + (isText(second) ? scan(b.size) : 0) };
+      return { cost: 4 + (isText(second) ? scanCost(b.size) : 0) };
     case "containsCIDR":
-      return { cost: 7 + (isText(second) ? scan(b.size) : 0) };
+      return { cost: 7 + (isText(second) ? scanCost(b.size) : 0) };
     case "validate":
-      return { cost: times(scan(b.size), 32) };
+      return { cost: saturatingMultiply(scanCost(b.size), 32) };
     case "fieldSelector":
     case "labelSelector":
-      return { cost: scan(b.size) + 10 + times(scan(b.size, 0.5), 50) };
+      return { cost: scanCost(b.size) + 10 + saturatingMultiply(scanCost(b.size, 0.5), 50) };
     case "check":
       return { cost: 350_000 };
     default:
@@ -159,6 +160,6 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
 
 /** Returns the maximum result size of a string replace. @param shortest the search string's minimum size */
 function replacedSize(size: number, shortest: number, replacement: number): number {
-  if (shortest === 0) return times(size + 1, replacement) + size;
-  return replacement <= shortest ? size : times(Math.ceil(size / shortest), replacement);
+  if (shortest === 0) return saturatingMultiply(size + 1, replacement) + size;
+  return replacement <= shortest ? size : saturatingMultiply(Math.ceil(size / shortest), replacement);
 }

@@ -40,25 +40,25 @@ export interface Issue {
 }
 
 /** A call or operator, with the overloads that match its arguments. */
-export interface Resolved {
+export interface ResolvedCall {
   readonly name: string;
   /** For a method call, the receiver comes first. */
   readonly args: readonly Node[];
   readonly overloads: readonly Overload[];
 }
 
-export interface Checked {
+export interface CheckResult {
   readonly issues: readonly Issue[];
   /** The environment's variables that the expression refers to. */
   readonly used: ReadonlySet<string>;
   /** Select nodes that are really qualified names, such as `net.IP`. */
   readonly dottedNames: ReadonlySet<Node>;
-  readonly calls: ReadonlyMap<Node, Resolved>;
+  readonly calls: ReadonlyMap<Node, ResolvedCall>;
   typeOf(node: Node): Type;
 }
 
 /** @throws CelError for a type that is too large */
-export function checkTypes(node: Node, environment: Environment): Checked {
+export function checkTypes(node: Node, environment: Environment): CheckResult {
   const checker = new Checker(environment);
   checker.infer(node, () => undefined);
   return checker;
@@ -79,11 +79,11 @@ const typeNames: ReadonlyMap<string, Type> = new Map([
   ["net.CIDR", libraryType("CIDR")],
 ]);
 
-class Checker implements Checked {
+class Checker implements CheckResult {
   readonly issues: Issue[] = [];
   readonly used = new Set<string>();
   readonly dottedNames = new Set<Node>();
-  readonly calls = new Map<Node, Resolved>();
+  readonly calls = new Map<Node, ResolvedCall>();
   readonly #types = new Map<Node, Type>();
   readonly #unifier = new Unifier();
   readonly #environment: Environment;
@@ -116,10 +116,10 @@ class Checker implements Checked {
       case "index":
         return this.#apply(node, node.optional ? "_[?_]" : "_[_]", [node.of, node.key], locals);
       case "list":
-        return listOf(this.#common(node.items, locals));
+        return listOf(this.#commonType(node.items, locals));
       case "map": {
-        const keys = this.#common(node.entries.map(([key]) => key), locals);
-        return mapOf(keys, this.#common(node.entries.map(([, value]) => value), locals));
+        const keys = this.#commonType(node.entries.map(([key]) => key), locals);
+        return mapOf(keys, this.#commonType(node.entries.map(([, value]) => value), locals));
       }
       case "message":
         return this.#message(node, locals);
@@ -179,9 +179,9 @@ class Checker implements Checked {
 
   /** Infers the type of a field selection. @param place the node at which errors are reported */
   #select({ of, field, optional }: Node & { op: "select" }, place: Node, locals: Locals): Type {
-    const given = this.infer(of, locals);
-    const isOptional = given.name === "optional_type";
-    const type = isOptional ? given.params[0] ?? dyn : given;
+    const operandType = this.infer(of, locals);
+    const isOptional = operandType.name === "optional_type";
+    const type = isOptional ? operandType.params[0] ?? dyn : operandType;
     let found = dyn;
     if (type.name === "map") found = type.params[1] ?? dyn;
     else if (type.field !== undefined) found = type.field(field) ?? this.#report(place, `undefined field '${field}'`);
@@ -196,7 +196,7 @@ class Checker implements Checked {
   }
 
   /** Returns the common type of a literal's items, or dyn if they differ. */
-  #common(nodes: readonly Node[], locals: Locals): Type {
+  #commonType(nodes: readonly Node[], locals: Locals): Type {
     const [first = this.#unifier.variable(), ...others] = nodes.map((node) => this.infer(node, locals));
     return others.reduce((all, type) => this.#unifier.fits([all], [type]) ? moreGeneral(all, type) : dyn, first);
   }
@@ -214,9 +214,9 @@ class Checker implements Checked {
     if (type === undefined) return this.#undeclared(node, node.type);
     for (const [name, value] of node.fields) {
       const given = this.infer(value, locals);
-      const wanted = type.field?.(name) ?? this.#report(value, `undefined field '${name}'`);
-      if (this.#unifier.fits([wanted], [given])) continue;
-      const types = `is '${nameOf(wanted)}' but provided type is '${nameOf(given)}'`;
+      const fieldType = type.field?.(name) ?? this.#report(value, `undefined field '${name}'`);
+      if (this.#unifier.fits([fieldType], [given])) continue;
+      const types = `is '${nameOf(fieldType)}' but provided type is '${nameOf(given)}'`;
       this.#report(value, `expected type of field '${name}' ${types}`);
     }
     return type;
@@ -253,20 +253,20 @@ class Checker implements Checked {
     let result: Type | undefined;
     for (const overload of overloadsOf(name) ?? []) {
       const [a, b] = [this.#unifier.variable(), this.#unifier.variable()];
-      const fresh = (type: Type): Type =>
-        type.name === "A" ? a : type.name === "B" ? b : named(type.name, ...type.params.map(fresh));
-      if (!this.#unifier.fits(types, overload.params.map(fresh))) continue;
+      const instantiate = (type: Type): Type =>
+        type.name === "A" ? a : type.name === "B" ? b : named(type.name, ...type.params.map(instantiate));
+      if (!this.#unifier.fits(types, overload.params.map(instantiate))) continue;
       fitting.push(overload);
-      const type = this.#unifier.resolve(fresh(overload.result));
+      const type = this.#unifier.resolve(instantiate(overload.result));
       result = result === undefined || sameType(result, type) ? type : dyn;
     }
     if (result !== undefined) return result;
     const names = types.map((type) => nameOf(this.#unifier.resolve(type, true)));
     const isMethod = name.startsWith("_.");
-    const shown = `${isMethod ? `${names.shift()}.` : ""}(${names.join(", ")})`;
+    const signatureText = `${isMethod ? `${names.shift()}.` : ""}(${names.join(", ")})`;
     return this.#report(
       place,
-      `found no matching overload for '${name.slice(isMethod ? 2 : 0)}' applied to '${shown}'`,
+      `found no matching overload for '${name.slice(isMethod ? 2 : 0)}' applied to '${signatureText}'`,
     );
   }
 
@@ -305,13 +305,13 @@ class Checker implements Checked {
     const range = this.infer(receiver, locals);
     const [key, value] = this.#entryOf(range, receiver);
     const item = second === undefined && range.name === "list" ? value : key;
-    const inside: Locals = (wanted) => wanted === first ? item : wanted === second ? value : locals(wanted);
+    const loopLocals: Locals = (wanted) => wanted === first ? item : wanted === second ? value : locals(wanted);
     if (name === "all" || name === "exists") {
-      this.#expect(body, bool, inside);
+      this.#expect(body, bool, loopLocals);
       return bool;
     }
     const where = (condition: Node | undefined, result: Type) => {
-      if (condition !== undefined) this.#resolve(node, "_?_:_", [this.infer(condition, inside), result, result]);
+      if (condition !== undefined) this.#resolve(node, "_?_:_", [this.infer(condition, loopLocals), result, result]);
       return result;
     };
     if (name === "filter") return where(body, listOf(item));
@@ -319,12 +319,12 @@ class Checker implements Checked {
       where(body, int);
       return bool;
     }
-    const made = this.infer(body, inside);
-    if (name === "sortBy") return this.#resolve(node, "_.@sortByAssociatedKeys", [range, listOf(made)]);
-    if (name === "transformMap") return where(filter, mapOf(key, made));
-    if (name !== "transformMapEntry") return where(filter, listOf(made));
+    const bodyType = this.infer(body, loopLocals);
+    if (name === "sortBy") return this.#resolve(node, "_.@sortByAssociatedKeys", [range, listOf(bodyType)]);
+    if (name === "transformMap") return where(filter, mapOf(key, bodyType));
+    if (name !== "transformMapEntry") return where(filter, listOf(bodyType));
     const empty = mapOf(this.#unifier.variable(), this.#unifier.variable());
-    return where(filter, this.#resolve(node, "cel.@mapInsert", [empty, made]));
+    return where(filter, this.#resolve(node, "cel.@mapInsert", [empty, bodyType]));
   }
 
   /** Returns the index and item types of a list, or the key and value types of a map. */

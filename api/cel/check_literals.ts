@@ -1,6 +1,6 @@
 /** Finds invalid constants in a well-typed expression, which would otherwise fail only at run time. */
 import { Budget } from "./budget.ts";
-import type { Checked, Issue } from "./check.ts";
+import type { CheckResult, Issue } from "./check.ts";
 import { evaluate, scopeOf } from "./evaluate.ts";
 import type { Engine } from "./functions/types.ts";
 import { childrenOf, type Node } from "./parse.ts";
@@ -9,7 +9,7 @@ import { fullNameOf, nameOf, sameType } from "./types.ts";
 import { CelError } from "./values.ts";
 
 /** Reports mixed-type lists and maps, and invalid duration, timestamp, regex and format literals. */
-export function literalIssues(root: Node, checked: Checked, engine: Engine): Issue[] {
+export function literalIssues(root: Node, checked: CheckResult, engine: Engine): Issue[] {
   const issues: Issue[] = [];
   function visit(node: Node, mayMix: boolean): void {
     const { name = "", args = [] } = checked.calls.get(node) ?? {};
@@ -33,7 +33,7 @@ export function literalIssues(root: Node, checked: Checked, engine: Engine): Iss
 }
 
 /** Returns the first error in the constants that cel-go precomputes: keys, conversions and regexes. */
-export function constantProblem({ calls }: Checked, engine: Engine): string | undefined {
+export function constantProblem({ calls }: CheckResult, engine: Engine): string | undefined {
   for (const [node, { name, args: [first, second] }] of calls) {
     const key = /^_\[/.test(name) && second?.op === "value" ? second.value : undefined;
     if (key === null || key instanceof Uint8Array) return `invalid qualifier type: types.${key ? "Bytes" : "Null"}`;
@@ -66,11 +66,11 @@ function patternProblem(node: Node | undefined, { patterns }: Engine): string | 
   return typeof pattern === "string" ? problemOf(() => patterns.compile(pattern)) : undefined;
 }
 
-function mixedTypes([first, ...others]: readonly Node[], checked: Checked): Issue[] {
+function mixedTypes([first, ...others]: readonly Node[], checked: CheckResult): Issue[] {
   if (first === undefined) return [];
-  const wanted = checked.typeOf(first);
-  return others.filter((node) => !sameType(wanted, checked.typeOf(node))).map((node) => (
-    { at: node.at, message: `expected type '${nameOf(wanted)}' but found '${nameOf(checked.typeOf(node))}'` }
+  const expectedType = checked.typeOf(first);
+  return others.filter((node) => !sameType(expectedType, checked.typeOf(node))).map((node) => (
+    { at: node.at, message: `expected type '${nameOf(expectedType)}' but found '${nameOf(checked.typeOf(node))}'` }
   ));
 }
 
@@ -92,7 +92,7 @@ const verbs: Readonly<Record<string, readonly [RegExp, string]>> = {
   X: hex,
 };
 
-function formatIssues({ at }: Node, [format, list]: readonly Node[], checked: Checked): Issue[] {
+function formatIssues({ at }: Node, [format, list]: readonly Node[], checked: CheckResult): Issue[] {
   if (format?.op !== "value" || list?.op !== "list") return [];
   const clauses = [...String(format.value).matchAll(/%(?:\.\d*)?(.?)/gs)].filter(([clause]) => clause !== "%%");
   for (const [i, [, verb = ""]] of clauses.entries()) {

@@ -49,8 +49,8 @@ const issuesShownMax = 100;
 const lineShownMax = 16_384;
 
 function report(issues: readonly Issue[], text: string): string {
-  const shown = issues.slice(0, issuesShownMax).sort((a, b) => a.at - b.at);
-  return shown.map(({ at, message }) => {
+  const reportedIssues = issues.slice(0, issuesShownMax).sort((a, b) => a.at - b.at);
+  return reportedIssues.map(({ at, message }) => {
     const lines = text.slice(0, at).split("\n");
     const before = [...lines.at(-1) ?? ""];
     const head = `ERROR: <input>:${lines.length}:${text === "" ? 0 : before.length + 1}: ${message}`;

@@ -2,8 +2,8 @@
  * Estimates the worst-case cost of a well-typed expression. The estimate decides which rules are accepted, so it
  * matches cel-go 0.26 even where that is not a true upper bound.
  */
-import { type Argument, callCost, sortCost, times, unbounded } from "./call_costs.ts";
-import type { Checked, Resolved } from "./check.ts";
+import { type Argument, callCost, saturatingMultiply, sortCost, unbounded } from "./call_costs.ts";
+import type { CheckResult, ResolvedCall } from "./check.ts";
 import { type Loop, loopOf } from "./loops.ts";
 import { type Call, childrenOf, type Node } from "./parse.ts";
 import type { Type } from "./types.ts";
@@ -14,7 +14,7 @@ import type { Type } from "./types.ts";
  */
 export type SizeAt = (path: readonly string[]) => number | undefined;
 
-export function estimateCost(node: Node, checked: Checked, sizeAt: SizeAt): number {
+export function estimateCost(node: Node, checked: CheckResult, sizeAt: SizeAt): number {
   return new Estimator(checked, sizeAt).estimate(node, () => undefined).cost;
 }
 
@@ -50,7 +50,7 @@ interface Estimate {
   readonly entries?: Entries | undefined;
 }
 
-type Sized = Estimate & { readonly size: number };
+type SizedEstimate = Estimate & { readonly size: number };
 type Locals = (name: string) => Estimate | undefined;
 
 const [listCost, mapCost, messageCost] = [10, 30, 40];
@@ -77,7 +77,7 @@ function total(estimates: readonly Estimate[]): number {
   return estimates.reduce((sum, { cost }) => sum + cost, 0);
 }
 
-function largest(estimates: readonly Sized[]): number {
+function largest(estimates: readonly SizedEstimate[]): number {
   return estimates.reduce((max, { size }) => Math.max(max, size), 0);
 }
 
@@ -86,10 +86,10 @@ function union(a: Entries | undefined, b: Entries | undefined): Entries | undefi
 }
 
 class Estimator {
-  readonly #checked: Checked;
+  readonly #checked: CheckResult;
   readonly #sizeAt: SizeAt;
 
-  constructor(checked: Checked, sizeAt: SizeAt) {
+  constructor(checked: CheckResult, sizeAt: SizeAt) {
     this.#checked = checked;
     this.#sizeAt = sizeAt;
   }
@@ -135,12 +135,12 @@ class Estimator {
       (isScalar(this.#checked.typeOf(node)) ? 1 : boundSize);
   }
 
-  #sized(node: Node, locals: Locals): Sized {
+  #sized(node: Node, locals: Locals): SizedEstimate {
     const estimate = this.estimate(node, locals);
     return { ...estimate, size: this.#sizeOf(node, estimate) ?? unbounded };
   }
 
-  #argument(node: Node, locals: Locals): Sized & Argument {
+  #argument(node: Node, locals: Locals): SizedEstimate & Argument {
     const estimate = this.#sized(node, locals);
     const { path } = estimate;
     const itemSize = (path && this.#sizeAt([...path.steps.slice(0, path.length), "@items"])) ?? unbounded;
@@ -148,7 +148,7 @@ class Estimator {
     return { ...estimate, type: this.#checked.typeOf(node), itemSize, constant };
   }
 
-  #call(node: Node, { name, args: nodes, overloads }: Resolved, locals: Locals): Estimate {
+  #call(node: Node, { name, args: nodes, overloads }: ResolvedCall, locals: Locals): Estimate {
     // A method's receiver is estimated last.
     const receiver = name.startsWith("_.") ? nodes[0] : undefined;
     const args = nodes.slice(receiver === undefined ? 0 : 1).map((each) => this.#argument(each, locals));
@@ -158,9 +158,9 @@ class Estimator {
     const cost = total(args);
     if (name === "dyn") return { cost: cost + 1, size: first?.size, entries: first?.entries };
     if (name === "_?_:_") {
-      const cheaper = Math.min(...others.map((branch) => branch.cost));
-      const dearer = cheaper === second?.cost ? third : second;
-      const both = (first?.cost ?? 0) + (dearer?.cost ?? 0);
+      const minBranchCost = Math.min(...others.map((branch) => branch.cost));
+      const costlierBranch = minBranchCost === second?.cost ? third : second;
+      const both = (first?.cost ?? 0) + (costlierBranch?.cost ?? 0);
       return { cost: both, size: largest(others), entries: union(second?.entries, third?.entries) };
     }
     const container = overloads[0]?.params[0]?.name;
@@ -207,19 +207,23 @@ class Estimator {
     const value = () => variable(isList ? "@items" : "@values", range.entries?.value);
     const item = isList && second === undefined ? value() : key();
     const other = second === undefined ? undefined : value();
-    const inside: Locals = (wanted) => wanted === first ? item : wanted === second ? other : locals(wanted);
+    const loopLocals: Locals = (wanted) => wanted === first ? item : wanted === second ? other : locals(wanted);
 
-    const condition = filter === undefined ? 0 : this.estimate(filter, inside).cost;
-    const step = this.#sized(body, inside);
-    const made = name === "filter" ? this.#sized({ op: "id", name: first ?? "", at: 0 }, inside) : step;
+    const condition = filter === undefined ? 0 : this.estimate(filter, loopLocals).cost;
+    const step = this.#sized(body, loopLocals);
+    const itemEstimate = name === "filter" ? this.#sized({ op: "id", name: first ?? "", at: 0 }, loopLocals) : step;
     const count = this.#sizeOf(receiver, range) ?? unbounded;
     const [once = 0, each = 0] = loopCosts[name] ?? [];
-    const cost = range.cost + once + times(count, each + condition + step.cost);
+    const cost = range.cost + once + saturatingMultiply(count, each + condition + step.cost);
     if (name === "sortBy") {
       const sorting = sortCost(count, this.#checked.typeOf(body));
       return { cost: cost + sorting.cost, size: sorting.size };
     }
     if (name === "all" || name.startsWith("exists")) return { cost, size: 1 };
-    return { cost, size: count, entries: name.startsWith("transformMap") ? undefined : { key: 1, value: made.size } };
+    return {
+      cost,
+      size: count,
+      entries: name.startsWith("transformMap") ? undefined : { key: 1, value: itemEstimate.size },
+    };
   }
 }

@@ -19,7 +19,7 @@ import {
   KeyedList,
   Message,
   Optional,
-  present,
+  presentValues,
   Timestamp,
   typeName,
   TypeValue,
@@ -109,7 +109,7 @@ class Evaluation {
   /** Evaluates an item of a literal to one value, or to none for an empty optional after `?`. */
   #item(node: Node, scope: Scope): Value[] {
     if (node.op !== "unary" || node.name !== "?") return [this.run(node, scope)];
-    return present(node.args.map((it) => this.run(it, scope)));
+    return presentValues(node.args.map((it) => this.run(it, scope)));
   }
 
   #bool(node: Node, scope: Scope): boolean {
@@ -307,16 +307,16 @@ function weight(value: Value): number {
 }
 
 function arithmetic(name: string, a: Value, b: Value): Value {
-  if (typeof a === "bigint" && typeof b === "bigint") return inRange(integers(name, a, b));
-  if (a instanceof Uint && b instanceof Uint) return unsigned(integers(name, a.value, b.value));
-  if (typeof a === "number" && typeof b === "number") return doubles(name, a, b);
+  if (typeof a === "bigint" && typeof b === "bigint") return inRange(integerArithmetic(name, a, b));
+  if (a instanceof Uint && b instanceof Uint) return unsigned(integerArithmetic(name, a.value, b.value));
+  if (typeof a === "number" && typeof b === "number") return doubleArithmetic(name, a, b);
   if (name === "+" && typeof a === "string" && typeof b === "string") return a + b;
   if (name === "+" && isList(a) && isList(b)) return a instanceof KeyedList ? a.merge(b) : [...a, ...b];
   if (name === "+" && a instanceof Uint8Array && b instanceof Uint8Array) return new Uint8Array([...a, ...b]);
-  return times(name, a, b);
+  return timeArithmetic(name, a, b);
 }
 
-function integers(name: string, a: bigint, b: bigint): bigint {
+function integerArithmetic(name: string, a: bigint, b: bigint): bigint {
   switch (name) {
     case "+":
       return a + b;
@@ -334,7 +334,7 @@ function integers(name: string, a: bigint, b: bigint): bigint {
   throw new CelError("no such overload");
 }
 
-function doubles(name: string, a: number, b: number): number {
+function doubleArithmetic(name: string, a: number, b: number): number {
   switch (name) {
     case "+":
       return a + b;
@@ -348,7 +348,7 @@ function doubles(name: string, a: number, b: number): number {
   throw new CelError("no such overload");
 }
 
-function times(name: string, a: Value, b: Value): Value {
+function timeArithmetic(name: string, a: Value, b: Value): Value {
   const sign = name === "-" ? -1n : 1n;
   if (name === "+" || name === "-") {
     if (a instanceof Timestamp && b instanceof Duration) return new Timestamp(a.nanos + sign * b.nanos);

@@ -15,8 +15,8 @@ export class Expressions {
   readonly #enginesByOwner = new WeakMap<object, ExpressionEngine>();
 
   async of(owner: object): Promise<ExpressionEngine> {
-    const known = this.#enginesByOwner.get(owner);
-    if (known !== undefined) return known;
+    const cachedEngine = this.#enginesByOwner.get(owner);
+    if (cachedEngine !== undefined) return cachedEngine;
     const engine = withParseCache(await this.engine());
     this.#enginesByOwner.set(owner, engine);
     return engine;

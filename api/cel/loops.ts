@@ -13,12 +13,18 @@ export interface Loop {
 }
 
 const quantifiers = ["all", "exists", "exists_one", "existsOne"];
-const ofOne = ["filter", "map", "sortBy"];
-const ofTwo = ["transformList", "transformMap", "transformMapEntry"];
+const oneVariableMacros = ["filter", "map", "sortBy"];
+const twoVariableMacros = ["transformList", "transformMap", "transformMapEntry"];
 
 /** Parses a method call as a comprehension. Returns undefined if it is not one. */
 export function loopOf(name: string, args: readonly Node[]): Loop | undefined {
-  const count = quantifiers.includes(name) ? args.length - 1 : ofOne.includes(name) ? 1 : ofTwo.includes(name) ? 2 : 0;
+  const count = quantifiers.includes(name)
+    ? args.length - 1
+    : oneVariableMacros.includes(name)
+    ? 1
+    : twoVariableMacros.includes(name)
+    ? 2
+    : 0;
   if (count < 1 || count > 2) return undefined;
   const variables = args.slice(0, count).flatMap((it) => it.op === "id" ? [it.name] : []);
   const [body, filter, surplus] = args.slice(count).reverse();

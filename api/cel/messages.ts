@@ -3,7 +3,7 @@
  * `__message__("Object.spec",{"replicas": 3})`. Strings and comments are left unchanged.
  */
 export function rewriteMessages(text: string): string {
-  return /[A-Za-z_`]\s*\{/.test(text) ? new Rewriting().run(text) : text;
+  return /[A-Za-z_`]\s*\{/.test(text) ? new MessageRewriter().run(text) : text;
 }
 
 export const messageCall = "__message__";
@@ -20,14 +20,14 @@ export const token = new RegExp(
   "g",
 );
 
-class Rewriting {
+class MessageRewriter {
   #out = "";
   readonly #open: ("message" | "other")[] = [];
   /** The dotted name just read, and its start offset in the output. */
   #chain: { readonly start: number; readonly name: string } | null = null;
-  #dotted = false;
+  #afterDot = false;
   /** Whether the next token is a message field name. */
-  #fieldNext = false;
+  #expectsFieldName = false;
 
   run(text: string): string {
     for (const [piece] of text.matchAll(token)) this.#take(piece);
@@ -44,28 +44,28 @@ class Rewriting {
       const { start, name } = this.#chain;
       this.#out = `${this.#out.slice(0, start)}${messageCall}(${JSON.stringify(name)},{`;
       this.#open.push("message");
-      this.#fieldNext = true;
+      this.#expectsFieldName = true;
       this.#chain = null;
       return;
     }
-    this.#dotted = piece === ".";
-    if (!this.#dotted) this.#chain = null;
+    this.#afterDot = piece === ".";
+    if (!this.#afterDot) this.#chain = null;
     if (piece === "(" || piece === "[" || piece === "{") this.#open.push("other");
     const closed = piece === ")" || piece === "]" || piece === "}" ? this.#open.pop() : undefined;
-    this.#fieldNext = piece === "," && this.#open.at(-1) === "message";
+    this.#expectsFieldName = piece === "," && this.#open.at(-1) === "message";
     this.#out += closed === "message" ? "})" : piece;
   }
 
   #name(piece: string): void {
-    if (this.#fieldNext && this.#open.at(-1) === "message") {
+    if (this.#expectsFieldName && this.#open.at(-1) === "message") {
       this.#out += JSON.stringify(piece.replaceAll("`", ""));
-      this.#fieldNext = false;
+      this.#expectsFieldName = false;
       return;
     }
-    if (this.#dotted && this.#chain !== null) this.#chain = { ...this.#chain, name: `${this.#chain.name}.${piece}` };
-    else if (this.#dotted || piece === "in") this.#chain = null;
+    if (this.#afterDot && this.#chain !== null) this.#chain = { ...this.#chain, name: `${this.#chain.name}.${piece}` };
+    else if (this.#afterDot || piece === "in") this.#chain = null;
     else this.#chain = { start: this.#out.length, name: piece };
-    this.#dotted = false;
+    this.#afterDot = false;
     this.#out += piece;
   }
 }

@@ -29,12 +29,18 @@ export type Call = Node & { readonly op: "call" };
 export type Parser = (text: string) => Node;
 
 /** Parser limits for a single expression. */
-const bounds = { maxAstNodes: 10_000, maxDepth: 100, maxListElements: 1000, maxMapEntries: 1000, maxCallArguments: 32 };
+const parserLimits = {
+  maxAstNodes: 10_000,
+  maxDepth: 100,
+  maxListElements: 1000,
+  maxMapEntries: 1000,
+  maxCallArguments: 32,
+};
 
 /** Loads the parser. The import is lazy, so servers that evaluate no CEL never load it. */
 export async function loadParser(): Promise<Parser> {
   const { Environment } = await import("@marcbachmann/cel-js");
-  const environment = new Environment({ enableOptionalTypes: true, limits: bounds });
+  const environment = new Environment({ enableOptionalTypes: true, limits: parserLimits });
   return (text) => {
     const rewritten = rewriteMessages(rewriteLiterals(text));
     let tree: unknown;
@@ -48,7 +54,7 @@ export async function loadParser(): Promise<Parser> {
 }
 
 /** A node from the third-party parser. `input` is the whole expression; `start` and `end` are offsets into it. */
-interface Raw {
+interface RawNode {
   readonly op: string;
   readonly args: unknown;
   readonly input: string;
@@ -56,11 +62,11 @@ interface Raw {
   readonly end: number;
 }
 
-function rawOf(value: unknown): Raw {
+function rawOf(value: unknown): RawNode {
   if (typeof value !== "object" || value === null || !("op" in value) || !("args" in value)) {
     throw new CelError("ERROR: <input>:1:1: Syntax error: unexpected tree");
   }
-  return value as Raw;
+  return value as RawNode;
 }
 
 function listOf(value: unknown): readonly unknown[] {
@@ -74,7 +80,7 @@ function convert(value: unknown): Node {
 
 const beforeOperator = /(?:[\s)]|\/\/.*)*/y;
 
-function offsetOf({ op, args, input, start }: Raw): number {
+function offsetOf({ op, args, input, start }: RawNode): number {
   if (["value", "id", "list", "map", "!_", "-_"].includes(op)) return start;
   if (op === "call") return input.indexOf("(", start);
   beforeOperator.lastIndex = rawOf(listOf(args)[op === "rcall" ? 1 : 0]).end;
@@ -82,7 +88,7 @@ function offsetOf({ op, args, input, start }: Raw): number {
   return op === "rcall" ? input.indexOf("(", beforeOperator.lastIndex) : beforeOperator.lastIndex;
 }
 
-function shapeOf({ op, args }: Raw): Shape {
+function shapeOf({ op, args }: RawNode): Shape {
   const list = listOf(args);
   switch (op) {
     case "value":

@@ -22,9 +22,9 @@ const cacheLimits = { count: 512, length: 1_024 };
 /** Loads the regex engine lazily and returns it with a cache of compiled patterns. */
 export async function loadPatterns(): Promise<Patterns> {
   const { RE2JS } = await import("re2js");
-  const known = new Map<string, ReturnType<typeof RE2JS.compile>>();
+  const cache = new Map<string, ReturnType<typeof RE2JS.compile>>();
   const compiled = (pattern: string) => {
-    let it = known.get(pattern);
+    let it = cache.get(pattern);
     if (it !== undefined) return it;
     try {
       it = RE2JS.compile(pattern);
@@ -32,8 +32,8 @@ export async function loadPatterns(): Promise<Patterns> {
       throw new PatternError(error instanceof Error ? error.message : String(error), { cause: error });
     }
     if (pattern.length > cacheLimits.length) return it;
-    if (known.size >= cacheLimits.count) known.delete(known.keys().next().value ?? "");
-    known.set(pattern, it);
+    if (cache.size >= cacheLimits.count) cache.delete(cache.keys().next().value ?? "");
+    cache.set(pattern, it);
     return it;
   };
   return {

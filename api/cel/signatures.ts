@@ -9,7 +9,7 @@ export interface Overload {
   readonly result: Type;
 }
 
-const ordered = "int|uint|double|bool|duration|timestamp|string|bytes";
+const orderedTypes = "int|uint|double|bool|duration|timestamp|string|bytes";
 
 /**
  * Each row lists function names and then their overloads. Method names start with `_.`, as in the evaluator. `a|b`
@@ -22,7 +22,7 @@ const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["_==_ _!=_", "A A -> bool"],
   [
     "_<_ _<=_ _>_ _>=_",
-    `${ordered} $ -> bool`,
+    `${orderedTypes} $ -> bool`,
     "int uint|double -> bool",
     "uint int|double -> bool",
     "double int|uint -> bool",
@@ -50,7 +50,7 @@ const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["double", "double|int|string|uint -> double"],
   ["duration", "duration|int|string -> duration"],
   ["int", "int|double|duration|string|timestamp|uint -> int"],
-  ["string", `${ordered}|IP|CIDR -> string`],
+  ["string", `${orderedTypes}|IP|CIDR -> string`],
   ["timestamp", "timestamp|int|string -> timestamp"],
   ["uint", "uint|double|int|string -> uint"],
   ["_.getFullYear _.getMonth _.getDayOfYear _.getDayOfMonth", "timestamp -> int", "timestamp string -> int"],
@@ -68,11 +68,11 @@ const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["_.join", "list(string) -> string", "list(string) string -> string"],
   ["_.find", "string string -> string"],
 
-  ["_.isSorted", `list(${ordered}) -> bool`],
-  ["_.min _.max", `list(${ordered}) -> $`],
+  ["_.isSorted", `list(${orderedTypes}) -> bool`],
+  ["_.min _.max", `list(${orderedTypes}) -> $`],
   ["_.sum", "list(int|uint|double|duration) -> $"],
-  ["_.sort", `list(${ordered}) -> list($)`],
-  ["_.@sortByAssociatedKeys", `list(A) list(${ordered}) -> list(A)`],
+  ["_.sort", `list(${orderedTypes}) -> list($)`],
+  ["_.@sortByAssociatedKeys", `list(A) list(${orderedTypes}) -> list(A)`],
   ["_.reverse _.distinct", "list(A) -> list(A)"],
   ["_.slice", "list(A) int int -> list(A)"],
   ["_.flatten", "list(list(A)) -> list(A)", "list(dyn) int -> list(dyn)"],
@@ -156,7 +156,7 @@ function expand(text: string): string[] {
 }
 
 /** Caches each function's overloads, which are parsed on first use. */
-const parsed = new Map<string, readonly Overload[]>();
+const overloadCache = new Map<string, readonly Overload[]>();
 const declared = Map.groupBy(
   table.flatMap(([names, ...texts]) => names.split(" ").map((name) => ({ name, texts }))),
   ({ name }) => name,
@@ -164,9 +164,14 @@ const declared = Map.groupBy(
 
 /** Returns a function's overloads, or undefined if there is no such function. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
-  const rows = parsed.has(name) ? undefined : declared.get(name);
-  if (rows !== undefined) parsed.set(name, rows.flatMap(({ texts }) => texts.flatMap(expand).map(parseOverload)));
-  return parsed.get(name);
+  const rows = overloadCache.has(name) ? undefined : declared.get(name);
+  if (rows !== undefined) {
+    overloadCache.set(
+      name,
+      rows.flatMap(({ texts }) => texts.flatMap(expand).map(parseOverload)),
+    );
+  }
+  return overloadCache.get(name);
 }
 
 /** Returns the functions that an expression can call by name. */

@@ -10,7 +10,7 @@ const notNullable: ReadonlySet<string> = new Set(
 
 /** Tracks the type variables of one expression and their bindings. */
 export class Unifier {
-  readonly #bound = new Map<Type, Type>();
+  readonly #bindings = new Map<Type, Type>();
   /** The bindings that the current attempt has overwritten, so that it can be undone. */
   #trail: [variable: Type, before: Type | undefined][] = [];
 
@@ -21,10 +21,10 @@ export class Unifier {
   /** Unifies each given type with the wanted one. If any pair fails, all new bindings are rolled back. */
   fits(given: readonly Type[], wanted: readonly Type[]): boolean {
     this.#trail = [];
-    if (this.#all(given, wanted)) return true;
+    if (this.#unifyAll(given, wanted)) return true;
     for (const [variable, before] of this.#trail.reverse()) {
-      if (before === undefined) this.#bound.delete(variable);
-      else this.#bound.set(variable, before);
+      if (before === undefined) this.#bindings.delete(variable);
+      else this.#bindings.set(variable, before);
     }
     return false;
   }
@@ -35,13 +35,13 @@ export class Unifier {
     const visit = (each: Type): Type => {
       if (++size > typeSizeMax) throw new CelError("ERROR: <input>:1:1: the expression's type is too complex");
       if (!each.isVariable) return each.params.length === 0 ? each : { ...each, params: each.params.map(visit) };
-      const bound = this.#bound.get(each);
+      const bound = this.#bindings.get(each);
       return bound === undefined ? final ? dyn : each : visit(bound);
     };
     return visit(type);
   }
 
-  #all(given: readonly Type[], wanted: readonly Type[]): boolean {
+  #unifyAll(given: readonly Type[], wanted: readonly Type[]): boolean {
     return given.length === wanted.length && given.every((type, i) => this.#unify(type, wanted[i] ?? dyn));
   }
 
@@ -51,22 +51,22 @@ export class Unifier {
     if (a.isVariable) return this.#bind(a, b);
     if (isDynamic(a) || isDynamic(b) || a === invalidType || b === invalidType) return true;
     if (a.name === "null" || b.name === "null") return !notNullable.has(a.name) && !notNullable.has(b.name);
-    return a.name === b.name && (a.name === "type" || this.#all(a.params, b.params));
+    return a.name === b.name && (a.name === "type" || this.#unifyAll(a.params, b.params));
   }
 
   /** Binds a variable. If it is already bound, the more general of the two types is kept. */
   #bind(variable: Type, type: Type): boolean {
-    const before = this.#bound.get(variable);
+    const before = this.#bindings.get(variable);
     if (before !== undefined && !this.#unify(type, before)) return false;
     const next = before === undefined ? type : moreGeneral(type, before);
     if (this.#occurs(variable, next)) return before !== undefined || this.resolve(next) === variable;
     this.#trail.push([variable, before]);
-    this.#bound.set(variable, next);
+    this.#bindings.set(variable, next);
     return true;
   }
 
   #occurs(variable: Type, type: Type): boolean {
-    const bound = this.#bound.get(type);
+    const bound = this.#bindings.get(type);
     return type === variable || (bound === undefined ? type.params : [bound]).some((it) => this.#occurs(variable, it));
   }
 }

@@ -84,14 +84,14 @@ export class Message {
 }
 
 /** The state of a call chain such as `authorizer.group(...).resource(...).check(...)`. */
-export type Question =
-  | { readonly kind: "authorizer"; readonly ask: Ask; readonly own: AskedResource }
-  | { readonly kind: "path"; readonly ask: Ask; readonly path: string }
-  | { readonly kind: "group"; readonly ask: Ask; readonly group: string }
-  | { readonly kind: "resource"; readonly ask: Ask; readonly of: AskedResource }
+export type AuthorizerQuery =
+  | { readonly kind: "authorizer"; readonly ask: Authorize; readonly own: ResourceAttributes }
+  | { readonly kind: "path"; readonly ask: Authorize; readonly path: string }
+  | { readonly kind: "group"; readonly ask: Authorize; readonly group: string }
+  | { readonly kind: "resource"; readonly ask: Authorize; readonly of: ResourceAttributes }
   | { readonly kind: "decision"; readonly allowed: boolean; readonly reason: string };
 
-export interface AskedResource {
+export interface ResourceAttributes {
   readonly group: string;
   readonly resource: string;
   readonly subresource: string;
@@ -100,15 +100,15 @@ export interface AskedResource {
 }
 
 /** Performs an authorization check. @param account check this ServiceAccount instead of the requesting user */
-export type Ask = (
+export type Authorize = (
   verb: string,
-  about: AskedResource | string,
+  about: ResourceAttributes | string,
   account?: { readonly namespace: string; readonly name: string },
 ) => { readonly allowed: boolean; readonly reason: string };
 
 export class AuthorizerValue {
-  readonly question: Question;
-  constructor(question: Question) {
+  readonly question: AuthorizerQuery;
+  constructor(question: AuthorizerQuery) {
     this.question = question;
   }
 }
@@ -210,11 +210,11 @@ export function typeName(value: Value): string {
   if (value instanceof FormatValue) return "kubernetes.NamedFormat";
   if (value instanceof UrlValue) return "kubernetes.URL";
   if (value instanceof Message) return value.type;
-  if (value instanceof AuthorizerValue) return questionTypes[value.question.kind];
+  if (value instanceof AuthorizerValue) return authorizerTypeNames[value.question.kind];
   return value instanceof IpValue ? "net.IP" : "net.CIDR";
 }
 
-const questionTypes: Readonly<Record<Question["kind"], string>> = {
+const authorizerTypeNames: Readonly<Record<AuthorizerQuery["kind"], string>> = {
   authorizer: "kubernetes.authorization.Authorizer",
   path: "kubernetes.authorization.PathCheck",
   group: "kubernetes.authorization.GroupCheck",
@@ -325,7 +325,7 @@ export function unsigned(value: bigint): Uint {
 }
 
 /** Unwraps the optionals that have a value and drops the empty ones. */
-export function present(optionals: readonly Value[]): Value[] {
+export function presentValues(optionals: readonly Value[]): Value[] {
   return optionals.flatMap((each): Value[] => {
     if (!(each instanceof Optional)) throw new CelError("no such overload");
     return each.value === undefined ? [] : [each.value];

@@ -147,24 +147,24 @@ class SlowParser {
 
   parse(): ParsedJson {
     const value = this.#value("");
-    this.#space();
+    this.#skipWhitespace();
     if (this.#at < this.#text.length) this.#fail("after top-level value");
     return { value, duplicates: this.#duplicates };
   }
 
-  #space(): void {
+  #skipWhitespace(): void {
     while (" \t\r\n".includes(this.#text[this.#at] ?? "x")) this.#at++;
   }
 
   #fail(where: string): never {
     if (this.#at >= this.#text.length) throw new JsonSyntaxError("unexpected end of JSON input");
     const char = String.fromCodePoint(this.#text.codePointAt(this.#at) as number);
-    const shown = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${quote(char).slice(1, -1)}'`;
-    throw new JsonSyntaxError(`invalid character ${shown} ${where}`);
+    const quotedChar = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${quote(char).slice(1, -1)}'`;
+    throw new JsonSyntaxError(`invalid character ${quotedChar} ${where}`);
   }
 
   #value(path: string): unknown {
-    this.#space();
+    this.#skipWhitespace();
     const char = this.#text[this.#at];
     if (char === "{") return this.#object(path);
     if (char === "[") return this.#array(path);
@@ -188,23 +188,23 @@ class SlowParser {
   #object(path: string): Record<string, unknown> {
     this.#enter();
     const object: Record<string, unknown> = {};
-    this.#space();
+    this.#skipWhitespace();
     if (this.#text[this.#at] === "}") {
       this.#at++;
       this.#depth--;
       return object;
     }
     for (;;) {
-      this.#space();
+      this.#skipWhitespace();
       if (this.#text[this.#at] !== '"') this.#fail("looking for beginning of object key string");
       const key = this.#string();
-      this.#space();
+      this.#skipWhitespace();
       if (this.#text[this.#at] !== ":") this.#fail("after object key");
       this.#at++;
       const inner = path === "" ? key : `${path}.${key}`;
-      if (Object.hasOwn(object, key)) this.#repeat(inner);
+      if (Object.hasOwn(object, key)) this.#recordDuplicate(inner);
       setOwn(object, key, this.#value(inner));
-      this.#space();
+      this.#skipWhitespace();
       const char = this.#text[this.#at];
       if (char !== "," && char !== "}") this.#fail("after object key:value pair");
       this.#at++;
@@ -215,7 +215,7 @@ class SlowParser {
     }
   }
 
-  #repeat(path: string): void {
+  #recordDuplicate(path: string): void {
     if (this.#duplicates.length < codecLimits.strictErrorsMax && !this.#duplicates.includes(path)) {
       this.#duplicates.push(path);
     }
@@ -224,7 +224,7 @@ class SlowParser {
   #array(path: string): unknown[] {
     this.#enter();
     const list: unknown[] = [];
-    this.#space();
+    this.#skipWhitespace();
     if (this.#text[this.#at] === "]") {
       this.#at++;
       this.#depth--;
@@ -232,7 +232,7 @@ class SlowParser {
     }
     for (;;) {
       list.push(this.#value(`${path}[${list.length}]`));
-      this.#space();
+      this.#skipWhitespace();
       const char = this.#text[this.#at];
       if (char !== "," && char !== "]") this.#fail("after array element");
       this.#at++;

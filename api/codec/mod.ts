@@ -38,7 +38,7 @@ export interface Decoded<T> {
 }
 
 /** A parsed body that has not been checked against a schema yet. */
-export interface Plain {
+export interface ParsedBody {
   readonly value: unknown;
   readonly strictErrors: readonly string[];
 }
@@ -54,18 +54,18 @@ export function decode<T = KubeObject>(
   options: DecodeOptions,
 ): Decoded<T> {
   const expect = options.expect ?? schemaOf(type).gvks[0];
-  const plain = parseBody(body, contentType, expect?.kind ?? type);
-  return typed<T>(plain, type, expect, options.fieldValidation);
+  const parsedBody = parseBody(body, contentType, expect?.kind ?? type);
+  return toTypedObject<T>(parsedBody, type, expect, options.fieldValidation);
 }
 
 /** Like {@linkcode decode}, for an already parsed value such as a patch result. @throws ApiError 400 */
 export function decodeValue<T = KubeObject>(value: unknown, type: string, options: DecodeOptions): Decoded<T> {
   const expect = options.expect ?? schemaOf(type).gvks[0];
-  return typed<T>({ value, strictErrors: [] }, type, expect, options.fieldValidation);
+  return toTypedObject<T>({ value, strictErrors: [] }, type, expect, options.fieldValidation);
 }
 
 /** Parses a body without a schema, for custom resources. @param kind used in errors @throws ApiError 400, 415 */
-export function parseRequest(body: Uint8Array, contentType: string, kind: string): Plain {
+export function parseRequest(body: Uint8Array, contentType: string, kind: string): ParsedBody {
   return parseBody(body, contentType, kind);
 }
 
@@ -80,7 +80,7 @@ export function encode(value: unknown, mediaType: string): Uint8Array {
   }
 }
 
-function parseBody(body: Uint8Array, contentType: string, kind: string): Plain {
+function parseBody(body: Uint8Array, contentType: string, kind: string): ParsedBody {
   // Without a Content-Type the body is taken for JSON, as upstream does.
   const media = (contentType.split(";")[0] as string).trim().toLowerCase() || mediaTypes.json;
   try {
@@ -126,15 +126,15 @@ function summarize(body: Uint8Array): string {
   return [...start].map((byte) => byte.toString(16).padStart(2, "0")).join("") + more;
 }
 
-function typed<T>(
-  plain: Plain,
+function toTypedObject<T>(
+  plain: ParsedBody,
   type: string,
   expect: GroupVersionKind | undefined,
   fieldValidation: FieldValidation,
 ): Decoded<T> {
   const value = plain.value ?? {};
-  const given = headOf(value);
-  if (expect !== undefined) checkHead(given, expect);
+  const given = typeMetaOf(value);
+  if (expect !== undefined) checkTypeMeta(given, expect);
   let result: TypedObject;
   try {
     result = decodeTyped(value, type);
@@ -161,12 +161,12 @@ function warningsOf(strictError: string): string[] {
   return strictError.startsWith("yaml: unmarshal errors:") ? strictError.split("\n  ").slice(1) : [strictError];
 }
 
-interface Head {
+interface TypeMeta {
   readonly apiVersion: string;
   readonly kind: string;
 }
 
-function headOf(value: unknown): Head {
+function typeMetaOf(value: unknown): TypeMeta {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return { apiVersion: "", kind: "" };
   const { apiVersion, kind } = value as { apiVersion?: unknown; kind?: unknown };
   return {
@@ -175,7 +175,7 @@ function headOf(value: unknown): Head {
   };
 }
 
-function checkHead(given: Head, expect: GroupVersionKind): void {
+function checkTypeMeta(given: TypeMeta, expect: GroupVersionKind): void {
   const apiVersion = expect.group === "" ? expect.version : `${expect.group}/${expect.version}`;
   if (given.apiVersion !== "" && given.apiVersion !== apiVersion) {
     throw badRequest(
@@ -187,7 +187,7 @@ function checkHead(given: Head, expect: GroupVersionKind): void {
   }
 }
 
-function cannotHandle(given: Head, expect: GroupVersionKind | undefined, why: string): Error {
+function cannotHandle(given: TypeMeta, expect: GroupVersionKind | undefined, why: string): Error {
   const kind = expect?.kind ?? (given.kind || "object");
   const version = expect?.version ?? given.apiVersion;
   return badRequest(`${given.kind || kind} in version ${quote(version)} cannot be handled as a ${kind}: ${why}`);

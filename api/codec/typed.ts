@@ -23,7 +23,7 @@ export interface TypedObject {
 /** This type keeps an empty `policies` list: an absent one is defaulted, but an empty one is rejected. */
 const scalingRules = "io.k8s.api.autoscaling.v2.HPAScalingRules";
 
-interface Walk {
+interface DecodeState {
   readonly unknownFields: string[];
   /** The current path without indexes and map keys, as shown in Go's type errors. */
   readonly fields: string[];
@@ -37,12 +37,12 @@ interface Walk {
 /** @param type full type name @throws TypeMismatchError */
 export function decodeTyped(value: unknown, type: string): TypedObject {
   const schema = schemaOf(type);
-  const walk: Walk = { unknownFields: [], fields: [], places: [], struct: "", depth: 0 };
+  const walk: DecodeState = { unknownFields: [], fields: [], places: [], struct: "", depth: 0 };
   if (!isRecord(value)) throw mismatch(walk, value, { kind: "ref", type });
   return { object: decodeStruct(value, schema, walk), unknownFields: walk.unknownFields };
 }
 
-function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: Walk): Record<string, unknown> {
+function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: DecodeState): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   const outer = walk.struct;
   walk.struct = schema.name.slice(schema.name.lastIndexOf(".") + 1);
@@ -50,7 +50,7 @@ function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: 
     const field = schema.fields.get(key);
     if (field === undefined) {
       if (walk.unknownFields.length < codecLimits.strictErrorsMax) {
-        walk.unknownFields.push(`unknown field ${quote(placeText(walk.places, key))}`);
+        walk.unknownFields.push(`unknown field ${quote(pathText(walk.places, key))}`);
       }
       continue;
     }
@@ -68,7 +68,7 @@ function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: 
   return object;
 }
 
-function placeText(places: readonly string[], last: string): string {
+function pathText(places: readonly string[], last: string): string {
   let text = "";
   for (const place of [...places, last]) text += place.startsWith("[") || text === "" ? place : `.${place}`;
   return text;
@@ -80,7 +80,7 @@ function isEmptyCollection(value: unknown, type: FieldType): boolean {
   return type.kind === "map" && isRecord(value) && Object.keys(value).length === 0;
 }
 
-function decodeValue(value: unknown, type: FieldType, walk: Walk): unknown {
+function decodeValue(value: unknown, type: FieldType, walk: DecodeState): unknown {
   switch (type.kind) {
     case "string":
       if (typeof value !== "string") throw mismatch(walk, value, type);
@@ -123,7 +123,7 @@ function decodeValue(value: unknown, type: FieldType, walk: Walk): unknown {
   }
 }
 
-function decodeList(value: unknown, type: FieldType & { kind: "list" }, walk: Walk): unknown[] {
+function decodeList(value: unknown, type: FieldType & { kind: "list" }, walk: DecodeState): unknown[] {
   if (!Array.isArray(value)) throw mismatch(walk, value, type);
   const list: unknown[] = [];
   for (const [i, item] of value.entries()) {
@@ -134,7 +134,7 @@ function decodeList(value: unknown, type: FieldType & { kind: "list" }, walk: Wa
   return list;
 }
 
-function decodeMap(value: unknown, type: FieldType & { kind: "map" }, walk: Walk): Record<string, unknown> {
+function decodeMap(value: unknown, type: FieldType & { kind: "map" }, walk: DecodeState): Record<string, unknown> {
   if (!isRecord(value)) throw mismatch(walk, value, type);
   const object: Record<string, unknown> = {};
   for (const key of Object.keys(value)) {
@@ -171,7 +171,7 @@ function zeroValue(type: FieldType): unknown {
   }
 }
 
-function integer(value: unknown, max: number, type: FieldType, walk: Walk): number {
+function integer(value: unknown, max: number, type: FieldType, walk: DecodeState): number {
   if (typeof value !== "number" && typeof value !== "bigint") throw mismatch(walk, value, type);
   // Reject integers beyond 2^53 - 1 even though Go's int64 holds them, rather than silently rounding them.
   if (typeof value === "bigint" || !Number.isInteger(value) || value > max || value < -max - 1) {
@@ -180,7 +180,7 @@ function integer(value: unknown, max: number, type: FieldType, walk: Walk): numb
   return value === 0 ? 0 : value;
 }
 
-function base64(value: unknown, type: FieldType, walk: Walk): string {
+function base64(value: unknown, type: FieldType, walk: DecodeState): string {
   if (typeof value !== "string") throw mismatch(walk, value, type);
   const text = value.replace(/[\r\n]/g, "");
   const bad = /[^A-Za-z0-9+/=]/.exec(text)?.index ?? -1;
@@ -190,7 +190,7 @@ function base64(value: unknown, type: FieldType, walk: Walk): string {
   return text;
 }
 
-function time(value: unknown, kind: "time" | "microtime", walk: Walk): string {
+function time(value: unknown, kind: "time" | "microtime", walk: DecodeState): string {
   if (typeof value !== "string") throw mismatch(walk, value, { kind: "string" });
   const parsed = parseTimeExact(value);
   if (parsed === undefined) {
@@ -202,7 +202,7 @@ function time(value: unknown, kind: "time" | "microtime", walk: Walk): string {
   return kind === "time" ? formatTime(parsed.unixMs) : formatMicroTime(parsed.unixMs, parsed.micros);
 }
 
-function quantity(value: unknown, walk: Walk): string {
+function quantity(value: unknown, walk: DecodeState): string {
   if (typeof value !== "string" && typeof value !== "number" && typeof value !== "bigint") {
     // Upstream passes the raw text to the quantity parser, so the error is a quantity format error.
     if (typeof value === "boolean") throw new TypeMismatchError(quantityText("true"));
@@ -225,7 +225,7 @@ function quantityText(text: string): string {
 }
 
 /** Deep-copies arbitrary JSON, so that changes to the decoded object do not affect the caller's input. */
-function opaque(value: unknown, walk: Walk): unknown {
+function opaque(value: unknown, walk: DecodeState): unknown {
   if (typeof value === "bigint") throw mismatch(walk, value, { kind: "int64" }, `number ${value}`);
   if (typeof value !== "object" || value === null) return value;
   if (++walk.depth > codecLimits.depthMax) throw new TypeMismatchError("json: exceeded max depth");
@@ -257,7 +257,7 @@ export function kindOf(value: unknown): string {
   }
 }
 
-function mismatch(walk: Walk, value: unknown, type: FieldType, shown = kindOf(value)): TypeMismatchError {
+function mismatch(walk: DecodeState, value: unknown, type: FieldType, shown = kindOf(value)): TypeMismatchError {
   const where = walk.fields.length === 0 ? "Go value" : `Go struct field ${walk.struct}.${walk.fields.join(".")}`;
   return new TypeMismatchError(`json: cannot unmarshal ${shown} into ${where} of type ${goType(type)}`);
 }

@@ -12,7 +12,14 @@ import type {
 import { dig, equalJson, items, type Json, record, text } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { clusterRoleBindings, clusterRoles, roleBindings, roles } from "../resources.ts";
-import { eachItem, optionalOneOf, requiredAt, requiredFields, subdomainAt, unset } from "../rules/common.ts";
+import {
+  eachItem,
+  optionalOneOf,
+  requiredFields,
+  unset,
+  validateDnsSubdomain,
+  validateRequired,
+} from "../rules/common.ts";
 import { pathSegmentAt, pathSegmentName, type SchemaRuleOptions } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
@@ -73,7 +80,7 @@ function bindingRules(kinds: readonly string[]): SchemaRuleOptions<ClusterRoleBi
       return [
         ...optionalOneOf(roleRef.apiGroup, "roleRef.apiGroup", [rbacGroup]),
         ...optionalOneOf(roleRef.kind, "roleRef.kind", kinds),
-        ...requiredAt(roleRef.name, "roleRef.name", pathSegmentAt),
+        ...validateRequired(roleRef.name, "roleRef.name", pathSegmentAt),
         ...eachItem(subjects, "subjects", (subject, at) => [
           ...requiredFields(subject, at, "name"),
           ...validateSubject(subject, kinds.includes("Role"), at),
@@ -83,8 +90,8 @@ function bindingRules(kinds: readonly string[]): SchemaRuleOptions<ClusterRoleBi
     checkUpdate({ roleRef }, old) {
       if (equalJson(roleRef, old.roleRef)) return [];
       // Upstream prints its internal type, whose fields have no JSON names.
-      const shown = { APIGroup: roleRef.apiGroup, Kind: roleRef.kind, Name: roleRef.name };
-      return [invalid("roleRef", shown, "cannot change roleRef")];
+      const printedRoleRef = { APIGroup: roleRef.apiGroup, Kind: roleRef.kind, Name: roleRef.name };
+      return [invalid("roleRef", printedRoleRef, "cannot change roleRef")];
     },
   };
 }
@@ -123,7 +130,7 @@ function validateAggregation({ clusterRoleSelectors: selectors }: AggregationRul
 function validateSubject(subject: RbacV1Subject, namespaced: boolean, path: string): FieldError[] {
   switch (subject.kind) {
     case "ServiceAccount": {
-      const errors = unset(subject.name) ? [] : subdomainAt(subject.name, `${path}.name`);
+      const errors = unset(subject.name) ? [] : validateDnsSubdomain(subject.name, `${path}.name`);
       if (!namespaced && unset(subject.namespace)) errors.push(required(`${path}.namespace`));
       if (!unset(subject.apiGroup)) errors.push(notSupported(`${path}.apiGroup`, subject.apiGroup, [""]));
       return errors;

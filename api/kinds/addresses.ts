@@ -5,7 +5,7 @@ import type { IPAddress, ParentReference, ServiceCIDR } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
 import { dig, record, text, texts } from "../json_value.ts";
 import { ipAddresses, serviceCidrs } from "../resources.ts";
-import { eachItem, ifSet, requiredAt, subdomainAt } from "../rules/common.ts";
+import { eachItem, ifSet, validateDnsSubdomain, validateRequired } from "../rules/common.ts";
 import { canonicalCidrAt, ipProblems, repeatsFamily } from "../rules/ip_fields.ts";
 import { immutable } from "../rules/meta.ts";
 import { pathSegmentAt } from "../rules/schema_rules.ts";
@@ -60,9 +60,9 @@ function ipAddressName(name: string): string[] {
 function validateParent(parent: ParentReference | undefined, path: string): FieldError[] {
   if (parent === undefined) return [required(path)];
   return [
-    ...ifSet(parent.group, `${path}.group`, subdomainAt),
-    ...requiredAt(parent.resource, `${path}.resource`, pathSegmentAt),
-    ...requiredAt(parent.name, `${path}.name`, pathSegmentAt),
+    ...ifSet(parent.group, `${path}.group`, validateDnsSubdomain),
+    ...validateRequired(parent.resource, `${path}.resource`, pathSegmentAt),
+    ...validateRequired(parent.name, `${path}.name`, pathSegmentAt),
     ...ifSet(parent.namespace, `${path}.namespace`, pathSegmentAt),
   ];
 }

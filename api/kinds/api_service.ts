@@ -4,7 +4,7 @@ import type { APIService } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
 import { dns1035Label, portNumber } from "../names.ts";
 import { apiServices } from "../resources.ts";
-import { each, eachItem, optionalOneOf, subdomainAt, unset } from "../rules/common.ts";
+import { each, eachItem, optionalOneOf, unset, validateDnsSubdomain } from "../rules/common.ts";
 import { pathSegmentName } from "../rules/schema_rules.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
@@ -70,16 +70,16 @@ export const apiService = defineKind<APIService>(apiServices, {
 function apiServiceErrors({ metadata, spec }: APIService): FieldError[] {
   const errors: FieldError[] = [];
   const { group = "", version = "", service } = spec ?? {};
-  const wanted = `${version}.${group}`;
+  const expectedName = `${version}.${group}`;
   for (const field of ["generateName", "name"] as const) {
     const name = metadata?.[field];
-    if (unset(name) || name === wanted || pathSegmentName(name).length > 0) continue;
-    errors.push(invalid(`metadata.${field}`, name, `must be \`spec.version+"."+spec.group\`: "${wanted}"`));
+    if (unset(name) || name === expectedName || pathSegmentName(name).length > 0) continue;
+    errors.push(invalid(`metadata.${field}`, name, `must be \`spec.version+"."+spec.group\`: "${expectedName}"`));
   }
   if (group === "") {
     const text = "only v1 may have an empty group and it better be legacy kube";
     if (version !== "v1") errors.push(required("spec.group", text));
-  } else errors.push(...subdomainAt(group, "spec.group"));
+  } else errors.push(...validateDnsSubdomain(group, "spec.group"));
   errors.push(...each(dns1035Label(version), "spec.version", version));
   for (const [field, max] of [["groupPriorityMinimum", 20_000], ["versionPriority", 1000]] as const) {
     const value = spec?.[field] ?? 0;
@@ -103,8 +103,10 @@ function apiServiceErrors({ metadata, spec }: APIService): FieldError[] {
     if (unset(service[field])) errors.push(required(`spec.service.${field}`));
   }
   const port = service.port ?? 443;
-  const wrong = portNumber(port);
-  if (wrong.length > 0) errors.push(invalid("spec.service.port", port, `port is not valid: ${wrong.join(",")}`));
+  const portProblems = portNumber(port);
+  if (portProblems.length > 0) {
+    errors.push(invalid("spec.service.port", port, `port is not valid: ${portProblems.join(",")}`));
+  }
   if (insecure && bundle !== "") {
     errors.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
   }

@@ -78,7 +78,7 @@ function validateConfigMap(config: ConfigMap): FieldError[] {
   return errors;
 }
 
-interface Sealable {
+interface ConfigMapOrSecret {
   immutable?: boolean;
   data?: Record<string, string>;
   binaryData?: Record<string, string>;
@@ -86,8 +86,8 @@ interface Sealable {
 
 /** Rejects changes to the data or the `immutable` flag of an immutable object. */
 function validateImmutableData(
-  next: Sealable,
-  old: Sealable,
+  next: ConfigMapOrSecret,
+  old: ConfigMapOrSecret,
   fields: readonly ("data" | "binaryData")[],
 ): FieldError[] {
   if (old.immutable !== true) return [];

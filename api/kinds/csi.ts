@@ -2,7 +2,7 @@
 import type { CSIDriver, CSINode, CSIStorageCapacity, VolumeAttachment } from "../gen/types.ts";
 import { dig, equalJson, items, record, text, texts } from "../json_value.ts";
 import { csiDrivers, csiNodes, csiStorageCapacities, volumeAttachments } from "../resources.ts";
-import { countGeneration, specOf } from "../rules/generic.ts";
+import { bumpGeneration, specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
 import {
   validateAttachment,
@@ -13,7 +13,7 @@ import {
   validateDriver,
 } from "../rules/storage.ts";
 import { defaultSources } from "../rules/volume_sources.ts";
-import { age, firstFew, nameOf } from "../table/cells.ts";
+import { age, nameOf, truncatedList } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { nodeLabelSelectorWarnings } from "../warnings/node_labels.ts";
 import { defineKind } from "./kind.ts";
@@ -24,7 +24,7 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
   example: { spec: {} },
   rules: {
     anyGenerateName: true,
-    prepareForUpdate: (next, old) => equalJson(next.spec, old.spec) ? undefined : countGeneration(next, old, "spec"),
+    prepareForUpdate: (next, old) => equalJson(next.spec, old.spec) ? undefined : bumpGeneration(next, old, "spec"),
     setDefaults(object) {
       const spec = specOf(object);
       spec.attachRequired ??= true;
@@ -61,7 +61,7 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
         spec["attachRequired"] !== false,
         spec["podInfoOnMount"] === true,
         spec["storageCapacity"] === true,
-        firstFew(audiences, audiences.length),
+        truncatedList(audiences, audiences.length),
         spec["requiresRepublish"] === true,
         texts(spec["volumeLifecycleModes"]).join(",") || "<none>",
         age(it, now),

@@ -37,9 +37,9 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
       }
     },
     check({ metadata = {}, spec }, old) {
-      const wanted = `${spec.names.plural}.${spec.group}`;
+      const expectedName = `${spec.names.plural}.${spec.group}`;
       return (["generateName", "name"] as const)
-        .filter((field) => old === undefined && !unset(metadata[field]) && metadata[field] !== wanted)
+        .filter((field) => old === undefined && !unset(metadata[field]) && metadata[field] !== expectedName)
         .map((field) => invalid(`metadata.${field}`, metadata[field], 'must be spec.names.plural+"."+spec.group'));
     },
     prepareForCreate(object) {

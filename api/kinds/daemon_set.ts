@@ -13,7 +13,7 @@ import {
   isEmptySelector,
   isUsable,
   isZero,
-  type Selected,
+  type SelectorAndTemplate,
   validateCollisions,
   validateMatch,
   validateTemplate,
@@ -51,7 +51,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
     },
     check(object) {
       const spec = object.spec;
-      const { selector, template }: Selected = spec ?? {};
+      const { selector, template }: SelectorAndTemplate = spec ?? {};
       const isEmpty = selector !== undefined && isEmptySelector(selector);
       return [
         // A missing selector is reported only as a mismatch with the template's labels.

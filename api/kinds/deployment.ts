@@ -3,7 +3,7 @@ import type { Deployment, DeploymentSpec, DeploymentStrategy } from "../gen/type
 import { dig, equalJson, numberOrZero, record } from "../json_value.ts";
 import { deployments } from "../resources.ts";
 import { countOrPercentage, nonNegative, nonNegativeOrPercent, unset } from "../rules/common.ts";
-import { countGeneration, fieldsOf, firstGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
+import { bumpGeneration, fieldsOf, initGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
 import { immutable, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
 import { isZero, validateCollisions, validateCounts, validateSelected } from "../rules/workloads.ts";
@@ -32,11 +32,11 @@ export const deployment = defineKind<Deployment>(deployments, {
     },
     prepareForCreate(object) {
       fieldsOf(object).status = {};
-      firstGeneration(object);
+      initGeneration(object);
     },
     prepareForUpdate(next, old) {
       keepField(next, old, "status");
-      countGeneration(next, old, "spec");
+      bumpGeneration(next, old, "spec");
       // Annotations are copied to ReplicaSets, so changing them also increments the generation.
       const changed = !equalJson(next.metadata?.annotations, old.metadata?.annotations);
       if (changed) next.metadata = { ...next.metadata, generation: (old.metadata?.generation ?? 0) + 1 };

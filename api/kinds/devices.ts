@@ -70,8 +70,8 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
     anyGenerateName: true,
     check: validateResourceSlice,
     checkUpdate: validateSliceUpdate,
-    prepareForCreate: dateTaints,
-    prepareForUpdate: (next, _, context) => dateTaints(next, context),
+    prepareForCreate: timestampTaints,
+    prepareForUpdate: (next, _, context) => timestampTaints(next, context),
   },
   printer: {
     columns: columns("Name", "Node", "Driver", "Pool", "Age"),
@@ -88,6 +88,6 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
 });
 
 /** Defaults each device taint's `timeAdded`, from which `tolerationSeconds` is counted. */
-function dateTaints({ spec }: ResourceSlice, { now }: RuleContext): void {
+function timestampTaints({ spec }: ResourceSlice, { now }: RuleContext): void {
   for (const taint of (spec?.devices ?? []).flatMap(({ taints }) => taints ?? [])) taint.timeAdded ??= formatTime(now);
 }

@@ -3,8 +3,8 @@ import type { Endpoints, EndpointSlice } from "../gen/types.ts";
 import { equalJson, items, type Json, numberOrZero, record, text, texts } from "../json_value.ts";
 import { endpoints, endpointSlices } from "../resources.ts";
 import { validateEndpoints, validateSlice } from "../rules/endpoints.ts";
-import { spellingWarnings } from "../rules/ip_fields.ts";
-import { age, firstFew, nameOf } from "../table/cells.ts";
+import { nonCanonicalWarnings } from "../rules/ip_fields.ts";
+import { age, nameOf, truncatedList } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
@@ -15,7 +15,7 @@ export const endpointsKind = defineKind<Endpoints>(endpoints, {
   warnings: ({ subsets = [] }) =>
     subsets.flatMap((subset, i) =>
       (["addresses", "notReadyAddresses"] as const).flatMap((list) =>
-        subset[list]?.flatMap(({ ip }, j) => spellingWarnings(ip, `subsets[${i}].${list}[${j}].ip`)) ?? []
+        subset[list]?.flatMap(({ ip }, j) => nonCanonicalWarnings(ip, `subsets[${i}].${list}[${j}].ip`)) ?? []
       )
     ),
   rules: {
@@ -39,7 +39,7 @@ export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
     addressType === "FQDN"
       ? old === null ? ["spec.addressType: FQDN endpoints are deprecated"] : []
       : endpoints.flatMap(({ addresses }, i) =>
-        addresses.flatMap((ip, j) => spellingWarnings(ip, `endpoints[${i}].addresses[${j}]`))
+        addresses.flatMap((ip, j) => nonCanonicalWarnings(ip, `endpoints[${i}].addresses[${j}]`))
       ),
   rules: {
     generationOf: ["addressType", "endpoints", "ports"],
@@ -69,8 +69,8 @@ export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
     cells: (it, now) => [
       nameOf(it),
       text(it["addressType"]),
-      firstFew(items(it["ports"]).map(record).map((port) => String(port["port"] ?? port["name"] ?? "*")), 3),
-      firstFew(items(it["endpoints"]).flatMap((endpoint) => texts(record(endpoint)["addresses"])), 3),
+      truncatedList(items(it["ports"]).map(record).map((port) => String(port["port"] ?? port["name"] ?? "*")), 3),
+      truncatedList(items(it["endpoints"]).flatMap((endpoint) => texts(record(endpoint)["addresses"])), 3),
       age(it, now),
     ],
   },
@@ -84,7 +84,7 @@ function endpointList(subsets: readonly Json[]): string {
     const ports = items(subset["ports"]).map((port) => numberOrZero(record(port)["port"]));
     return ports.length === 0 ? ips : ports.flatMap((port) => ips.map((ip) => `${ip}:${port}`));
   });
-  return all.length === 0 ? "" : firstFew(all, 3);
+  return all.length === 0 ? "" : truncatedList(all, 3);
 }
 
 /** Clears `deprecatedTopology`, a field of a removed API version, unless the endpoints are unchanged. */

@@ -63,14 +63,14 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
       const queuing = dig(spec, "limited", "limitResponse", "queuing");
       const shares = dig(spec, "limited", "nominalConcurrencyShares") ??
         dig(spec, "exempt", "nominalConcurrencyShares");
-      const shown = (value: unknown) => typeof value === "number" ? value : "<none>";
+      const formatCell = (value: unknown) => typeof value === "number" ? value : "<none>";
       return [
         nameOf(it),
         text(spec["type"]),
-        shown(shares),
-        shown(dig(queuing, "queues")),
-        shown(dig(queuing, "handSize")),
-        shown(dig(queuing, "queueLengthLimit")),
+        formatCell(shares),
+        formatCell(dig(queuing, "queues")),
+        formatCell(dig(queuing, "handSize")),
+        formatCell(dig(queuing, "queueLengthLimit")),
         age(it, now),
       ];
     },

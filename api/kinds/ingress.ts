@@ -11,7 +11,7 @@ import {
   validateIngressClass,
 } from "../rules/ingress.ts";
 import { immutable } from "../rules/meta.ts";
-import { age, firstFew, nameOf, orElse } from "../table/cells.ts";
+import { age, nameOf, orElse, truncatedList } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
@@ -38,7 +38,7 @@ export const ingress = defineKind<Ingress>(ingresses, {
       return [
         nameOf(it),
         orElse(spec["ingressClassName"], "<none>"),
-        firstFew(hosts, 3, "*"),
+        truncatedList(hosts, 3, "*"),
         [...new Set(addresses)].sort().join(","),
         items(spec["tls"]).length > 0 ? "80, 443" : "80",
         age(it, now),

@@ -4,10 +4,10 @@ import { type FieldError, invalid, notSupported, required } from "../field_error
 import type { CronJob, Job, JobSpec } from "../gen/types.ts";
 import { dig, items, type Json, numberOrZero, record, text } from "../json_value.ts";
 import { cronJobs, jobs } from "../resources.ts";
-import { nonNegative, oneOf, requiredAt, unset } from "../rules/common.ts";
+import { nonNegative, oneOf, unset, validateRequired } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { defaultJobTemplate, jobRules } from "../rules/job.ts";
-import { manyAtOnce, manyCompletions, validateJobSpec } from "../rules/job_spec.ts";
+import { completionsSoftLimit, manyAtOnce, validateJobSpec } from "../rules/job_spec.ts";
 import { age, nameOf, orElse, templateCells, templateColumns } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { humanDuration, since } from "../table/duration.ts";
@@ -67,7 +67,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       if (old === undefined && name.length > cronNameMax) {
         errors.push(invalid("metadata.name", name, `must be no more than ${cronNameMax} characters`));
       }
-      errors.push(...requiredAt(spec.schedule, "spec.schedule", validateSchedule));
+      errors.push(...validateRequired(spec.schedule, "spec.schedule", validateSchedule));
       errors.push(...validateTimeZone(spec.timeZone));
       errors.push(...nonNegative(spec.startingDeadlineSeconds, "spec.startingDeadlineSeconds"));
       errors.push(...oneOf(spec.concurrencyPolicy, "spec.concurrencyPolicy", ["Allow", "Forbid", "Replace"]));
@@ -161,7 +161,7 @@ function duration(job: Json, now: number): string {
 
 function jobWarnings(spec: JobSpec | undefined, path: string): string[] {
   const { completionMode, completions = 0, parallelism = 0 } = spec ?? {};
-  const isHuge = completionMode === "Indexed" && completions > manyCompletions && parallelism > manyAtOnce;
+  const isHuge = completionMode === "Indexed" && completions > completionsSoftLimit && parallelism > manyAtOnce;
   return [
     ...(isHuge
       ? [

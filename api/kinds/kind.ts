@@ -33,11 +33,11 @@ export interface Kind {
   /** Where kube-apiserver keeps the objects in etcd: `/registry/pods/`. */
   readonly prefix: string;
   /** Set if the objects are stored as another kind. */
-  readonly storedAs?: OtherFace;
+  readonly storedAs?: AlternateVersion;
 }
 
 /** Converts to and from the kind under which objects are stored. Neither function modifies its argument. */
-export interface OtherFace {
+export interface AlternateVersion {
   readonly kind: Kind;
   read(stored: KubeObject): KubeObject;
   write(served: KubeObject): KubeObject;
@@ -60,7 +60,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly warnings?: (next: T, old: T | null) => readonly string[];
   /** The key prefix below `/registry/`, if it differs from the resource name. */
   readonly storedUnder?: string;
-  readonly storedAs?: OtherFace;
+  readonly storedAs?: AlternateVersion;
 }
 
 export function defineKind<T extends KubeObject>(info: ResourceInfo, definition: KindDefinition<T> = {}): Kind {
@@ -91,7 +91,7 @@ const plainPrinter: Printer = {
 };
 
 /** Returns a printer that converts each object to its stored kind and uses that kind's printer. */
-function printerViaStoredKind({ kind, write }: OtherFace): Printer {
+function printerViaStoredKind({ kind, write }: AlternateVersion): Printer {
   const { columns, cells } = kind.printer;
   return { columns, cells: (it, now) => cells({ ...write(it) }, now) };
 }

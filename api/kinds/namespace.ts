@@ -2,7 +2,7 @@ import { type FieldError, invalid } from "../field_errors.ts";
 import type { Namespace } from "../gen/types.ts";
 import { dig, text } from "../json_value.ts";
 import { namespaces } from "../resources.ts";
-import { eachItem, qualifiedAt } from "../rules/common.ts";
+import { eachItem, validateQualifiedName } from "../rules/common.ts";
 import { keepField, metadataRules } from "../rules/generic.ts";
 import { nameRules, validateFinalizerDomain, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { age, nameOf } from "../table/cells.ts";
@@ -62,7 +62,7 @@ function labelWithName(object: Namespace): void {
 }
 
 function validateFinalizer(name: string, path: string): FieldError[] {
-  return [...qualifiedAt(name, path), ...validateFinalizerDomain(name, path)];
+  return [...validateQualifiedName(name, path), ...validateFinalizerDomain(name, path)];
 }
 
 function validatePhase(namespace: Namespace): FieldError[] {

@@ -4,9 +4,9 @@ import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } fro
 import { dig } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { networkPolicies } from "../resources.ts";
-import { eachItem, optionalOneOf, portNumberOrName, requiredAt } from "../rules/common.ts";
+import { eachItem, optionalOneOf, portNumberOrName, validateRequired } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
-import { cidrAt } from "../rules/ip_fields.ts";
+import { validateCidrField } from "../rules/ip_fields.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -30,12 +30,12 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
       return [
         ...validateLabelSelector(podSelector, "spec.podSelector"),
         ...eachItem(ingress, "spec.ingress", ({ ports, from }, at) => [
-          ...eachItem(ports, `${at}.ports`, portAt),
-          ...eachItem(from, `${at}.from`, peerAt),
+          ...eachItem(ports, `${at}.ports`, validatePort),
+          ...eachItem(from, `${at}.from`, validatePeer),
         ]),
         ...eachItem(egress, "spec.egress", ({ ports, to }, at) => [
-          ...eachItem(ports, `${at}.ports`, portAt),
-          ...eachItem(to, `${at}.to`, peerAt),
+          ...eachItem(ports, `${at}.ports`, validatePort),
+          ...eachItem(to, `${at}.to`, validatePeer),
         ]),
         ...(policyTypes.length > 2
           ? [invalid("spec.policyTypes", policyTypes, "may not specify more than two policyTypes")]
@@ -49,7 +49,7 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
   },
 });
 
-function portAt({ protocol, port, endPort }: NetworkPolicyPort, at: string): FieldError[] {
+function validatePort({ protocol, port, endPort }: NetworkPolicyPort, at: string): FieldError[] {
   const errors = optionalOneOf(protocol, `${at}.protocol`, ["TCP", "UDP", "SCTP"]);
   if (port !== undefined) errors.push(...portNumberOrName(port, `${at}.port`));
   if (endPort === undefined) return errors;
@@ -62,24 +62,28 @@ function portAt({ protocol, port, endPort }: NetworkPolicyPort, at: string): Fie
   return [...errors, ...portNumberOrName(endPort, `${at}.endPort`)];
 }
 
-function peerAt({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer, at: string): FieldError[] {
-  const selects = podSelector !== undefined || namespaceSelector !== undefined;
-  if (!selects && ipBlock === undefined) return [required(at, "must specify a peer")];
+function validatePeer({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer, at: string): FieldError[] {
+  const hasSelector = podSelector !== undefined || namespaceSelector !== undefined;
+  if (!hasSelector && ipBlock === undefined) return [required(at, "must specify a peer")];
   return [
     ...validateLabelSelector(podSelector, `${at}.podSelector`),
     ...validateLabelSelector(namespaceSelector, `${at}.namespaceSelector`),
-    ...(ipBlock === undefined ? [] : blockAt(ipBlock, `${at}.ipBlock`)),
-    ...(selects && ipBlock !== undefined ? [forbidden(at, "may not specify both ipBlock and another peer")] : []),
+    ...(ipBlock === undefined ? [] : validateIpBlock(ipBlock, `${at}.ipBlock`)),
+    ...(hasSelector && ipBlock !== undefined ? [forbidden(at, "may not specify both ipBlock and another peer")] : []),
   ];
 }
 
-function blockAt({ cidr = "", except }: IPBlock, at: string): FieldError[] {
-  const errors = requiredAt(cidr, `${at}.cidr`, cidrAt);
+function validateIpBlock({ cidr = "", except }: IPBlock, at: string): FieldError[] {
+  const errors = validateRequired(cidr, `${at}.cidr`, validateCidrField);
   const block = parseCidr(cidr);
   if (block === undefined) return errors;
   return errors.concat(eachItem(except, `${at}.except`, (text, path) => {
-    const hole = parseCidr(text);
-    const outside = hole !== undefined && (hole.prefix <= block.prefix || !containsIp(block, hole.address));
-    return [...cidrAt(text, path), ...(outside ? [invalid(path, text, "must be a strict subset of `cidr`")] : [])];
+    const exceptCidr = parseCidr(text);
+    const outside = exceptCidr !== undefined &&
+      (exceptCidr.prefix <= block.prefix || !containsIp(block, exceptCidr.address));
+    return [
+      ...validateCidrField(text, path),
+      ...(outside ? [invalid(path, text, "must be a strict subset of `cidr`")] : []),
+    ];
   }));
 }

@@ -3,7 +3,7 @@ import type { Node } from "../gen/types.ts";
 import { dig, items, type Json, record, text } from "../json_value.ts";
 import { nodes } from "../resources.ts";
 import { metadataRules } from "../rules/generic.ts";
-import { cidrAt, repeatsFamily, spellingWarnings } from "../rules/ip_fields.ts";
+import { nonCanonicalWarnings, repeatsFamily, validateCidrField } from "../rules/ip_fields.ts";
 import { nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { validateTaints } from "../rules/placement.ts";
 import { roundToMilli, validateQuantity } from "../rules/resource_lists.ts";
@@ -16,7 +16,7 @@ const metaRule = { namespaced: false, name: nameRules.subdomain } as const;
 export const node = defineKind<Node>(nodes, {
   warnings: ({ spec }) => [
     ...spec?.externalID === undefined ? [] : ["spec.externalID: this field is deprecated, and is unused by Kubernetes"],
-    ...spec?.podCIDRs?.flatMap((cidr, i) => spellingWarnings(cidr, `spec.podCIDRs[${i}]`)) ?? [],
+    ...spec?.podCIDRs?.flatMap((cidr, i) => nonCanonicalWarnings(cidr, `spec.podCIDRs[${i}]`)) ?? [],
   ],
   rules: {
     ...metadataRules(metaRule),
@@ -90,7 +90,7 @@ function validateResources(node: Node): FieldError[] {
 
 function validateCidrs(cidrs: readonly string[]): FieldError[] {
   const path = "spec.podCIDRs";
-  const errors = cidrs.flatMap((cidr, i) => cidrAt(cidr, `${path}[${i}]`));
+  const errors = cidrs.flatMap((cidr, i) => validateCidrField(cidr, `${path}[${i}]`));
   if (cidrs.length < 2 || (errors.length === 0 && !repeatsFamily(cidrs))) return errors;
   return [...errors, invalid(path, cidrs, "may specify no more than one CIDR for each IP family")];
 }
@@ -125,9 +125,9 @@ function validateNodeUpdate(next: Node, old: Node): FieldError[] {
 
 function nodeStatus(node: Json): string {
   const ready = items(dig(node, "status", "conditions")).map(record).find((it) => it["type"] === "Ready");
-  const words = [ready === undefined ? "Unknown" : ready["status"] === "True" ? "Ready" : "NotReady"];
-  if (dig(node, "spec", "unschedulable") === true) words.push("SchedulingDisabled");
-  return words.join(",");
+  const statusParts = [ready === undefined ? "Unknown" : ready["status"] === "True" ? "Ready" : "NotReady"];
+  if (dig(node, "spec", "unschedulable") === true) statusParts.push("SchedulingDisabled");
+  return statusParts.join(",");
 }
 
 function nodeRoles(node: Json): string {

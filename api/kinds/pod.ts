@@ -51,16 +51,16 @@ function podFields(pod: KubeObject): Record<string, string> {
 function cells(pod: Json, now: number): Cell[] {
   const spec = record(pod["spec"]);
   const metadata = record(pod["metadata"]);
-  const tally = podState(pod);
+  const summary = podState(pod);
   const restartable = items(spec["initContainers"]).filter((it) => record(it)["restartPolicy"] === "Always").length;
   const total = items(spec["containers"]).length + restartable;
-  const restarts = tally.restarts > 0 && tally.lastRestart > 0
-    ? `${tally.restarts} (${humanDuration(now - tally.lastRestart)} ago)`
-    : String(tally.restarts);
+  const restarts = summary.restarts > 0 && summary.lastRestart > 0
+    ? `${summary.restarts} (${humanDuration(now - summary.lastRestart)} ago)`
+    : String(summary.restarts);
   return [
     text(metadata["name"]),
-    `${tally.ready}/${total}`,
-    tally.reason,
+    `${summary.ready}/${total}`,
+    summary.reason,
     restarts,
     since(metadata["creationTimestamp"], now),
     text(dig(pod, "status", "podIP")) || "<none>",
@@ -70,7 +70,7 @@ function cells(pod: Json, now: number): Cell[] {
   ];
 }
 
-interface Tally {
+interface PodSummary {
   ready: number;
   restarts: number;
   lastRestart: number;
@@ -78,10 +78,10 @@ interface Tally {
 }
 
 /** Computes the STATUS, READY and RESTARTS columns, using upstream's order of precedence. */
-export function podState(pod: Json): Tally {
+export function podState(pod: Json): PodSummary {
   const status = record(pod["status"]);
   const phase = text(status["phase"]);
-  const tally: Tally = { ready: 0, restarts: 0, lastRestart: 0, reason: text(status["reason"]) || phase };
+  const tally: PodSummary = { ready: 0, restarts: 0, lastRestart: 0, reason: text(status["reason"]) || phase };
   for (const condition of items(status["conditions"]).map(record)) {
     if (condition["type"] === "PodScheduled" && condition["reason"] === "SchedulingGated") {
       tally.reason = "SchedulingGated";
@@ -96,7 +96,7 @@ export function podState(pod: Json): Tally {
 }
 
 /** True while an init container has yet to finish. Counts the restarts of all init containers. */
-function initState(pod: Json, tally: Tally): boolean {
+function initState(pod: Json, tally: PodSummary): boolean {
   const containers = items(dig(pod, "spec", "initContainers")).map(record);
   const statuses = items(dig(pod, "status", "initContainerStatuses")).map(record);
   const sidecars = new Set(containers.filter((it) => it["restartPolicy"] === "Always").map((it) => it["name"]));
@@ -117,7 +117,7 @@ function initState(pod: Json, tally: Tally): boolean {
   return false;
 }
 
-function containerState(pod: Json, tally: Tally): void {
+function containerState(pod: Json, tally: PodSummary): void {
   const sidecars = new Set(
     items(dig(pod, "spec", "initContainers")).map(record).filter((it) => it["restartPolicy"] === "Always")
       .map((it) => it["name"]),
@@ -145,7 +145,7 @@ function containerState(pod: Json, tally: Tally): void {
   }
 }
 
-function countRestarts(status: Json, tally: Tally): void {
+function countRestarts(status: Json, tally: PodSummary): void {
   tally.restarts += numberOrZero(status["restartCount"]);
   const finished = Date.parse(text(dig(status, "lastState", "terminated", "finishedAt")));
   if (finished > tally.lastRestart) tally.lastRestart = finished;
@@ -165,8 +165,8 @@ function hasCondition(status: Json, type: string): boolean {
 function readinessGates(pod: Json): string {
   const gates = items(dig(pod, "spec", "readinessGates")).map((gate) => text(record(gate)["conditionType"]));
   if (gates.length === 0) return "<none>";
-  const met = gates.filter((gate) => hasCondition(record(pod["status"]), gate)).length;
-  return `${met}/${gates.length}`;
+  const satisfiedGates = gates.filter((gate) => hasCondition(record(pod["status"]), gate)).length;
+  return `${satisfiedGates}/${gates.length}`;
 }
 
 function conditions(pod: Json): RowCondition[] {

@@ -7,7 +7,7 @@ import { dns1123Subdomain } from "../names.ts";
 import { bundlePrefix, lifetime } from "../pod_certificates.ts";
 import { clusterTrustBundles, podCertificateRequests } from "../resources.ts";
 import { checkSignerName } from "../rules/certificates.ts";
-import { each, oneOf, requiredFields, subdomainAt, unset } from "../rules/common.ts";
+import { each, oneOf, requiredFields, unset, validateDnsSubdomain } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
 import { validateTerms, validateUserAnnotations } from "../rules/pod_certificates.ts";
@@ -75,7 +75,7 @@ export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(po
         ...validateTerms(spec, "spec"),
         ...validateUserAnnotations(spec.unverifiedUserAnnotations, "spec.unverifiedUserAnnotations"),
         ...(["podName", "serviceAccountName", "nodeName"] as const).flatMap((field) =>
-          unset(spec[field]) ? [] : subdomainAt(spec[field], `spec.${field}`)
+          unset(spec[field]) ? [] : validateDnsSubdomain(spec[field], `spec.${field}`)
         ),
         ...(spec.pkixPublicKey || spec.proofOfPossession
           ? [forbidden("spec.pkixPublicKey", "deprecated and not supported here: use stubPKCS10Request")]

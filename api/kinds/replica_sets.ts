@@ -6,7 +6,7 @@ import { matchesSelector, selectorFromLabels } from "../labels.ts";
 import type { KubeObject } from "../meta.ts";
 import { replicaSets, replicationControllers } from "../resources.ts";
 import { nonNegative } from "../rules/common.ts";
-import { countGeneration, firstGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
+import { bumpGeneration, initGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
 import { immutable, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
 import { mismatch, validateCounts, validateSelected, validateTemplate } from "../rules/workloads.ts";
@@ -46,11 +46,11 @@ export const replicaSet = defineKind<ReplicaSet>(replicaSets, {
     },
     prepareForCreate(object) {
       object.status = { replicas: 0 };
-      firstGeneration(object);
+      initGeneration(object);
     },
     prepareForUpdate(next, old) {
       keepField(next, old, "status");
-      countGeneration(next, old, "spec");
+      bumpGeneration(next, old, "spec");
     },
     validate: (object) => [
       ...validateMeta(object.metadata, metaRule),

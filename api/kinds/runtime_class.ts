@@ -2,7 +2,7 @@ import { duplicate } from "../field_errors.ts";
 import { text } from "../json_value.ts";
 import { validateLabels } from "../labels.ts";
 import { runtimeClasses } from "../resources.ts";
-import { eachItem, labelAt, repeats } from "../rules/common.ts";
+import { duplicateDetector, eachItem, validateDnsLabel } from "../rules/common.ts";
 import { validateTolerations } from "../rules/placement.ts";
 import { validateOverhead } from "../rules/pod_spec.ts";
 import { age, nameOf } from "../table/cells.ts";
@@ -21,9 +21,9 @@ export const runtimeClass = defineKind<RuntimeClass>(runtimeClasses, {
     anyFinalizer: true,
     fixed: ["handler"],
     check({ handler, overhead, scheduling }) {
-      const isRepeat = repeats();
+      const isRepeat = duplicateDetector();
       return [
-        ...labelAt(handler, "handler"),
+        ...validateDnsLabel(handler, "handler"),
         ...validateOverhead(overhead?.podFixed ?? {}, "overhead"),
         ...validateLabels(scheduling?.nodeSelector, "scheduling.nodeSelector"),
         // Upstream repeats `tolerations` in this path.

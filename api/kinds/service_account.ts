@@ -3,12 +3,12 @@ import { items } from "../json_value.ts";
 import { serviceAccounts } from "../resources.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
-import { oldAnnotations } from "../warnings/common.ts";
+import { deprecatedAnnotationWarnings } from "../warnings/common.ts";
 import { defineKind } from "./kind.ts";
 
 export const serviceAccount = defineKind<ServiceAccount>(serviceAccounts, {
   warnings: (next) =>
-    oldAnnotations(next, {
+    deprecatedAnnotationWarnings(next, {
       "kubernetes.io/enforce-mountable-secrets":
         "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets",
     }),

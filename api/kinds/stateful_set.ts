@@ -10,7 +10,7 @@ import type {
 import { dig, equalJson, numberOrZero } from "../json_value.ts";
 import { statefulSets } from "../resources.ts";
 import { defaultClaimSpec, validateClaimSpec } from "../rules/claims.ts";
-import { eachItem, labelAt, nonNegative, oneOf, unset } from "../rules/common.ts";
+import { eachItem, nonNegative, oneOf, unset, validateDnsLabel } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { nameRules } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
@@ -82,7 +82,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         ...oneOf(whenDeleted, `${retention}.whenDeleted`, ["Retain", "Delete"]),
         ...oneOf(whenScaled, `${retention}.whenScaled`, ["Retain", "Delete"]),
         // Validate only on create, so that existing objects with an invalid `serviceName` can still be updated.
-        ...old === undefined && !unset(serviceName) ? labelAt(serviceName, "spec.serviceName") : [],
+        ...old === undefined && !unset(serviceName) ? validateDnsLabel(serviceName, "spec.serviceName") : [],
         ...eachItem(
           old === undefined ? spec?.volumeClaimTemplates : [],
           "spec.volumeClaimTemplates",
@@ -107,7 +107,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
       ...validateCollisions(status.collisionCount, old.status?.collisionCount),
     ],
     checkUpdate(next, old) {
-      const fixed = (object: StatefulSet) => {
+      const immutableFieldsOf = (object: StatefulSet) => {
         const {
           replicas: _replicas,
           ordinals: _ordinals,
@@ -120,7 +120,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         } = specOf(object);
         return rest;
       };
-      if (equalJson(fixed(next), fixed({ ...old }))) return [];
+      if (equalJson(immutableFieldsOf(next), immutableFieldsOf({ ...old }))) return [];
       const text = "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', " +
         "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' " +
         "are forbidden";

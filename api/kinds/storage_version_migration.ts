@@ -35,9 +35,9 @@ function checkStatus(next: Migration, old: Migration): FieldError[] {
     faults.push("Both success and failed conditions cannot be true at the same time");
   }
   const { resourceVersion = "", conditions = [] } = next.status ?? {};
-  const isMoved = (old.status?.resourceVersion || resourceVersion) !== resourceVersion;
+  const isVersionChanged = (old.status?.resourceVersion || resourceVersion) !== resourceVersion;
   return [
-    ...(isMoved ? [invalid("status.resourceVersion", resourceVersion, "field is immutable")] : []),
+    ...(isVersionChanged ? [invalid("status.resourceVersion", resourceVersion, "field is immutable")] : []),
     ...faults.map((fault) => invalid("status.conditions", conditions, fault)),
   ];
 }

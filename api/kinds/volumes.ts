@@ -18,12 +18,12 @@ import { defaultSources } from "../rules/volume_sources.ts";
 import { age, isTerminating, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
-import { oldAnnotations } from "../warnings/common.ts";
+import { deprecatedAnnotationWarnings } from "../warnings/common.ts";
 import { nodeSelectorWarnings } from "../warnings/node_labels.ts";
 import { claimSpecWarnings, oldVolumeWarnings } from "../warnings/pod_volumes.ts";
 import { defineKind } from "./kind.ts";
 
-const oldClass = 'deprecated since v1.8; use "storageClassName" attribute instead';
+const classDeprecation = 'deprecated since v1.8; use "storageClassName" attribute instead';
 
 export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, {
   returnsDeleted: true,
@@ -71,7 +71,7 @@ export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, 
       return [
         nameOf(it),
         orElse(dig(spec, "capacity", "storage"), "0"),
-        shownModes(spec["accessModes"]),
+        formatAccessModes(spec["accessModes"]),
         text(spec["persistentVolumeReclaimPolicy"]),
         isTerminating(it) ? "Terminating" : text(dig(it, "status", "phase")),
         spec["claimRef"] === undefined ? "" : `${text(claim["namespace"])}/${text(claim["name"])}`,
@@ -95,7 +95,10 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
   },
   warnings: (next, old) =>
     old === null
-      ? [...oldAnnotations(next, { [classAnnotation]: oldClass }), ...claimSpecWarnings(next.spec, "spec")]
+      ? [
+        ...deprecatedAnnotationWarnings(next, { [classAnnotation]: classDeprecation }),
+        ...claimSpecWarnings(next.spec, "spec"),
+      ]
       : [],
   rules: {
     setDefaults(object) {
@@ -134,7 +137,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
         isTerminating(it) ? "Terminating" : text(dig(it, "status", "phase")),
         volume,
         volume === "" ? "" : orElse(dig(it, "status", "capacity", "storage"), "0"),
-        volume === "" ? "" : shownModes(dig(it, "status", "accessModes")),
+        volume === "" ? "" : formatAccessModes(dig(it, "status", "accessModes")),
         text(spec["storageClassName"]),
         orElse(spec["volumeAttributesClassName"], "<unset>"),
         age(it, now),
@@ -152,7 +155,7 @@ const shortModes: Readonly<Record<string, string>> = {
 };
 
 /** Formats access modes as `RWO,RWX`, deduplicated and in upstream's order. */
-function shownModes(modes: unknown): string {
+function formatAccessModes(modes: unknown): string {
   const given = new Set(texts(modes));
   return ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"]
     .filter((mode) => given.has(mode)).map((mode) => shortModes[mode] ?? mode).join(",");
@@ -161,8 +164,8 @@ function shownModes(modes: unknown): string {
 function volumeWarnings(next: PersistentVolume): string[] {
   const { nodeAffinity, persistentVolumeReclaimPolicy } = next.spec ?? {};
   return [
-    ...oldAnnotations(next, {
-      [classAnnotation]: oldClass,
+    ...deprecatedAnnotationWarnings(next, {
+      [classAnnotation]: classDeprecation,
       "volume.beta.kubernetes.io/mount-options": 'deprecated since v1.31; use "mountOptions" attribute instead',
     }),
     ...(persistentVolumeReclaimPolicy === "Recycle"

@@ -140,8 +140,10 @@ function setOrders(original: Json, patch: Json, schema: TypeSchema | undefined):
     const server = Array.isArray(before) ? before : undefined;
     if (change !== undefined && !Array.isArray(change)) continue;
     const mergeKey = meta.mergeKey;
-    const odd = mergeKey === undefined || change !== undefined ? -1 : order.findIndex((item) => !isRecord(item));
-    if (odd >= 0) throw unmergeable(`value for key ${odd} is not a map`);
+    const invalidIndex = mergeKey === undefined || change !== undefined
+      ? -1
+      : order.findIndex((item) => !isRecord(item));
+    if (invalidIndex >= 0) throw unmergeable(`value for key ${invalidIndex} is not a map`);
     if (change !== undefined) checkOrder(change, order, mergeKey);
     delete patch[name];
     let merged: unknown[];
@@ -264,20 +266,20 @@ function ordered(
   server: readonly unknown[],
   mergeKey: string | undefined,
 ): unknown[] {
-  const placeIn = (list: readonly unknown[], item: unknown) => list.findIndex((other) => same(other, item, mergeKey));
-  const named = items.filter((item) => placeIn(order, item) >= 0)
-    .sort((a, b) => placeIn(order, a) - placeIn(order, b));
-  const others = items.filter((item) => placeIn(order, item) < 0);
+  const indexIn = (list: readonly unknown[], item: unknown) => list.findIndex((other) => same(other, item, mergeKey));
+  const orderedItems = items.filter((item) => indexIn(order, item) >= 0)
+    .sort((a, b) => indexIn(order, a) - indexIn(order, b));
+  const others = items.filter((item) => indexIn(order, item) < 0);
   const result: unknown[] = [];
   let i = 0;
   let j = 0;
-  while (i < others.length && j < named.length) {
-    const left = placeIn(server, others[i]);
-    const right = placeIn(server, named[j]);
+  while (i < others.length && j < orderedItems.length) {
+    const left = indexIn(server, others[i]);
+    const right = indexIn(server, orderedItems[j]);
     if (left >= 0 && right >= 0 && left < right) result.push(others[i++]);
-    else result.push(named[j++]);
+    else result.push(orderedItems[j++]);
   }
-  result.push(...others.slice(i), ...named.slice(j));
+  result.push(...others.slice(i), ...orderedItems.slice(j));
   return result;
 }
 

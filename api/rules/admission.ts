@@ -16,6 +16,7 @@ import { byteLength } from "../go_text.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { dns1035Label, qualifiedName } from "../names.ts";
 import {
+  duplicateDetector,
   each,
   eachItem,
   fullyQualifiedAt,
@@ -23,12 +24,11 @@ import {
   maxItems,
   oneOf,
   optionalOneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
   requiredFields,
-  subdomainAt,
   unset,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
 import { validateConditions } from "./conditions.ts";
 import { pathSegmentAt } from "./schema_rules.ts";
@@ -49,28 +49,28 @@ function wildcardList(list: readonly string[] = [], path: string, what: string):
 /** An entry may not repeat what a wildcard before it covers. */
 function validateResources(resources: readonly string[] = [], path: string): FieldError[] {
   if (resources.length === 0) return [required(path)];
-  const earlier = new Set<string>();
+  const seenResources = new Set<string>();
   const errors = eachItem(resources, path, (entry, at) => {
     if (entry === "") return [required(at)];
     const slash = entry.indexOf("/");
     const covering = slash < 0
       ? []
-      : [`${entry.slice(0, slash)}/*`, `*${entry.slice(slash)}`].filter((it) => earlier.has(it));
-    earlier.add(entry);
+      : [`${entry.slice(0, slash)}/*`, `*${entry.slice(slash)}`].filter((it) => seenResources.has(it));
+    seenResources.add(entry);
     return covering.map((wildcard) => invalid(at, entry, `if '${wildcard}' is present, must not specify ${entry}`));
   });
-  if (resources.length > 1 && earlier.has("*/*")) {
+  if (resources.length > 1 && seenResources.has("*/*")) {
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
   }
   // Upstream checks only the last entry without a subresource.
-  if (earlier.has("*") && resources.findLast((entry) => entry !== "" && !entry.includes("/")) !== "*") {
+  if (seenResources.has("*") && resources.findLast((entry) => entry !== "" && !entry.includes("/")) !== "*") {
     errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
   }
   return errors;
 }
 
 function validateRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return [
     ...eachItem(rule.resourceNames, `${path}.resourceNames`, (name, at) => [
       ...pathSegmentAt(name, at),
@@ -91,11 +91,11 @@ function validateRule(rule: NamedRuleWithOperations, path: string): FieldError[]
 }
 
 function validateMatchConditions(conditions: readonly MatchCondition[] | undefined, path: string): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return [
     ...maxItems(conditions, 64, path),
     ...eachItem(conditions, path, ({ name }, at) => [
-      ...requiredAt(name, `${at}.name`, qualifiedAt),
+      ...validateRequired(name, `${at}.name`, validateQualifiedName),
       ...name !== "" && isRepeat(name) ? [duplicate(`${at}.name`, name)] : [],
     ]),
   ];
@@ -112,7 +112,7 @@ function validateSelectors(
 }
 
 export function validateWebhooks(webhooks: readonly MutatingWebhook[] | undefined): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(webhooks, "webhooks", (hook, at) => {
     const { name, timeoutSeconds: seconds = 10 } = hook;
     const timeoutProblems = seconds < 1 || seconds > 30 ? ["the timeout value must be between 1 and 30 seconds"] : [];
@@ -150,17 +150,17 @@ function validateParamKind({ apiVersion, kind }: ParamKind, path: string): Field
   const joined = (problems: string[], at: string, value: string, lead = "") =>
     problems.length === 0 ? [] : [invalid(at, value, lead + problems.join(","))];
   return [
-    ...requiredAt(apiVersion, `${path}.apiVersion`, (text, at) => {
+    ...validateRequired(apiVersion, `${path}.apiVersion`, (text, at) => {
       const [version = "", group, ...more] = text.split("/").reverse();
       if (more.length > 0) return [invalid(at, text, `unexpected GroupVersion string: ${text}`)];
       return [
-        ...ifSet(group, at, subdomainAt),
+        ...ifSet(group, at, validateDnsSubdomain),
         ...version === ""
           ? [invalid(at, text, "version must be specified")]
           : joined(dns1035Label(version), at, version),
       ];
     }),
-    ...requiredAt(
+    ...validateRequired(
       kind,
       `${path}.kind`,
       (text, at) =>
@@ -220,7 +220,7 @@ export function validateValidatingPolicy({ metadata, spec = {} }: ValidatingAdmi
     const text = `must not have more than ${auditAnnotationsMax} auditAnnotations`;
     errors.push(invalid("spec.auditAnnotations", auditAnnotations, text));
   }
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return errors.concat(eachItem(auditAnnotations, "spec.auditAnnotations", ({ key, valueExpression }, at) => [
     ...name === ""
       ? [invalid(`${at}.key`, key, "requires metadata.name be non-empty")]
@@ -290,7 +290,7 @@ function validateParamRef({ name, selector, parameterNotFoundAction: action }: P
 /** Validates the binding of either kind of policy. */
 export function validateBinding({ spec }: ValidatingAdmissionPolicyBinding): FieldError[] {
   return [
-    ...requiredAt(spec?.policyName, "spec.policyName", subdomainAt),
+    ...validateRequired(spec?.policyName, "spec.policyName", validateDnsSubdomain),
     ...spec?.paramRef === undefined ? [] : validateParamRef(spec.paramRef, "spec.paramRef"),
     ...validateMatch(spec?.matchResources, "spec.matchResources"),
   ];
@@ -299,7 +299,7 @@ export function validateBinding({ spec }: ValidatingAdmissionPolicyBinding): Fie
 export function validateValidationActions(actions: readonly string[] = []): FieldError[] {
   const path = "spec.validationActions";
   if (actions.length === 0) return [required(path, "at least one validation action is required")];
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = eachItem(actions, path, (action, at) => [
     ...optionalOneOf(action, at, ["Audit", "Deny", "Warn"]),
     ...isRepeat(action) ? [duplicate(at, action)] : [],

@@ -123,7 +123,7 @@ function validatePolicy(policy: Partial<V2HPAScalingPolicy>, path: string): Fiel
 const stored = (object: KubeObject): KubeObject => storedAutoscaler(object as HorizontalPodAutoscaler);
 
 /** Converts an autoscaling/v1 object to v2, applies `change`, and writes the result back in place. */
-function throughStored(object: KubeObject, change: (converted: KubeObject) => void): void {
+function mutateAsStored(object: KubeObject, change: (converted: KubeObject) => void): void {
   const converted = stored(object);
   change(converted);
   const fields = fieldsOf(object);
@@ -135,13 +135,13 @@ function throughStored(object: KubeObject, change: (converted: KubeObject) => vo
 export function firstVersionRules(rules: Rules): Rules {
   return {
     hasGeneration: rules.hasGeneration,
-    setDefaults: (object) => throughStored(object, (converted) => rules.setDefaults(converted)),
+    setDefaults: (object) => mutateAsStored(object, (converted) => rules.setDefaults(converted)),
     prepareForCreate: (object, context) =>
-      throughStored(object, (converted) => rules.prepareForCreate(converted, context)),
+      mutateAsStored(object, (converted) => rules.prepareForCreate(converted, context)),
     prepareForUpdate: (next, old, context) =>
-      throughStored(next, (converted) => rules.prepareForUpdate(converted, stored(old), context)),
+      mutateAsStored(next, (converted) => rules.prepareForUpdate(converted, stored(old), context)),
     prepareForStatusUpdate: (next, old, context) =>
-      throughStored(next, (converted) => rules.prepareForStatusUpdate(converted, stored(old), context)),
+      mutateAsStored(next, (converted) => rules.prepareForStatusUpdate(converted, stored(old), context)),
     validate: (object, context) => rules.validate(stored(object), context),
     validateUpdate: (next, old, context) => rules.validateUpdate(stored(next), stored(old), context),
     validateStatusUpdate: (next, old, context) => rules.validateStatusUpdate(stored(next), stored(old), context),

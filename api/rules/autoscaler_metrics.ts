@@ -2,7 +2,7 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { V2CrossVersionObjectReference, V2MetricIdentifier, V2MetricSpec, V2MetricTarget } from "../gen/types.ts";
 import { parseQuantity } from "../quantity.ts";
-import { each, labelAt, unset } from "./common.ts";
+import { each, unset, validateDnsLabel } from "./common.ts";
 import { validateContainerResourceName } from "./resource_lists.ts";
 import { pathSegmentName } from "./schema_rules.ts";
 
@@ -92,7 +92,7 @@ function validateSource(metric: V2MetricSpec, field: Field, path: string, check:
           : validateContainerResourceName(name, `${path}.name`),
         ...unset(container)
           ? [required(`${path}.container`, "must specify a container")]
-          : labelAt(container, `${path}.container`),
+          : validateDnsLabel(container, `${path}.container`),
         ...validateResourceTarget(containerResource?.target, path),
       ];
     }

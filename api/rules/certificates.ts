@@ -46,8 +46,8 @@ const certificateUsages: readonly string[] = [
 ];
 
 /** Conditions that only the approval subresource may add, and that can never be removed. */
-const verdicts: readonly string[] = ["Approved", "Denied"];
-const permanentConditions: readonly string[] = [...verdicts, "Failed"];
+const approvalConditions: readonly string[] = ["Approved", "Denied"];
+const permanentConditions: readonly string[] = [...approvalConditions, "Failed"];
 
 /** @param base the rules derived from the schema */
 export function signingRequestRules(base: Rules): Rules<CertificateSigningRequest> {
@@ -83,8 +83,8 @@ function stampConditions(next: CertificateSigningRequest, old: CertificateSignin
   const before = old.status?.conditions ?? [];
   for (const condition of next.status?.conditions ?? []) {
     if (unset(condition.lastTransitionTime)) {
-      const same = before.find(({ type, status }) => type === condition.type && status === condition.status);
-      condition.lastTransitionTime = same?.lastTransitionTime ?? formatTime(now);
+      const previous = before.find(({ type, status }) => type === condition.type && status === condition.status);
+      condition.lastTransitionTime = previous?.lastTransitionTime ?? formatTime(now);
     }
     if (unset(condition.lastUpdateTime)) condition.lastUpdateTime = formatTime(now);
   }
@@ -142,32 +142,36 @@ export function checkSignerName(name: string, path: string): FieldError[] {
   return errors;
 }
 
-interface MaySet {
+interface StatusPermissions {
   /** Whether the Approved and Denied conditions may be added. */
   readonly verdicts: boolean;
   readonly certificate: boolean;
 }
 
-function checkStatus(next: CertificateSigningRequest, old: CertificateSigningRequest, may: MaySet): FieldError[] {
+function checkStatus(
+  next: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+  may: StatusPermissions,
+): FieldError[] {
   const errors = validateMetaUpdate(next.metadata, old.metadata);
   const conditions = next.status?.conditions ?? [];
   errors.push(...checkConditions(conditions));
   const before = old.status?.conditions ?? [];
   for (const type of permanentConditions) {
-    const was = before.filter((it) => it.type === type);
-    const is = conditions.filter((it) => it.type === type);
+    const oldOfType = before.filter((it) => it.type === type);
+    const newOfType = conditions.filter((it) => it.type === type);
     const refuse = (verb: string) =>
       errors.push(forbidden("status.conditions", `updates may not ${verb} a condition of type ${quote(type)}`));
-    if (is.length < was.length) refuse("remove");
-    else if (is.length > was.length) {
-      if (verdicts.includes(type) && !may.verdicts) refuse("add");
-    } else if (!equalJson(is, was)) refuse("modify");
+    if (newOfType.length < oldOfType.length) refuse("remove");
+    else if (newOfType.length > oldOfType.length) {
+      if (approvalConditions.includes(type) && !may.verdicts) refuse("add");
+    } else if (!equalJson(newOfType, oldOfType)) refuse("modify");
   }
   const certificate = next.status?.certificate ?? "";
-  const had = old.status?.certificate ?? "";
-  if (certificate !== had) {
+  const oldCertificate = old.status?.certificate ?? "";
+  if (certificate !== oldCertificate) {
     if (!may.certificate) errors.push(forbidden("status.certificate", "updates may not set certificate content"));
-    else if (had !== "") {
+    else if (oldCertificate !== "") {
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
     }
     if (certificate !== "") {
@@ -193,8 +197,8 @@ function checkConditions(conditions: readonly CertificateSigningRequestCondition
     const allowed = permanentConditions.includes(type) ? ["True"] : ["False", "True", "Unknown"];
     if (status === "") errors.push(required(`${path}.status`));
     else if (!allowed.includes(status)) errors.push(notSupported(`${path}.status`, status, allowed));
-    const rival = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : "";
-    if (rival !== "" && seen.has(rival)) {
+    const oppositeType = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : "";
+    if (oppositeType !== "" && seen.has(oppositeType)) {
       errors.push(invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive"));
     }
     if (seen.has(type)) errors.push(duplicate(`${path}.type`, type));

@@ -5,7 +5,15 @@ import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, TypedObjectRefer
 import { equalJson } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { parseQuantity, type Quantity } from "../quantity.ts";
-import { ifSet, labelAt, optionalOneOf, qualifiedAt, requiredFields, subdomainAt, unset } from "./common.ts";
+import {
+  ifSet,
+  optionalOneOf,
+  requiredFields,
+  unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
+} from "./common.ts";
 import { immutable } from "./meta.ts";
 import { positiveQuantity, roundToMilli } from "./resource_lists.ts";
 
@@ -54,10 +62,10 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
     ...size === undefined
       ? [required(`${path}.resources[storage]`)]
       : positiveQuantity(size, `${path}.resources[storage]`),
-    ...ifSet(spec.storageClassName, `${path}.storageClassName`, subdomainAt),
+    ...ifSet(spec.storageClassName, `${path}.storageClassName`, validateDnsSubdomain),
     ...optionalOneOf(spec.volumeMode, `${path}.volumeMode`, volumeModes),
     ...validateDataSources(spec, path),
-    ...ifSet(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`, subdomainAt),
+    ...ifSet(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`, validateDnsSubdomain),
   ];
 }
 
@@ -66,8 +74,8 @@ function validateDataSource(source: TypedObjectReference | undefined, path: stri
   const { apiGroup, kind } = source;
   const errors = [
     ...requiredFields(source, path, "name", "kind"),
-    ...ifSet(apiGroup, `${path}.apiGroup`, subdomainAt),
-    ...ifSet(source.namespace, `${path}.namespace`, labelAt),
+    ...ifSet(apiGroup, `${path}.apiGroup`, validateDnsSubdomain),
+    ...ifSet(source.namespace, `${path}.namespace`, validateDnsLabel),
   ];
   if (!unset(apiGroup) || kind === "PersistentVolumeClaim") return errors;
   return [...errors, invalid(path, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup")];
@@ -101,7 +109,7 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   const gainsClass = before.storageClassName === undefined && now.storageClassName !== undefined &&
     (oldAnnotation ?? now.storageClassName) === now.storageClassName;
   const isBound = old.status?.phase === "Bound";
-  const fixed = (spec: PersistentVolumeClaimSpec) => ({
+  const immutableFieldsOf = (spec: PersistentVolumeClaimSpec) => ({
     ...spec,
     ...unset(before.volumeName) ? { volumeName: now.volumeName } : {},
     ...gainsClass ? { storageClassName: undefined } : {},
@@ -119,11 +127,16 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   if (!gainsClass || oldAnnotation === undefined) {
     errors.push(...immutable(annotation ?? "", oldAnnotation ?? "", `metadata.annotations.${classAnnotation}`));
   }
-  if (!equalJson(fixed(now), fixed(before))) {
+  if (!equalJson(immutableFieldsOf(now), immutableFieldsOf(before))) {
     const text =
       "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
     errors.push(
-      forbidden("spec", `${text}\n${internalDiff(fixed(before), fixed(now), "core.v1.PersistentVolumeClaimSpec")}`),
+      forbidden(
+        "spec",
+        `${text}\n${
+          internalDiff(immutableFieldsOf(before), immutableFieldsOf(now), "core.v1.PersistentVolumeClaimSpec")
+        }`,
+      ),
     );
   }
   const attributes = now.volumeAttributesClassName;
@@ -142,8 +155,8 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
 /** The request may be lowered after a failed expansion, but must stay above the current capacity. */
 function validateClaimSize(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const { nanos } = requestedStorage(next);
-  const present = parseQuantity(old.status?.capacity?.["storage"] ?? "0");
-  if (nanos >= requestedStorage(old).nanos || nanos > present.nanos) return [];
+  const currentCapacity = parseQuantity(old.status?.capacity?.["storage"] ?? "0");
+  if (nanos >= requestedStorage(old).nanos || nanos > currentCapacity.nanos) return [];
   return [forbidden("spec.resources.requests.storage", "field can not be less than status.capacity")];
 }
 
@@ -162,7 +175,7 @@ const resizeStatuses = [
 ];
 
 function storageResourceAt(name: string, path: string): FieldError[] {
-  const errors = qualifiedAt(name, path);
+  const errors = validateQualifiedName(name, path);
   const isNative = !name.includes("/") || name.includes("kubernetes.io/");
   return errors.length === 0 && isNative && name !== "storage" ? [notSupported(path, name, ["storage"])] : errors;
 }

@@ -12,7 +12,7 @@ import {
   portNumber,
   qualifiedName,
 } from "../names.ts";
-import { ipAt } from "./ip_fields.ts";
+import { validateIpField } from "./ip_fields.ts";
 
 export const nonNegativeText = "must be greater than or equal to 0";
 export const immutableText = "field is immutable";
@@ -30,15 +30,15 @@ export function each(problems: readonly string[], path: string, value: unknown):
   return problems.map((problem) => invalid(path, value, problem));
 }
 
-export function labelAt(value: string, path: string): FieldError[] {
+export function validateDnsLabel(value: string, path: string): FieldError[] {
   return each(dns1123Label(value), path, value);
 }
 
-export function subdomainAt(value: string, path: string): FieldError[] {
+export function validateDnsSubdomain(value: string, path: string): FieldError[] {
   return each(dns1123Subdomain(value), path, value);
 }
 
-export function qualifiedAt(value: string, path: string): FieldError[] {
+export function validateQualifiedName(value: string, path: string): FieldError[] {
   return each(qualifiedName(value), path, value);
 }
 
@@ -79,7 +79,7 @@ export function eachItem<T>(
 }
 
 /** Validates a required string with `check`. */
-export function requiredAt(
+export function validateRequired(
   value: string | undefined,
   path: string,
   check: (value: string, path: string) => FieldError[],
@@ -121,7 +121,7 @@ export function maxItems(list: readonly unknown[] | undefined, max: number, path
 }
 
 /** Returns a duplicate detector, which is true for a key that it has seen before. */
-export function repeats(): (key: string | number) => boolean {
+export function duplicateDetector(): (key: string | number) => boolean {
   const seen = new Set<string | number>();
   return (key) => seen.size === seen.add(key).size;
 }
@@ -148,8 +148,10 @@ export function noIpAt(host: string, path: string): FieldError[] {
 /** Validates a load balancer's IP and hostname in the status of a Service or Ingress. */
 export function ingressPointAt({ ip, hostname }: { ip?: string; hostname?: string }, path: string): FieldError[] {
   return [
-    ...(unset(ip) ? [] : ipAt(ip, `${path}.ip`)),
-    ...(unset(hostname) ? [] : [...subdomainAt(hostname, `${path}.hostname`), ...noIpAt(hostname, `${path}.hostname`)]),
+    ...(unset(ip) ? [] : validateIpField(ip, `${path}.ip`)),
+    ...(unset(hostname)
+      ? []
+      : [...validateDnsSubdomain(hostname, `${path}.hostname`), ...noIpAt(hostname, `${path}.hostname`)]),
   ];
 }
 
@@ -158,7 +160,7 @@ export function domainPrefixedPathAt(value: string, path: string): FieldError[] 
   const slash = value.indexOf("/");
   const rest = value.slice(slash + 1);
   if (slash < 1 || rest === "") return [invalid(path, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  return [...subdomainAt(value.slice(0, slash), path), ...each(httpPath(rest), path, rest)];
+  return [...validateDnsSubdomain(value.slice(0, slash), path), ...each(httpPath(rest), path, rest)];
 }
 
 /** A relative path inside a volume. */

@@ -1,6 +1,6 @@
 import { duplicate, type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type { Condition } from "../gen/types.ts";
-import { maxBytes, nonNegative, qualifiedAt, repeats, unset } from "./common.ts";
+import { duplicateDetector, maxBytes, nonNegative, unset, validateQualifiedName } from "./common.ts";
 
 const statuses = ["False", "True", "Unknown"];
 const reasonPattern = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
@@ -13,13 +13,13 @@ const messageBytesMax = 32 * 1024;
 
 /** Validates a list of metav1.Condition. */
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return (conditions ?? []).flatMap((condition, i) => {
     const { type, status, reason, message } = condition;
     const at = `${path}[${i}]`;
     const errors = [
       ...isRepeat(type) ? [duplicate(`${at}.type`, type)] : [],
-      ...qualifiedAt(type, `${at}.type`),
+      ...validateQualifiedName(type, `${at}.type`),
       ...statuses.includes(status) ? [] : [notSupported(`${at}.status`, status, statuses)],
       ...nonNegative(condition.observedGeneration, `${at}.observedGeneration`)
         .map((error) => ({ ...error, message: error.message.replace(/0$/, "zero") })),

@@ -173,13 +173,13 @@ function validatePorts(ports: readonly ContainerPort[], path: string): FieldErro
 
 function hostPortConflicts(containers: readonly Container[], path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const taken = new Set<string>();
+  const usedHostPorts = new Set<string>();
   for (const [i, container] of containers.entries()) {
     for (const [j, port] of (container.ports ?? []).entries()) {
       if ((port.hostPort ?? 0) === 0) continue;
       const key = `${port.protocol ?? ""}/${port.hostIP ?? ""}/${port.hostPort}`;
-      if (taken.has(key)) errors.push(duplicate(`${path}[${i}].ports[${j}].hostPort`, key));
-      taken.add(key);
+      if (usedHostPorts.has(key)) errors.push(duplicate(`${path}[${i}].ports[${j}].hostPort`, key));
+      usedHostPorts.add(key);
     }
   }
   return errors;

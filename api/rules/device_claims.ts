@@ -12,19 +12,19 @@ import type {
 } from "../gen/types.ts";
 import { labelValue } from "../names.ts";
 import {
+  duplicateDetector,
   each,
   eachItem,
   ifSet,
-  labelAt,
   maxBytes,
   maxItems,
   oneOf,
   optionalOneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
   requiredFields,
-  subdomainAt,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
 import { validateConditions } from "./conditions.ts";
 import {
@@ -75,7 +75,7 @@ function referenceCheck({ devices }: ResourceClaimSpec): NameCheck {
   return (name, path) => {
     const parts = name.split("/");
     return [
-      ...parts.length > 2 ? [] : parts.flatMap((part) => labelAt(part, path)),
+      ...parts.length > 2 ? [] : parts.flatMap((part) => validateDnsLabel(part, path)),
       ...names.has(name) ? [] : [invalid(path, name, text)],
     ];
   };
@@ -106,13 +106,13 @@ export function validateClaim(spec: ResourceClaimSpec, specPath: string): FieldE
 
 function validateRequest({ name, exactly, firstAvailable }: DeviceRequest, path: string): FieldError[] {
   const errors = [
-    ...labelAt(name, `${path}.name`),
+    ...validateDnsLabel(name, `${path}.name`),
     ...exactly === undefined ? [] : validateExact(exactly, `${path}.exactly`),
     ...boundedList(
       firstAvailable,
       8,
       `${path}.firstAvailable`,
-      (sub, at) => [...labelAt(sub.name, `${at}.name`), ...validateExact(sub, at)],
+      (sub, at) => [...validateDnsLabel(sub.name, `${at}.name`), ...validateExact(sub, at)],
       "name",
     ),
   ];
@@ -132,7 +132,7 @@ function validateExact(request: ExactDeviceRequest, path: string): FieldError[] 
     ? ["must be greater than zero"]
     : [];
   return [
-    ...requiredAt(request.deviceClassName, `${path}.deviceClassName`, subdomainAt),
+    ...validateRequired(request.deviceClassName, `${path}.deviceClassName`, validateDnsSubdomain),
     ...validateSelectors(request.selectors, `${path}.selectors`),
     ...optionalOneOf(mode, `${path}.allocationMode`, ["All", "ExactCount"]),
     ...each(countProblems, `${path}.count`, count),
@@ -147,7 +147,7 @@ function validateToleration({ key, operator, value = "", effect }: DeviceTolerat
     ? ["must be empty for operator `Exists`"]
     : [];
   return [
-    ...ifSet(key, `${path}.key`, qualifiedAt),
+    ...ifSet(key, `${path}.key`, validateQualifiedName),
     ...oneOf(operator, `${path}.operator`, ["Equal", "Exists"]),
     ...each(valueProblems, `${path}.value`, value),
     ...optionalOneOf(effect, `${path}.effect`, taintEffects),
@@ -173,7 +173,7 @@ export function validateDeviceClaimStatus(next: ResourceClaim, old: ResourceClai
   const { allocation, reservedFor, devices } = next.status ?? {};
   const before = old.status ?? {};
   const allocated = new Set(allocation?.devices?.results?.map(deviceId));
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = [
     ...boundedList(
       reservedFor,
@@ -219,7 +219,7 @@ function validateDeviceReference({ driver, pool, device, shareID }: DeviceRefere
   return [
     ...csiDriverNameAt(driver, `${path}.driver`),
     ...poolNameAt(pool, `${path}.pool`),
-    ...labelAt(device, `${path}.device`),
+    ...validateDnsLabel(device, `${path}.device`),
     ...isUuid
       ? []
       : [invalid(`${path}.shareID`, shareID, `error validating uid: invalid UUID length: ${shareID.length}`)],

@@ -12,16 +12,16 @@ import type {
 import { labelValue } from "../names.ts";
 import { addQuantities, bigValue, formatQuantity, parseQuantity } from "../quantity.ts";
 import {
+  duplicateDetector,
   each,
   eachItem,
-  labelAt,
   maxBytes,
   maxItems,
   oneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
-  subdomainAt,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
 import { taintEffects } from "./device_claims.ts";
 import { attributeNameAt, boundedList, itemsMax, poolNameAt, validateBindingConditions } from "./devices.ts";
@@ -56,7 +56,7 @@ export function validateResourceSlice({ spec }: ResourceSlice): FieldError[] {
       "name",
     ),
     ...boundedList(sharedCounters, 8, "spec.sharedCounters", ({ name, counters }, at) => [
-      ...requiredAt(name, `${at}.name`, labelAt),
+      ...validateRequired(name, `${at}.name`, validateDnsLabel),
       ...validateCounters(counters, `${at}.counters`),
     ], "name"),
   ];
@@ -91,7 +91,7 @@ function readNodeSelection(
       ? []
       : nodeName === ""
       ? [invalid(`${path}.nodeName`, "", emptyName)]
-      : subdomainAt(nodeName, `${path}.nodeName`),
+      : validateDnsSubdomain(nodeName, `${path}.nodeName`),
     ...nodeSelector === undefined ? [] : validateNodeSelector(nodeSelector, `${path}.nodeSelector`),
     ...(["allNodes", "perDeviceNodeSelection"] as const).filter((field) => holder[field] === false)
       .map((field) => invalid(`${path}.${field}`, false, "must be either unset or set to true")),
@@ -134,10 +134,10 @@ function eachEntry<T>(
 ): FieldError[] {
   return Object.entries(map ?? {}).flatMap(([key, value]) => {
     const half = (keyLengthMax - 3) / 2;
-    const shown = key.length > keyLengthMax
+    const truncatedKey = key.length > keyLengthMax
       ? `${key.slice(0, Math.ceil(half))}...${key.slice(-Math.floor(half))}`
       : key;
-    return check(key, value, `${path}[${shown}]`);
+    return check(key, value, `${path}[${truncatedKey}]`);
   });
 }
 
@@ -148,7 +148,7 @@ function validateDevice(device: Device, slice: ResourceSliceSpec, path: string):
   const { attributes = {}, capacity = {} } = device;
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
   return [
-    ...labelAt(device.name, `${path}.name`),
+    ...validateDnsLabel(device.name, `${path}.name`),
     ...each(
       count > itemsMax ? [`the total number of attributes and capacities must not exceed ${itemsMax}`] : [],
       path,
@@ -166,7 +166,7 @@ function validateDevice(device: Device, slice: ResourceSliceSpec, path: string):
     ]),
     ...boundedList(device.taints, 16, `${path}.taints`, validateTaint),
     ...boundedList(device.consumesCounters, 2, `${path}.consumesCounters`, ({ counterSet, counters }, at) => [
-      ...requiredAt(counterSet, `${at}.counterSet`, labelAt),
+      ...validateRequired(counterSet, `${at}.counterSet`, validateDnsLabel),
       ...validateCounters(counters, `${at}.counters`),
     ], "counterSet"),
     ...validateDeviceNodes(device, slice, path),
@@ -179,12 +179,12 @@ function validateCounters(counters: Readonly<Record<string, Counter>> | undefine
   if (count === 0) return [required(path)];
   return count > itemsMax
     ? [tooMany(path, count, itemsMax)]
-    : eachEntry(counters, path, 63, (name, _, at) => labelAt(name, at));
+    : eachEntry(counters, path, 63, (name, _, at) => validateDnsLabel(name, at));
 }
 
 function validateTaint({ key, value = "", effect }: DeviceTaint, path: string): FieldError[] {
   return [
-    ...qualifiedAt(key, `${path}.key`),
+    ...validateQualifiedName(key, `${path}.key`),
     ...each(labelValue(value), `${path}.value`, value),
     ...oneOf(effect, `${path}.effect`, taintEffects),
   ];
@@ -248,7 +248,7 @@ function validateValidValues(
   capacity: string,
   path: string,
 ): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const whole = (text: string) => String(bigValue(parseQuantity(text)));
   return [
     ...maxItems(values, 10, path),

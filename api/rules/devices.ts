@@ -3,7 +3,15 @@ import { duplicate, type FieldError, invalid, required } from "../field_errors.t
 import type { DeviceClass, DeviceSelector, OpaqueDeviceConfiguration } from "../gen/types.ts";
 import { isRecord } from "../json_value.ts";
 import { cIdentifier, dns1123Subdomain } from "../names.ts";
-import { each, eachItem, maxBytes, maxItems, qualifiedAt, repeats, requiredAt } from "./common.ts";
+import {
+  duplicateDetector,
+  each,
+  eachItem,
+  maxBytes,
+  maxItems,
+  validateQualifiedName,
+  validateRequired,
+} from "./common.ts";
 import { isExtendedResource } from "./resource_lists.ts";
 import { csiDriverNameAt } from "./volume_sources.ts";
 
@@ -19,7 +27,7 @@ export function boundedList<T>(
   check: (item: T, path: string) => FieldError[],
   key?: (keyof T & string) | "",
 ): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = eachItem(list, path, check).concat(maxItems(list, max, path));
   if (key === undefined) return errors;
   return errors.concat(eachItem(list, path, (item, at) => {
@@ -29,7 +37,7 @@ export function boundedList<T>(
 }
 
 export function poolNameAt(name: string, path: string): FieldError[] {
-  return requiredAt(name, path, () => [
+  return validateRequired(name, path, () => [
     ...maxBytes(name, 253, path),
     ...name.split("/").flatMap((part) => each(dns1123Subdomain(part), path, part)),
   ]);
@@ -86,8 +94,8 @@ export function validateBindingConditions(
   const [readyAt, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
   const known = new Set(ready);
   const errors = [
-    ...boundedList(ready, 4, readyAt, qualifiedAt, ""),
-    ...boundedList(failed, 4, failedAt, qualifiedAt, ""),
+    ...boundedList(ready, 4, readyAt, validateQualifiedName, ""),
+    ...boundedList(failed, 4, failedAt, validateQualifiedName, ""),
     ...eachItem(
       failed,
       failedAt,

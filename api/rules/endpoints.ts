@@ -3,30 +3,30 @@ import { duplicate, type FieldError, invalid, required } from "../field_errors.t
 import type { CoreV1EndpointPort, Endpoint, EndpointAddress, Endpoints, EndpointSlice } from "../gen/types.ts";
 import { labelValue, portNumber } from "../names.ts";
 import {
+  duplicateDetector,
   each,
   eachItem,
   fullyQualifiedAt,
   ifSet,
-  labelAt,
   maxItems,
   oneOf,
   optionalOneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
-  subdomainAt,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
-import { ipAt, nonSpecialIp } from "./ip_fields.ts";
+import { nonSpecialIp, validateIpField } from "./ip_fields.ts";
 import type { RuleContext } from "./types.ts";
 
 const protocols = ["SCTP", "TCP", "UDP"];
 
 export function validateEndpoints({ subsets }: Endpoints, context: RuleContext): FieldError[] {
   const addressAt = ({ ip, hostname, nodeName }: EndpointAddress, at: string) => [
-    ...ipAt(ip, `${at}.ip`),
+    ...validateIpField(ip, `${at}.ip`),
     ...nonSpecialIp(ip, `${at}.ip`, context.allowLoopbackEndpoints),
-    ...ifSet(hostname, `${at}.hostname`, labelAt),
-    ...nodeName === undefined ? [] : subdomainAt(nodeName, `${at}.nodeName`),
+    ...ifSet(hostname, `${at}.hostname`, validateDnsLabel),
+    ...nodeName === undefined ? [] : validateDnsSubdomain(nodeName, `${at}.nodeName`),
   ];
   return eachItem(subsets, "subsets", ({ addresses, notReadyAddresses, ports = [] }, at) => [
     ...(addresses ?? notReadyAddresses) === undefined
@@ -35,7 +35,7 @@ export function validateEndpoints({ subsets }: Endpoints, context: RuleContext):
     ...eachItem(addresses, `${at}.addresses`, addressAt),
     ...eachItem(notReadyAddresses, `${at}.notReadyAddresses`, addressAt),
     ...eachItem(ports, `${at}.ports`, (port, at) => [
-      ...(ports.length > 1 ? requiredAt : ifSet)(port.name, `${at}.name`, labelAt),
+      ...(ports.length > 1 ? validateRequired : ifSet)(port.name, `${at}.name`, validateDnsLabel),
       ...each(portNumber(port.port), `${at}.port`, port.port),
       ...validateProtocols(port, at),
     ]),
@@ -45,19 +45,19 @@ export function validateEndpoints({ subsets }: Endpoints, context: RuleContext):
 function validateProtocols({ protocol, appProtocol }: Omit<CoreV1EndpointPort, "port">, path: string): FieldError[] {
   return [
     ...optionalOneOf(protocol, `${path}.protocol`, protocols),
-    ...appProtocol === undefined ? [] : qualifiedAt(appProtocol, `${path}.appProtocol`),
+    ...appProtocol === undefined ? [] : validateQualifiedName(appProtocol, `${path}.appProtocol`),
   ];
 }
 
 export function validateSlice({ addressType, endpoints, ports }: EndpointSlice, context: RuleContext): FieldError[] {
   const tooMany = [...maxItems(endpoints, 1000, "endpoints"), ...maxItems(ports, 20_000, "ports")];
   if (tooMany.length > 0) return tooMany;
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return [
     ...oneOf(addressType, "addressType", ["FQDN", "IPv4", "IPv6"]),
     ...eachItem(endpoints, "endpoints", (endpoint, at) => validateEndpoint(endpoint, addressType, context, at)),
     ...eachItem(ports, "ports", (port, at) => [
-      ...ifSet(port.name, `${at}.name`, labelAt),
+      ...ifSet(port.name, `${at}.name`, validateDnsLabel),
       ...isRepeat(port.name ?? "") ? [duplicate(`${at}.name`, port.name)] : [],
       ...validateProtocols(port, at),
     ]),
@@ -70,7 +70,7 @@ function validateEndpoint(endpoint: Endpoint, type: string, context: RuleContext
   const errors = eachItem(addresses, list, (address, at) => {
     if (type === "FQDN") return fullyQualifiedAt(address.replace(/(?<=.)\.$/, ""), at, 2);
     if (type !== "IPv4" && type !== "IPv6") return [];
-    const problems = ipAt(address, at);
+    const problems = validateIpField(address, at);
     if (problems.length > 0) return problems;
     const isOfType = address.includes(":") === (type === "IPv6");
     return [
@@ -80,13 +80,13 @@ function validateEndpoint(endpoint: Endpoint, type: string, context: RuleContext
   });
   if (addresses.length === 0) errors.push(required(list, "must contain at least 1 address"));
   errors.push(...maxItems(addresses, 100, list));
-  if (nodeName !== undefined) errors.push(...subdomainAt(nodeName, `${path}.nodeName`));
-  if (hostname !== undefined) errors.push(...labelAt(hostname, `${path}.hostname`));
+  if (nodeName !== undefined) errors.push(...validateDnsSubdomain(nodeName, `${path}.nodeName`));
+  if (hostname !== undefined) errors.push(...validateDnsLabel(hostname, `${path}.hostname`));
   if (hints === undefined) return errors;
   return [
     ...errors,
     ...validateHints(hints.forZones, `${path}.hints.forZones`, (name, at) => each(labelValue(name), at, name)),
-    ...validateHints(hints.forNodes, `${path}.hints.forNodes`, subdomainAt),
+    ...validateHints(hints.forNodes, `${path}.hints.forNodes`, validateDnsSubdomain),
   ];
 }
 
@@ -97,7 +97,7 @@ function validateHints(
 ): FieldError[] {
   const tooMany = maxItems(hints, 8, path);
   if (tooMany.length > 0) return tooMany;
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(
     hints,
     path,

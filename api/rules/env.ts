@@ -12,7 +12,7 @@ import type {
 } from "../gen/types.ts";
 import { configMapKey, dns1123Subdomain, envVarName } from "../names.ts";
 import { canonicalQuantity } from "../quantity.ts";
-import { each, labelAt, noBacksteps, qualifiedAt, requiredAt, unset } from "./common.ts";
+import { each, noBacksteps, unset, validateDnsLabel, validateQualifiedName, validateRequired } from "./common.ts";
 
 const envFieldPaths = [
   "metadata.name",
@@ -107,9 +107,9 @@ function validateFileKeyRef(
 ): FieldError[] {
   const { key, volumeName } = reference;
   const errors = [
-    ...requiredAt(key, `${path}.key`, (name, at) => each(envVarName(name), at, name)),
-    ...requiredAt(volumeName, `${path}.volumeName`, labelAt),
-    ...requiredAt(reference.path, `${path}.path`, noBacksteps),
+    ...validateRequired(key, `${path}.key`, (name, at) => each(envVarName(name), at, name)),
+    ...validateRequired(volumeName, `${path}.volumeName`, validateDnsLabel),
+    ...validateRequired(reference.path, `${path}.path`, noBacksteps),
   ];
   const volume = volumes.get(volumeName);
   if (volume === undefined) return [...errors, notFound(`${path}.volumeName`, volumeName)];
@@ -141,7 +141,7 @@ export function validateFieldRef(
   const subscript = /^(metadata\.(?:annotations|labels))\['(.*)'\]$/.exec(fieldPath);
   if (subscript !== null) {
     const key = subscript[2] as string;
-    return qualifiedAt(subscript[1] === "metadata.annotations" ? key.toLowerCase() : key, path);
+    return validateQualifiedName(subscript[1] === "metadata.annotations" ? key.toLowerCase() : key, path);
   }
   if (!knownFieldPaths.has(fieldPath)) {
     const text = `error converting fieldPath: field label not supported: ${fieldPath}`;

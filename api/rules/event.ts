@@ -3,7 +3,7 @@ import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { CoreV1Event } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
 import { equalJson } from "../json_value.ts";
-import { qualifiedAt, requiredFields } from "./common.ts";
+import { requiredFields, validateQualifiedName } from "./common.ts";
 import { immutable } from "./meta.ts";
 
 const lengthsMax = [["reportingInstance", 128], ["action", 128], ["reason", 128], ["message", 1024]] as const;
@@ -11,15 +11,15 @@ const lengthsMax = [["reportingInstance", 128], ["action", 128], ["reason", 128]
 /** @param reporter the name of the `reportingComponent` field in the request's API version */
 export function validateEvent(event: CoreV1Event, reporter: string): FieldError[] {
   const namespace = event.metadata?.namespace ?? "";
-  const about = event.involvedObject.namespace ?? "";
-  const mismatch = [invalid("involvedObject.namespace", about, "does not match event.namespace")];
+  const involvedNamespace = event.involvedObject.namespace ?? "";
+  const mismatch = [invalid("involvedObject.namespace", involvedNamespace, "does not match event.namespace")];
   // Events about cluster-scoped objects are in the "default" namespace by convention.
-  if (event.eventTime === undefined) return namespace === (about || "default") ? [] : mismatch;
+  if (event.eventTime === undefined) return namespace === (involvedNamespace || "default") ? [] : mismatch;
   const { reportingComponent = "" } = event;
   return [
-    ...about === "" && namespace !== "kube-system" && namespace !== "default" ? mismatch : [],
+    ...involvedNamespace === "" && namespace !== "kube-system" && namespace !== "default" ? mismatch : [],
     ...reportingComponent === "" ? [required(reporter)] : [],
-    ...qualifiedAt(reportingComponent, reporter),
+    ...validateQualifiedName(reportingComponent, reporter),
     ...requiredFields(event, "", "reportingInstance", "action", "reason"),
     ...lengthsMax.filter(([field, max]) => byteLength(event[field] ?? "") > max)
       .map(([field, max]) => invalid(field, "", `can have at most ${max} characters`)),

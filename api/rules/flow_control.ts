@@ -2,7 +2,7 @@
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { FlowcontrolV1Subject, FlowSchema, FlowSchemaSpec, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dns1123Label } from "../names.ts";
-import { each, eachItem, labelAt, repeats, subdomainAt, unset } from "./common.ts";
+import { duplicateDetector, each, eachItem, unset, validateDnsLabel, validateDnsSubdomain } from "./common.ts";
 
 type Rule = NonNullable<FlowSchemaSpec["rules"]>[number];
 type LevelSpec = NonNullable<PriorityLevelConfiguration["spec"]>;
@@ -32,7 +32,7 @@ export function validateFlowSchema({ metadata, spec }: FlowSchema): FieldError[]
   const levelPath = "spec.priorityLevelConfiguration.name";
   return [
     ...errors,
-    ...unset(level) ? [required(levelPath, "must reference a priority level")] : subdomainAt(level, levelPath),
+    ...unset(level) ? [required(levelPath, "must reference a priority level")] : validateDnsSubdomain(level, levelPath),
     ...(spec?.rules ?? []).flatMap((rule, i) => ruleErrors(rule, `spec.rules[${i}]`)),
   ];
 }
@@ -116,12 +116,12 @@ function subjectErrors(subject: FlowcontrolV1Subject, path: string): FieldError[
     if (value === undefined) return [required(at, `${field} is required when subject kind is '${kind}'`)];
     const errors = unset(value.name) ? [required(`${at}.name`)] : [];
     if (kind !== "ServiceAccount") return errors;
-    if (!unset(value.name) && value.name !== "*") errors.push(...subdomainAt(value.name, `${at}.name`));
+    if (!unset(value.name) && value.name !== "*") errors.push(...validateDnsSubdomain(value.name, `${at}.name`));
     const namespace = subject.serviceAccount?.namespace;
     return errors.concat(
       unset(namespace)
         ? required(`${at}.namespace`, "must specify namespace for service account")
-        : labelAt(namespace, `${at}.namespace`),
+        : validateDnsLabel(namespace, `${at}.namespace`),
     );
   });
 }
@@ -190,7 +190,7 @@ function responseErrors(response: Limited["limitResponse"], path: string): Field
 }
 
 export function validateFlowStatus({ status }: FlowSchema | PriorityLevelConfiguration): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(status?.conditions, "status.conditions", ({ type = "" }, at) => [
     ...isRepeat(type) ? [duplicate(`${at}.type`, type)] : [],
     ...type === "" ? [required(`${at}.type`)] : [],

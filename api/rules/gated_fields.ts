@@ -8,7 +8,7 @@ import { TypeWalk } from "./type_walk.ts";
  * The gated fields of each type. The value is the resource whose gate in `up --feature-gates` also enables the field,
  * if there is one.
  */
-const gated: ReadonlyMap<string, Readonly<Record<string, ResourceInfo | null>>> = new Map(
+const gatedFields: ReadonlyMap<string, Readonly<Record<string, ResourceInfo | null>>> = new Map(
   Object.entries({
     "apps.v1.RollingUpdateStatefulSetStrategy": { maxUnavailable: null },
     "coordination.v1.LeaseSpec": { strategy: null, preferredHolder: null },
@@ -24,7 +24,7 @@ const gated: ReadonlyMap<string, Readonly<Record<string, ResourceInfo | null>>> 
   }).map(([type, fields]) => [`io.k8s.api.${type}`, fields]),
 );
 
-const walk = new TypeWalk(gated.keys());
+const walk = new TypeWalk(gatedFields.keys());
 
 export function dropGatedFields(
   type: string,
@@ -34,14 +34,14 @@ export function dropGatedFields(
 ): void {
   const uses = usesIn(type, object).filter(({ gate }) => gate === null || !isServed(gate));
   if (uses.length === 0) return;
-  const kept = new Set(old === null ? [] : usesIn(type, old).map(({ name }) => name));
-  for (const { holder, name } of uses) if (!kept.has(name)) delete holder[name];
+  const existingUses = new Set(old === null ? [] : usesIn(type, old).map(({ name }) => name));
+  for (const { holder, name } of uses) if (!existingUses.has(name)) delete holder[name];
 }
 
 function usesIn(rootType: string, object: KubeObject) {
   const uses = [];
   for (const { type, value } of walk.find(object, rootType)) {
-    const [holder, fields] = [record(value), gated.get(type)];
+    const [holder, fields] = [record(value), gatedFields.get(type)];
     for (const name in fields) if (holder[name] !== undefined) uses.push({ holder, name, gate: fields[name] ?? null });
   }
   return uses;

@@ -48,13 +48,13 @@ export function keepAllButStatus(next: KubeObject, old: KubeObject): void {
 }
 
 /** Increments the generation if any of `fields` changed. */
-export function countGeneration(next: KubeObject, old: KubeObject, ...fields: readonly string[]): void {
+export function bumpGeneration(next: KubeObject, old: KubeObject, ...fields: readonly string[]): void {
   const before = old.metadata?.generation ?? 0;
   const same = fields.every((field) => equalJson(fieldsOf(next)[field], fieldsOf(old)[field]));
   next.metadata = { ...next.metadata, generation: same ? before : before + 1 };
 }
 
-export function firstGeneration(object: KubeObject): void {
+export function initGeneration(object: KubeObject): void {
   object.metadata = { ...object.metadata, generation: 1 };
 }
 

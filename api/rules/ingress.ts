@@ -14,13 +14,13 @@ import {
   domainPrefixedPathAt,
   each,
   eachItem,
-  labelAt,
   noIpAt,
   optionalOneOf,
   portNumberOrName,
-  requiredAt,
-  subdomainAt,
   unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateRequired,
 } from "./common.ts";
 import { pathSegmentAt } from "./schema_rules.ts";
 
@@ -30,23 +30,23 @@ const controllerBytesMax = 250;
 
 export function validateIngress({ metadata, spec = {} }: Ingress, old?: Ingress): FieldError[] {
   const { defaultBackend, rules = [], tls, ingressClassName } = spec;
-  const annotated = metadata?.annotations?.[ingressClassAnnotation] ?? ingressClassName;
-  const disagrees = old === undefined && ingressClassName !== undefined && annotated !== ingressClassName;
+  const annotatedClass = metadata?.annotations?.[ingressClassAnnotation] ?? ingressClassName;
+  const hasClassConflict = old === undefined && ingressClassName !== undefined && annotatedClass !== ingressClassName;
   return [
     ...(defaultBackend === undefined && rules.length === 0
       ? [invalid("spec", null, "either `defaultBackend` or `rules` must be specified")]
       : []),
-    ...(defaultBackend === undefined ? [] : backendAt(defaultBackend, "spec.defaultBackend")),
-    ...eachItem(rules, "spec.rules", ruleAt),
+    ...(defaultBackend === undefined ? [] : validateBackend(defaultBackend, "spec.defaultBackend")),
+    ...eachItem(rules, "spec.rules", validateRule),
     ...eachItem(tls, "spec.tls", ({ hosts, secretName }, at) => [
-      ...eachItem(hosts, `${at}.hosts`, hostAt),
-      ...(unset(secretName) ? [] : subdomainAt(secretName, `${at}.secretName`)),
+      ...eachItem(hosts, `${at}.hosts`, validateHost),
+      ...(unset(secretName) ? [] : validateDnsSubdomain(secretName, `${at}.secretName`)),
     ]),
-    ...(ingressClassName === undefined ? [] : subdomainAt(ingressClassName, "spec.ingressClassName")),
+    ...(ingressClassName === undefined ? [] : validateDnsSubdomain(ingressClassName, "spec.ingressClassName")),
     ...each(
-      disagrees ? ["must match `ingressClassName` when both are specified"] : [],
+      hasClassConflict ? ["must match `ingressClassName` when both are specified"] : [],
       `annotations.${ingressClassAnnotation}`,
-      annotated,
+      annotatedClass,
     ),
   ];
 }
@@ -54,31 +54,33 @@ export function validateIngress({ metadata, spec = {} }: Ingress, old?: Ingress)
 export function validateIngressClass({ spec = {} }: IngressClass): FieldError[] {
   const { controller = "", parameters } = spec;
   const errors = byteLength(controller) > controllerBytesMax ? [tooLong("spec.controller", controllerBytesMax)] : [];
-  errors.push(...requiredAt(controller, "spec.controller", domainPrefixedPathAt));
+  errors.push(...validateRequired(controller, "spec.controller", domainPrefixedPathAt));
   if (parameters === undefined) return errors;
   const { scope, namespace } = parameters;
-  errors.push(...referenceAt(parameters, "spec.parameters"));
+  errors.push(...validateReference(parameters, "spec.parameters"));
   errors.push(...optionalOneOf(scope, "spec.parameters.scope", ["Cluster", "Namespace"]));
   const at = "spec.parameters.namespace";
   const why = `\`parameters.scope\` is set to '${scope}'`;
-  if (scope === "Namespace") errors.push(...(namespace === undefined ? [required(at, why)] : labelAt(namespace, at)));
+  if (scope === "Namespace") {
+    errors.push(...(namespace === undefined ? [required(at, why)] : validateDnsLabel(namespace, at)));
+  }
   if (scope === "Cluster" && namespace !== undefined) errors.push(forbidden(at, why));
   return errors;
 }
 
-function hostAt(host: string, at: string): FieldError[] {
-  return host.includes("*") ? each(wildcardSubdomain(host), at, host) : subdomainAt(host, at);
+function validateHost(host: string, at: string): FieldError[] {
+  return host.includes("*") ? each(wildcardSubdomain(host), at, host) : validateDnsSubdomain(host, at);
 }
 
-function ruleAt({ host, http }: IngressRule, at: string): FieldError[] {
+function validateRule({ host, http }: IngressRule, at: string): FieldError[] {
   return [
-    ...(unset(host) ? [] : [...noIpAt(host, `${at}.host`), ...hostAt(host, `${at}.host`)]),
+    ...(unset(host) ? [] : [...noIpAt(host, `${at}.host`), ...validateHost(host, `${at}.host`)]),
     ...(http !== undefined && (http.paths ?? []).length === 0 ? [required(`${at}.http.paths`)] : []),
-    ...eachItem(http?.paths, `${at}.http.paths`, pathAt),
+    ...eachItem(http?.paths, `${at}.http.paths`, validatePath),
   ];
 }
 
-function pathAt({ path = "", pathType, backend }: HTTPIngressPath, at: string): FieldError[] {
+function validatePath({ path = "", pathType, backend }: HTTPIngressPath, at: string): FieldError[] {
   if (pathType === undefined) return [required(`${at}.pathType`, "pathType must be specified")];
   const literal = pathType === "Exact" || pathType === "Prefix";
   const mustBeAbsolute = literal || (pathType === "ImplementationSpecific" && path !== "");
@@ -92,18 +94,18 @@ function pathAt({ path = "", pathType, backend }: HTTPIngressPath, at: string): 
   return [
     ...optionalOneOf(pathType, `${at}.pathType`, ["Exact", "ImplementationSpecific", "Prefix"]),
     ...each(problems, `${at}.path`, path),
-    ...backendAt(backend ?? {}, `${at}.backend`),
+    ...validateBackend(backend ?? {}, `${at}.backend`),
   ];
 }
 
-function backendAt({ service, resource }: IngressBackend, at: string): FieldError[] {
+function validateBackend({ service, resource }: IngressBackend, at: string): FieldError[] {
   if (service === undefined) {
     return resource === undefined
       ? [invalid(at, "", "resource or service backend is required")]
-      : referenceAt(resource, `${at}.resource`);
+      : validateReference(resource, `${at}.resource`);
   }
   if (resource !== undefined) return [invalid(at, "", "cannot set both resource and service backends")];
-  const errors = requiredAt(service.name, `${at}.service.name`, labelAt);
+  const errors = validateRequired(service.name, `${at}.service.name`, validateDnsLabel);
   const { name = "", number = 0 } = service.port ?? {};
   if (name !== "" && number !== 0) errors.push(invalid(at, "", "cannot set both port name & port number"));
   else if (name !== "") errors.push(...portNumberOrName(name, `${at}.service.port.name`));
@@ -112,10 +114,10 @@ function backendAt({ service, resource }: IngressBackend, at: string): FieldErro
   return errors;
 }
 
-function referenceAt({ apiGroup, kind, name }: TypedLocalObjectReference, at: string): FieldError[] {
+function validateReference({ apiGroup, kind, name }: TypedLocalObjectReference, at: string): FieldError[] {
   return [
-    ...(apiGroup === undefined ? [] : subdomainAt(apiGroup, `${at}.apiGroup`)),
-    ...requiredAt(kind, `${at}.kind`, pathSegmentAt),
-    ...requiredAt(name, `${at}.name`, pathSegmentAt),
+    ...(apiGroup === undefined ? [] : validateDnsSubdomain(apiGroup, `${at}.apiGroup`)),
+    ...validateRequired(kind, `${at}.kind`, pathSegmentAt),
+    ...validateRequired(name, `${at}.name`, pathSegmentAt),
   ];
 }

@@ -21,17 +21,17 @@ function classify(ip: IpValue | undefined, hasZeros: boolean): ReturnType<typeof
 }
 
 export function ipProblems(text: string): string[] {
-  const read = readIp(text);
-  if (read === undefined) return ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
-  if (read.flaw === undefined) return [];
-  return [read.flaw === "zeros" ? "must not have leading 0s" : "must not be an IPv4-mapped IPv6 address"];
+  const parsedIp = readIp(text);
+  if (parsedIp === undefined) return ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
+  if (parsedIp.flaw === undefined) return [];
+  return [parsedIp.flaw === "zeros" ? "must not have leading 0s" : "must not be an IPv4-mapped IPv6 address"];
 }
 
-export function ipAt(text: string, path: string): FieldError[] {
+export function validateIpField(text: string, path: string): FieldError[] {
   return ipProblems(text).map((problem) => invalid(path, text, problem));
 }
 
-export function cidrAt(text: string, path: string): FieldError[] {
+export function validateCidrField(text: string, path: string): FieldError[] {
   const [, address = "", bits = ""] = /^(.*)\/(\d{1,9})$/.exec(text) ?? [];
   const read = readIp(address);
   const refuse = (detail: string) => [invalid(path, text, detail)];
@@ -46,7 +46,7 @@ export function cidrAt(text: string, path: string): FieldError[] {
 
 /** Validates a CIDR that must also be in RFC 5952 canonical form, as newer fields require. */
 export function canonicalCidrAt(text: string, path: string): FieldError[] {
-  const errors = cidrAt(text, path);
+  const errors = validateCidrField(text, path);
   const cidr = parseCidr(text);
   return errors.length > 0 || cidr === undefined ? errors : notCanonical(text, cidrText(cidr), path);
 }
@@ -86,7 +86,7 @@ export function repeatsFamily(texts: readonly string[]): boolean {
 }
 
 /** Warns if a valid IPv6 address or CIDR is not in RFC 5952 canonical form. */
-export function spellingWarnings(text: string | undefined, path: string): string[] {
+export function nonCanonicalWarnings(text: string | undefined, path: string): string[] {
   if (text === undefined || !text.includes(":")) return [];
   const [ip, cidr] = [parseIp(text), parseCidr(text)];
   const canonical = ip !== undefined ? ipText(ip) : cidr !== undefined ? cidrText(cidr) : text;

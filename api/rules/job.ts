@@ -63,7 +63,7 @@ export const jobRules: SchemaRuleOptions<Job> = {
   checkUpdate({ spec }, old) {
     const before = old.spec;
     if (spec === undefined || before === undefined) return [];
-    const fixed = [
+    const immutableFields = [
       "selector",
       "completionMode",
       "podFailurePolicy",
@@ -73,8 +73,8 @@ export const jobRules: SchemaRuleOptions<Job> = {
     ] as const;
     return [
       ...validateCompletionsUpdate(spec, before),
-      ...fixed.flatMap((name) => immutable(spec[name], before[name], `spec.${name}`)),
-      ...equalJson(fixedTemplate(spec, old), fixedTemplate(before, old))
+      ...immutableFields.flatMap((name) => immutable(spec[name], before[name], `spec.${name}`)),
+      ...equalJson(immutableTemplate(spec, old), immutableTemplate(before, old))
         ? []
         : immutable(spec.template, before.template, "spec.template"),
     ];
@@ -133,11 +133,11 @@ function validateCompletionsUpdate({ completionMode, completions, parallelism }:
 }
 
 /** Returns the template's immutable part. A suspended Job without pods may change placement and resources. */
-function fixedTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
+function immutableTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
   const { startTime, active = 0, conditions = [] } = old.status ?? {};
-  const rests = startTime === undefined ||
+  const isInactive = startTime === undefined ||
     (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
-  if (old.spec?.suspend !== true || !rests) return template;
+  if (old.spec?.suspend !== true || !isInactive) return template;
   const copy = clone(template);
   delete copy.metadata?.labels;
   delete copy.metadata?.annotations;

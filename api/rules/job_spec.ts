@@ -9,21 +9,21 @@ import type {
 import { quote } from "../go_text.ts";
 import {
   domainPrefixedPathAt,
+  duplicateDetector,
   each,
   eachItem,
   maxBytes,
   maxItems,
   nonNegative,
   optionalOneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
 import { parseIntervals } from "./job_indexes.ts";
 import { validatePodTemplate } from "./pod_spec.ts";
 
 /** Above these counts, the list of indexes may not fit in the status. */
-export const manyCompletions = 100_000;
+export const completionsSoftLimit = 100_000;
 export const manyAtOnce = 10_000;
 const rulesMax = 20;
 
@@ -44,7 +44,7 @@ export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
     ...counts.flatMap((name) => nonNegative(spec[name], `${path}.${name}`)),
     ...optionalOneOf(spec.completionMode, `${path}.completionMode`, ["NonIndexed", "Indexed"]),
     ...spec.completionMode === "Indexed" ? validateIndexed(spec, path) : validateUnindexed(spec, path),
-    ...managedBy === undefined ? [] : requiredAt(managedBy, `${path}.managedBy`, domainPrefixedPathAt),
+    ...managedBy === undefined ? [] : validateRequired(managedBy, `${path}.managedBy`, domainPrefixedPathAt),
     ...maxBytes(managedBy, 63, `${path}.managedBy`),
     ...maxItems(failure?.rules, rulesMax, `${path}.podFailurePolicy.rules`),
     ...eachItem(
@@ -87,14 +87,16 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
   const atMost = (field: "parallelism" | "maxFailedIndexes", limit: string | number, when = "") =>
     errors.push(invalid(`${path}.${field}`, spec[field], `must be less than or equal to ${limit}${when}`));
   if (completions === undefined) errors.push(required(`${path}.completions`, "when completion mode is Indexed"));
-  if (parallelism > manyCompletions) atMost("parallelism", manyCompletions, " when completion mode is Indexed");
+  if (parallelism > completionsSoftLimit) {
+    atMost("parallelism", completionsSoftLimit, " when completion mode is Indexed");
+  }
   if (failedMax !== undefined && failedMax > (completions ?? Infinity)) atMost("maxFailedIndexes", "completions");
-  if (failedMax !== undefined && failedMax > manyCompletions) atMost("maxFailedIndexes", manyCompletions);
-  if ((completions ?? 0) > manyCompletions && spec.backoffLimitPerIndex !== undefined) {
-    const when = ` when completions are above ${manyCompletions} and used with backoff limit per index`;
+  if (failedMax !== undefined && failedMax > completionsSoftLimit) atMost("maxFailedIndexes", completionsSoftLimit);
+  if ((completions ?? 0) > completionsSoftLimit && spec.backoffLimitPerIndex !== undefined) {
+    const when = ` when completions are above ${completionsSoftLimit} and used with backoff limit per index`;
     if (failedMax === undefined) {
       errors.push(
-        required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${manyCompletions}`),
+        required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${completionsSoftLimit}`),
       );
     }
     if (parallelism > manyAtOnce) atMost("parallelism", manyAtOnce, when);
@@ -155,7 +157,7 @@ function validateFailureRule(
     ...onExitCodes === undefined ? [] : validateExitCodes(onExitCodes, containerNames, `${path}.onExitCodes`),
     ...maxItems(onPodConditions, rulesMax, `${path}.onPodConditions`),
     ...eachItem(onPodConditions, `${path}.onPodConditions`, ({ type, status }, at) => [
-      ...qualifiedAt(type, `${at}.type`),
+      ...validateQualifiedName(type, `${at}.type`),
       ...listedValue(status, `${at}.status`, ["False", "True", "Unknown"]),
     ]),
   ];
@@ -176,7 +178,7 @@ function validateExitCodes(
   path: string,
 ): FieldError[] {
   const { containerName, operator, values } = codes;
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = [
     ...listedValue(operator, `${path}.operator`, ["In", "NotIn"]),
     ...maxItems(values, 255, `${path}.values`),

@@ -2,7 +2,7 @@
 import { hasCondition } from "../conditions.ts";
 import { duplicate, type FieldError, invalid, invalidBare, required } from "../field_errors.ts";
 import type { Job, JobStatus } from "../gen/types.ts";
-import { eachItem, nonNegative, repeats } from "./common.ts";
+import { duplicateDetector, eachItem, nonNegative } from "./common.ts";
 import { parseIntervals } from "./job_indexes.ts";
 
 export function validateJobStatus(job: Job, old: Job): FieldError[] {
@@ -16,7 +16,7 @@ export function validateJobStatus(job: Job, old: Job): FieldError[] {
 }
 
 function validateCounts({ spec, status = {} }: Job, old: Job): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = [
     ...(["active", "succeeded", "failed", "ready", "terminating"] as const).flatMap((name) =>
       nonNegative(status[name], `status.${name}`)

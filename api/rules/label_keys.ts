@@ -2,7 +2,7 @@
 import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { Pod, PodAffinityTerm } from "../gen/types.ts";
 import { dig } from "../json_value.ts";
-import { eachItem, qualifiedAt } from "./common.ts";
+import { eachItem, validateQualifiedName } from "./common.ts";
 
 type Term = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
 
@@ -30,7 +30,7 @@ export function validateLabelKeys(term: Term, path: string): FieldError[] {
   const errors = (["matchLabelKeys", "mismatchLabelKeys"] as const).flatMap((field) =>
     term[field] !== undefined && labelSelector === undefined
       ? [forbidden(`${path}.${field}`, "must not be specified when labelSelector is not set")]
-      : eachItem(term[field], `${path}.${field}`, qualifiedAt)
+      : eachItem(term[field], `${path}.${field}`, validateQualifiedName)
   );
   const selected = [
     ...Object.keys(labelSelector?.matchLabels ?? {}),

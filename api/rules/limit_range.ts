@@ -2,7 +2,7 @@
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { LimitRange, LimitRangeItem } from "../gen/types.ts";
 import { parseQuantity } from "../quantity.ts";
-import { eachItem, qualifiedAt, repeats } from "./common.ts";
+import { duplicateDetector, eachItem, validateQualifiedName } from "./common.ts";
 import { mayOvercommit, roundToMilli, validateContainerResourceName, validateResourceName } from "./resource_lists.ts";
 
 const lists = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] as const;
@@ -20,7 +20,7 @@ export function defaultLimitRange({ spec }: LimitRange): void {
 }
 
 export function validateLimitRange({ spec }: LimitRange): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(spec?.limits, "spec.limits", (item, at) => [
     ...validateType(item.type, `${at}.type`),
     ...isRepeat(item.type) ? [duplicate(`${at}.type`, item.type)] : [],
@@ -29,7 +29,7 @@ export function validateLimitRange({ spec }: LimitRange): FieldError[] {
 }
 
 function validateType(type: string, path: string): FieldError[] {
-  const errors = qualifiedAt(type, path);
+  const errors = validateQualifiedName(type, path);
   if (errors.length > 0 || type.includes("/") || ["Pod", "Container", "PersistentVolumeClaim"].includes(type)) {
     return errors;
   }

@@ -1,14 +1,22 @@
 /** Validation of a container's volumeMounts and volumeDevices. */
 import { type FieldError, forbidden, invalid, notFound, required } from "../field_errors.ts";
 import type { Container, Volume, VolumeMount } from "../gen/types.ts";
-import { eachItem, ifSet, localDescendingPath, noBacksteps, optionalOneOf, repeats, unset } from "./common.ts";
+import {
+  duplicateDetector,
+  eachItem,
+  ifSet,
+  localDescendingPath,
+  noBacksteps,
+  optionalOneOf,
+  unset,
+} from "./common.ts";
 
 /** @param volumes the pod's valid volumes by name @param path of the container */
 export function validateMounts(container: Container, volumes: ReadonlyMap<string, Volume>, path: string): FieldError[] {
   const { volumeMounts: mounts = [], volumeDevices: devices = [] } = container;
   const deviceNames = new Set(devices.map(({ name }) => name));
   const devicePaths = new Set(devices.map(({ devicePath }) => devicePath));
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const list = `${path}.volumeMounts`;
   const errors = eachItem(mounts, list, (mount, at) => {
     const { name, mountPath } = mount;
@@ -53,7 +61,7 @@ function validateOptions(mount: VolumeMount, container: Container, path: string)
 function validateDevices(container: Container, volumes: ReadonlyMap<string, Volume>, path: string): FieldError[] {
   const mountNames = new Set(container.volumeMounts?.map(({ name }) => name));
   const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath));
-  const [repeatsName, repeatsPath] = [repeats(), repeats()];
+  const [repeatsName, repeatsPath] = [duplicateDetector(), duplicateDetector()];
   return eachItem(container.volumeDevices, path, ({ name, devicePath }, at) => {
     const errors: FieldError[] = [];
     const volume = volumes.get(name);

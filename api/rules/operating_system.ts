@@ -2,7 +2,7 @@
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { PodSpec, WindowsSecurityContextOptions } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
-import { each, oneOf, subdomainAt } from "./common.ts";
+import { each, oneOf, validateDnsSubdomain } from "./common.ts";
 import { containersWithPaths } from "./pod_containers.ts";
 
 const podLinuxFields = [
@@ -64,7 +64,7 @@ export function validateWindowsOptions(options: WindowsSecurityContextOptions | 
     ? ["gmsaCredentialSpec size must be under 64 KiB"]
     : [];
   return [
-    ...name === undefined ? [] : subdomainAt(name, `${path}.gmsaCredentialSpecName`),
+    ...name === undefined ? [] : validateDnsSubdomain(name, `${path}.gmsaCredentialSpecName`),
     ...each(specProblems, `${path}.gmsaCredentialSpec`, spec),
     ...user === undefined ? [] : each(userNameProblems(user), `${path}.runAsUserName`, user),
   ];
@@ -95,16 +95,18 @@ function userNameProblems(name: string): string[] {
 
 /** Checks that either all or none of a pod's containers are HostProcess, and that such a pod uses `hostNetwork`. */
 export function validateHostProcess(spec: PodSpec, path: string): FieldError[] {
-  const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
+  const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
   const containers = containersWithPaths(spec, path);
   const errors: FieldError[] = [];
   let count = 0;
   for (const { container, path } of containers) {
-    const own = container.securityContext?.windowsOptions?.hostProcess;
-    if (own ?? ofPod) count++;
-    if (own === undefined || ofPod === undefined || own === ofPod) continue;
-    const text = `pod hostProcess value must be identical if both are specified, was ${ofPod}`;
-    errors.push(invalid(`${path}.securityContext.windowsOptions.hostProcess`, own, text));
+    const containerHostProcess = container.securityContext?.windowsOptions?.hostProcess;
+    if (containerHostProcess ?? podHostProcess) count++;
+    if (containerHostProcess === undefined || podHostProcess === undefined || containerHostProcess === podHostProcess) {
+      continue;
+    }
+    const text = `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`;
+    errors.push(invalid(`${path}.securityContext.windowsOptions.hostProcess`, containerHostProcess, text));
   }
   if (count === 0) return errors;
   if (count < containers.length) {

@@ -5,7 +5,7 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import type { PersistentVolume, PersistentVolumeSpec } from "../gen/types.ts";
 import { equalJson, record } from "../json_value.ts";
 import { storageAmountAt, validateAccessModes, volumeModes } from "./claims.ts";
-import { ifSet, optionalOneOf, requiredFields, subdomainAt, unset } from "./common.ts";
+import { ifSet, optionalOneOf, requiredFields, unset, validateDnsSubdomain } from "./common.ts";
 import { immutable } from "./meta.ts";
 import { validateNodeSelector } from "./placement.ts";
 import { positiveQuantity } from "./resource_lists.ts";
@@ -32,7 +32,7 @@ function validateAttributesClassName(spec: PersistentVolumeSpec, path: string): 
   if (attributes === undefined) return [];
   const at = `${path}.volumeAttributesClassName`;
   return [
-    ...attributes === "" ? [required(at, "an empty string is disallowed")] : subdomainAt(attributes, at),
+    ...attributes === "" ? [required(at, "an empty string is disallowed")] : validateDnsSubdomain(attributes, at),
     ...spec.csi === undefined
       ? [required(`${path}.csi`, "has to be specified when using volumeAttributesClassName")]
       : [],
@@ -57,7 +57,7 @@ export function validateVolume({ metadata, spec = {} }: PersistentVolume): Field
       "Recycle",
       "Retain",
     ]),
-    ...ifSet(spec.storageClassName, "spec.storageClassName", subdomainAt),
+    ...ifSet(spec.storageClassName, "spec.storageClassName", validateDnsSubdomain),
     ...optionalOneOf(spec.volumeMode, "spec.volumeMode", volumeModes),
   ];
   if (nodeAffinity === undefined) return errors;

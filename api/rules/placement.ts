@@ -13,7 +13,7 @@ import type {
 import { equalJson } from "../json_value.ts";
 import { validateExpression, validateLabelSelector } from "../labels.ts";
 import { dns1123Label, labelValue } from "../names.ts";
-import { each, oneOf, optionalOneOf, qualifiedAt, subdomainAt, unset } from "./common.ts";
+import { each, oneOf, optionalOneOf, unset, validateDnsSubdomain, validateQualifiedName } from "./common.ts";
 import { validateLabelKeys } from "./label_keys.ts";
 
 export const taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
@@ -23,8 +23,10 @@ export function validateAffinity(affinity: Affinity | undefined, path: string): 
   const errors: FieldError[] = [];
   const node = affinity.nodeAffinity;
   const during = "DuringSchedulingIgnoredDuringExecution";
-  const needed = node?.requiredDuringSchedulingIgnoredDuringExecution;
-  if (needed !== undefined) errors.push(...validateNodeSelector(needed, `${path}.nodeAffinity.required${during}`));
+  const requiredSelector = node?.requiredDuringSchedulingIgnoredDuringExecution;
+  if (requiredSelector !== undefined) {
+    errors.push(...validateNodeSelector(requiredSelector, `${path}.nodeAffinity.required${during}`));
+  }
   for (const [i, term] of (node?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const at = `${path}.nodeAffinity.preferred${during}[${i}]`;
     errors.push(...validateWeight(term.weight, `${at}.weight`));
@@ -81,7 +83,7 @@ function validateFieldRequirement(requirement: NodeSelectorRequirement, path: st
   if (requirement.key !== "metadata.name") {
     errors.push(invalid(`${path}.key`, requirement.key ?? "", "not a valid field selector key"));
   } else {
-    for (const [i, value] of values.entries()) errors.push(...subdomainAt(value, `${path}.values[${i}]`));
+    for (const [i, value] of values.entries()) errors.push(...validateDnsSubdomain(value, `${path}.values[${i}]`));
   }
   return errors;
 }
@@ -95,7 +97,7 @@ function validatePodTerm(term: PodAffinityTerm | undefined, path: string): Field
   for (const name of term?.namespaces ?? []) errors.push(...each(dns1123Label(name), `${path}.namespace`, name));
   const key = term?.topologyKey ?? "";
   if (key === "") errors.push(required(`${path}.topologyKey`, "can not be empty"));
-  return [...errors, ...qualifiedAt(key, `${path}.topologyKey`)];
+  return [...errors, ...validateQualifiedName(key, `${path}.topologyKey`)];
 }
 
 export function validateTolerations(tolerations: readonly Toleration[] | undefined, path: string): FieldError[] {
@@ -103,7 +105,7 @@ export function validateTolerations(tolerations: readonly Toleration[] | undefin
   for (const [i, toleration] of (tolerations ?? []).entries()) {
     const at = `${path}[${i}]`;
     const { operator = "", effect = "", value = "" } = toleration;
-    if (!unset(toleration.key)) errors.push(...qualifiedAt(toleration.key, `${at}.key`));
+    if (!unset(toleration.key)) errors.push(...validateQualifiedName(toleration.key, `${at}.key`));
     else if (operator !== "Exists") {
       const text = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
       errors.push(invalid(`${at}.operator`, operator, text));
@@ -145,7 +147,7 @@ export function validateTaints(taints: readonly Taint[] | undefined, path: strin
   const seen = new Set<string>();
   for (const [i, taint] of (taints ?? []).entries()) {
     const at = `${path}[${i}]`;
-    errors.push(...qualifiedAt(taint.key ?? "", `${at}.key`));
+    errors.push(...validateQualifiedName(taint.key ?? "", `${at}.key`));
     const problems = labelValue(taint.value ?? "");
     if (problems.length > 0) errors.push(invalid(`${at}.value`, taint.value, problems.join(";")));
     errors.push(...oneOf(taint.effect, `${at}.effect`, taintEffects));

@@ -157,9 +157,9 @@ function validateDeadline(next: number | undefined, old: number | undefined): { 
 }
 
 function validateOnlyDeletedGates(next: PodSpec, old: PodSpec): FieldError[] {
-  const known = new Set((old.schedulingGates ?? []).map((gate) => gate.name));
+  const oldGateNames = new Set((old.schedulingGates ?? []).map((gate) => gate.name));
   return (next.schedulingGates ?? []).flatMap((gate, i) => {
-    if (known.has(gate.name)) return [];
+    if (oldGateNames.has(gate.name)) return [];
     const text = `only deletion is allowed, but found new scheduling gate '${gate.name}'`;
     return [forbidden(`spec.schedulingGates[${i}].name`, text)];
   });
@@ -209,14 +209,14 @@ function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
       ),
     ];
   }
-  const begins = (list: readonly unknown[] = [], start: readonly unknown[] = []) =>
+  const hasPrefix = (list: readonly unknown[] = [], start: readonly unknown[] = []) =>
     equalJson(list.slice(0, start.length), start);
   return before.flatMap((was, i) => {
     const term = terms[i] ?? {};
     // An empty term matches no node, so adding to it would widen the affinity.
     const narrows = equalJson(was, {})
       ? equalJson(term, {})
-      : begins(term.matchExpressions, was.matchExpressions) && begins(term.matchFields, was.matchFields);
+      : hasPrefix(term.matchExpressions, was.matchExpressions) && hasPrefix(term.matchFields, was.matchFields);
     return narrows ? [] : [invalid(`${path}[${i}]`, term, "only additions are allowed (no mutations or deletions)")];
   });
 }

@@ -4,7 +4,7 @@ import type { ClusterTrustBundleProjection, PodCertificateProjection } from "../
 import { validateLabelSelector } from "../labels.ts";
 import { keyTypes, lifetime } from "../pod_certificates.ts";
 import { checkSignerName } from "./certificates.ts";
-import { localNonReservedPath, optionalOneOf, qualifiedAt, unset } from "./common.ts";
+import { localNonReservedPath, optionalOneOf, unset, validateQualifiedName } from "./common.ts";
 
 export function validateBundleProjection(source: ClusterTrustBundleProjection, at: string): FieldError[] {
   const { name, signerName, labelSelector, path } = source;
@@ -48,11 +48,11 @@ export function validateTerms(
 ): FieldError[] {
   const { signerName = "", maxExpirationSeconds: seconds = lifetime.usual } = terms;
   const errors = checkSignerName(signerName, `${at}.signerName`);
-  const most = /(^|\.)kubernetes\.io\//.test(signerName) ? lifetime.usual : lifetime.most;
-  if (seconds >= lifetime.least && seconds <= most) return errors;
+  const maxSeconds = /(^|\.)kubernetes\.io\//.test(signerName) ? lifetime.usual : lifetime.most;
+  if (seconds >= lifetime.least && seconds <= maxSeconds) return errors;
   return [
     ...errors,
-    invalid(`${at}.maxExpirationSeconds`, seconds, `must be in the range [${lifetime.least}, ${most}]`),
+    invalid(`${at}.maxExpirationSeconds`, seconds, `must be in the range [${lifetime.least}, ${maxSeconds}]`),
   ];
 }
 
@@ -62,7 +62,7 @@ export function validateUserAnnotations(
 ): FieldError[] {
   return Object.keys(annotations ?? {}).flatMap((key) =>
     key.includes("/")
-      ? qualifiedAt(key.toLowerCase(), at)
+      ? validateQualifiedName(key.toLowerCase(), at)
       : invalid(at, key, 'must be a domain-prefixed key (such as "acme.io/foo")')
   );
 }

@@ -6,9 +6,19 @@ import { validateLabels } from "../labels.ts";
 import { maxLengthText, rangeText } from "../names.ts";
 import { podRequests } from "../pods.ts";
 import { compareQuantities, formatQuantity, parseQuantity } from "../quantity.ts";
-import { eachItem, labelAt, maxBytes, oneOf, qualifiedAt, repeats, requiredAt, subdomainAt, unset } from "./common.ts";
+import {
+  duplicateDetector,
+  eachItem,
+  maxBytes,
+  oneOf,
+  unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
+} from "./common.ts";
 import { validateAllContainers } from "./containers.ts";
-import { ipAt } from "./ip_fields.ts";
+import { validateIpField } from "./ip_fields.ts";
 import { validateAnnotations } from "./meta.ts";
 import { validateHostProcess, validateOperatingSystem } from "./operating_system.ts";
 import { validateAnnotatedProfiles, validatePodAnnotations } from "./pod_annotations.ts";
@@ -50,18 +60,18 @@ export function validatePodSpec(given: PodSpec | undefined, path: string, podNam
   }
   for (const field of ["hostname", "subdomain"] as const) {
     const value = spec[field];
-    if (!unset(value)) errors.push(...labelAt(value, `${path}.${field}`));
+    if (!unset(value)) errors.push(...validateDnsLabel(value, `${path}.${field}`));
   }
   errors.push(...validateTolerations(spec.tolerations, `${path}.tolerations`));
   for (const [i, alias] of (spec.hostAliases ?? []).entries()) {
-    errors.push(...ipAt(alias.ip ?? "", `${path}.hostAliases[${i}].ip`));
+    errors.push(...validateIpField(alias.ip ?? "", `${path}.hostAliases[${i}].ip`));
     for (const [j, name] of (alias.hostnames ?? []).entries()) {
-      errors.push(...subdomainAt(name, `${path}.hostAliases[${i}].hostnames[${j}]`));
+      errors.push(...validateDnsSubdomain(name, `${path}.hostAliases[${i}].hostnames[${j}]`));
     }
   }
   errors.push(...validateSubdomains(spec, path, ["priorityClassName"]));
   if (spec.runtimeClassName !== undefined) {
-    errors.push(...subdomainAt(spec.runtimeClassName, `${path}.runtimeClassName`));
+    errors.push(...validateDnsSubdomain(spec.runtimeClassName, `${path}.runtimeClassName`));
   }
   const preemption = ["PreemptLowerPriority", "Never"];
   if (spec.preemptionPolicy !== undefined) {
@@ -77,21 +87,23 @@ export function validateOverhead(overhead: Record<string, string>, path: string)
 
 function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined, path: string): FieldError[] {
   if (claims === undefined) return [];
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(claims, path, (claim, at) => {
     const { name } = claim;
     const sources = (["resourceClaimName", "resourceClaimTemplateName"] as const).filter((field) =>
       claim[field] !== undefined
     );
     return [
-      ...name !== "" && isRepeat(name) ? [duplicate(`${at}.name`, name)] : requiredAt(name, `${at}.name`, labelAt),
+      ...name !== "" && isRepeat(name)
+        ? [duplicate(`${at}.name`, name)]
+        : validateRequired(name, `${at}.name`, validateDnsLabel),
       ...sources.length === 0
         ? [invalid(at, claim, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`")]
         : [],
       ...sources.length > 1
         ? [invalid(at, claim, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified")]
         : [],
-      ...sources.flatMap((field) => subdomainAt(claim[field] ?? "", `${at}.${field}`)),
+      ...sources.flatMap((field) => validateDnsSubdomain(claim[field] ?? "", `${at}.${field}`)),
     ];
   });
 }
@@ -115,7 +127,7 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
     ...spec.setHostnameAsFQDN ? [forbidden(path, "may not be specified when setHostnameAsFQDN is true")] : [],
     ...spec.hostNetwork ? [forbidden(path, "may not be specified when hostNetwork is true")] : [],
     ...maxBytes(name, 64, path),
-    ...subdomainAt(name, path),
+    ...validateDnsSubdomain(name, path),
   ];
 }
 
@@ -124,7 +136,7 @@ type NameField = "serviceAccountName" | "nodeName" | "priorityClassName";
 function validateSubdomains(spec: PodSpec, path: string, fields: readonly NameField[]): FieldError[] {
   return fields.flatMap((field) => {
     const value = spec[field];
-    return unset(value) ? [] : subdomainAt(value, `${path}.${field}`);
+    return unset(value) ? [] : validateDnsSubdomain(value, `${path}.${field}`);
   });
 }
 
@@ -185,7 +197,7 @@ function validateDns(spec: PodSpec, path: string): FieldError[] {
   if (nameservers.length > 3) {
     errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
   }
-  for (const [i, server] of nameservers.entries()) errors.push(...ipAt(server, `${path}.nameservers[${i}]`));
+  for (const [i, server] of nameservers.entries()) errors.push(...validateIpField(server, `${path}.nameservers[${i}]`));
   const searches = config?.searches ?? [];
   if (searches.length > 32) {
     errors.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
@@ -219,12 +231,12 @@ function searchDomainAt(given: string, path: string): FieldError[] {
 function validateGates(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, gate] of (spec.readinessGates ?? []).entries()) {
-    errors.push(...qualifiedAt(gate.conditionType ?? "", `${path}.readinessGates[${i}].conditionType`));
+    errors.push(...validateQualifiedName(gate.conditionType ?? "", `${path}.readinessGates[${i}].conditionType`));
   }
   const seen = new Set<string>();
   for (const [i, gate] of (spec.schedulingGates ?? []).entries()) {
     const at = `${path}.schedulingGates[${i}]`;
-    errors.push(...qualifiedAt(gate.name ?? "", at));
+    errors.push(...validateQualifiedName(gate.name ?? "", at));
     if (seen.has(gate.name)) errors.push(duplicate(at, gate.name));
     seen.add(gate.name);
   }

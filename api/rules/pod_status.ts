@@ -3,8 +3,15 @@ import { duplicate, type FieldError, forbidden, invalid, notSupported, required 
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../gen/types.ts";
 import { clone } from "../json_value.ts";
 import { rangeText } from "../names.ts";
-import { eachItem, qualifiedAt, repeats, requiredAt, subdomainAt, unset } from "./common.ts";
-import { ipAt, repeatsFamily } from "./ip_fields.ts";
+import {
+  duplicateDetector,
+  eachItem,
+  unset,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
+} from "./common.ts";
+import { repeatsFamily, validateIpField } from "./ip_fields.ts";
 import { immutable, validateMetaUpdate } from "./meta.ts";
 import { validatePodAnnotationUpdate } from "./pod_annotations.ts";
 import { roundToMilli } from "./resource_lists.ts";
@@ -46,7 +53,7 @@ export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validatePodAnnotationUpdate(next, old),
     ...eachItem(status.conditions, "status.conditions", ({ type, observedGeneration }, at) => [
-      ...systemConditions.includes(type) ? [] : qualifiedAt(type, `${at}.Type`),
+      ...systemConditions.includes(type) ? [] : validateQualifiedName(type, `${at}.Type`),
       ...nonNegativeGeneration(observedGeneration, at),
     ]),
     ...nonNegativeGeneration(status.observedGeneration, "status"),
@@ -56,7 +63,7 @@ export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
   ];
   const nominated = status.nominatedNodeName;
   if (!unset(nominated) && nominated !== old.status?.nominatedNodeName) {
-    errors.push(...subdomainAt(nominated, "status.nominatedNodeName"));
+    errors.push(...validateDnsSubdomain(nominated, "status.nominatedNodeName"));
     if (!unset(spec.nodeName)) {
       errors.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
     }
@@ -95,7 +102,7 @@ function validateAddresses({ podIPs = [], hostIPs = [], hostIP = "" }: PodStatus
     errors.push(invalid("status.hostIPs[0].ip", hostIPs[0]?.ip, "must be equal to `hostIP`"));
   }
   for (const [path, list] of [["status.podIPs", podIPs], ["status.hostIPs", hostIPs]] as const) {
-    errors.push(...eachItem(list, path, ({ ip }, at) => ipAt(ip, at)));
+    errors.push(...eachItem(list, path, ({ ip }, at) => validateIpField(ip, at)));
     if (list.length > 1 && repeatsFamily(list.map(({ ip }) => ip))) {
       errors.push(invalid(path, list, "may specify no more than one IP for each IP family"));
     }
@@ -107,20 +114,23 @@ function validateClaimStatuses(status: PodStatus, spec: PodSpec): FieldError[] {
   const { resourceClaimStatuses: claims, extendedResourceClaimStatus: extended } = status;
   if (claims === undefined && extended === undefined) return [];
   const declared = new Set(spec.resourceClaims?.map(({ name }) => name));
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = eachItem(claims, "status.resourceClaimStatuses", ({ name, resourceClaimName }, at) => [
     ...declared.has(name)
       ? []
       : [invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`")],
     ...isRepeat(name) ? [duplicate(`${at}.name`, name)] : [],
-    ...resourceClaimName === undefined ? [] : subdomainAt(resourceClaimName, `${at}.name`),
+    ...resourceClaimName === undefined ? [] : validateDnsSubdomain(resourceClaimName, `${at}.name`),
   ]);
   if (extended === undefined) return errors;
   const path = "status.extendedResourceClaimStatus";
   if (extended.requestMappings.length === 0) {
     errors.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
   }
-  return [...errors, ...requiredAt(extended.resourceClaimName, `${path}.resourceClaimName`, subdomainAt)];
+  return [
+    ...errors,
+    ...validateRequired(extended.resourceClaimName, `${path}.resourceClaimName`, validateDnsSubdomain),
+  ];
 }
 
 function validateContainer(
@@ -137,7 +147,7 @@ function validateContainer(
     const what = name.startsWith("claim:")
       ? "resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
       : "resource requests";
-    const isRepeat = repeats();
+    const isRepeat = duplicateDetector();
     return [
       ...container === undefined || isKnown
         ? []

@@ -12,10 +12,10 @@ import type { ViewRules } from "./types.ts";
 
 /** Resets `next` to the old pod, keeping its resourceVersion and managedFields, then applies `change` to the spec. */
 function keepAllBut(next: Pod, old: Pod, change: (spec: PodSpec, wanted: PodSpec) => void): void {
-  const wanted = next.spec ?? { containers: [] };
+  const requestedSpec = next.spec ?? { containers: [] };
   const { resourceVersion, managedFields } = next.metadata ?? {};
   const spec = clone(old.spec ?? { containers: [] });
-  change(spec, wanted);
+  change(spec, requestedSpec);
   const generation = old.metadata?.generation ?? 0;
   next.metadata = {
     ...clone(old.metadata ?? {}),
@@ -30,11 +30,11 @@ function keepAllBut(next: Pod, old: Pod, change: (spec: PodSpec, wanted: PodSpec
 
 function copyResources(containers: readonly Container[] | undefined, wanted: readonly Container[] | undefined): void {
   for (const container of containers ?? []) {
-    const same = wanted?.find((each) => each.name === container.name);
-    if (same === undefined) continue;
-    if (same.resources === undefined) delete container.resources;
-    else container.resources = clone(same.resources);
-    if (same.resizePolicy !== undefined) container.resizePolicy = clone(same.resizePolicy);
+    const requestedContainer = wanted?.find((each) => each.name === container.name);
+    if (requestedContainer === undefined) continue;
+    if (requestedContainer.resources === undefined) delete container.resources;
+    else container.resources = clone(requestedContainer.resources);
+    if (requestedContainer.resizePolicy !== undefined) container.resizePolicy = clone(requestedContainer.resizePolicy);
   }
 }
 

@@ -3,7 +3,7 @@ import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported,
 import type { CoreV1ResourceClaim, ResourceRequirements } from "../gen/types.ts";
 import { qualifiedName } from "../names.ts";
 import { compareQuantities, formatQuantity, parseQuantity, quantityFromMilli, tryParseQuantity } from "../quantity.ts";
-import { each, eachItem, ifSet, labelAt, nonNegativeText } from "./common.ts";
+import { each, eachItem, ifSet, nonNegativeText, validateDnsLabel } from "./common.ts";
 
 type ResourceList = Readonly<Record<string, string>>;
 type NameCheck = (name: string, path: string) => FieldError[];
@@ -160,7 +160,7 @@ function validateClaims(
   return eachItem(claims, path, ({ name, request = "" }, at) => {
     if (name === "") return [required(at)];
     const requests = used.get(name) ?? new Set();
-    const errors = ifSet(request, `${at}.request`, labelAt);
+    const errors = ifSet(request, `${at}.request`, validateDnsLabel);
     if (requests.has("") || (request === "" && requests.size > 0)) errors.push(duplicate(at, name));
     else if (requests.has(request)) errors.push(duplicate(at, `${name}/${request}`));
     used.set(name, requests.add(request));

@@ -5,7 +5,7 @@ import type { KubeObject } from "../meta.ts";
 import type { ResourceInfo } from "../resources.ts";
 import { type FieldSchema, type FieldType, schemaOf, type TypeSchema } from "../schema.ts";
 import { each } from "./common.ts";
-import { countGeneration, distinct, fieldsOf, firstGeneration, keepField, metadataRules } from "./generic.ts";
+import { bumpGeneration, distinct, fieldsOf, initGeneration, keepField, metadataRules } from "./generic.ts";
 import { immutable, type NameRule, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "./meta.ts";
 import type { RuleContext, Rules } from "./types.ts";
 
@@ -45,7 +45,7 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
   };
   const base = metadataRules(metaRule);
   const hasStatus = info.subresources.includes("status");
-  const counted = options.generationOf ?? [];
+  const generationFields = options.generationOf ?? [];
   const validate = (object: KubeObject, old: KubeObject | undefined, context: RuleContext) => [
     ...validateMeta(
       old !== undefined && options.anyGenerateName ? withoutGenerateName(object.metadata) : object.metadata,
@@ -56,15 +56,15 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
   return {
     ...base,
     setDefaults: (object) => options.setDefaults?.(object),
-    hasGeneration: counted.length > 0,
+    hasGeneration: generationFields.length > 0,
     prepareForCreate(object, context) {
       if (hasStatus) fieldsOf(object)["status"] = {};
-      if (counted.length > 0) firstGeneration(object);
+      if (generationFields.length > 0) initGeneration(object);
       options.prepareForCreate?.(object, context);
     },
     prepareForUpdate(next, old, context) {
       if (hasStatus) keepField(next, old, "status");
-      if (counted.length > 0) countGeneration(next, old, ...counted);
+      if (generationFields.length > 0) bumpGeneration(next, old, ...generationFields);
       options.prepareForUpdate?.(next, old, context);
     },
     prepareForStatusUpdate(next, old, context) {

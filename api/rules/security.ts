@@ -3,7 +3,7 @@ import { duplicate, type FieldError, invalid, required, tooLong } from "../field
 import type { AppArmorProfile, PodSpec, SeccompProfile, SecurityContext } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
 import { rangeText } from "../names.ts";
-import { eachItem, localDescendingPath, oneOf, optionalOneOf, repeats } from "./common.ts";
+import { duplicateDetector, eachItem, localDescendingPath, oneOf, optionalOneOf } from "./common.ts";
 import { validateWindowsOptions } from "./operating_system.ts";
 
 const idMax = 2 ** 31 - 1;
@@ -78,7 +78,7 @@ const sysctlName = new RegExp(sysctlPattern);
 const ipcSysctl = /^(kernel[./](sem|shm|msg)|fs[./]mqueue[./])/;
 
 function validateSysctls({ securityContext, hostNetwork, hostIPC }: PodSpec, path: string): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return eachItem(securityContext?.sysctls, path, ({ name }, item) => {
     const at = `${item}.name`;
     const errors: FieldError[] = [];

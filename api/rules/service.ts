@@ -8,16 +8,16 @@ import {
   eachItem,
   immutableText,
   ingressPointAt,
-  labelAt,
   oneOf,
   optionalOneOf,
   portNumberOrName,
-  qualifiedAt,
-  subdomainAt,
   unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateQualifiedName,
 } from "./common.ts";
 import { keepField, metadataRules } from "./generic.ts";
-import { cidrAt, ipAt, nonSpecialIp } from "./ip_fields.ts";
+import { nonSpecialIp, validateCidrField, validateIpField } from "./ip_fields.ts";
 import { nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "./meta.ts";
 import { validateAddressChange, validateAddresses } from "./service_addresses.ts";
 import {
@@ -92,7 +92,7 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
   errors.push(...validateAffinity(spec));
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
-    const problems = ipAt(ip, path);
+    const problems = validateIpField(ip, path);
     errors.push(...problems);
     if (problems.length === 0) errors.push(...nonSpecialIp(ip, path, context.allowLoopbackEndpoints));
   }
@@ -103,7 +103,7 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
     errors.push(forbidden("spec.LoadBalancerSourceRanges", "may only be used when `type` is 'LoadBalancer'"));
   }
   for (const [i, range] of ranges.entries()) {
-    errors.push(...cidrAt(range.trim(), `spec.LoadBalancerSourceRanges[${i}]`));
+    errors.push(...validateCidrField(range.trim(), `spec.LoadBalancerSourceRanges[${i}]`));
   }
   if (spec.allocateLoadBalancerNodePorts !== undefined && spec.type !== "LoadBalancer") {
     errors.push(forbidden("spec.allocateLoadBalancerNodePorts", "may only be used when `type` is 'LoadBalancer'"));
@@ -112,7 +112,7 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
     if (spec.type !== "LoadBalancer") {
       errors.push(forbidden("spec.loadBalancerClass", "may only be used when `type` is 'LoadBalancer'"));
     } else {
-      errors.push(...qualifiedAt(spec.loadBalancerClass, "spec.loadBalancerClass"));
+      errors.push(...validateQualifiedName(spec.loadBalancerClass, "spec.loadBalancerClass"));
     }
   }
   return [...errors, ...validateTraffic(spec)];
@@ -136,7 +136,7 @@ function validateAnnotated({ metadata, spec }: Service): FieldError[] {
   if (spec?.type !== "LoadBalancer") errors.push(forbidden(path, "may only be used when `type` is 'LoadBalancer'"));
   return ranges.trim() === ""
     ? errors
-    : errors.concat(ranges.split(",").flatMap((range) => cidrAt(range.trim(), path)));
+    : errors.concat(ranges.split(",").flatMap((range) => validateCidrField(range.trim(), path)));
 }
 
 function validateByType(spec: ServiceSpec): FieldError[] {
@@ -153,7 +153,7 @@ function validateByType(spec: ServiceSpec): FieldError[] {
   }
   const name = (spec.externalName ?? "").replace(/\.$/, "");
   if (name === "") errors.push(required("spec.externalName"));
-  else errors.push(...subdomainAt(name, "spec.externalName"));
+  else errors.push(...validateDnsSubdomain(name, "spec.externalName"));
   return errors;
 }
 
@@ -170,26 +170,26 @@ function validatePorts(spec: ServiceSpec): FieldError[] {
 /** Checks for duplicate ports, and for node ports in a Service whose type has none. */
 function validateNumbers(spec: ServiceSpec): FieldError[] {
   const ports = spec.ports ?? [];
-  const unwanted = ports.flatMap(({ nodePort = 0 }, i) =>
+  const forbiddenNodePorts = ports.flatMap(({ nodePort = 0 }, i) =>
     spec.type === "ClusterIP" && nodePort !== 0
       ? [forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'")]
       : []
   );
   const nodePorts = new Set<string>();
-  const taken = ports.flatMap(({ protocol, nodePort = 0 }, i) => {
+  const duplicateNodePorts = ports.flatMap(({ protocol, nodePort = 0 }, i) => {
     const key = `${protocol}/${nodePort}`;
     if (nodePort !== 0 && nodePorts.has(key)) return [duplicate(`spec.ports[${i}].nodePort`, nodePort)];
     nodePorts.add(key);
     return [];
   });
   const numbers = new Set<string>();
-  const repeated = ports.flatMap(({ protocol, port }, i) => {
+  const duplicatePorts = ports.flatMap(({ protocol, port }, i) => {
     const key = `${protocol}/${port}`;
     if (numbers.has(key)) return [duplicate(`spec.ports[${i}]`, printedPort(protocol ?? "", port))];
     numbers.add(key);
     return [];
   });
-  return [...unwanted, ...taken, ...repeated];
+  return [...forbiddenNodePorts, ...duplicateNodePorts, ...duplicatePorts];
 }
 
 /** Upstream prints its internal type, whose fields have no JSON names. */
@@ -202,14 +202,14 @@ function validatePort(port: ServicePort, needsName: boolean, names: Set<string>,
   if (unset(port.name)) {
     if (needsName) errors.push(required(`${path}.name`));
   } else {
-    errors.push(...labelAt(port.name, `${path}.name`));
+    errors.push(...validateDnsLabel(port.name, `${path}.name`));
     if (names.has(port.name)) errors.push(duplicate(`${path}.name`, port.name));
     names.add(port.name);
   }
   errors.push(...each(portNumber(port.port ?? 0), `${path}.port`, port.port ?? 0));
   errors.push(...oneOf(port.protocol, `${path}.protocol`, ["SCTP", "TCP", "UDP"]));
   errors.push(...portNumberOrName(port.targetPort, `${path}.targetPort`));
-  if (port.appProtocol !== undefined) errors.push(...qualifiedAt(port.appProtocol, `${path}.appProtocol`));
+  if (port.appProtocol !== undefined) errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
   return errors;
 }
 
@@ -235,12 +235,12 @@ function validateTraffic(spec: ServiceSpec): FieldError[] {
     errors.push(invalid("spec.externalTrafficPolicy", spec.externalTrafficPolicy, text));
   }
   const healthPort = spec.healthCheckNodePort ?? 0;
-  const checked = needsHealthCheck(spec);
-  if (!checked && healthPort !== 0) {
+  const hasHealthCheck = needsHealthCheck(spec);
+  if (!hasHealthCheck && healthPort !== 0) {
     const text = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
     errors.push(invalid("spec.healthCheckNodePort", healthPort, text));
   }
-  if (checked && healthPort !== 0) {
+  if (hasHealthCheck && healthPort !== 0) {
     errors.push(...each(portNumber(healthPort), "spec.healthCheckNodePort", healthPort));
   }
   if (spec.internalTrafficPolicy === undefined && spec.type !== "ExternalName") {
@@ -248,8 +248,8 @@ function validateTraffic(spec: ServiceSpec): FieldError[] {
   }
   const policies = ["Cluster", "Local"];
   errors.push(...optionalOneOf(spec.internalTrafficPolicy, "spec.internalTrafficPolicy", policies));
-  const spreads = ["PreferClose", "PreferSameZone", "PreferSameNode"];
-  return [...errors, ...optionalOneOf(spec.trafficDistribution, "spec.trafficDistribution", spreads)];
+  const trafficDistributions = ["PreferClose", "PreferSameZone", "PreferSameNode"];
+  return [...errors, ...optionalOneOf(spec.trafficDistribution, "spec.trafficDistribution", trafficDistributions)];
 }
 
 function validateFixedFields(next: ServiceSpec, old: ServiceSpec): FieldError[] {
@@ -265,11 +265,11 @@ function validateFixedFields(next: ServiceSpec, old: ServiceSpec): FieldError[] 
 
 function validateStatus({ spec, status }: Service): FieldError[] {
   const path = "status.loadBalancer.ingress";
-  const points = status?.loadBalancer?.ingress ?? [];
-  if (points.length > 0 && spec?.type !== "LoadBalancer") {
+  const ingressPoints = status?.loadBalancer?.ingress ?? [];
+  if (ingressPoints.length > 0 && spec?.type !== "LoadBalancer") {
     return [forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   }
-  return eachItem(points, path, (point, at) => [
+  return eachItem(ingressPoints, path, (point, at) => [
     ...ingressPointAt(point, at),
     ...(point.ipMode !== undefined && unset(point.ip)
       ? [forbidden(`${at}.ipMode`, "may not be specified when `ip` is not set")]

@@ -1,8 +1,8 @@
 /** Validates a Service's cluster IPs and IP families. The cluster supports only IPv4. */
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { ServiceSpec } from "../gen/types.ts";
-import { eachItem, optionalOneOf, repeats, unset } from "./common.ts";
-import { ipAt, repeatsFamily } from "./ip_fields.ts";
+import { duplicateDetector, eachItem, optionalOneOf, unset } from "./common.ts";
+import { repeatsFamily, validateIpField } from "./ip_fields.ts";
 import { hasManualEndpoints, isHeadless, needsAddress } from "./service_defaults.ts";
 
 /** Validates in stages, before any other check, and reports only the first failing stage, as upstream does. */
@@ -21,7 +21,7 @@ function familyOf(address: string): string {
 
 function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyPolicy }: ServiceSpec): FieldError[] {
   const path = "spec.clusterIPs";
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = [
     ...eachItem(ipFamilies, "spec.ipFamilies", (family, at) => [
       ...optionalOneOf(family, at, ["IPv4", "IPv6"]),
@@ -37,7 +37,9 @@ function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyP
   const isNone = clusterIPs[0] === "None";
   if (isNone && clusterIPs.length > 1) refuse("'None' must be the first and only value");
   if (clusterIPs.length > 2) refuse("may only hold up to 2 values");
-  const malformed = clusterIPs.flatMap((address, i) => i === 0 && isNone ? [] : ipAt(address, `${path}[${i}]`));
+  const malformed = clusterIPs.flatMap((address, i) =>
+    i === 0 && isNone ? [] : validateIpField(address, `${path}[${i}]`)
+  );
   if (isNone || malformed.length > 0) return [...errors, ...malformed];
   if (repeatsFamily(clusterIPs)) refuse("may specify no more than one IP for each IP family");
   return errors.concat(clusterIPs.flatMap((address, i) => {
@@ -89,7 +91,9 @@ function validateConfigured(spec: ServiceSpec): FieldError[] {
 /** Forbids changing a Service's primary cluster IP or IP family, unless its old or new type is ExternalName. */
 export function validateAddressChange(next: ServiceSpec, old: ServiceSpec): FieldError[] {
   if (!needsAddress(next) || !needsAddress(old)) return [];
-  const fixed = isHeadless(next) || isHeadless(old) ? ["clusterIPs"] as const : ["clusterIPs", "ipFamilies"] as const;
-  return fixed.filter((field) => old[field] !== undefined && next[field]?.[0] !== old[field][0])
+  const immutableFields = isHeadless(next) || isHeadless(old)
+    ? ["clusterIPs"] as const
+    : ["clusterIPs", "ipFamilies"] as const;
+  return immutableFields.filter((field) => old[field] !== undefined && next[field]?.[0] !== old[field][0])
     .map((field) => invalid(`spec.${field}[0]`, next[field], "may not change once set"));
 }

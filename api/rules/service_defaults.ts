@@ -55,10 +55,10 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   if (!needsNodePorts(spec) || !needsNodePorts(old)) return;
   // With node port allocation disabled, omitting a node port releases it.
   if (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts === false) return;
-  const known = new Map((old.ports ?? []).map((port) => [port.name ?? "", port.nodePort ?? 0]));
+  const oldNodePorts = new Map((old.ports ?? []).map((port) => [port.name ?? "", port.nodePort ?? 0]));
   const used = new Set((spec.ports ?? []).map((port) => port.nodePort ?? 0));
   for (const port of spec.ports ?? []) {
-    const number = known.get(port.name ?? "") ?? 0;
+    const number = oldNodePorts.get(port.name ?? "") ?? 0;
     if ((port.nodePort ?? 0) === 0 && number > 0 && !used.has(number)) port.nodePort = number;
   }
 }

@@ -14,15 +14,15 @@ import { equalJson } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { rangeText } from "../names.ts";
 import {
+  duplicateDetector,
   each,
   eachItem,
   maxBytes,
   nonNegative,
   optionalOneOf,
-  qualifiedAt,
-  repeats,
-  requiredAt,
-  subdomainAt,
+  validateDnsSubdomain,
+  validateQualifiedName,
+  validateRequired,
 } from "./common.ts";
 import { immutable } from "./meta.ts";
 import { validateInlineVolume } from "./persistent_volumes.ts";
@@ -32,8 +32,8 @@ import { csiDriverNameAt } from "./volume_sources.ts";
 const mapBytesMax = 256 * 1024;
 export const volumeErrorBytesMax = 1024;
 
-function provisionerAt(name: string, path: string): FieldError[] {
-  return requiredAt(name, path, () => qualifiedAt(name.toLowerCase(), path));
+function validateProvisioner(name: string, path: string): FieldError[] {
+  return validateRequired(name, path, () => validateQualifiedName(name.toLowerCase(), path));
 }
 
 function mapSizeAt(map: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
@@ -56,9 +56,9 @@ export function forbiddenUpdates<T>(next: T, old: T, ...fields: readonly (keyof 
 }
 
 export function validateStorageClass(object: StorageClass): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   return [
-    ...provisionerAt(object.provisioner, "provisioner"),
+    ...validateProvisioner(object.provisioner, "provisioner"),
     ...validateParameters(object.parameters),
     ...optionalOneOf(object.reclaimPolicy || undefined, "reclaimPolicy", ["Delete", "Retain"]),
     ...optionalOneOf(object.volumeBindingMode, "volumeBindingMode", ["Immediate", "WaitForFirstConsumer"]),
@@ -75,13 +75,13 @@ export function validateStorageClass(object: StorageClass): FieldError[] {
 }
 
 function validateTopologyTerm({ matchLabelExpressions }: TopologySelectorTerm, path: string): FieldError[] {
-  const repeatsKey = repeats();
+  const repeatsKey = duplicateDetector();
   return eachItem(matchLabelExpressions, `${path}.matchLabelExpressions`, ({ key, values }, at) => {
-    const isRepeat = repeats();
+    const isRepeat = duplicateDetector();
     return [
       ...values.length === 0 ? [required(`${at}.values`)] : [],
       ...eachItem(values, `${at}.values`, (value, at) => isRepeat(value) ? [duplicate(at, value)] : []),
-      ...qualifiedAt(key, `${at}.key`),
+      ...validateQualifiedName(key, `${at}.key`),
       ...repeatsKey(key) ? [duplicate(`${at}.key`, key)] : [],
     ];
   });
@@ -89,7 +89,7 @@ function validateTopologyTerm({ matchLabelExpressions }: TopologySelectorTerm, p
 
 export function validateAttributesClass({ driverName, parameters }: VolumeAttributesClass): FieldError[] {
   return [
-    ...provisionerAt(driverName, "driverName"),
+    ...validateProvisioner(driverName, "driverName"),
     ...parameters === undefined
       ? [required("parameters", "must contain at least one key/value pair")]
       : validateParameters(parameters),
@@ -98,7 +98,7 @@ export function validateAttributesClass({ driverName, parameters }: VolumeAttrib
 
 export function validateDriver({ spec }: CSIDriver): FieldError[] {
   const { nodeAllocatableUpdatePeriodSeconds: period = 10, tokenRequests } = spec;
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = [
     ...optionalOneOf(spec.fsGroupPolicy, "spec.fsGroupPolicy", ["File", "None", "ReadWriteOnceWithFSType"]),
     ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
@@ -127,13 +127,13 @@ export function validateDriver({ spec }: CSIDriver): FieldError[] {
 }
 
 export function validateCsiNode({ spec }: CSINode): FieldError[] {
-  const repeatsName = repeats();
+  const repeatsName = duplicateDetector();
   return eachItem(spec.drivers, "spec.drivers", ({ name, nodeID, allocatable, topologyKeys = [] }, at) => {
-    const repeatsKey = repeats();
+    const repeatsKey = duplicateDetector();
     return [
       ...csiDriverNameAt(name, `${at}.name`),
       ...repeatsName(name) ? [duplicate(`${at}.name`, name)] : [],
-      ...requiredAt(
+      ...validateRequired(
         nodeID,
         `${at}.nodeID`,
         (id, at) => each(byteLength(id) > 256 ? ["must be 256 characters or less"] : [], at, id),
@@ -144,7 +144,7 @@ export function validateCsiNode({ spec }: CSINode): FieldError[] {
       ) => [
         ...key === "" ? [required(at)] : [],
         ...repeatsKey(key) ? [duplicate(at, key)] : [],
-        ...qualifiedAt(key, at),
+        ...validateQualifiedName(key, at),
       ]),
     ];
   });
@@ -161,7 +161,7 @@ export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode): FieldErr
 export function validateCapacity({ nodeTopology, storageClassName, capacity }: CSIStorageCapacity): FieldError[] {
   return [
     ...validateLabelSelector(nodeTopology, "nodeTopology"),
-    ...subdomainAt(storageClassName, "storageClassName"),
+    ...validateDnsSubdomain(storageClassName, "storageClassName"),
     ...nonNegativeQuantity(capacity, "capacity"),
   ];
 }
@@ -174,8 +174,10 @@ export function validateAttachment(
   const text = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
   const at = "spec.source.persistentVolumeName";
   const errors = [
-    ...old === undefined ? csiDriverNameAt(attacher, "spec.attacher") : requiredAt(attacher, "spec.attacher", () => []),
-    ...subdomainAt(nodeName, "spec.nodeName"),
+    ...old === undefined
+      ? csiDriverNameAt(attacher, "spec.attacher")
+      : validateRequired(attacher, "spec.attacher", () => []),
+    ...validateDnsSubdomain(nodeName, "spec.nodeName"),
   ];
   if (name === undefined) {
     return errors.concat(
@@ -186,7 +188,7 @@ export function validateAttachment(
   }
   if (inline !== undefined) errors.push(forbidden("spec.source", text));
   else if (name === "") errors.push(required(at, "must specify non empty persistentVolumeName"));
-  return old === undefined ? [...errors, ...subdomainAt(name, at)] : errors;
+  return old === undefined ? [...errors, ...validateDnsSubdomain(name, at)] : errors;
 }
 
 export function validateAttachmentStatus({ status }: VolumeAttachment): FieldError[] {

@@ -44,8 +44,8 @@ export class TypeWalk {
   }
 
   #fieldsOf(type: string): readonly FieldSchema[] {
-    const known = this.#leadingFields.get(type);
-    if (known !== undefined) return known;
+    const cachedFields = this.#leadingFields.get(type);
+    if (cachedFields !== undefined) return cachedFields;
     this.#leadingFields.set(type, []); // placeholder that stops recursive types such as JSONSchemaProps
     const fields = [...schemaOf(type).fields.values()].filter((field) => {
       const inner = elementType(field.type);

@@ -17,14 +17,14 @@ import { dns1123Subdomain, rangeText } from "../names.ts";
 import {
   each,
   ifSet,
-  labelAt,
   maxBytes,
   noBacksteps,
   optionalOneOf,
-  requiredAt,
   requiredFields,
-  subdomainAt,
   unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateRequired,
 } from "./common.ts";
 
 /** A check for each source, in the order in which Kubernetes looks for one. */
@@ -53,7 +53,9 @@ export function validateOneSource<T extends object>(
   return errors ?? [required(path, "must specify a volume type")];
 }
 
-function needs<T extends object>(...fields: readonly (keyof T & string)[]): (source: T, path: string) => FieldError[] {
+function requiresFields<T extends object>(
+  ...fields: readonly (keyof T & string)[]
+): (source: T, path: string) => FieldError[] {
   return (source, path) => requiredFields(source, path, ...fields);
 }
 
@@ -99,7 +101,7 @@ function iscsi(source: ISCSIVolumeSource, path: string, volumeName: string, inPo
   const nameAt = (name: string, at: string) => iscsiName(name, at, inPod ? " starting with iqn, eui, or naa" : "");
   const errors = [
     ...requiredFields(source, path, "targetPortal"),
-    ...requiredAt(source.iqn, `${path}.iqn`, nameAt),
+    ...validateRequired(source.iqn, `${path}.iqn`, nameAt),
     ...lun(source.lun, path),
     ...initiator === undefined ? [] : nameAt(initiator, `${path}.initiatorname`),
   ];
@@ -185,8 +187,8 @@ function secretRef({ secretRef }: WithSecret, path: string, ...fields: ("name" |
 
 function storageOs(source: { volumeName?: string; volumeNamespace?: string }, path: string): FieldError[] {
   return [
-    ...requiredAt(source.volumeName, `${path}.volumeName`, labelAt),
-    ...ifSet(source.volumeNamespace, `${path}.volumeNamespace`, labelAt),
+    ...validateRequired(source.volumeName, `${path}.volumeName`, validateDnsLabel),
+    ...ifSet(source.volumeNamespace, `${path}.volumeNamespace`, validateDnsLabel),
   ];
 }
 
@@ -211,8 +213,8 @@ function csiVolume(source: CSIPersistentVolumeSource, path: string): FieldError[
     ...secrets.flatMap((field) => {
       const secret = source[field];
       return secret === undefined ? [] : [
-        ...requiredAt(secret.name, `${path}.${field}.name`, subdomainAt),
-        ...requiredAt(secret.namespace, `${path}.${field}.namespace`, labelAt),
+        ...validateRequired(secret.name, `${path}.${field}.name`, validateDnsSubdomain),
+        ...validateRequired(secret.namespace, `${path}.${field}.namespace`, validateDnsLabel),
       ];
     }),
   ];
@@ -228,21 +230,21 @@ export const sharedSources = {
     ...each(source.path.startsWith("/") ? [] : ["must be an absolute path"], `${path}.path`, source.path),
   ],
   iscsi,
-  glusterfs: needs("endpoints", "path"),
+  glusterfs: requiresFields("endpoints", "path"),
   flocker,
-  rbd: needs("monitors", "image"),
+  rbd: requiresFields("monitors", "image"),
   cinder: (source, path) => [...requiredFields(source, path, "volumeID"), ...secretRef(source, path, "name")],
-  cephfs: needs("monitors"),
+  cephfs: requiresFields("monitors"),
   quobyte,
   fc: fibreChannel,
   flexVolume: flex,
-  azureFile: needs("secretName", "shareName"),
-  vsphereVolume: needs("volumePath"),
-  photonPersistentDisk: needs("pdID"),
-  portworxVolume: needs("volumeID"),
+  azureFile: requiresFields("secretName", "shareName"),
+  vsphereVolume: requiresFields("volumePath"),
+  photonPersistentDisk: requiresFields("pdID"),
+  portworxVolume: requiresFields("volumeID"),
   azureDisk,
   storageos: (source, path) => [...storageOs(source, path), ...secretRef(source, path, "name")],
-  scaleIO: needs("gateway", "system", "volumeName"),
+  scaleIO: requiresFields("gateway", "system", "volumeName"),
 } satisfies SourceChecks<Volume>;
 
 const shared = sharedSources;
@@ -257,13 +259,13 @@ export const persistentSources: SourceChecks<PersistentVolumeSpec> = {
       ? [
         invalid(`${path}.endpointsNamespace`, "", "if the endpointnamespace is set, it must be a valid namespace name"),
       ]
-      : ifSet(source.endpointsNamespace, `${path}.endpointsNamespace`, labelAt),
+      : ifSet(source.endpointsNamespace, `${path}.endpointsNamespace`, validateDnsLabel),
   ],
   flocker,
   nfs: shared.nfs,
-  rbd: needs("monitors", "image"),
+  rbd: requiresFields("monitors", "image"),
   quobyte,
-  cephfs: needs("monitors"),
+  cephfs: requiresFields("monitors"),
   iscsi: (source, path, name) => [
     ...iscsi(source, path, name, false),
     ...secretRef(source, path, "name"),
@@ -282,8 +284,8 @@ export const persistentSources: SourceChecks<PersistentVolumeSpec> = {
   photonPersistentDisk: shared.photonPersistentDisk,
   portworxVolume: shared.portworxVolume,
   azureDisk,
-  scaleIO: needs("gateway", "system", "volumeName"),
-  local: (source, path) => requiredAt(source.path, `${path}.path`, noBacksteps),
+  scaleIO: requiresFields("gateway", "system", "volumeName"),
+  local: (source, path) => validateRequired(source.path, `${path}.path`, noBacksteps),
   storageos: (source, path) => [...storageOs(source, path), ...secretRef(source, path, "name", "namespace")],
   csi: csiVolume,
 };

@@ -14,17 +14,17 @@ import { dns1123Subdomain } from "../names.ts";
 import { parseQuantity } from "../quantity.ts";
 import { validateClaimSpec } from "./claims.ts";
 import {
+  duplicateDetector,
   eachItem,
   ifSet,
-  labelAt,
   localDescendingPath,
   localNonReservedPath,
   oneOf,
-  repeats,
-  requiredAt,
   requiredFields,
-  subdomainAt,
   unset,
+  validateDnsLabel,
+  validateDnsSubdomain,
+  validateRequired,
 } from "./common.ts";
 import { validateFieldRef, validateResourceFieldRef } from "./env.ts";
 import { validateTemplateMeta } from "./meta.ts";
@@ -74,7 +74,7 @@ const sources: SourceChecks<Volume> = {
       ? []
       : unset(secret.name)
       ? [required(`${path}.nodePublishSecretRef.name`)]
-      : subdomainAt(secret.name, `${path}.name`),
+      : validateDnsSubdomain(secret.name, `${path}.name`),
   ],
   ephemeral: validateEphemeral,
   image: ({ pullPolicy }, path) => oneOf(pullPolicy, `${path}.pullPolicy`, ["Always", "IfNotPresent", "Never"]),
@@ -92,14 +92,14 @@ export function validateVolumes(volumes: readonly Volume[], path: string, podNam
   const valid = new Map<string, Volume>();
   for (const [i, volume] of volumes.entries()) {
     const at = `${path}[${i}]`;
-    const own = validateOneSource(volume, sources, at, volume.name);
-    if (podName !== undefined && !own.some(({ field }) => field === `${at}.image`)) {
-      own.push(...validateInPod(volume, podName, at));
+    const volumeErrors = validateOneSource(volume, sources, at, volume.name);
+    if (podName !== undefined && !volumeErrors.some(({ field }) => field === `${at}.image`)) {
+      volumeErrors.push(...validateInPod(volume, podName, at));
     }
-    own.push(...requiredAt(volume.name, `${at}.name`, labelAt));
-    if (valid.has(volume.name)) own.push(duplicate(`${at}.name`, volume.name));
-    if (own.length === 0) valid.set(volume.name, volume);
-    errors.push(...own);
+    volumeErrors.push(...validateRequired(volume.name, `${at}.name`, validateDnsLabel));
+    if (valid.has(volume.name)) volumeErrors.push(duplicate(`${at}.name`, volume.name));
+    if (volumeErrors.length === 0) valid.set(volume.name, volume);
+    errors.push(...volumeErrors);
   }
   return { errors: podName === undefined ? errors : [...errors, ...ephemeralClaimUses(volumes, path, podName)], valid };
 }
@@ -143,14 +143,14 @@ function validateFiles(source: { defaultMode?: number; items?: KeyToPath[] }, pa
     ...validateMode(source.defaultMode, `${path}.defaultMode`),
     ...eachItem(source.items, `${path}.items`, (item, at) => [
       ...requiredFields(item, at, "key"),
-      ...requiredAt(item.path, `${at}.path`, localNonReservedPath),
+      ...validateRequired(item.path, `${at}.path`, localNonReservedPath),
       ...validateMode(item.mode, `${at}.mode`),
     ]),
   ];
 }
 
 function validateDownward(item: DownwardAPIVolumeFile, path: string): FieldError[] {
-  const errors = requiredAt(item.path, `${path}.path`, localNonReservedPath);
+  const errors = validateRequired(item.path, `${path}.path`, localNonReservedPath);
   if (item.fieldRef !== undefined) {
     errors.push(...validateFieldRef(item.fieldRef, "volume", `${path}.fieldRef`));
     if (item.resourceFieldRef !== undefined) {
@@ -165,7 +165,7 @@ function validateDownward(item: DownwardAPIVolumeFile, path: string): FieldError
 }
 
 function validateProjected({ defaultMode, sources }: ProjectedVolumeSource, path: string): FieldError[] {
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const conflict = (file: string, shown: string | undefined) =>
     file !== "" && isRepeat(file) ? [invalid(path, shown ?? "", "conflicting duplicate paths")] : [];
   return [

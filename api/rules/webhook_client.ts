@@ -2,7 +2,7 @@
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
 import { dns1035Label, dns1123Subdomain, portNumber } from "../names.ts";
-import { each, eachItem, repeats, requiredFields } from "./common.ts";
+import { duplicateDetector, each, eachItem, requiredFields } from "./common.ts";
 
 export function validateClientConfig({ url, service }: WebhookClientConfig, path: string): FieldError[] {
   if (url !== undefined && service === undefined) return validateUrl(url, `${path}.url`);
@@ -51,7 +51,7 @@ function validateUrl(url: string, path: string): FieldError[] {
 
 export function validateReviewVersions(versions: readonly string[], path: string): FieldError[] {
   if (versions.length === 0) return [required(path, "must specify one of v1, v1beta1")];
-  const isRepeat = repeats();
+  const isRepeat = duplicateDetector();
   const errors = eachItem(
     versions,
     path,

@@ -10,13 +10,13 @@ export function isEmptySelector(selector: LabelSelector): boolean {
 }
 
 /** A selector, and a template that it must select. */
-export interface Selected {
+export interface SelectorAndTemplate {
   readonly selector?: LabelSelector | undefined;
   readonly template?: PodTemplateSpec | undefined;
 }
 
 /** Validates the selector and the template. Like upstream, it skips some checks if the selector is unusable. */
-export function validateSelected({ selector, template }: Selected, path: string): FieldError[] {
+export function validateSelected({ selector, template }: SelectorAndTemplate, path: string): FieldError[] {
   const at = `${path}.selector`;
   const errors = validateSelector(selector, at, "deployment");
   if (!isUsable(selector)) return [...errors, invalid(at, selector, "invalid label selector")];
@@ -41,7 +41,7 @@ export function isUsable(selector: LabelSelector | undefined): boolean {
 }
 
 /** @param path of the template */
-export function validateMatch({ selector, template }: Selected, path: string): FieldError[] {
+export function validateMatch({ selector, template }: SelectorAndTemplate, path: string): FieldError[] {
   const labels = template?.metadata?.labels;
   const matches = selector !== undefined && (isEmptySelector(selector) || matchesLabelSelector(selector, labels));
   return matches ? [] : [mismatch(labels, path)];

@@ -41,7 +41,7 @@ export function selectorText(selector: unknown): string {
 }
 
 /** Joins the first `max` items and appends the number of remaining ones. */
-export function firstFew(list: readonly string[], max: number, none = "<unset>"): string {
+export function truncatedList(list: readonly string[], max: number, none = "<unset>"): string {
   if (list.length === 0) return none;
   const shown = list.slice(0, max).join(",");
   return list.length > max ? `${shown} + ${list.length - max} more...` : shown;

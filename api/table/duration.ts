@@ -5,20 +5,20 @@ export function humanDuration(milliseconds: number): string {
   if (seconds < 0) return "0s";
   if (seconds < 120) return `${seconds}s`;
   const minutes = Math.trunc(seconds / 60);
-  if (minutes < 10) return two(minutes, "m", seconds % 60, "s");
+  if (minutes < 10) return formatTwoUnits(minutes, "m", seconds % 60, "s");
   if (minutes < 180) return `${minutes}m`;
   const hours = Math.trunc(minutes / 60);
-  if (hours < 8) return two(hours, "h", minutes % 60, "m");
+  if (hours < 8) return formatTwoUnits(hours, "h", minutes % 60, "m");
   if (hours < 48) return `${hours}h`;
   const days = Math.trunc(hours / 24);
-  if (hours < 24 * 8) return two(days, "d", hours % 24, "h");
+  if (hours < 24 * 8) return formatTwoUnits(days, "d", hours % 24, "h");
   if (hours < 24 * 365 * 2) return `${days}d`;
   const years = Math.trunc(days / 365);
-  if (hours < 24 * 365 * 8) return two(years, "y", days % 365, "d");
+  if (hours < 24 * 365 * 8) return formatTwoUnits(years, "y", days % 365, "d");
   return `${years}y`;
 }
 
-function two(large: number, largeUnit: string, small: number, smallUnit: string): string {
+function formatTwoUnits(large: number, largeUnit: string, small: number, smallUnit: string): string {
   return small === 0 ? `${large}${largeUnit}` : `${large}${largeUnit}${small}${smallUnit}`;
 }
 

@@ -29,7 +29,7 @@ export function hostnameWarnings({ metadata }: KubeObject, of = "Pod names and h
 }
 
 /** Warns about deprecated annotations. @param replaced the message for each annotation */
-export function oldAnnotations(
+export function deprecatedAnnotationWarnings(
   { metadata }: KubeObject,
   replaced: Readonly<Record<string, string>>,
   path = "metadata.annotations",

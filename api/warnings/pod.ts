@@ -11,7 +11,7 @@ import type {
 import { quote } from "../go_text.ts";
 import type { KubeObject } from "../meta.ts";
 import { isDerivedProfile } from "../rules/pod_annotations.ts";
-import { fractionalBytes, hostnameWarnings, isNewGeneration, oldAnnotations } from "./common.ts";
+import { deprecatedAnnotationWarnings, fractionalBytes, hostnameWarnings, isNewGeneration } from "./common.ts";
 import { nodeSelectorWarnings, nodeTermWarnings, oldNodeLabelKey, oldNodeLabels } from "./node_labels.ts";
 import { volumeWarnings } from "./pod_volumes.ts";
 
@@ -40,7 +40,8 @@ function specWarnings(
   const object = { metadata: metadata ?? {} };
   const annotations = `${at}metadata.annotations`;
   const containers = containersOf(spec, path);
-  const oldAnnotation = (name: string, message: string) => oldAnnotations(object, { [name]: message }, annotations);
+  const oldAnnotation = (name: string, message: string) =>
+    deprecatedAnnotationWarnings(object, { [name]: message }, annotations);
   return [
     ...oldNodeLabels(
       Object.keys(spec.nodeSelector ?? {}),
@@ -51,15 +52,19 @@ function specWarnings(
       ...oldNodeLabelKey(topologyKey, `${path}.topologySpreadConstraints[${i}].topologyKey`),
       ...(labelSelector === undefined ? [`${path}.topologySpreadConstraints[${i}].labelSelector: ${noSelector}`] : []),
     ]),
-    ...oldAnnotations(object, {
+    ...deprecatedAnnotationWarnings(object, {
       "scheduler.alpha.kubernetes.io/critical-pod":
         'non-functional in v1.16+; use the "priorityClassName" field instead',
       "security.alpha.kubernetes.io/sysctls": 'non-functional in v1.11+; use the "sysctls" field instead',
       "security.alpha.kubernetes.io/unsafe-sysctls": 'non-functional in v1.11+; use the "sysctls" field instead',
     }, annotations),
     ...volumeWarnings(spec.volumes ?? [], `${path}.volumes`),
-    ...repeated(spec.hostAliases, ({ ip }) => ip, (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`),
-    ...repeated(
+    ...duplicateWarnings(
+      spec.hostAliases,
+      ({ ip }) => ip,
+      (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`,
+    ),
+    ...duplicateWarnings(
       spec.imagePullSecrets,
       ({ name }) => name,
       (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
@@ -87,7 +92,7 @@ function specWarnings(
           : []),
         ...fractionalBytes(resources?.limits, bytes, `${path}.resources.limits`),
         ...fractionalBytes(resources?.requests, bytes, `${path}.resources.requests`),
-        ...hiddenVariables(container, path),
+        ...shadowedEnvWarnings(container, path),
       ];
     }),
     ...portWarnings(containers),
@@ -111,7 +116,7 @@ function containersOf(spec: PodSpec, path: string): ContainerAtPath[] {
 }
 
 /** Returns a warning for each item whose key duplicates an earlier item's. */
-function repeated<T>(
+function duplicateWarnings<T>(
   list: readonly T[] | undefined,
   keyOf: (item: T) => string | undefined,
   text: (index: number, key: string) => string,
@@ -127,37 +132,37 @@ function repeated<T>(
 }
 
 /** Warns about redefined variables, unless the new value extends the old one, as in `PATH=$(PATH):/more`. */
-function hiddenVariables({ env }: ContainerAtPath["container"], path: string): string[] {
+function shadowedEnvWarnings({ env }: ContainerAtPath["container"], path: string): string[] {
   if (env === undefined) return [];
   const seen = new Set<string>();
   return env.flatMap(({ name, value = "", valueFrom }, i) => {
     const earlier = `$(${name})`;
-    const isHidden = seen.has(name) && (valueFrom !== undefined || value === earlier || !value.includes(earlier));
+    const isShadowing = seen.has(name) && (valueFrom !== undefined || value === earlier || !value.includes(earlier));
     seen.add(name);
-    if (!isHidden) return [];
+    if (!isShadowing) return [];
     return [`${path}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`];
   });
 }
 
 /** Limits the comparisons per port, which are quadratic. More warnings would not fit in a response anyway. */
-const clashesMax = 16;
+const conflictsMax = 16;
 
 function portWarnings(containers: readonly ContainerAtPath[]): string[] {
   const ports = containers.flatMap(({ container, path }) =>
     (container.ports ?? []).map((port, i) => ({ port, path: `${path}.ports[${i}]` }))
   );
   const byNumber = new Map<string, typeof ports>();
-  const clashes = ports.flatMap((each) => {
+  const conflicts = ports.flatMap((each) => {
     const { port, path } = each;
     const key = `${port.containerPort}/${port.protocol ?? "TCP"}`;
     const others = byNumber.get(key) ?? [];
-    if (others.length < clashesMax) byNumber.set(key, [...others, each]);
-    const alone = (port.hostIP ?? "") !== "" && (port.hostPort ?? 0) === 0
+    if (others.length < conflictsMax) byNumber.set(key, [...others, each]);
+    const hostIpWarnings = (port.hostIP ?? "") !== "" && (port.hostPort ?? 0) === 0
       ? [`${path}: hostIP set without hostPort: ${goText(port)}`]
       : [];
-    return alone.concat(others.flatMap((other) => {
-      const how = clash(port, other.port);
-      return how === null ? [] : [`${path}: ${how} port definition with ${other.path}`];
+    return hostIpWarnings.concat(others.flatMap((other) => {
+      const conflictText = portConflict(port, other.port);
+      return conflictText === null ? [] : [`${path}: ${conflictText} port definition with ${other.path}`];
     }));
   });
   const byName = new Map<string, string>();
@@ -170,11 +175,11 @@ function portWarnings(containers: readonly ContainerAtPath[]): string[] {
     const effect = `services and probes that select ports by name will use ${first}`;
     return [`${path}: duplicate port name ${quote(name)} with ${first}, ${effect}`];
   });
-  return [...clashes, ...names];
+  return [...conflicts, ...names];
 }
 
 /** Describes how two definitions of one container port conflict, or returns null. */
-function clash(a: ContainerPort, b: ContainerPort): string | null {
+function portConflict(a: ContainerPort, b: ContainerPort): string | null {
   const [aIp, bIp] = [a.hostIP ?? "", b.hostIP ?? ""];
   const [aPort, bPort] = [a.hostPort ?? 0, b.hostPort ?? 0];
   if (aIp === bIp && aPort === bPort) return "duplicate";

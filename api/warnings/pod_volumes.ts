@@ -14,14 +14,14 @@ const oldVolumeKinds = {
   cephfs: "deprecated in v1.28, non-functional in v1.31+",
   rbd: "deprecated in v1.28, non-functional in v1.31+",
 } as const;
-const oldKinds = Object.entries(oldVolumeKinds);
+const deprecatedKinds = Object.entries(oldVolumeKinds);
 
 /** Upstream's warning paths use the Go spelling for these fields. */
 const pathNames: Readonly<Record<string, string>> = { storageos: "storageOS" };
 
 /** Warns about deprecated volume types. @param source a pod volume or a PersistentVolume spec */
 export function oldVolumeWarnings(source: object, path: string): string[] {
-  return oldKinds.filter(([kind]) => Object.hasOwn(source, kind))
+  return deprecatedKinds.filter(([kind]) => Object.hasOwn(source, kind))
     .map(([kind, said]) => `${path}.${pathNames[kind] ?? kind}: ${said}`);
 }
 

@@ -5,8 +5,8 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
   const hints = "service.kubernetes.io/topology-aware-hints";
   const isHeadless = (spec.type ?? "ClusterIP") === "ClusterIP" && spec.clusterIP === "None";
   const hasExternalIps = (spec.externalIPs ?? []).length > 0;
-  const isName = spec.type === "ExternalName";
-  const when: [boolean, string][] = [
+  const isExternalName = spec.type === "ExternalName";
+  const warningRules: [boolean, string][] = [
     [
       metadata?.annotations?.[hints] !== undefined,
       `annotation ${hints} is deprecated, please use service.kubernetes.io/topology-mode instead`,
@@ -15,8 +15,11 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
     [isHeadless && hasExternalIps, "spec.externalIPs is ignored for headless services"],
     [isHeadless && spec.sessionAffinity === "ClientIP", "spec.SessionAffinity is ignored for headless services"],
     [hasExternalIps, "spec.externalIPs is deprecated and may no longer be implemented in some clusters"],
-    [isName && hasExternalIps, 'spec.externalIPs is ignored when spec.type is "ExternalName"'],
-    [!isName && (spec.externalName ?? "") !== "", 'spec.externalName is ignored when spec.type is not "ExternalName"'],
+    [isExternalName && hasExternalIps, 'spec.externalIPs is ignored when spec.type is "ExternalName"'],
+    [
+      !isExternalName && (spec.externalName ?? "") !== "",
+      'spec.externalName is ignored when spec.type is not "ExternalName"',
+    ],
   ];
-  return when.flatMap(([holds, text]) => holds ? [text] : []);
+  return warningRules.flatMap(([holds, text]) => holds ? [text] : []);
 }

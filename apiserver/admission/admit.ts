@@ -1,4 +1,4 @@
-import type { Admission, AdmissionNeeds, AdmissionPlugin, AdmissionPluginDefinition } from "./plugin.ts";
+import type { Admission, AdmissionDeps, AdmissionPlugin, AdmissionPluginDefinition } from "./plugin.ts";
 import type { WriteContext } from "../registry/context.ts";
 
 /** The admission chain, which the registry calls for every write. All functions throw ApiError 403, 404 or 422. */
@@ -8,11 +8,11 @@ export interface Admitter {
   /** Runs validating admission on an object that has passed its kind's validation. */
   review(write: Admission, context: WriteContext): Promise<void>;
   /** Returns a copy of this chain that uses the given store and webhook client, for a traced request. */
-  through(overrides: Pick<AdmissionNeeds, "store" | "postHttps">): Admitter;
+  through(overrides: Pick<AdmissionDeps, "store" | "postHttps">): Admitter;
 }
 
 /** Builds the admission chain. Plug-ins run in the order of `definitions`. */
-export function startAdmission(definitions: readonly AdmissionPluginDefinition[], needs: AdmissionNeeds): Admitter {
+export function startAdmission(definitions: readonly AdmissionPluginDefinition[], needs: AdmissionDeps): Admitter {
   const plugins = definitions.map(({ make }) => make(needs));
   const [early, late] = [stepsOf(plugins, "mutate"), stepsOf(plugins, "validate")];
   return {
@@ -30,8 +30,8 @@ function stepsOf(plugins: readonly AdmissionPlugin[], name: "mutate" | "validate
 
 async function runSteps(steps: readonly Step[], write: Admission, context: WriteContext): Promise<void> {
   for (const step of steps) {
-    const done = step(write, context);
+    const result = step(write, context);
     // Most steps return synchronously; awaiting only promises saves a microtask for each.
-    if (done !== undefined) await done;
+    if (result !== undefined) await result;
   }
 }

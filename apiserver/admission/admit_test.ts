@@ -3,7 +3,7 @@ import { pods } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { anonymous } from "../authn/user.ts";
 import { startAdmission } from "./admit.ts";
-import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
+import type { Admission, AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
 
 const write: Admission = {
   operation: "CREATE",
@@ -16,7 +16,7 @@ const write: Admission = {
 };
 const context = { user: anonymous, dryRun: false, warnings: [] };
 // None of the plug-ins here needs anything.
-const needs = {} as AdmissionNeeds;
+const needs = {} as AdmissionDeps;
 
 Deno.test("admit() lets every plug-in change the object, and review() lets every one judge it", async () => {
   const said: string[] = [];

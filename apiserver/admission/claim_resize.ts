@@ -14,8 +14,8 @@ export const claimResize: AdmissionPluginDefinition = {
     validate({ info, subresource, name, object, old }) {
       if (info !== persistentVolumeClaims || subresource !== "" || object === null || old === null) return;
       if (compareQuantities(requestedStorage(object), requestedStorage(old)) <= 0) return;
-      const itsClass = objects.strategy(storageClasses).cache.get("", classOf(old) ?? "")?.parsed;
-      if (dig(itsClass, "allowVolumeExpansion") === true) return;
+      const storageClass = objects.strategy(storageClasses).cache.get("", classOf(old) ?? "")?.parsed;
+      if (dig(storageClass, "allowVolumeExpansion") === true) return;
       throw forbidden(
         info,
         name,

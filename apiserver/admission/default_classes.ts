@@ -10,7 +10,7 @@ import {
 } from "../../api/resources.ts";
 import { defaultIngressClassAnnotation, ingressClassAnnotation } from "../../api/rules/ingress.ts";
 import { defaultClassAnnotations } from "../../api/volume_binding.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
@@ -34,21 +34,22 @@ export const defaultIngressClass: AdmissionPluginDefinition = {
       if (operation !== "CREATE" || info !== ingresses || object === null) return;
       const { metadata, spec } = object as Ingress;
       if (spec === undefined || metadata?.annotations?.[ingressClassAnnotation] !== undefined) return;
-      const name = spec.ingressClassName ?? newestMarked(objects, ingressClasses, [defaultIngressClassAnnotation]);
+      const name = spec.ingressClassName ??
+        newestDefaultClass(objects, ingressClasses, [defaultIngressClassAnnotation]);
       if (name !== undefined) spec.ingressClassName = name;
     },
   }),
 };
 
-function setClass(objects: Objects, object: KubeObject): void {
+function setClass(objects: ObjectDeps, object: KubeObject): void {
   const { metadata, spec } = object as PersistentVolumeClaim;
   if (spec === undefined || spec.storageClassName !== undefined) return;
   if (metadata?.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
-  const name = newestMarked(objects, storageClasses, defaultClassAnnotations);
+  const name = newestDefaultClass(objects, storageClasses, defaultClassAnnotations);
   if (name !== undefined) spec.storageClassName = name;
 }
 
-function newestMarked(objects: Objects, classes: ResourceInfo, marks: readonly string[]): string | undefined {
+function newestDefaultClass(objects: ObjectDeps, classes: ResourceInfo, marks: readonly string[]): string | undefined {
   const defaults = objects.strategy(classes).cache.list("").map((cached) => parseCached(cached))
     .filter((it) => marks.some((mark) => it.metadata?.annotations?.[mark] === "true"))
     .sort((a, b) =>

@@ -15,7 +15,7 @@ import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
 import { CelError, fromJson } from "../../api/cel/values.ts";
 import { PatternError } from "../../api/cel/patterns.ts";
 import { limits } from "../limits.ts";
-import type { Objects, WriteContext } from "../registry/context.ts";
+import type { ObjectDeps, WriteContext } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
@@ -31,10 +31,10 @@ import {
   replaceWith,
   type WebhookResponse,
 } from "./webhooks/call.ts";
-import { equivalentsOf, shownAs, takeBack } from "./webhooks/equivalents.ts";
-import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
+import { convertBack, convertRequest, equivalentsOf } from "./webhooks/equivalents.ts";
+import type { Admission, AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
 import { isExempt, matchedAs } from "./webhooks/match.ts";
-import { Rounds } from "./webhooks/rounds.ts";
+import { ReinvocationTracker } from "./webhooks/rounds.ts";
 
 const dynamicKinds = [
   mutatingAdmissionPolicyBindings,
@@ -44,7 +44,7 @@ const dynamicKinds = [
 ];
 
 /** Returns whether any webhook configuration or policy binding exists. If none does, dispatch is skipped. */
-function hasDynamicAdmission({ strategy }: Objects): boolean {
+function hasDynamicAdmission({ strategy }: ObjectDeps): boolean {
   return dynamicKinds.some((info) => strategy(info).cache.size > 0);
 }
 
@@ -74,7 +74,7 @@ interface Hook {
 
 /** Returns the webhooks of kind `info` that match the write, ordered by configuration name. */
 async function hooksFor(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   info: ResourceInfo,
   it: Admission,
   context: WriteContext,
@@ -87,11 +87,11 @@ async function hooksFor(
     // The cast is safe: validating webhooks lack only `reinvocationPolicy`.
     const { webhooks = [] } = cached.parsed as MutatingWebhookConfiguration;
     for (const hook of webhooks) {
-      const as = matchedAs(hook, it, labelsOf, (info) => equivalentsOf(needs, info));
-      if (as === null) continue;
-      const shown = as === it.info ? it : await shownAs(needs, it, as);
-      if (!(await meetsConditions(needs, cached, hook, shown, context))) continue;
-      matched.push({ hook, key: `webhook ${cached.name}/${hook.name}`, it: shown });
+      const matchedResource = matchedAs(hook, it, labelsOf, (info) => equivalentsOf(needs, info));
+      if (matchedResource === null) continue;
+      const convertedRequest = matchedResource === it.info ? it : await convertRequest(needs, it, matchedResource);
+      if (!(await meetsConditions(needs, cached, hook, convertedRequest, context))) continue;
+      matched.push({ hook, key: `webhook ${cached.name}/${hook.name}`, it: convertedRequest });
     }
   }
   return matched;
@@ -99,7 +99,7 @@ async function hooksFor(
 
 /** Evaluates match conditions. Any false one skips the webhook; otherwise errors follow `failurePolicy`. */
 async function meetsConditions(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   owner: CachedObject,
   hook: MutatingWebhook,
   it: Admission,
@@ -131,22 +131,22 @@ async function meetsConditions(
 
 /** Calls one webhook. Returns null if the call failed and `failurePolicy` is Ignore. @throws ApiError */
 async function invokeWebhook(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   hook: MutatingWebhook,
   it: Admission,
   context: WriteContext,
 ): Promise<WebhookResponse | null> {
-  const begun = needs.clock.monotonic();
+  const startedAt = needs.clock.monotonic();
   let outcome = "admitted";
   try {
-    const verdict = await callWebhook(needs, hook, it, context);
-    for (const warning of verdict.warnings) context.warnings.push(warning);
-    for (const [key, value] of Object.entries(verdict.auditAnnotations)) {
+    const webhookResponse = await callWebhook(needs, hook, it, context);
+    for (const warning of webhookResponse.warnings) context.warnings.push(warning);
+    for (const [key, value] of Object.entries(webhookResponse.auditAnnotations)) {
       if (typeof value === "string") context.annotate?.(`${hook.name}/${key}`, value);
     }
-    if (verdict.allowed) return verdict;
+    if (webhookResponse.allowed) return webhookResponse;
     outcome = "denied";
-    throw denial(hook, verdict);
+    throw denial(hook, webhookResponse);
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     outcome = "failed";
@@ -154,7 +154,7 @@ async function invokeWebhook(
     if (hook.failurePolicy === "Ignore") return null;
     throw callFailure(hook, error);
   } finally {
-    needs.webhookSeconds.observe((needs.clock.monotonic() - begun) / 1000, { name: hook.name, outcome });
+    needs.webhookSeconds.observe((needs.clock.monotonic() - startedAt) / 1000, { name: hook.name, outcome });
   }
 }
 
@@ -163,27 +163,32 @@ async function invokeWebhook(
  * `reinvocationPolicy: IfNeeded` runs again if a later one changed the object.
  */
 async function mutate(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   context: WriteContext,
   it: Admission,
 ): Promise<void> {
   const strategy = it.reader ?? needs.strategy(it.info);
-  const rounds = new Rounds();
+  const reinvocation = new ReinvocationTracker();
   do {
-    await mutateByPolicies(needs, context, strategy, it, rounds);
+    await mutateByPolicies(needs, context, strategy, it, reinvocation);
     for (const { hook, key, it: first } of await hooksFor(needs, mutatingWebhookConfigurations, it, context)) {
-      if (!rounds.isDue(key, hook.reinvocationPolicy)) continue;
-      const shown = first.info === it.info ? it : await shownAs(needs, it, first.info);
+      if (!reinvocation.isDue(key, hook.reinvocationPolicy)) continue;
+      const shown = first.info === it.info ? it : await convertRequest(needs, it, first.info);
       const verdict = await invokeWebhook(needs, hook, shown, context);
       const changed = verdict !== null && verdict.patch !== null &&
-        applyVerdict(hook, verdict, shown === it ? strategy : needs.strategy(shown.info), shown);
-      if (changed && shown !== it) await takeBack(needs, strategy, it, shown);
-      rounds.note(key, changed);
+        applyWebhookPatch(hook, verdict, shown === it ? strategy : needs.strategy(shown.info), shown);
+      if (changed && shown !== it) await convertBack(needs, strategy, it, shown);
+      reinvocation.note(key, changed);
     }
-  } while (!rounds.isSecond && rounds.again());
+  } while (!reinvocation.isSecond && reinvocation.again());
 }
 
-function applyVerdict(hook: MutatingWebhook, { patch }: WebhookResponse, strategy: Strategy, it: Admission): boolean {
+function applyWebhookPatch(
+  hook: MutatingWebhook,
+  { patch }: WebhookResponse,
+  strategy: Strategy,
+  it: Admission,
+): boolean {
   const { object } = it;
   if (object === null) return false;
   const before = clone(object);
@@ -200,7 +205,7 @@ function applyVerdict(hook: MutatingWebhook, { patch }: WebhookResponse, strateg
 }
 
 /** Checks policies, then calls validating webhooks concurrently. Throws the first rejection in webhook order. */
-async function runValidators(needs: AdmissionNeeds, context: WriteContext, it: Admission): Promise<void> {
+async function runValidators(needs: AdmissionDeps, context: WriteContext, it: Admission): Promise<void> {
   await checkPolicies(needs, context, it);
   const hooks = await hooksFor(needs, validatingWebhookConfigurations, it, context);
   if (hooks.length === 0) return;
@@ -210,7 +215,7 @@ async function runValidators(needs: AdmissionNeeds, context: WriteContext, it: A
 
 /** Runs mutating and validating admission for a DELETE. A missing object is left for the handler to report. */
 async function admitDelete(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   context: WriteContext,
   write: Admission,
 ): Promise<void> {
@@ -223,7 +228,7 @@ async function admitDelete(
 
 /** Reads the object that a DELETE targets. Returns null if it does not exist. */
 export async function deletedObject(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   { info, namespace, name }: Admission,
 ): Promise<Admission["old"]> {
   const strategy = needs.strategy(info);

@@ -50,10 +50,10 @@ function checkRole(write: RbacWrite): void {
   const { user, info, object, old } = write;
   if (old !== null && (sameGrant(object, old) || isForCollectorOnly(object, old))) return;
   const { name = "", namespace = "" } = object.metadata ?? {};
-  if (user.groups.includes(superusers) || may(write, "escalate", info, namespace, name)) return;
+  if (user.groups.includes(superusers) || isAllowed(write, "escalate", info, namespace, name)) return;
   const isAggregated = [object, old].some((it) => dig(it, "aggregationRule") !== undefined);
-  const granted = isAggregated ? wildcardRules : rulesOf(object);
-  refuseMissing(write, namespace, name, granted);
+  const grantedRules = isAggregated ? wildcardRules : rulesOf(object);
+  rejectEscalation(write, namespace, name, grantedRules);
 }
 
 function checkBinding(write: RbacWrite): void {
@@ -61,14 +61,14 @@ function checkBinding(write: RbacWrite): void {
   if (old !== null && isForCollectorOnly(object, old)) return;
   if (user.groups.includes(superusers)) return;
   const { roleRef, name, namespace } = bindingOf(object);
-  const bound = roleRef.kind === "Role" ? roles : clusterRoles;
-  if (may(write, "bind", bound, namespace, roleRef.name)) return;
+  const roleResource = roleRef.kind === "Role" ? roles : clusterRoles;
+  if (isAllowed(write, "bind", roleResource, namespace, roleRef.name)) return;
   const granted = rulesOfRef(authorizer.policy, roleRef, namespace);
-  if (granted === null) throw notFound({ group, resource: bound.singular }, roleRef.name);
-  refuseMissing(write, namespace, name, granted);
+  if (granted === null) throw notFound({ group, resource: roleResource.singular }, roleRef.name);
+  rejectEscalation(write, namespace, name, granted);
 }
 
-function refuseMissing(write: RbacWrite, namespace: string, name: string, granted: readonly PolicyRule[]): void {
+function rejectEscalation(write: RbacWrite, namespace: string, name: string, granted: readonly PolicyRule[]): void {
   const { authorizer, user, info } = write;
   const { rules, error } = rulesFor(authorizer.policy, user, namespace);
   const missing = missingRules(rules, granted);
@@ -77,7 +77,7 @@ function refuseMissing(write: RbacWrite, namespace: string, name: string, grante
   throw forbidden(info, name, error === "" ? why : `${why}; resolution errors: [${error}]`);
 }
 
-function may({ authorizer, user }: RbacWrite, ...action: Parameters<typeof attributesOn>): boolean {
+function isAllowed({ authorizer, user }: RbacWrite, ...action: Parameters<typeof attributesOn>): boolean {
   return authorizer.decide(user, attributesOn(...action)).allowed;
 }
 

@@ -55,8 +55,8 @@ function checker(environment: Environment, results: readonly Type[], engine: Exp
     if (issues !== undefined) return [invalid(path, shown, `compilation failed: ${issues}`)];
     if (results.length > 0 && !results.some((result) => sameType(result, type))) {
       const names = results.map(fullNameOf).join(" ");
-      const wanted = results.length === 1 ? names : `one of [${names}]`;
-      return [invalid(path, shown, `must evaluate to ${wanted} but got ${fullNameOf(type)}`)];
+      const expectedTypes = results.length === 1 ? names : `one of [${names}]`;
+      return [invalid(path, shown, `must evaluate to ${expectedTypes} but got ${fullNameOf(type)}`)];
     }
     if (constantProblem === undefined) return [];
     return [internalError(path, `program instantiation failed: ${constantProblem}`)];
@@ -92,13 +92,13 @@ function checkCommon(
   spec: Pick<MutatingAdmissionPolicySpec, "paramKind" | "matchConditions" | "variables">,
   engine: ExpressionEngine,
 ): { errors: FieldError[]; declared: Environment["variables"] } {
-  const given = spec.paramKind === undefined ? requestVariables : { ...requestVariables, params: dyn };
-  const errors = conditionErrors(spec.matchConditions, "spec.matchConditions", given, engine);
-  if (spec.variables === undefined) return { errors, declared: given };
-  const variables = variablesOf(spec.variables, given, engine, (expression, environment, index) => {
+  const baseVariables = spec.paramKind === undefined ? requestVariables : { ...requestVariables, params: dyn };
+  const errors = conditionErrors(spec.matchConditions, "spec.matchConditions", baseVariables, engine);
+  if (spec.variables === undefined) return { errors, declared: baseVariables };
+  const variables = variablesOf(spec.variables, baseVariables, engine, (expression, environment, index) => {
     errors.push(...checker(environment, [], engine)(expression, `spec.variables[${index}].expression`, unspecified));
   });
-  return { errors, declared: { ...given, variables } };
+  return { errors, declared: { ...baseVariables, variables } };
 }
 
 export const validatingPolicyStrategy = withExpressions<ValidatingAdmissionPolicy>(({ spec = {} }, engine) => {

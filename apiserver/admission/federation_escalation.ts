@@ -10,7 +10,7 @@ import { forbidden } from "../../api/status.ts";
 import { attributesOn, deniedText } from "../authz/attributes.ts";
 import type { Catalog } from "../catalog.ts";
 import type { WriteContext } from "../registry/context.ts";
-import { type Admission, type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
+import { type Admission, type AdmissionDeps, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { deletedObject } from "./dispatch.ts";
 
 /** The set of objects that a federation object affects. An empty namespace or name matches all. */
@@ -31,30 +31,32 @@ export const federationEscalation: AdmissionPluginDefinition = {
   takesPart: "always",
   make(needs) {
     if (needs.config.isHub !== true) return {};
-    const concerns = ({ info, subresource }: Admission) => groups.includes(info.group) && subresource === "";
+    const appliesTo = ({ info, subresource }: Admission) => groups.includes(info.group) && subresource === "";
     return {
       mutate(write, context) {
-        if (!concerns(write)) return;
+        if (!appliesTo(write)) return;
         if (write.operation !== "DELETE") return limitPreemption(needs, write, context);
         return deletedObject(needs, write).then((old) => check(needs, { ...write, old }, context));
       },
       validate(write, context) {
-        if (concerns(write)) check(needs, write, context);
+        if (appliesTo(write)) check(needs, write, context);
       },
     };
   },
 };
 
-function check({ authorizer, catalog }: AdmissionNeeds, write: Admission, { user }: WriteContext): void {
+function check({ authorizer, catalog }: AdmissionDeps, write: Admission, { user }: WriteContext): void {
   const { info, object, old } = write;
   // Any other change requires `delete`, because an owner reference can get the object garbage collected.
   const changesEffect = object !== null && (old === null || !equalJson(effectOf(object), effectOf(old)));
   for (const each of [old, object].filter((each) => each !== null)) {
-    for (const reach of affectedObjectsOf(info.kind, each, write.namespace, catalog)) {
-      for (const verb of changesEffect ? verbsFor(info.kind, reach) : ["delete"]) {
-        const right = attributesOn(verb, reach, reach.namespace, reach.name);
-        if (authorizer.decide(user, right).allowed) continue;
-        const why = `it would act in the members with rights that its author lacks: ${deniedText(user.name, right)}`;
+    for (const affected of affectedObjectsOf(info.kind, each, write.namespace, catalog)) {
+      for (const verb of changesEffect ? verbsFor(info.kind, affected) : ["delete"]) {
+        const requiredAccess = attributesOn(verb, affected, affected.namespace, affected.name);
+        if (authorizer.decide(user, requiredAccess).allowed) continue;
+        const why = `it would act in the members with rights that its author lacks: ${
+          deniedText(user.name, requiredAccess)
+        }`;
         throw forbidden(info, displayName(each), why);
       }
     }
@@ -79,14 +81,14 @@ function affectedObjectsOf(
   ownNamespace: string,
   catalog: Catalog,
 ): AffectedObjects[] {
-  const everything = (namespace: string) => [{ group: "*", resource: "*", namespace, name: "" }];
-  if (kind === "Work") return everything("");
+  const allResources = (namespace: string) => [{ group: "*", resource: "*", namespace, name: "" }];
+  if (kind === "Work") return allResources("");
   const spec = dig(object, "spec");
   const selectors = kind.endsWith("Binding")
     ? [dig(spec, "resource")]
     : items(dig(spec, kind === "WorkloadRebalancer" ? "workloads" : "resourceSelectors"));
-  if (selectors.length === 0) return everything(ownNamespace);
-  const takesAlong = dig(spec, "propagateDeps") === true ||
+  if (selectors.length === 0) return allResources(ownNamespace);
+  const propagatesDeps = dig(spec, "propagateDeps") === true ||
     object.metadata?.annotations?.[dependenciesAnnotation] !== undefined;
   return selectors.flatMap((selector) => {
     // The group ends at the first slash, as it does for the hub's controllers.
@@ -99,7 +101,7 @@ function affectedObjectsOf(
     return [
       // A kind that is not served yet may later be any resource of its group.
       { group, resource: info?.resource ?? "*", namespace, name: text(dig(selector, "name")) },
-      ...(takesAlong && !isClusterScoped ? dependencies : []).map((resource) => (
+      ...(propagatesDeps && !isClusterScoped ? dependencies : []).map((resource) => (
         { group: "", resource, namespace, name: "" }
       )),
     ];
@@ -108,7 +110,7 @@ function affectedObjectsOf(
 
 /** Lets a PropagationPolicy preempt a ClusterPropagationPolicy only if its last author may update those. */
 function limitPreemption(
-  { authorizer }: AdmissionNeeds,
+  { authorizer }: AdmissionDeps,
   { info, object, old }: Admission,
   context: WriteContext,
 ): void {

@@ -4,7 +4,7 @@ import { podLimits, podRequests } from "../../api/pods.ts";
 import { compareQuantities, formatQuantity, parseQuantity, type Quantity } from "../../api/quantity.ts";
 import { limitRanges, persistentVolumeClaims, pods, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
@@ -34,12 +34,12 @@ export const limitRanger: AdmissionPluginDefinition = {
   }),
 };
 
-function limitRangesOf(objects: Objects, namespace: string): LimitRange[] {
+function limitRangesOf(objects: ObjectDeps, namespace: string): LimitRange[] {
   return objects.strategy(limitRanges).cache.list(namespace).map((cached) => parseCached(cached) as LimitRange);
 }
 
 /** Applies the default requests and limits of the namespace's LimitRanges, and lists them in an annotation. */
-function setDefaultLimits(objects: Objects, namespace: string, object: KubeObject): void {
+function setDefaultLimits(objects: ObjectDeps, namespace: string, object: KubeObject): void {
   const pod = object as Pod;
   for (const range of limitRangesOf(objects, namespace)) {
     const texts: string[] = [];
@@ -72,7 +72,7 @@ function missingKeys(have: Record<string, string> | undefined, defaults: Record<
 }
 
 /** Refuses pods and claims that ask for less or more than the namespace's LimitRanges allow. */
-function checkLimits(objects: Objects, info: ResourceInfo, namespace: string, object: KubeObject): void {
+function checkLimits(objects: ObjectDeps, info: ResourceInfo, namespace: string, object: KubeObject): void {
   const errors = limitRangesOf(objects, namespace).flatMap((range) => range.spec?.limits ?? [])
     .flatMap((item) =>
       info === pods ? podErrors(object as Pod, item) : claimErrors(object as PersistentVolumeClaim, item)

@@ -18,22 +18,22 @@ export function restrictMirrorPod(name: string, object: KubeObject, owner: Reado
     const annotation = JSON.stringify(mirrorAnnotation);
     throw deny(`pod does not have ${annotation} annotation, node ${node} can only create mirror pods`);
   }
-  const only = `node ${node} can only create pods with`;
-  if (pod.spec?.nodeName !== name) throw deny(`${only} spec.nodeName set to itself`);
+  const messagePrefix = `node ${node} can only create pods with`;
+  if (pod.spec?.nodeName !== name) throw deny(`${messagePrefix} spec.nodeName set to itself`);
   const [reference, ...others] = pod.metadata?.ownerReferences ?? [];
-  if (others.length > 0) throw deny(`${only} a single owner reference set to itself`);
+  if (others.length > 0) throw deny(`${messagePrefix} a single owner reference set to itself`);
   if (reference?.apiVersion !== "v1" || reference.kind !== "Node" || reference.name !== name) {
-    throw deny(`${only} an owner reference set to itself`);
+    throw deny(`${messagePrefix} an owner reference set to itself`);
   }
-  if (reference.controller !== true) throw deny(`${only} a controller owner reference set to itself`);
+  if (reference.controller !== true) throw deny(`${messagePrefix} a controller owner reference set to itself`);
   if (reference.blockOwnerDeletion === true) {
     throw deny(`node ${node} must not set blockOwnerDeletion on an owner reference`);
   }
   if (owner === null) throw notFound(nodes, name);
   const uid = owner.metadata?.uid ?? "";
   if (reference.uid !== uid) throw deny(`node ${name} UID mismatch: expected ${uid} got ${reference.uid}`);
-  const referred = apiObjectReference(pod);
-  if (referred !== null) throw deny(`node ${node} can not create pods that reference ${referred}`);
+  const referencedResource = apiObjectReference(pod);
+  if (referencedResource !== null) throw deny(`node ${node} can not create pods that reference ${referencedResource}`);
 }
 
 /** Rejects a mirror pod that references a service account, a Secret or a projected token. */

@@ -2,7 +2,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden, notFound } from "../../api/status.ts";
 import { dig } from "../../api/json_value.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { namespaceKey } from "../registry/write.ts";
 
@@ -25,7 +25,7 @@ export const namespaceLifecycle: AdmissionPluginDefinition = {
 
 /** Throws if the namespace does not exist (404) or is terminating (403). */
 export async function admitToNamespace(
-  objects: Objects,
+  objects: ObjectDeps,
   info: ResourceInfo,
   namespace: string,
   name: string,
@@ -46,7 +46,7 @@ export async function admitToNamespace(
   );
 }
 
-async function readNamespace({ store }: Objects, namespace: string): Promise<unknown> {
+async function readNamespace({ store }: ObjectDeps, namespace: string): Promise<unknown> {
   const kv = await store.get(namespaceKey(namespace));
   return kv === null ? null : JSON.parse(fromUtf8(kv.value));
 }

@@ -77,8 +77,8 @@ function restrictUpdate(
 ): void {
   const name = old.metadata?.name ?? "";
   if (info === pods) {
-    const bound = text(dig(old, "spec", "nodeName")) || podNode();
-    if (subresource !== "status" || bound !== node) {
+    const boundNode = text(dig(old, "spec", "nodeName")) || podNode();
+    if (subresource !== "status" || boundNode !== node) {
       throw deny(pods, name, `can only update pod status for pods with spec.nodeName set to itself`, node);
     }
     if (!equalJson(object.metadata?.labels ?? {}, old.metadata?.labels ?? {})) {
@@ -95,8 +95,10 @@ function restrictUpdate(
   if (!equalJson(items(dig(object, "spec", "taints")), items(dig(old, "spec", "taints")))) {
     throw deny(nodes, name, "is not allowed to modify taints", node);
   }
-  const changed = restrictedLabels(object, record(old.metadata?.labels));
-  if (changed.length > 0) throw deny(nodes, name, `is not allowed to modify labels: ${changed.join(", ")}`, node);
+  const changedLabels = restrictedLabels(object, record(old.metadata?.labels));
+  if (changedLabels.length > 0) {
+    throw deny(nodes, name, `is not allowed to modify labels: ${changedLabels.join(", ")}`, node);
+  }
   if (!equalJson(object.metadata?.ownerReferences ?? [], old.metadata?.ownerReferences ?? [])) {
     throw deny(nodes, name, "is not allowed to modify ownerReferences", node);
   }
@@ -161,7 +163,7 @@ export function restrictEviction(user: User, podNode: string, name: string): voi
 }
 
 /** Labels of the kubernetes.io and k8s.io domains that a kubelet may set on its own Node. */
-const ownLabels: ReadonlySet<string> = new Set([
+const kubeletLabels: ReadonlySet<string> = new Set([
   "kubernetes.io/hostname",
   "kubernetes.io/arch",
   "kubernetes.io/os",
@@ -183,9 +185,9 @@ function restrictedLabels(object: KubeObject, before: Readonly<Record<string, un
   return changed.filter((key) => {
     const domain = key.includes("/") ? key.slice(0, key.indexOf("/")) : "";
     if (domain === "node-restriction.kubernetes.io" || domain.endsWith(".node-restriction.kubernetes.io")) return true;
-    const ours = /(^|\.)(kubernetes|k8s)\.io$/.test(domain);
-    const kubelet = /(^|\.)(kubelet|node)\.kubernetes\.io$/.test(domain);
-    return ours && !kubelet && !ownLabels.has(key);
+    const isKubernetesDomain = /(^|\.)(kubernetes|k8s)\.io$/.test(domain);
+    const isKubeletDomain = /(^|\.)(kubelet|node)\.kubernetes\.io$/.test(domain);
+    return isKubernetesDomain && !isKubeletDomain && !kubeletLabels.has(key);
   }).sort();
 }
 

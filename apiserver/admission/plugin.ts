@@ -6,7 +6,7 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Expressions } from "../../api/cel/expressions.ts";
 import type { ServerConfig } from "../config.ts";
-import type { Modifying, WriteContext } from "../registry/context.ts";
+import type { ModifyDeps, WriteContext } from "../registry/context.ts";
 import type { Strategy } from "../registry/strategy.ts";
 
 export type Operation = "CONNECT" | "CREATE" | "DELETE" | "UPDATE";
@@ -46,11 +46,11 @@ export interface AdmissionPluginDefinition {
   /** When the plug-in is enabled. With `always`, the flags do not accept its name. */
   readonly takesPart: "always" | "by default" | "when enabled";
   /** Creates the plug-in, which must be stateless: each traced request gets new instances. */
-  make(needs: AdmissionNeeds): AdmissionPlugin;
+  make(needs: AdmissionDeps): AdmissionPlugin;
 }
 
 /** The dependencies available to plug-ins. */
-export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log" | "random" | "timers"> {
+export interface AdmissionDeps extends ModifyDeps, Pick<Platform, "clock" | "log" | "random" | "timers"> {
   readonly authorizer: Authorizer;
   readonly catalog: Catalog;
   /** Parses certificate requests. If undefined, they are stored without verification. */

@@ -70,15 +70,15 @@ export function enabledPlugins(
   { enable = [], disable = [] }: { readonly enable?: readonly string[]; readonly disable?: readonly string[] },
   all: readonly AdmissionPluginDefinition[] = admissionPlugins,
 ): AdmissionPluginDefinition[] {
-  const both = enable.filter((name) => disable.includes(name));
-  if (both.length > 0) {
+  const conflictingNames = enable.filter((name) => disable.includes(name));
+  if (conflictingNames.length > 0) {
     throw new AdmissionPluginError(
-      `[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`,
+      `[${conflictingNames.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`,
     );
   }
-  const known = new Set(all.filter(({ takesPart }) => takesPart !== "always").map(({ name }) => name));
+  const knownNames = new Set(all.filter(({ takesPart }) => takesPart !== "always").map(({ name }) => name));
   for (const [flag, names] of [["enable", enable], ["disable", disable]] as const) {
-    const unknown = names.find((name) => !known.has(name));
+    const unknown = names.find((name) => !knownNames.has(name));
     if (unknown !== undefined) {
       throw new AdmissionPluginError(`${flag}-admission-plugins plugin "${unknown}" is unknown`);
     }

@@ -12,7 +12,7 @@ import type { Certificates } from "../../platform/mod.ts";
 import { nodeOfUser, type User } from "../authn/user.ts";
 import { findObject } from "../registry/write.ts";
 import { mayForSigner } from "./certificates.ts";
-import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
+import type { Admission, AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
 
 const minuteMs = 60_000;
 
@@ -53,14 +53,14 @@ export const podCertificates: AdmissionPluginDefinition = {
   }),
 };
 
-function wrong(field: string, why: string): FieldError[] {
+function fieldErrors(field: string, why: string): FieldError[] {
   return [invalidField(field, "<value omitted>", why)];
 }
 
-async function checkBundle({ certificates }: AdmissionNeeds, { object, old }: Admission): Promise<FieldError[]> {
+async function checkBundle({ certificates }: AdmissionDeps, { object, old }: Admission): Promise<FieldError[]> {
   const pem = text(dig(object, "spec", "trustBundle"));
   if (certificates === undefined || pem === dig(old, "spec", "trustBundle")) return [];
-  const refuse = (why: string) => wrong("spec.trustBundle", why);
+  const refuse = (why: string) => fieldErrors("spec.trustBundle", why);
   const seen = new Map<string, number>();
   for (const [i, block] of readPem(pem).entries()) {
     if (block.type !== "CERTIFICATE") return refuse(`entry ${i} has bad block type: ${block.type}`);
@@ -68,15 +68,15 @@ async function checkBundle({ certificates }: AdmissionNeeds, { object, old }: Ad
     const found = await certificates.read(block.bytes);
     if (found === null) return refuse(`entry ${i} does not parse as X.509`);
     if (!found.isAuthority) return refuse(`entry ${i} does not have the CA bit set`);
-    const plain = writePem(block);
-    if (seen.has(plain)) return refuse(`duplicate trust anchor (indices [${seen.get(plain)} ${i}])`);
-    seen.set(plain, i);
+    const normalizedPem = writePem(block);
+    if (seen.has(normalizedPem)) return refuse(`duplicate trust anchor (indices [${seen.get(normalizedPem)} ${i}])`);
+    seen.set(normalizedPem, i);
   }
   return seen.size === 0 ? refuse("at least one trust anchor must be provided") : [];
 }
 
 async function checkRequest(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   { info, name, namespace, object, old }: Admission,
   user: User,
 ): Promise<FieldError[]> {
@@ -87,10 +87,12 @@ async function checkRequest(
     const refusal = node === null ? null : await refuseNode(needs, node, namespace, request);
     if (refusal !== null) throw forbidden(info, name, refusal);
     const stub = await certificates?.readRequest(stubRequestPem(request)).catch(() => null);
-    if (stub === null) return wrong("spec.stubPKCS10Request", "must be a valid PKCS#10 CSR, signed with its own key");
+    if (stub === null) {
+      return fieldErrors("spec.stubPKCS10Request", "must be a valid PKCS#10 CSR, signed with its own key");
+    }
     return stub === undefined || keyTypes.includes(stub.keyType)
       ? []
-      : wrong("spec.stubPKCS10Request", `its key is ${stub.keyType}, not one of ${keyTypes.join(", ")}`);
+      : fieldErrors("spec.stubPKCS10Request", `its key is ${stub.keyType}, not one of ${keyTypes.join(", ")}`);
   }
   if (equalJson(request.status ?? {}, dig(old, "status") ?? {})) return [];
   const { signerName } = request.spec;
@@ -106,7 +108,7 @@ async function checkRequest(
  * these fields without checking them.
  */
 async function refuseNode(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   node: string,
   namespace: string,
   request: Request,
@@ -125,7 +127,7 @@ async function refuseNode(
 
 async function checkIssued(certificates: Certificates, request: Request, now: number): Promise<FieldError[]> {
   const { status = {}, spec: { maxExpirationSeconds = lifetime.usual } } = request;
-  const refuse = (why: string) => wrong("status.certificateChain", why);
+  const refuse = (why: string) => fieldErrors("status.certificateChain", why);
   const chain = await Promise.all(
     readPem(status.certificateChain ?? "").map(({ type, bytes }) =>
       type === "CERTIFICATE" ? certificates.read(bytes) : null
@@ -137,11 +139,11 @@ async function checkIssued(certificates: Certificates, request: Request, now: nu
   if (leaf.publicKey !== publicKey) return refuse("leaf certificate was not issued to the requested public key");
   for (const field of ["notBefore", "notAfter"] as const) {
     if (parseTime(status[field] ?? "") !== leaf[field]) {
-      return wrong(`status.${field}`, "must be present and consistent with the issued certificate");
+      return fieldErrors(`status.${field}`, "must be present and consistent with the issued certificate");
     }
   }
   if (Math.abs(leaf.notBefore - now) >= 5 * minuteMs) {
-    return wrong("status.notBefore", "must be set to within 5 minutes of kube-apiserver's current time");
+    return fieldErrors("status.notBefore", "must be set to within 5 minutes of kube-apiserver's current time");
   }
   const seconds = (leaf.notAfter - leaf.notBefore) / 1000;
   if (seconds < lifetime.least) return refuse("leaf certificate lifetime must be >= 1 hour");
@@ -150,5 +152,5 @@ async function checkIssued(certificates: Certificates, request: Request, now: nu
   }
   const refreshAt = parseTime(status.beginRefreshAt ?? "") ?? 0;
   if (Math.min(refreshAt - leaf.notBefore, leaf.notAfter - refreshAt) >= 10 * minuteMs) return [];
-  return wrong("status.beginRefreshAt", "must be present and in the range [notbefore+10min, notafter-10min]");
+  return fieldErrors("status.beginRefreshAt", "must be present and in the range [notbefore+10min, notafter-10min]");
 }

@@ -1,7 +1,7 @@
 import type { ObjectMeta } from "../../api/gen/types.ts";
 import { dig, text } from "../../api/json_value.ts";
 import { nodes, pods } from "../../api/resources.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const topologyLabels = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
@@ -23,7 +23,7 @@ export const podTopologyLabels: AdmissionPluginDefinition = {
 };
 
 /** Returns `metadata` with the node's topology labels. Also used by bindings, which bypass admission. */
-export function withTopology(objects: Objects, metadata: ObjectMeta, node: string): ObjectMeta {
+export function withTopology(objects: ObjectDeps, metadata: ObjectMeta, node: string): ObjectMeta {
   const labels = objects.strategy(nodes).cache.get("", node)?.labels ?? {};
   const found = topologyLabels.flatMap((key) => labels[key] === undefined ? [] : [[key, labels[key]]]);
   return found.length === 0 ? metadata : { ...metadata, labels: { ...metadata.labels, ...Object.fromEntries(found) } };

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { pods, priorityClasses } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { dig, record, text } from "../../api/json_value.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
@@ -13,7 +13,7 @@ interface Priority {
   readonly preemptionPolicy: string;
 }
 
-const none: Priority = { className: "", value: 0, preemptionPolicy: "PreemptLowerPriority" };
+const noPriority: Priority = { className: "", value: 0, preemptionPolicy: "PreemptLowerPriority" };
 
 /** Resolves a pod's priority from its PriorityClass, and allows at most one default class. */
 export const priority: AdmissionPluginDefinition = {
@@ -40,7 +40,7 @@ function keepPriority(pod: KubeObject, old: KubeObject): void {
 }
 
 /** Sets spec.priority and spec.preemptionPolicy from the pod's PriorityClass, or from the default class. */
-async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
+async function setPriority(objects: ObjectDeps, pod: KubeObject): Promise<void> {
   const spec = record(dig(pod, "spec"));
   const name = displayName(pod);
   const className = text(spec["priorityClassName"]);
@@ -48,9 +48,9 @@ async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
   if (priority === null) throw forbidden(pods, name, `no PriorityClass with name ${className} was found`);
   const { value, preemptionPolicy } = priority;
   if (priority.className !== "") spec["priorityClassName"] = priority.className;
-  const given = spec["priority"];
-  if (given !== undefined && given !== value) {
-    const why = `the integer value of priority (${given}) must not be provided in pod spec; ` +
+  const podPriority = spec["priority"];
+  if (podPriority !== undefined && podPriority !== value) {
+    const why = `the integer value of priority (${podPriority}) must not be provided in pod spec; ` +
       `priority admission controller computed ${value} from the given PriorityClass name`;
     throw forbidden(pods, name, why);
   }
@@ -64,7 +64,7 @@ async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
   spec["preemptionPolicy"] = preemptionPolicy;
 }
 
-async function classNamed(objects: Objects, name: string): Promise<Priority | null> {
+async function classNamed(objects: ObjectDeps, name: string): Promise<Priority | null> {
   const object = await findObject(objects, priorityClasses, "", name);
   return object === null ? null : priorityOf(object as PriorityClass);
 }
@@ -74,21 +74,21 @@ function priorityOf({ metadata, value, preemptionPolicy }: PriorityClass): Prior
     className: metadata?.name ?? "",
     value: value ?? 0,
     // An earlier release may have stored any text, which would make every pod of the class invalid.
-    preemptionPolicy: preemptionPolicy === "Never" ? "Never" : none.preemptionPolicy,
+    preemptionPolicy: preemptionPolicy === "Never" ? "Never" : noPriority.preemptionPolicy,
   };
 }
 
 /** Returns the default priority. If a race produced several default classes, the lowest value wins. */
-function defaultPriority(objects: Objects): Priority {
+function defaultPriority(objects: ObjectDeps): Priority {
   const defaults = objects.strategy(priorityClasses).cache.list("")
     .map((cached) => cached.parsed as PriorityClass)
     .filter((it) => it.globalDefault === true)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0));
-  return defaults[0] === undefined ? none : priorityOf(defaults[0]);
+  return defaults[0] === undefined ? noPriority : priorityOf(defaults[0]);
 }
 
 /** Rejects a second default PriorityClass. */
-function checkPriorityClass(objects: Objects, object: KubeObject): void {
+function checkPriorityClass(objects: ObjectDeps, object: KubeObject): void {
   if ((object as PriorityClass).globalDefault !== true) return;
   const name = object.metadata?.name ?? "";
   const { className } = defaultPriority(objects);

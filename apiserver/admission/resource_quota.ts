@@ -8,12 +8,12 @@ import {
   type Quantity,
   subtractQuantities,
 } from "../../api/quantity.ts";
-import { type Amounts, countsIn, inScope, unsaidText, usageOf } from "../../api/quota.ts";
+import { type Amounts, countsIn, inScope, missingResourcesText, usageOf } from "../../api/quota.ts";
 import { persistentVolumeClaims, pods, type ResourceInfo, resourceQuotas, services } from "../../api/resources.ts";
 import { ApiError, forbidden, notFound } from "../../api/status.ts";
-import type { Modifying, WriteContext } from "../registry/context.ts";
-import type { AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
-import { modify, type Next } from "../registry/write.ts";
+import type { ModifyDeps, WriteContext } from "../registry/context.ts";
+import type { AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
+import { modify, type WriteIntent } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
 /**
@@ -33,11 +33,11 @@ export const resourceQuota: AdmissionPluginDefinition = {
   }),
 };
 
-type Needs = Modifying & Pick<AdmissionNeeds, "clock">;
+type Deps = ModifyDeps & Pick<AdmissionDeps, "clock">;
 
 /** @throws ApiError 403 if a quota would be exceeded or its usage has not been computed yet */
 async function chargeQuotas(
-  needs: Needs,
+  needs: Deps,
   context: WriteContext,
   info: ResourceInfo,
   namespace: string,
@@ -50,7 +50,7 @@ async function chargeQuotas(
   if (quotas.length === 0) return;
   const now = needs.clock.now();
   const used = usageOf(info, object, now);
-  const delta = old === null ? used : growth(used, usageOf(info, old, now));
+  const delta = old === null ? used : usageIncrease(used, usageOf(info, old, now));
   if ([...delta.values()].every((amount) => amount.nanos === 0n)) return;
   for (const cached of quotas) {
     const quota = parseCached(cached) as ResourceQuota;
@@ -59,16 +59,16 @@ async function chargeQuotas(
 }
 
 /** Returns the usage that an update adds. The quota controller accounts for any decrease. */
-function growth(now: Amounts, before: Amounts): Amounts {
+function usageIncrease(now: Amounts, before: Amounts): Amounts {
   return new Map([...now].flatMap(([name, amount]) => {
-    const had = before.get(name);
-    const more = had === undefined ? amount : subtractQuantities(amount, had);
-    return more.nanos > 0n ? [[name, more] as const] : [];
+    const oldAmount = before.get(name);
+    const increase = oldAmount === undefined ? amount : subtractQuantities(amount, oldAmount);
+    return increase.nanos > 0n ? [[name, increase] as const] : [];
   }));
 }
 
 async function charge(
-  needs: Needs,
+  needs: Deps,
   context: WriteContext,
   quota: ResourceQuota,
   info: ResourceInfo,
@@ -81,7 +81,7 @@ async function charge(
       strategy: needs.strategy(resourceQuotas),
       namespace,
       name,
-      next: ({ object: current }): Next => {
+      next: ({ object: current }): WriteIntent => {
         if (current === null) throw notFound(resourceQuotas, name);
         const next = charged(current as ResourceQuota, info, object, delta);
         return next === null ? { kind: "keep" } : { kind: "put", object: next };
@@ -110,7 +110,7 @@ function charged(quota: ResourceQuota, info: ResourceInfo, object: KubeObject, d
   const refuse = (why: string) => forbidden(info, object.metadata?.name ?? "", why);
   const quotaName = quota.metadata?.name ?? "";
   if (info === pods) {
-    const missingResources = unsaidText(object as Pod, limited);
+    const missingResources = missingResourcesText(object as Pod, limited);
     if (missingResources !== "") throw refuse(`failed quota: ${quotaName}: ${missingResources}`);
   }
   if (limited.some((name) => used[name] === undefined || hard[name] === undefined)) {
@@ -137,7 +137,9 @@ function exceededText(
   hard: Readonly<Record<string, string>>,
 ): string {
   const list = (text: (name: string) => string) => names.map((name) => `${name}=${text(name)}`).join(",");
-  const asked = (name: string) => formatQuantity(delta.get(name) as Quantity);
-  return `exceeded quota: ${quota}, requested: ${list(asked)}, used: ${list((name) => used[name] ?? "")}, limited: ` +
+  const requestedText = (name: string) => formatQuantity(delta.get(name) as Quantity);
+  return `exceeded quota: ${quota}, requested: ${list(requestedText)}, used: ${
+    list((name) => used[name] ?? "")
+  }, limited: ` +
     list((name) => hard[name] ?? "");
 }

@@ -4,7 +4,7 @@ import { compareQuantities, parseQuantity } from "../../api/quantity.ts";
 import { pods, runtimeClasses } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { equalJson } from "../../api/json_value.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
@@ -28,7 +28,7 @@ export const runtimeClass: AdmissionPluginDefinition = {
   }),
 };
 
-async function setRuntimeClass(objects: Objects, object: KubeObject): Promise<void> {
+async function setRuntimeClass(objects: ObjectDeps, object: KubeObject): Promise<void> {
   const pod = object as Pod;
   const { spec } = pod;
   if (spec === undefined) return;
@@ -47,7 +47,7 @@ async function setRuntimeClass(objects: Objects, object: KubeObject): Promise<vo
   addScheduling(pod, runtimeClass);
 }
 
-async function checkOverhead(objects: Objects, { metadata, spec }: Pod): Promise<void> {
+async function checkOverhead(objects: ObjectDeps, { metadata, spec }: Pod): Promise<void> {
   const name = spec?.runtimeClassName;
   const runtimeClass = name === undefined
     ? null

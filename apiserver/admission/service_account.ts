@@ -5,9 +5,9 @@ import { pods, serviceAccounts } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { dig, items, type Json, record, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { restrictMirrorAccount } from "./mirror_pods.ts";
-import { type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
+import { type AdmissionDeps, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 /**
@@ -27,9 +27,9 @@ export const serviceAccount: AdmissionPluginDefinition = {
   }),
 };
 
-type Needs = Objects & Pick<AdmissionNeeds, "random" | "timers">;
+type Deps = ObjectDeps & Pick<AdmissionDeps, "random" | "timers">;
 
-async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObject): Promise<void> {
+async function setServiceAccount(needs: Deps, namespace: string, pod: KubeObject): Promise<void> {
   const spec = record(dig(pod, "spec"));
   const name = text(spec["serviceAccountName"]) || "default";
   spec["serviceAccountName"] = name;
@@ -44,12 +44,12 @@ async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObjec
   if (items(spec["imagePullSecrets"]).length === 0 && secrets.length > 0) {
     spec["imagePullSecrets"] = secrets.map((secret) => ({ ...record(secret) }));
   }
-  const wanted = spec["automountServiceAccountToken"] ?? dig(account, "automountServiceAccountToken") ?? true;
-  if (wanted !== false) mountToken(needs, spec);
+  const automount = spec["automountServiceAccountToken"] ?? dig(account, "automountServiceAccountToken") ?? true;
+  if (automount !== false) mountToken(needs, spec);
 }
 
 /** Looks up a ServiceAccount. Retries for `default`, which is created shortly after its namespace. */
-async function findAccount(needs: Needs, namespace: string, name: string): Promise<Readonly<KubeObject> | null> {
+async function findAccount(needs: Deps, namespace: string, name: string): Promise<Readonly<KubeObject> | null> {
   for (let attempt = 1;; attempt++) {
     const account = await findObject(needs, serviceAccounts, namespace, name);
     if (account !== null || name !== "default" || attempt >= limits.defaultAccountLooks) return account;
@@ -61,7 +61,7 @@ const tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount";
 const tokenVolumePrefix = "kube-api-access-";
 
 /** Mounts the token volume at the standard path in each container that has no mount there yet. */
-function mountToken({ random }: Needs, spec: Json): void {
+function mountToken({ random }: Deps, spec: Json): void {
   const volumes = items(spec["volumes"]);
   const present = volumes.map((volume) => text(dig(volume, "name"))).find((name) => name.startsWith(tokenVolumePrefix));
   const name = present ?? generatedName(tokenVolumePrefix, (bound) => random.int(bound));

@@ -6,14 +6,14 @@ import { loopbackUser } from "../authn/user.ts";
 import { groupVersions } from "../discovery/resources.ts";
 import { limits } from "../limits.ts";
 import { Loop } from "../loop.ts";
-import type { Reading } from "../registry/context.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { ReadDeps } from "../registry/context.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import type { RemoteCaller } from "./call.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Log } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
 import { remove } from "../registry/delete.ts";
-import { cacheAt } from "../registry/list.ts";
+import { waitForCache } from "../registry/list.ts";
 import { trackChange } from "../registry/managed_fields.ts";
 import { modify } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
@@ -23,7 +23,7 @@ import { fetchDocuments } from "./documents.ts";
 import { apiServiceName, isAsWanted, localApiService, type LocalVersion, managedLabel } from "./local.ts";
 import { type RemoteDocuments, remoteSpec, unknownDocuments } from "./remote.ts";
 
-type Needs = RemoteCaller & Writing & Reading & { readonly catalog: Catalog; readonly log: Log };
+type Deps = RemoteCaller & WriteDeps & ReadDeps & { readonly catalog: Catalog; readonly log: Log };
 
 /**
  * Registers an APIService for each CRD group version, and periodically checks remote APIServices and adds them to
@@ -31,64 +31,64 @@ type Needs = RemoteCaller & Writing & Reading & { readonly catalog: Catalog; rea
  */
 export class ApiServices implements Subscriber {
   readonly trigger = null;
-  readonly #registry: Needs;
+  readonly #registry: Deps;
   readonly #cache: ResourceCache;
-  readonly #register: Loop;
-  readonly #check: Loop;
+  readonly #registerLoop: Loop;
+  readonly #checkLoop: Loop;
   readonly #documents = new Map<string, RemoteDocuments>();
-  readonly #backing: BackingWatch;
+  readonly #backingWatch: BackingWatch;
   #unsubscribe = () => {};
   /** Aborts pending requests to extension apiservers on shutdown. */
-  readonly #stopping = new AbortController();
+  readonly #shutdown = new AbortController();
 
-  constructor(registry: Needs) {
+  constructor(registry: Deps) {
     this.#registry = registry;
     this.#cache = registry.strategy(apiServices).cache;
-    this.#register = new Loop("register APIServices", () => this.#registerAll(), registry);
-    this.#check = new Loop("check APIServices", () => this.#checkAll(), registry);
-    this.#backing = new BackingWatch(registry, () => this.#check.kick());
+    this.#registerLoop = new Loop("register APIServices", () => this.#registerAll(), registry);
+    this.#checkLoop = new Loop("check APIServices", () => this.#checkAll(), registry);
+    this.#backingWatch = new BackingWatch(registry, () => this.#checkLoop.kick());
   }
 
   /** Requires that the feed is running and that the default APIServices and CRDs are loaded. */
   start(): void {
     this.#cache.subscribe(this);
     this.#unsubscribe = this.#registry.catalog.onReplace(() => {
-      this.#register.kick();
-      this.#changed();
+      this.#registerLoop.kick();
+      this.#onChange();
     });
-    this.#register.kick();
-    this.#changed();
+    this.#registerLoop.kick();
+    this.#onChange();
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
+    this.#shutdown.abort();
     this.#unsubscribe();
     this.#cache.unsubscribe(this);
-    this.#backing.watch([]);
-    await Promise.all([this.#register.stop(), this.#check.stop()]);
+    this.#backingWatch.watch([]);
+    await Promise.all([this.#registerLoop.stop(), this.#checkLoop.stop()]);
   }
 
   /** Waits until the cache reaches the store's current revision. Never rejects. */
   async caughtUp(): Promise<void> {
     try {
-      await cacheAt(this.#registry.feed, await this.#registry.gate.revision());
+      await waitForCache(this.#registry.feed, await this.#registry.gate.revision());
     } catch {
       // The store is unreachable, so use the cache as it is.
     }
   }
 
   offer(): void {
-    this.#changed();
-    this.#register.kick();
+    this.#onChange();
+    this.#registerLoop.kick();
   }
 
   bookmark(): void {}
 
   /** Resubscribes when the cache is reset. */
   end(): void {
-    if (this.#stopping.signal.aborted) return;
+    if (this.#shutdown.signal.aborted) return;
     this.#cache.subscribe(this);
-    this.#changed();
+    this.#onChange();
   }
 
   #all(): APIService[] {
@@ -96,12 +96,12 @@ export class ApiServices implements Subscriber {
   }
 
   /** Updates routing immediately, and schedules a refresh of the remote discovery documents. */
-  #changed(): void {
+  #onChange(): void {
     const remotes = this.#remotes();
     if (remotes.length === 0 && this.#registry.catalog.remotes.length === 0) return;
     this.#publish();
-    this.#backing.watch(remotes.map(({ spec }) => spec.service));
-    this.#check.kick();
+    this.#backingWatch.watch(remotes.map(({ spec }) => spec.service));
+    this.#checkLoop.kick();
   }
 
   /** Returns the remote APIServices, except those whose group version is served locally. */
@@ -132,24 +132,24 @@ export class ApiServices implements Subscriber {
     const remotes = this.#remotes();
     let failing = false;
     await Promise.all(remotes.map(async ({ service, spec, name }) => {
-      const verdict = await checkAvailability(this.#registry, spec, this.#stopping.signal);
-      if (this.#stopping.signal.aborted) return;
-      const known = this.#documents.get(name) ?? unknownDocuments;
+      const verdict = await checkAvailability(this.#registry, spec, this.#shutdown.signal);
+      if (this.#shutdown.signal.aborted) return;
+      const cachedDocuments = this.#documents.get(name) ?? unknownDocuments;
       failing ||= verdict.status !== "True";
       this.#documents.set(
         name,
-        verdict.status === "True" ? await this.#fetch(spec, known) : { ...known, fresh: false },
+        verdict.status === "True" ? await this.#fetch(spec, cachedDocuments) : { ...cachedDocuments, fresh: false },
       );
       await this.#report(service, verdict);
     }));
-    if (this.#stopping.signal.aborted || remotes.length === 0) return;
+    if (this.#shutdown.signal.aborted || remotes.length === 0) return;
     this.#publish();
-    this.#check.kickLater(failing ? limits.availabilityRetryMs : limits.availabilityMs);
+    this.#checkLoop.kickLater(failing ? limits.availabilityRetryMs : limits.availabilityMs);
   }
 
   async #fetch(spec: Parameters<typeof fetchDocuments>[1], known: RemoteDocuments): Promise<RemoteDocuments> {
     try {
-      return await fetchDocuments(this.#registry, spec, known, this.#stopping.signal);
+      return await fetchDocuments(this.#registry, spec, known, this.#shutdown.signal);
     } catch (error) {
       this.#registry.log.warn("Cannot read what an APIService serves", {
         group: spec.group ?? "",
@@ -160,7 +160,7 @@ export class ApiServices implements Subscriber {
   }
 
   async #report(service: APIService, verdict: AvailableCondition): Promise<void> {
-    if (saysSo(service, verdict)) return;
+    if (hasAvailability(service, verdict)) return;
     const { metadata } = service;
     const strategy = this.#registry.strategy(apiServices);
     await modify(this.#registry, context, {
@@ -169,11 +169,11 @@ export class ApiServices implements Subscriber {
       name: metadata?.name ?? "",
       next: ({ object }) => {
         const current = object as APIService | null;
-        if (current === null || current.metadata?.uid !== metadata?.uid || saysSo(current, verdict)) {
+        if (current === null || current.metadata?.uid !== metadata?.uid || hasAvailability(current, verdict)) {
           return { kind: "keep" };
         }
         const next = {
-          ...withVerdict(current, verdict, this.#registry.clock.now()),
+          ...withAvailability(current, verdict, this.#registry.clock.now()),
           metadata: { ...current.metadata },
         };
         trackChange(this.#registry, { ...context, manager: "kube-apiserver" }, strategy, "status", next, current);
@@ -187,17 +187,17 @@ export class ApiServices implements Subscriber {
     const custom: LocalVersion[] = groupVersions(catalog.resources)
       .filter((it) => catalog.isDynamic(it.group, it.version))
       .map(({ group, version }) => ({ group, version, dynamic: true }));
-    const wanted = new Map(custom.map((it) => [apiServiceName(it), localApiService(it, clock.now())]));
-    const present = new Map(this.#all().map((it) => [it.metadata?.name ?? "", it]));
-    for (const [name, object] of wanted) {
-      const there = present.get(name);
-      if (there === undefined) await this.#create(object);
-      else if (there.metadata?.labels?.[managedLabel] === "true" && !isAsWanted(there, object)) {
+    const desired = new Map(custom.map((it) => [apiServiceName(it), localApiService(it, clock.now())]));
+    const existing = new Map(this.#all().map((it) => [it.metadata?.name ?? "", it]));
+    for (const [name, object] of desired) {
+      const existingService = existing.get(name);
+      if (existingService === undefined) await this.#create(object);
+      else if (existingService.metadata?.labels?.[managedLabel] === "true" && !isAsWanted(existingService, object)) {
         await this.#restore(name, object);
       }
     }
-    for (const [name, object] of present) {
-      if (object.metadata?.labels?.[managedLabel] === "true" && !wanted.has(name)) await this.#remove(name);
+    for (const [name, object] of existing) {
+      if (object.metadata?.labels?.[managedLabel] === "true" && !desired.has(name)) await this.#remove(name);
     }
   }
 
@@ -241,12 +241,12 @@ export class ApiServices implements Subscriber {
 
 const context = { user: loopbackUser, dryRun: false, warnings: [] };
 
-function saysSo({ status }: APIService, { status: wanted, reason, message }: AvailableCondition): boolean {
+function hasAvailability({ status }: APIService, { status: wanted, reason, message }: AvailableCondition): boolean {
   const known = status?.conditions?.find((it) => it.type === "Available");
   return known?.status === wanted && known.reason === reason && known.message === message;
 }
 
-function withVerdict(service: APIService, verdict: AvailableCondition, now: number): APIService {
+function withAvailability(service: APIService, verdict: AvailableCondition, now: number): APIService {
   const conditions = service.status?.conditions ?? [];
   const before = conditions.find((it) => it.type === "Available");
   const condition = { type: "Available", lastTransitionTime: transitionTime(before, verdict.status, now), ...verdict };
@@ -256,23 +256,23 @@ function withVerdict(service: APIService, verdict: AvailableCondition, now: numb
 
 /** Watches the Services and EndpointSlices behind remote APIServices, and calls `changed` on any change. */
 class BackingWatch {
-  readonly #registry: Needs;
+  readonly #registry: Deps;
   readonly #changed: () => void;
-  #stops: (() => void)[] = [];
-  #watched = "";
+  #unsubscribes: (() => void)[] = [];
+  #watchedKey = "";
 
-  constructor(registry: Needs, changed: () => void) {
+  constructor(registry: Deps, changed: () => void) {
     this.#registry = registry;
     this.#changed = changed;
   }
 
   watch(backing: readonly { readonly name?: string; readonly namespace?: string }[]): void {
     const names = backing.map(({ name = "", namespace = "" }) => `${namespace}/${name}`).sort();
-    if (names.join(" ") === this.#watched) return;
-    this.#watched = names.join(" ");
-    for (const stop of this.#stops) stop();
+    if (names.join(" ") === this.#watchedKey) return;
+    this.#watchedKey = names.join(" ");
+    for (const stop of this.#unsubscribes) stop();
     const namespaces = new Set(backing.map(({ namespace = "" }) => namespace));
-    this.#stops = [
+    this.#unsubscribes = [
       ...new Set(names).values().map((name) => this.#subscribe(services, `name=${name}`)),
       ...namespaces.values().map((namespace) => this.#subscribe(endpointSlices, `namespace=${namespace}`)),
     ];

@@ -6,7 +6,7 @@ import { loopbackUser } from "../authn/user.ts";
 import type { ServerConfig } from "../config.ts";
 import { create } from "../registry/create.ts";
 import { modify } from "../registry/write.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 
 const name = "extension-apiserver-authentication";
 const namespace = "kube-system";
@@ -15,7 +15,7 @@ const namespace = "kube-system";
  * Publishes the ConfigMap from which extension apiservers read the client CA and front proxy settings.
  * @see kubernetes pkg/controlplane/controller/clusterauthenticationtrust
  */
-export async function publishAuthentication(registry: Writing & { readonly config: ServerConfig }): Promise<void> {
+export async function publishAuthentication(registry: WriteDeps & { readonly config: ServerConfig }): Promise<void> {
   const { frontProxy } = registry.config;
   if (frontProxy === undefined) return;
   const data: Record<string, string> = {
@@ -44,9 +44,9 @@ export async function publishAuthentication(registry: Writing & { readonly confi
     name,
     next: ({ object }) => {
       if (object === null) return { kind: "keep" };
-      const present = record((object as { data?: unknown }).data);
-      const merged = { ...present, ...data };
-      return equalJson(present, merged)
+      const existingData = record((object as { data?: unknown }).data);
+      const merged = { ...existingData, ...data };
+      return equalJson(existingData, merged)
         ? { kind: "keep" }
         : { kind: "put", object: { ...object, data: merged } as typeof object };
     },

@@ -54,7 +54,7 @@ function checkService(registry: RemoteCaller, spec: RemoteSpec): Pick<AvailableC
   return { reason: "MissingEndpoints", message };
 }
 
-const checker = { name: "system:kube-aggregator", uid: "", groups: ["system:masters"] };
+const aggregatorUser = { name: "system:kube-aggregator", uid: "", groups: ["system:masters"] };
 
 /** Returns null if discovery succeeds, or else the failure message. Retries may reach other endpoints. */
 async function checkDiscovery(
@@ -67,7 +67,7 @@ async function checkDiscovery(
   const url = `https://${service.name ?? ""}.${service.namespace ?? ""}.svc:${service.port ?? 443}${path}`;
   let failure = "";
   for (let attempt = 0; attempt < limits.availabilityAttempts && !stopping.aborted; attempt++) {
-    const headers = [["accept", "application/json"] as const, ...identityLines(checker)];
+    const headers = [["accept", "application/json"] as const, ...identityLines(aggregatorUser)];
     using deadline = abortAfter(registry.timers, limits.remoteCallMs);
     try {
       const signal = AbortSignal.any([deadline.signal, stopping]);

@@ -5,7 +5,7 @@ import type { RemoteCaller } from "./call.ts";
 import { callRemote, identityLines, readJson } from "./call.ts";
 import type { RemoteDocuments, RemoteSpec } from "./remote.ts";
 
-const aggregated = ["v2", "v2beta1"].map((version) =>
+const aggregatedMediaTypes = ["v2", "v2beta1"].map((version) =>
   `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`
 );
 
@@ -33,7 +33,7 @@ export async function fetchDocuments(
   const discover = (path: string, accept: string) =>
     fetchJson(path, accept, "system:kube-aggregator", ["system:masters"]);
   const schema = (path: string) => fetchJson(path, "application/json", "system:aggregator", []).catch(() => null);
-  const all = await discover("/apis", [...aggregated, "application/json"].join(","));
+  const all = await discover("/apis", [...aggregatedMediaTypes, "application/json"].join(","));
   const resources = fromAggregated(all, group, version) ??
     fromLegacy(await discover(`/apis/${group}/${version}`, "application/json"), group, version);
   const index = await schema("/openapi/v3");
@@ -85,8 +85,8 @@ function fromLegacy(document: unknown, group: string, version: string): Json[] |
     });
   }
   return [...entries].map(([name, entry]) => {
-    const below = subresources.get(name);
-    return below === undefined ? entry : { ...entry, subresources: below };
+    const childResources = subresources.get(name);
+    return childResources === undefined ? entry : { ...entry, subresources: childResources };
   });
 }
 

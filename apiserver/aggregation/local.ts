@@ -53,14 +53,14 @@ export function isAsWanted(present: APIService, wanted: APIService): boolean {
 export function defaultApiServices(now: number, served: readonly ResourceInfo[]): DefaultObject[] {
   const names = new Map(served.map(({ group, version }) => [`${group}/${version}`, { group, version }]));
   return [...names.values()].filter(({ group }) => group !== registrationGroup).map((it) => {
-    const wanted = localApiService({ ...it, dynamic: false }, now);
+    const desired = localApiService({ ...it, dynamic: false }, now);
     return {
       info: apiServices,
       namespace: "",
       name: apiServiceName(it),
       wanted: (present: KubeObject | null) =>
-        present === null || !isAsWanted(present as APIService, wanted)
-          ? { ...present, ...wanted, ...mergedMetadata(present, wanted) }
+        present === null || !isAsWanted(present as APIService, desired)
+          ? { ...present, ...desired, ...mergedMetadata(present, desired) }
           : null,
     };
   });

@@ -16,7 +16,7 @@ import { apiServiceName } from "./local.ts";
 import { isAvailable, type RemoteSpec, remoteSpec, type RemoteVersion } from "./remote.ts";
 import { passUpgradeToRemote } from "./upgrade.ts";
 
-type Needs = RemoteCaller & LongRunning & { readonly log: Log };
+type Deps = RemoteCaller & LongRunning & { readonly log: Log };
 
 /** Hop-by-hop headers, which a proxy must not forward (RFC 9110, 7.6.1). */
 const hopByHop = [
@@ -36,7 +36,7 @@ const hopByHop = [
  * response back.
  * @see kube-aggregator pkg/apiserver/handler_proxy.go
  */
-export async function proxyToRemote(registry: Needs, exchange: Exchange, remote: RemoteVersion): Promise<Response> {
+export async function proxyToRemote(registry: Deps, exchange: Exchange, remote: RemoteVersion): Promise<Response> {
   const cached = registry.strategy(apiServices).cache.get("", apiServiceName(remote));
   // Use the cached parse, because this runs for every proxied request.
   const service = cached?.parsed as APIService | undefined;
@@ -59,9 +59,9 @@ export async function proxyToRemote(registry: Needs, exchange: Exchange, remote:
   }
 }
 
-async function forward(registry: Needs, exchange: Exchange, spec: RemoteSpec): Promise<Response> {
+async function forward(registry: Deps, exchange: Exchange, spec: RemoteSpec): Promise<Response> {
   const { request, url, body } = exchange;
-  const hold = isLongRunning(exchange.info) ? holdLongRunning(registry) : null;
+  const slot = isLongRunning(exchange.info) ? holdLongRunning(registry) : null;
   const abort = new AbortController();
   try {
     const response = await callRemote(registry, spec, {
@@ -71,9 +71,9 @@ async function forward(registry: Needs, exchange: Exchange, spec: RemoteSpec): P
       body: body.length === 0 && !request.headers.has("content-length") ? null : body,
       signal: abort.signal,
     });
-    return relayResponse(response, () => hold?.release());
+    return relayResponse(response, () => slot?.release());
   } catch (error) {
-    hold?.release();
+    slot?.release();
     throw error;
   }
 }
@@ -85,9 +85,12 @@ function asksForUpgrade({ request, context }: Exchange): boolean {
 /** Builds the response for a backend that did not switch protocols. */
 function upgradeFailureResponse({ status, headers, text }: UpgradeAnswer): Response {
   if (status < 200 || status > 599) return new Response("bad answer to an upgrade", { status: 502 });
-  const kept = new Headers(headers);
-  kept.delete("content-length");
-  return new Response(status === 204 || status === 205 || status === 304 ? null : text, { status, headers: kept });
+  const responseHeaders = new Headers(headers);
+  responseHeaders.delete("content-length");
+  return new Response(status === 204 || status === 205 || status === 304 ? null : text, {
+    status,
+    headers: responseHeaders,
+  });
 }
 
 /** Headers that are not forwarded. The client's credentials must not reach the extension apiserver. */
@@ -100,10 +103,10 @@ const strippedHeaders: ReadonlySet<string> = new Set([
 ]);
 
 function forwardedHeaders({ request, user, context }: Exchange): HeaderLines {
-  const own = [...request.headers].filter(([name]) =>
+  const requestHeaders = [...request.headers].filter(([name]) =>
     !strippedHeaders.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-")
   );
-  return [...own, ["x-forwarded-for", context.remoteAddress], ...identityLines(user)];
+  return [...requestHeaders, ["x-forwarded-for", context.remoteAddress], ...identityLines(user)];
 }
 
 function relayResponse(response: Response, done: () => void): Response {

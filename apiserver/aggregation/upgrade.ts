@@ -23,11 +23,11 @@ export async function passUpgradeToRemote(
 ): Promise<{ readonly switched: Response } | { readonly refusal: UpgradeAnswer }> {
   const { upgradeBytes } = context;
   if (upgradeBytes === undefined) throw new Error("this connection cannot be upgraded");
-  const offered = new Headers([["upgrade", request.headers.get("upgrade") ?? ""]]);
+  const upgradeHeaders = new Headers([["upgrade", request.headers.get("upgrade") ?? ""]]);
   const protocols = request.headers.get("sec-websocket-protocol");
-  if (protocols !== null) offered.set("sec-websocket-protocol", protocols);
-  dropWebSocketToken(offered);
-  const hold = holdLongRunning(registry);
+  if (protocols !== null) upgradeHeaders.set("sec-websocket-protocol", protocols);
+  dropWebSocketToken(upgradeHeaders);
+  const slot = holdLongRunning(registry);
   using deadline = abortAfter(
     registry.timers,
     limits.upgradeDialMs,
@@ -38,19 +38,22 @@ export async function passUpgradeToRemote(
       method: request.method,
       path: `${url.pathname}${url.search}`,
       // Drop Accept-Encoding: an error body is truncated, so it could not be decompressed.
-      headers: [...forwarded.filter(([name]) => name !== "accept-encoding" && !offered.has(name)), ...offered],
+      headers: [
+        ...forwarded.filter(([name]) => name !== "accept-encoding" && !upgradeHeaders.has(name)),
+        ...upgradeHeaders,
+      ],
       signal: deadline.signal,
     });
     if (answer.connection === null) {
-      hold.release();
+      slot.release();
       return { refusal: answer };
     }
     const { response, connection } = upgradeBytes(answer.headers);
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;
-    void splice(connection, answer.connection, options).finally(hold.release);
+    void splice(connection, answer.connection, options).finally(slot.release);
     return { switched: response };
   } catch (error) {
-    hold.release();
+    slot.release();
     throw error;
   }
 }

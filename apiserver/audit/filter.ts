@@ -6,7 +6,7 @@ import { attributesOf } from "../authz/attributes.ts";
 import { type AuditRecord, type Exchange, type Filter, isLongRunning } from "../exchange.ts";
 import type { Json } from "../../api/json_value.ts";
 import type { AuditLog } from "./log.ts";
-import { type AuditPolicy, judge, type Stage } from "./policy.ts";
+import { type AuditPolicy, evaluatePolicy, type Stage } from "./policy.ts";
 import { type AuditedResponse, eventOf, failureStatus, objectOf } from "./record.ts";
 
 export interface AuditDeps {
@@ -22,11 +22,11 @@ export interface AuditDeps {
  */
 export function audit({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
-    const verdict = judge(policy, exchange.user, attributesOf(exchange.info));
-    if (verdict === null) return await next(exchange);
+    const decision = evaluatePolicy(policy, exchange.user, attributesOf(exchange.info));
+    if (decision === null) return await next(exchange);
     const { user, body } = exchange;
-    const audited: AuditRecord = {
-      verdict,
+    const auditRecord: AuditRecord = {
+      verdict: decision,
       receivedAt: clock.now(),
       exchange,
       user,
@@ -34,9 +34,9 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
       // The body is already read at this point only for a request inside a batch.
       ...(body.length === 0 ? {} : { body }),
     };
-    exchange.audit = audited;
+    exchange.audit = auditRecord;
     const write = (stage: Stage, outcome: AuditedResponse | null) => {
-      if (!verdict.omitStages.has(stage)) log.write(eventOf(audited, stage, clock.now(), outcome));
+      if (!decision.omitStages.has(stage)) log.write(eventOf(auditRecord, stage, clock.now(), outcome));
     };
     write("RequestReceived", null);
     let response: Response;
@@ -47,7 +47,7 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
       else write("Panic", { status: panicStatus(error) });
       throw error;
     }
-    return await auditResponse(exchange, audited, response, write);
+    return await auditResponse(exchange, auditRecord, response, write);
   };
 }
 
@@ -95,7 +95,7 @@ export function auditUnauthenticated({ policy, log, clock }: AuditDeps): Filter 
       // The `audit` filter never ran if authentication rejected the request.
       const isUnauthenticated = exchange.audit === undefined && error instanceof ApiError && error.status.code === 401;
       if (!isUnauthenticated) throw error;
-      const verdict = judge(policy, null, attributesOf(exchange.info));
+      const verdict = evaluatePolicy(policy, null, attributesOf(exchange.info));
       if (verdict !== null && !verdict.omitStages.has("ResponseStarted")) {
         const header = exchange.request.headers.get("authorization");
         const message = header === null

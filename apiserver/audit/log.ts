@@ -25,24 +25,24 @@ export function openAuditFile(
 ): AuditFile {
   const total = metrics.counter("apiserver_audit_event_total", "Audit events that were written.");
   const failures = metrics.counter("apiserver_audit_error_total", "Audit events that were lost, by plugin.");
-  let waiting: Uint8Array[] = [];
-  let waitingBytes = 0;
+  let pendingLines: Uint8Array[] = [];
+  let pendingBytes = 0;
   const file = new RotatingFile(disk, path, limits.auditFileBytes);
   let writing: Promise<void> | null = null;
 
-  const lose = (count: number) => failures.add(count, { plugin: "log" });
+  const countDropped = (count: number) => failures.add(count, { plugin: "log" });
 
   async function drain(): Promise<void> {
-    while (waiting.length > 0) {
-      const lines = waiting;
+    while (pendingLines.length > 0) {
+      const lines = pendingLines;
       const bytes = concatBytes(lines);
-      waiting = [];
-      waitingBytes = 0;
+      pendingLines = [];
+      pendingBytes = 0;
       try {
         await file.append(bytes);
         total.add(lines.length);
       } catch (error) {
-        lose(lines.length);
+        countDropped(lines.length);
         log.error("Cannot write the audit log", { path, events: lines.length, error: String(error) });
       }
     }
@@ -57,9 +57,11 @@ export function openAuditFile(
   return {
     write(event) {
       const line = utf8(`${jsonText(event)}\n`);
-      if (waiting.length >= limits.auditEvents || waitingBytes + line.length > limits.auditBytes) return lose(1);
-      waiting.push(line);
-      waitingBytes += line.length;
+      if (pendingLines.length >= limits.auditEvents || pendingBytes + line.length > limits.auditBytes) {
+        return countDropped(1);
+      }
+      pendingLines.push(line);
+      pendingBytes += line.length;
       writing ??= drain();
     },
     flush,

@@ -120,7 +120,7 @@ function parseRule(rule: unknown, path: string, omitStages: readonly Stage[], om
 }
 
 /** Returns the first matching rule's decision, or null to log nothing. `user` is null if unauthenticated. */
-export function judge({ rules }: AuditPolicy, user: User | null, it: Attributes): AuditDecision | null {
+export function evaluatePolicy({ rules }: AuditPolicy, user: User | null, it: Attributes): AuditDecision | null {
   const rule = rules.find((each) => ruleMatches(each, user, it));
   if (rule === undefined || rule.level === "None") return null;
   return { level: rule.level, omitStages: rule.omitStages, omitManagedFields: rule.omitManagedFields };

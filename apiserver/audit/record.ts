@@ -22,8 +22,8 @@ export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome
   const agent = request.headers.get("user-agent") ?? "";
   const requestObject = stage === "RequestReceived" ? undefined : requestObjectOf(audited);
   const withBodies = info.kind === "resource";
-  const asked = withBodies && verdict.level !== "Metadata" ? requestObject : undefined;
-  const answered = withBodies && verdict.level === "RequestResponse" ? outcome?.responseObject : undefined;
+  const requestBody = withBodies && verdict.level !== "Metadata" ? requestObject : undefined;
+  const responseBody = withBodies && verdict.level === "RequestResponse" ? outcome?.responseObject : undefined;
   return {
     kind: "Event",
     apiVersion: "audit.k8s.io/v1",
@@ -38,8 +38,8 @@ export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome
     ...(agent === "" ? {} : { userAgent: agent }),
     ...(info.kind === "resource" ? { objectRef: referenceOf(info, requestObject) } : {}),
     ...(outcome === null ? {} : { responseStatus: outcome.status }),
-    ...(asked === undefined ? {} : { requestObject: trimmed(asked, verdict) }),
-    ...(answered === undefined ? {} : { responseObject: trimmed(answered, verdict) }),
+    ...(requestBody === undefined ? {} : { requestObject: trimmed(requestBody, verdict) }),
+    ...(responseBody === undefined ? {} : { responseObject: trimmed(responseBody, verdict) }),
     requestReceivedTimestamp: formatMicroTime(audited.receivedAt),
     stageTimestamp: formatMicroTime(now),
     ...(Object.keys(annotations).length === 0 ? {} : { annotations: { ...annotations } }),
@@ -49,8 +49,8 @@ export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome
 /** Returns the source IPs. All but the last come from request headers and can be spoofed. */
 function sourceIpsOf({ request, context }: Exchange): string[] {
   const forwarded = (request.headers.get("x-forwarded-for") ?? "").split(",").map((it) => it.trim()).filter(Boolean);
-  const real = request.headers.get("x-real-ip") ?? "";
-  const all = [...forwarded, ...(real === "" || forwarded.includes(real) ? [] : [real])];
+  const realIp = request.headers.get("x-real-ip") ?? "";
+  const all = [...forwarded, ...(realIp === "" || forwarded.includes(realIp) ? [] : [realIp])];
   return all.at(-1) === context.remoteAddress ? all : [...all, context.remoteAddress];
 }
 

@@ -9,7 +9,7 @@ import { TokenError } from "./token_authenticator.ts";
  * @param ask sends the request
  * @throws TokenError, or any error from `ask`
  */
-export async function askJson(
+export async function fetchJson(
   what: string,
   timers: Timers,
   ask: (signal: AbortSignal) => Promise<Response>,

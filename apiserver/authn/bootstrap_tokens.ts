@@ -5,7 +5,7 @@ import { parseTime } from "../../api/time.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { dig, text } from "../../api/json_value.ts";
 import type { Clock } from "../../platform/mod.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { equalSecret } from "./equal_secret.ts";
 import type { TokenAuthenticator } from "./token_authenticator.ts";
@@ -22,7 +22,9 @@ const secretType = "bootstrap.kubernetes.io/token";
  * milliseconds.
  * @see kubernetes docs "Authenticating with Bootstrap Tokens"; plugin/pkg/auth/authenticator/token/bootstrap
  */
-export function bootstrapTokens(registry: Pick<Objects, "strategy"> & { readonly clock: Clock }): TokenAuthenticator {
+export function bootstrapTokens(
+  registry: Pick<ObjectDeps, "strategy"> & { readonly clock: Clock },
+): TokenAuthenticator {
   return (token, audiences) => {
     const [, id = "", secret = ""] = tokenPattern.exec(token) ?? [];
     if (id === "") return Promise.resolve(null);

@@ -5,7 +5,7 @@ import type { ServiceAccountTokens } from "./service_account_tokens.ts";
 import type { ServerConfig } from "../config.ts";
 import { respondBytes } from "../respond.ts";
 
-type Needs = { readonly tokens: ServiceAccountTokens; readonly config: ServerConfig };
+type Deps = { readonly tokens: ServiceAccountTokens; readonly config: ServerConfig };
 
 const configurationPath = "/.well-known/openid-configuration";
 const keysPath = "/openid/v1/jwks";
@@ -15,7 +15,7 @@ export function isIssuerDiscovery(path: string): boolean {
 }
 
 /** Serves OIDC discovery and the JWKS, so that other systems can verify ServiceAccount tokens (KEP-1393). */
-export async function handleIssuerDiscovery(registry: Needs, exchange: Exchange): Promise<Response> {
+export async function handleIssuerDiscovery(registry: Deps, exchange: Exchange): Promise<Response> {
   const { request, url } = exchange;
   if (request.method !== "GET" && request.method !== "HEAD") {
     throw methodNotAllowed({ group: "", resource: "" }, request.method.toLowerCase());

@@ -8,7 +8,7 @@ import { CelError, fromJson, toJson } from "../../api/cel/values.ts";
 import { loadPatterns, type Patterns } from "../../api/cel/patterns.ts";
 import { dig, isRecord, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { askJson } from "./answer.ts";
+import { fetchJson } from "./answer.ts";
 import type { JwtIssuer, Mapping, Rule } from "./configuration.ts";
 import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { authenticatedGroup, type User } from "./user.ts";
@@ -124,7 +124,7 @@ class IssuerKeys {
 
   async #get(url: string): Promise<unknown> {
     if (!URL.canParse(url) || new URL(url).protocol !== "https:") throw new TokenError(`oidc: ${url} is not https`);
-    return await askJson(url, this.#timers, (signal) => this.#client.fetch(url, { redirect: "error", signal }));
+    return await fetchJson(url, this.#timers, (signal) => this.#client.fetch(url, { redirect: "error", signal }));
   }
 }
 
@@ -135,8 +135,8 @@ interface Expressions {
 
 /** Loads the CEL parser, which takes tens of milliseconds. Returns null if the issuer has no expressions. */
 async function loadExpressions(issuer: JwtIssuer): Promise<Expressions | null> {
-  const any = [issuer.username, issuer.groups, issuer.uid].some((it) => it !== null && "expression" in it);
-  if (!any && issuer.claimRules.length + issuer.userRules.length + issuer.extra.length === 0) return null;
+  const hasExpression = [issuer.username, issuer.groups, issuer.uid].some((it) => it !== null && "expression" in it);
+  if (!hasExpression && issuer.claimRules.length + issuer.userRules.length + issuer.extra.length === 0) return null;
   return { parse: await loadParser(), engine: { patterns: await loadPatterns() } };
 }
 

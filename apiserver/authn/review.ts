@@ -21,22 +21,22 @@ interface Lookup {
  * on every call, so deleting either revokes the token.
  */
 export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
-  const known = new Map<string, { at: number; wallAt: number; claims: TokenClaims | null }>();
+  const tokenCache = new Map<string, { at: number; wallAt: number; claims: TokenClaims | null }>();
   return async (token, audiences) => {
     const now = lookup.clock.monotonic();
     // Only TokenReviews use other audiences. Their JSON cache keys cannot collide with a valid token.
     const key = audiences.length === 1 && audiences[0] === lookup.tokens.issuer
       ? token
       : JSON.stringify([token, ...audiences]);
-    let entry = known.get(key);
+    let entry = tokenCache.get(key);
     // Also compare wall-clock time, because a clock step changes which tokens are valid.
     const wallAt = lookup.clock.now();
     if (entry === undefined || Math.max(now - entry.at, Math.abs(wallAt - entry.wallAt)) > limits.tokenCacheMs) {
       entry = { at: now, wallAt, claims: await lookup.tokens.verify(token, wallAt, [...audiences]) };
       // Reinsert the entry so that the Map's first key is always the oldest.
-      known.delete(key);
-      known.set(key, entry);
-      if (known.size > limits.tokenCacheEntries) known.delete(known.keys().next().value as string);
+      tokenCache.delete(key);
+      tokenCache.set(key, entry);
+      if (tokenCache.size > limits.tokenCacheEntries) tokenCache.delete(tokenCache.keys().next().value as string);
     }
     const { claims } = entry;
     if (claims === null) return null;
@@ -54,10 +54,10 @@ async function checkLegacy(
   { find, noteUse }: Lookup,
   { namespace, secret, serviceAccount }: TokenClaims,
 ): Promise<void> {
-  const holder = secret && await find(secrets, namespace, secret.name);
-  if (!holder || dig(holder, "type") !== "kubernetes.io/service-account-token") return;
-  await noteUse(holder);
-  if (!holder.metadata?.labels?.[invalidSinceLabel]) return;
+  const tokenSecret = secret && await find(secrets, namespace, secret.name);
+  if (!tokenSecret || dig(tokenSecret, "type") !== "kubernetes.io/service-account-token") return;
+  await noteUse(tokenSecret);
+  if (!tokenSecret.metadata?.labels?.[invalidSinceLabel]) return;
   throw new TokenError(
     `the token in secret ${namespace}/${secret.name} for service account ${namespace}/${serviceAccount.name} ` +
       `has been marked invalid. Remove the '${invalidSinceLabel}' label from the secret to allow it again`,

@@ -42,9 +42,9 @@ type Algorithm = "ES256" | "RS256";
 /** Signs and verifies bound service account tokens (KEP-1205). */
 export class ServiceAccountTokens {
   readonly #keys: ServiceAccountKeys;
-  #signing: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
-  #verifying: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
-  #public: Promise<PublicJwk> | undefined;
+  #signingKey: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
+  #verifyingKey: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
+  #publicJwk: Promise<PublicJwk> | undefined;
 
   constructor(keys: ServiceAccountKeys) {
     this.#keys = keys;
@@ -55,8 +55,8 @@ export class ServiceAccountTokens {
   }
 
   async sign(request: TokenRequest): Promise<string> {
-    this.#signing ??= importWith(importPKCS8, this.#keys.privateKeyPem);
-    const { key, algorithm } = await this.#signing;
+    this.#signingKey ??= importWith(importPKCS8, this.#keys.privateKeyPem);
+    const { key, algorithm } = await this.#signingKey;
     const { kid } = await this.publicKey();
     return await new SignJWT({
       "kubernetes.io": {
@@ -80,7 +80,7 @@ export class ServiceAccountTokens {
 
   /** Returns the key that verifies tokens, as a JSON Web Key. */
   publicKey(): Promise<PublicJwk> {
-    return this.#public ??= publicJwk(this.#keys.publicKeyPem);
+    return this.#publicJwk ??= publicJwk(this.#keys.publicKeyPem);
   }
 
   /**
@@ -89,8 +89,8 @@ export class ServiceAccountTokens {
    * @param audiences the token must have one of these; defaults to this API's audience
    */
   async verify(token: string, now: number, audiences = [this.#keys.issuer]): Promise<TokenClaims | null> {
-    this.#verifying ??= importWith(importSPKI, this.#keys.publicKeyPem);
-    const { key, algorithm } = await this.#verifying;
+    this.#verifyingKey ??= importWith(importSPKI, this.#keys.publicKeyPem);
+    const { key, algorithm } = await this.#verifyingKey;
     let payload: unknown;
     try {
       const verified = await jwtVerify(token, key, {
@@ -109,21 +109,21 @@ export class ServiceAccountTokens {
 }
 
 function claimsOf(payload: unknown): TokenClaims | null {
-  const bound = dig(payload, "kubernetes.io");
-  const namespace = text(dig(bound, "namespace"));
-  const name = text(dig(bound, "serviceaccount", "name"));
-  const uid = text(dig(bound, "serviceaccount", "uid"));
+  const kubernetesClaims = dig(payload, "kubernetes.io");
+  const namespace = text(dig(kubernetesClaims, "namespace"));
+  const name = text(dig(kubernetesClaims, "serviceaccount", "name"));
+  const uid = text(dig(kubernetesClaims, "serviceaccount", "uid"));
   if (namespace === "" || name === "" || uid === "") return null;
   if (dig(payload, "sub") !== `system:serviceaccount:${namespace}:${name}`) return null;
   const audience = dig(payload, "aud");
-  const pod = referenceOf(dig(bound, "pod"));
-  const node = referenceOf(dig(bound, "node"));
+  const pod = referenceOf(dig(kubernetesClaims, "pod"));
+  const node = referenceOf(dig(kubernetesClaims, "node"));
   const binding = { ...(pod && { pod }), ...(node && { node }), id: text(dig(payload, "jti")) };
   return {
     user: serviceAccountUser(namespace, name, uid, binding),
     namespace,
     serviceAccount: { name, uid },
-    secret: referenceOf(dig(bound, "secret")),
+    secret: referenceOf(dig(kubernetesClaims, "secret")),
     node,
     audiences: typeof audience === "string" ? [audience] : texts(audience),
   };

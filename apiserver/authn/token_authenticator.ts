@@ -1,7 +1,7 @@
 import type { User } from "./user.ts";
 
 /** The user of a bearer token, and those of the requested audiences for which it is valid. */
-export interface Authenticated {
+export interface AuthResult {
   readonly user: User;
   readonly audiences: readonly string[];
 }
@@ -16,7 +16,7 @@ export class TokenError extends Error {
  * @param audiences the token must have one of these, unless its type has no audiences
  * @throws TokenError, or any error that prevented verification
  */
-export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<Authenticated | null>;
+export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<AuthResult | null>;
 
 /**
  * Tries the authenticators in order and returns the first success. If none succeeds, throws the first error, if any.
@@ -26,8 +26,8 @@ export function firstOf(authenticators: readonly TokenAuthenticator[]): TokenAut
     let failure: unknown;
     for (const authenticate of authenticators) {
       try {
-        const proof = await authenticate(token, audiences);
-        if (proof !== null) return proof;
+        const authResult = await authenticate(token, audiences);
+        if (authResult !== null) return authResult;
       } catch (error) {
         failure ??= error;
       }

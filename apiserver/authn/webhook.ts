@@ -3,8 +3,8 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import type { Clock, PostHttps, Timers } from "../../platform/mod.ts";
 import { dig, isRecord, items, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { askJson } from "./answer.ts";
-import { type Authenticated, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
+import { fetchJson } from "./answer.ts";
+import { type AuthResult, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { authenticatedGroup } from "./user.ts";
 
 export interface TokenWebhook {
@@ -34,17 +34,17 @@ export function webhookTokens(
   webhook: TokenWebhook,
   { clock, timers, post }: { readonly clock: Clock; readonly timers: Timers; readonly post: PostHttps },
 ): TokenAuthenticator {
-  const known = new Map<string, { readonly at: number; readonly proof: Authenticated | null }>();
+  const cache = new Map<string, { readonly at: number; readonly proof: AuthResult | null }>();
   return async (token, audiences) => {
     const key = JSON.stringify([token, ...audiences]);
     const now = clock.monotonic();
-    const entry = known.get(key);
+    const entry = cache.get(key);
     if (entry !== undefined && now - entry.at < limits.webhookTokenMs) return entry.proof;
-    const proof = await requestTokenReview(webhook, token, audiences, { post, timers });
-    known.delete(key);
-    known.set(key, { at: now, proof });
-    if (known.size > limits.tokenCacheEntries) known.delete(known.keys().next().value as string);
-    return proof;
+    const authResult = await requestTokenReview(webhook, token, audiences, { post, timers });
+    cache.delete(key);
+    cache.set(key, { at: now, proof: authResult });
+    if (cache.size > limits.tokenCacheEntries) cache.delete(cache.keys().next().value as string);
+    return authResult;
   };
 }
 
@@ -53,7 +53,7 @@ async function requestTokenReview(
   token: string,
   audiences: readonly string[],
   { post, timers }: { readonly post: PostHttps; readonly timers: Timers },
-): Promise<Authenticated | null> {
+): Promise<AuthResult | null> {
   const { url, ca } = webhook;
   const review = {
     kind: "TokenReview",
@@ -63,7 +63,7 @@ async function requestTokenReview(
     status: { user: {} },
   };
   const body = JSON.stringify(review);
-  const answer = await askJson(
+  const answer = await fetchJson(
     "the token webhook",
     timers,
     (signal) => post({ url, body, ...(ca === undefined ? {} : { ca }), signal }),
@@ -75,10 +75,10 @@ async function requestTokenReview(
   if (name === "") throw new TokenError("the token webhook names no user");
   // A response without audiences is valid for all requested audiences.
   const returnedAudiences = texts(dig(status, "audiences"));
-  const shared = returnedAudiences.length === 0
+  const commonAudiences = returnedAudiences.length === 0
     ? [...audiences]
     : audiences.filter((it) => returnedAudiences.includes(it));
-  if (shared.length === 0) return null;
+  if (commonAudiences.length === 0) return null;
   const extra = dig(user, "extra");
   const groups = texts(dig(user, "groups"));
   return {
@@ -90,6 +90,6 @@ async function requestTokenReview(
         ? { extra: Object.fromEntries(Object.entries(extra).map(([key, values]) => [key, texts(values)])) }
         : {}),
     },
-    audiences: shared,
+    audiences: commonAudiences,
   };
 }

@@ -10,11 +10,11 @@ const prefix = "base64url.bearer.authorization.k8s.io.";
  */
 export function webSocketToken(headers: Headers): string | null {
   if (headers.get("upgrade")?.toLowerCase() !== "websocket") return null;
-  const offered = protocolsOf(headers);
-  const tokens = offered.filter((it) => it.startsWith(prefix));
+  const protocols = protocolsOf(headers);
+  const tokens = protocols.filter((it) => it.startsWith(prefix));
   const [token] = tokens;
   if (token === undefined) return null;
-  if (tokens.length > 1 || offered.length === 1) return "";
+  if (tokens.length > 1 || protocols.length === 1) return "";
   const encoded = token.slice(prefix.length);
   if (!/^[A-Za-z0-9_-]+$/.test(encoded)) return "";
   try {

@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import type { Attributes, Decision } from "./attributes.ts";
 import { decide } from "./decide.ts";
-import { credentialsRefusal, credentialsRight, reachesCredentials } from "./hub_credentials.ts";
+import { accessesCredentials, credentialsAccess, credentialsDenial } from "./hub_credentials.ts";
 import type { NodeView } from "./node.ts";
 import { nodeView } from "./node_view.ts";
 import { PolicyView } from "./policy_view.ts";
@@ -27,7 +27,7 @@ export class Authorizer {
   readonly #allowsEverything: boolean;
   readonly #isHub: boolean;
   #loaded = false;
-  #waiting: ((loaded: boolean) => void)[] = [];
+  #loadWaiters: ((loaded: boolean) => void)[] = [];
 
   constructor(deps: AuthorizerDeps) {
     this.#view = nodeView(deps.cacheOf);
@@ -44,18 +44,18 @@ export class Authorizer {
   decide(user: User, it: Attributes): Decision {
     if (this.#allowsEverything) return { allowed: true, reason: "" };
     const decision = decide(user, it, this.#view, this.policy);
-    const isGuarded = this.#isHub && decision.allowed && reachesCredentials(it) && this.hidesCredentialsFrom(user);
-    return isGuarded ? credentialsRefusal : decision;
+    const isGuarded = this.#isHub && decision.allowed && accessesCredentials(it) && this.hidesCredentialsFrom(user);
+    return isGuarded ? credentialsDenial : decision;
   }
 
   hidesCredentialsFrom(user: User): boolean {
-    return this.#isHub && !this.decide(user, credentialsRight).allowed;
+    return this.#isHub && !this.decide(user, credentialsAccess).allowed;
   }
 
   /** Called once, when the cache has the default roles. */
   setLoaded(): void {
     this.#loaded = true;
-    for (const resolve of this.#waiting.splice(0)) resolve(true);
+    for (const resolve of this.#loadWaiters.splice(0)) resolve(true);
   }
 
   /** Waits for the roles to load. Resolves to false on timeout or shutdown. */
@@ -67,15 +67,15 @@ export class Authorizer {
         resolve(loaded);
       };
       const timer = this.#timers.schedule(limits.policyWaitMs, () => {
-        this.#waiting = this.#waiting.filter((it) => it !== done);
+        this.#loadWaiters = this.#loadWaiters.filter((it) => it !== done);
         resolve(false);
       });
-      this.#waiting.push(done);
+      this.#loadWaiters.push(done);
     });
   }
 
   /** Resolves all pending `whenLoaded` calls with false. */
   stop(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve(false);
+    for (const resolve of this.#loadWaiters.splice(0)) resolve(false);
   }
 }

@@ -8,19 +8,19 @@ import { type Attributes, attributesOn, type Decision } from "./attributes.ts";
 /** The accounts and tokens of `kube-system` are guarded too, because some controllers' roles read every Secret. */
 const guardedNamespaces = [credentialsNamespace, "kube-system"];
 
-export const credentialsRight: Attributes = attributesOn(
+export const credentialsAccess: Attributes = attributesOn(
   "update",
   { group: "cluster.karmada.io", resource: "clusters" },
   "",
   "",
 );
 
-export const credentialsRefusal: Decision = {
+export const credentialsDenial: Decision = {
   allowed: false,
   reason: "on a federation's hub this also needs the right to update clusters.cluster.karmada.io",
 };
 
-export function reachesCredentials(it: Attributes): boolean {
+export function accessesCredentials(it: Attributes): boolean {
   if (it.kind !== "resource" || it.group !== "" || !guardedNamespaces.includes(it.namespace)) return false;
   return it.resource === "secrets" ||
     (it.resource === "serviceaccounts" && (it.verb === "impersonate" || it.subresource === "token"));

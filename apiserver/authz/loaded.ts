@@ -4,7 +4,7 @@ import { type Attributes, type Decision, deniedText } from "./attributes.ts";
 import type { Authorizer } from "./authorizer.ts";
 
 /** Authorizes a request, waiting during startup for the roles to load before denying it. @throws ApiError 503 */
-export async function decideLoaded(authorizer: Authorizer, user: User, attributes: Attributes): Promise<Decision> {
+export async function decideWhenLoaded(authorizer: Authorizer, user: User, attributes: Attributes): Promise<Decision> {
   const decision = authorizer.decide(user, attributes);
   if (decision.allowed) return decision;
   if (!(await authorizer.whenLoaded())) throw serviceUnavailable("the roles are not loaded yet", 1);

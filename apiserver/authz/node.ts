@@ -23,8 +23,8 @@ type ResourceAttributes = Extract<Attributes, { kind: "resource" }>;
 
 const allow: Decision = { allowed: true, reason: "" };
 const deny: Decision = { allowed: false, reason: "" };
-const reads: readonly string[] = ["get", "list", "watch"];
-const ownWrites: readonly string[] = ["create", "delete", "get", "patch", "update"];
+const readVerbs: readonly string[] = ["get", "list", "watch"];
+const ownObjectVerbs: readonly string[] = ["create", "delete", "get", "patch", "update"];
 
 /**
  * Implements the Node authorizer (plugin/pkg/auth/authorizer/node). A kubelet reads its own Node, its pods and the
@@ -39,30 +39,32 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "nodes":
       return decideOwnNode(node, it);
     case "nodes/status":
-      return it.verb === "update" || it.verb === "patch" ? ownName(node, it) : deny;
+      return it.verb === "update" || it.verb === "patch" ? decideOwnName(node, it) : deny;
     case "leases":
       return decideLease(node, it);
     case "csinodes":
-      if (!ownWrites.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a CSINode");
+      if (!ownObjectVerbs.includes(it.verb)) {
+        return denyWith("can only get, create, update, patch, or delete a CSINode");
+      }
       if (it.verb === "create" || it.name === node) return allow;
       return denyWith("can only access CSINode with the same name as the requesting node");
     case "pods":
       return decidePods(node, it, view);
     case "pods/status":
-      return it.verb === "update" || it.verb === "patch" ? boundHere(node, it, view) : deny;
+      return it.verb === "update" || it.verb === "patch" ? decideBoundPod(node, it, view) : deny;
     case "secrets":
     case "configmaps":
-      if (!reads.includes(it.verb)) return denyWith("can only read resources of this type");
-      return related(node, it, view, resource);
+      if (!readVerbs.includes(it.verb)) return denyWith("can only read resources of this type");
+      return decideRelated(node, it, view, resource);
     case "persistentvolumeclaims":
     case "persistentvolumes":
     case "resourceclaims":
     case "volumeattachments":
       if (it.verb !== "get") return denyWith("can only get individual resources of this type");
-      return related(node, it, view, resource);
+      return decideRelated(node, it, view, resource);
     case "persistentvolumeclaims/status":
       if (it.verb !== "update" && it.verb !== "patch") return denyWith("can only get/update/patch this type");
-      return related(node, it, view, "persistentvolumeclaims");
+      return decideRelated(node, it, view, "persistentvolumeclaims");
     case "podcertificaterequests":
       // Admission checks the contents of a new request.
       if (it.verb === "create" || (["list", "watch"].includes(it.verb) && it.fields["spec.nodeName"] === node)) {
@@ -72,12 +74,12 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "resourceslices":
       return decideSlice(node, it, view);
     case "serviceaccounts":
-      return it.verb === "get" ? related(node, it, view, "serviceaccounts") : deny;
+      return it.verb === "get" ? decideRelated(node, it, view, "serviceaccounts") : deny;
     case "serviceaccounts/token":
       if (it.verb !== "create" || it.name === "") {
         return denyWith("can only create tokens for individual service accounts");
       }
-      return related(node, it, view, "serviceaccounts");
+      return decideRelated(node, it, view, "serviceaccounts");
   }
   return unconditionalVerbs[resource]?.includes(it.verb) === true ? allow : deny;
 }
@@ -114,15 +116,15 @@ const groupOf: Readonly<Record<string, readonly string[]>> = {
 
 /** Every kubelet has these verbs on every object of the resource. */
 const unconditionalVerbs: Readonly<Record<string, readonly string[]>> = {
-  certificatesigningrequests: ["create", ...reads],
-  clustertrustbundles: reads,
-  csidrivers: reads,
+  certificatesigningrequests: ["create", ...readVerbs],
+  clustertrustbundles: readVerbs,
+  csidrivers: readVerbs,
   endpoints: ["get"],
   events: ["create", "patch", "update"],
   localsubjectaccessreviews: ["create"],
   "pods/eviction": ["create"],
-  runtimeclasses: reads,
-  services: reads,
+  runtimeclasses: readVerbs,
+  services: readVerbs,
   subjectaccessreviews: ["create"],
   tokenreviews: ["create"],
 };
@@ -137,7 +139,7 @@ function decideOwnNode(node: string, it: ResourceAttributes): Decision {
       return allow;
     case "update":
     case "patch":
-      return ownName(node, it);
+      return decideOwnName(node, it);
     case "get":
     case "list":
     case "watch":
@@ -149,12 +151,12 @@ function decideOwnNode(node: string, it: ResourceAttributes): Decision {
   }
 }
 
-function ownName(node: string, it: ResourceAttributes): Decision {
+function decideOwnName(node: string, it: ResourceAttributes): Decision {
   return it.name === node ? allow : denyWith(`node "${node}" cannot modify node "${it.name}"`);
 }
 
 function decideLease(node: string, it: ResourceAttributes): Decision {
-  if (!ownWrites.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a node lease");
+  if (!ownObjectVerbs.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a node lease");
   if (it.namespace !== "kube-node-lease") {
     return denyWith(`can only access leases in the "kube-node-lease" system namespace`);
   }
@@ -175,7 +177,7 @@ function decidePods(node: string, it: ResourceAttributes, view: NodeView): Decis
       return allow;
     case "get":
     case "delete":
-      return boundHere(node, it, view);
+      return decideBoundPod(node, it, view);
     default:
       return deny;
   }
@@ -191,21 +193,21 @@ function decideSlice(node: string, it: ResourceAttributes, view: NodeView): Deci
       if (it.fields["spec.nodeName"] === node) return allow;
       return denyWith("can only list/watch/deletecollection resourceslices with nodeName field selector");
     default:
-      return related(node, it, view, "resourceslices");
+      return decideRelated(node, it, view, "resourceslices");
   }
 }
 
-function unrelated(node: string): Decision {
+function denyUnrelated(node: string): Decision {
   return denyWith(`no relationship found between node '${node}' and this object`);
 }
 
-function boundHere(node: string, it: ResourceAttributes, view: NodeView): Decision {
+function decideBoundPod(node: string, it: ResourceAttributes, view: NodeView): Decision {
   const bound = view.podNode(it.namespace, it.name);
   // Allow access to a missing pod, so that the kubelet gets the 404 that it relies on.
-  return bound === undefined || bound === node ? allow : unrelated(node);
+  return bound === undefined || bound === node ? allow : denyUnrelated(node);
 }
 
-function related(node: string, it: ResourceAttributes, view: NodeView, resource: NodeResource): Decision {
+function decideRelated(node: string, it: ResourceAttributes, view: NodeView, resource: NodeResource): Decision {
   if (it.name === "") return denyWith("No Object name found");
-  return view.nodeUses(node, resource, it.namespace, it.name) ? allow : unrelated(node);
+  return view.nodeUses(node, resource, it.namespace, it.name) ? allow : denyUnrelated(node);
 }

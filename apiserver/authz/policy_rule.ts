@@ -84,7 +84,7 @@ function resourceCovers(held: readonly string[], resource: string): boolean {
 
 /** Merges rules that differ only in their verbs, to shorten error messages. */
 export function compactRules(rules: readonly PolicyRule[]): PolicyRule[] {
-  const simple = new Map<string, PolicyRule & { verbs: string[] }>();
+  const simpleRules = new Map<string, PolicyRule & { verbs: string[] }>();
   const found: PolicyRule[] = [];
   for (const rule of rules) {
     const isSimple = rule.apiGroups.length === 1 && rule.resources.length === 1 && rule.resourceNames.length <= 1 &&
@@ -94,14 +94,14 @@ export function compactRules(rules: readonly PolicyRule[]): PolicyRule[] {
       continue;
     }
     const key = JSON.stringify([rule.apiGroups, rule.resources, rule.resourceNames]);
-    const known = simple.get(key);
-    if (known !== undefined) {
-      for (const verb of rule.verbs) if (!known.verbs.includes(verb)) known.verbs.push(verb);
+    const existingRule = simpleRules.get(key);
+    if (existingRule !== undefined) {
+      for (const verb of rule.verbs) if (!existingRule.verbs.includes(verb)) existingRule.verbs.push(verb);
       continue;
     }
-    const own = { ...rule, verbs: [...rule.verbs] };
-    simple.set(key, own);
-    found.push(own);
+    const ruleCopy = { ...rule, verbs: [...rule.verbs] };
+    simpleRules.set(key, ruleCopy);
+    found.push(ruleCopy);
   }
   return found;
 }

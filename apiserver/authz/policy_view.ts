@@ -52,9 +52,9 @@ export class PolicyView {
       const clusterRoles = this.#clusterRoles.current();
       const roleBindings = this.#roleBindings.current();
       const clusterRoleBindings = this.#clusterRoleBindings.current();
-      const known = this.#policy;
-      const changed = roles !== known.roles || clusterRoles !== known.clusterRoles ||
-        roleBindings !== known.roleBindings || clusterRoleBindings !== known.clusterRoleBindings;
+      const cachedPolicy = this.#policy;
+      const changed = roles !== cachedPolicy.roles || clusterRoles !== cachedPolicy.clusterRoles ||
+        roleBindings !== cachedPolicy.roleBindings || clusterRoleBindings !== cachedPolicy.clusterRoleBindings;
       if (changed) this.#policy = { roles, clusterRoles, roleBindings, clusterRoleBindings };
     }
     return this.#policy;

@@ -132,9 +132,9 @@ function collect(grants: Grants | undefined, keys: readonly string[]): Grant[] {
   const byOrder = new Map<number, Grant>();
   for (const key of keys) {
     for (const grant of grants.get(key) ?? []) {
-      const known = byOrder.get(grant.order);
+      const existingGrant = byOrder.get(grant.order);
       const { subjects } = grant.binding;
-      if (known === undefined || subjects.indexOf(grant.subject) < subjects.indexOf(known.subject)) {
+      if (existingGrant === undefined || subjects.indexOf(grant.subject) < subjects.indexOf(existingGrant.subject)) {
         byOrder.set(grant.order, grant);
       }
     }
@@ -155,13 +155,13 @@ function aggregate(errors: readonly string[]): string {
 
 function describe({ binding, subject }: Grant): string {
   const { kind, name } = binding.roleRef;
-  const whose = subject.kind === "ServiceAccount"
+  const subjectText = subject.kind === "ServiceAccount"
     ? `${subject.name}/${subject.namespace !== "" ? subject.namespace : binding.namespace}`
     : subject.name;
-  const which = binding.namespace === ""
+  const bindingText = binding.namespace === ""
     ? `ClusterRoleBinding ${quote(binding.name)}`
     : `RoleBinding ${quote(`${binding.name}/${binding.namespace}`)}`;
-  return `${which} of ${kind} ${quote(name)} to ${subject.kind} ${quote(whose)}`;
+  return `${bindingText} of ${kind} ${quote(name)} to ${subject.kind} ${quote(subjectText)}`;
 }
 
 /** Orders bindings for evaluation, by namespace and then by name. */

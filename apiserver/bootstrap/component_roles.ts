@@ -1,6 +1,5 @@
 import {
-  authenticates,
-  authorizes,
+  accessReviewRule,
   clusterRole,
   type DefaultRole,
   eventRule,
@@ -8,6 +7,7 @@ import {
   read,
   readWrite,
   rule,
+  tokenReviewRule,
 } from "./role_terms.ts";
 
 function signer(role: string, name: string): DefaultRole {
@@ -18,7 +18,7 @@ function signer(role: string, name: string): DefaultRole {
 
 /** Upstream's ClusterRoles for system components. */
 export const componentRoles: readonly DefaultRole[] = [
-  clusterRole("system:auth-delegator", [authenticates, authorizes]),
+  clusterRole("system:auth-delegator", [tokenReviewRule, accessReviewRule]),
   clusterRole("system:certificates.k8s.io:certificatesigningrequests:nodeclient", [
     rule("create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"),
   ]),
@@ -42,8 +42,8 @@ export const componentRoles: readonly DefaultRole[] = [
     rule("delete", "core", "secrets"),
     rule("get", "core", "configmaps namespaces secrets serviceaccounts"),
     rule("update", "core", "secrets serviceaccounts"),
-    authenticates,
-    authorizes,
+    tokenReviewRule,
+    accessReviewRule,
     rule("list watch", "*", "*"),
     rule("create", "core", "serviceaccounts/token"),
   ]),
@@ -62,8 +62,8 @@ export const componentRoles: readonly DefaultRole[] = [
     rule(read, "apps", "statefulsets"),
     rule(read, "policy", "poddisruptionbudgets"),
     rule(read, "core", "persistentvolumeclaims persistentvolumes"),
-    authenticates,
-    authorizes,
+    tokenReviewRule,
+    accessReviewRule,
     rule(read, "storage.k8s.io", "csinodes"),
     rule(read, "core", "namespaces"),
     rule(read, "storage.k8s.io", "csidrivers"),
@@ -86,7 +86,7 @@ export const componentRoles: readonly DefaultRole[] = [
   ]),
   // This role has no subjects, because the Node authorizer grants kubelets their permissions.
   clusterRole("system:node", [
-    authenticates,
+    tokenReviewRule,
     rule("create", "authorization.k8s.io", "localsubjectaccessreviews subjectaccessreviews"),
     rule(read, "core", "services"),
     rule("create get list watch", "core", "nodes"),

@@ -96,8 +96,8 @@ function flowObject<Spec extends object>(
         return Object.assign({ metadata: { name, generation: 1, annotations } }, { spec, status });
       }
       const { annotations: given, generation = 1 } = present.metadata ?? {};
-      const automatic = given?.[autoUpdateSpec] ?? String(generation === 1);
-      if ((!mandatory && automatic !== "true") || equalJson(dig(present, "spec"), spec)) return null;
+      const autoUpdateValue = given?.[autoUpdateSpec] ?? String(generation === 1);
+      if ((!mandatory && autoUpdateValue !== "true") || equalJson(dig(present, "spec"), spec)) return null;
       const object = structuredClone(present);
       object.metadata = { ...object.metadata, generation: generation + 1 };
       return Object.assign(object, { spec });
@@ -115,9 +115,9 @@ function roleObject(role: DefaultRole): DefaultObject {
       if (present === null) return newRole(role);
       if (isProtected(present)) return null;
       const merged = withDefaultMetadata(present, role.labels);
-      const lacking = compactRules(missingRules(rulesOf(present), role.rules)).map(ruleObject);
-      if (lacking.length > 0) Object.assign(merged.object, { rules: [...items(dig(present, "rules")), ...lacking] });
-      return merged.changed || lacking.length > 0 ? merged.object : null;
+      const missing = compactRules(missingRules(rulesOf(present), role.rules)).map(ruleObject);
+      if (missing.length > 0) Object.assign(merged.object, { rules: [...items(dig(present, "rules")), ...missing] });
+      return merged.changed || missing.length > 0 ? merged.object : null;
     },
   };
 }
@@ -145,11 +145,15 @@ function bindingObject(binding: DefaultBinding): DefaultObject {
         };
         return object;
       }
-      const known = bindingOf(present);
+      const existingBinding = bindingOf(present);
       // roleRef is immutable, so a binding that references another role is not ours to reconcile.
-      if (isProtected(present) || known.roleRef.kind !== role.kind || known.roleRef.name !== role.name) return null;
+      if (
+        isProtected(present) || existingBinding.roleRef.kind !== role.kind || existingBinding.roleRef.name !== role.name
+      ) return null;
       const merged = withDefaultMetadata(present, {});
-      const lacking = binding.subjects.filter((subject) => !known.subjects.some((it) => sameSubject(it, subject)));
+      const lacking = binding.subjects.filter((subject) =>
+        !existingBinding.subjects.some((it) => sameSubject(it, subject))
+      );
       if (lacking.length > 0) {
         const subjects = [...items(dig(present, "subjects")), ...lacking.map(subjectObject)];
         Object.assign(merged.object, { subjects });

@@ -9,12 +9,12 @@ import { equalJson, isRecord, numberOrZero, text } from "../../api/json_value.ts
 import type { ServerConfig } from "../config.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
-import { modify, type Next } from "../registry/write.ts";
+import { modify, type WriteIntent } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
 import { parseCached } from "../watchcache/cached.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 
-type Needs = Writing & { readonly config: ServerConfig; readonly log: Log; readonly timers: Timers };
+type Deps = WriteDeps & { readonly config: ServerConfig; readonly log: Log; readonly timers: Timers };
 
 const prefix = "/registry/masterleases/";
 
@@ -23,20 +23,20 @@ const prefix = "/registry/masterleases/";
  * lease reconciler. Each server holds a leased key and writes both objects from all such keys.
  */
 export class EndpointReconciler {
-  readonly #registry: Needs;
+  readonly #registry: Deps;
   readonly #periodMs: number;
   #lease: LeaseId | null = null;
   #timer: Timer | null = null;
   #stopped = false;
 
-  constructor(registry: Needs) {
+  constructor(registry: Deps) {
     this.#registry = registry;
     this.#periodMs = registry.config.timers.endpointReconcileMs ?? 10_000;
   }
 
   /** Resolves after the first reconciliation. */
   async start(): Promise<void> {
-    await this.#round();
+    await this.#reconcile();
   }
 
   /** Revokes this server's lease. The other servers remove its endpoint when they next reconcile. */
@@ -54,7 +54,7 @@ export class EndpointReconciler {
     }
   }
 
-  async #round(): Promise<void> {
+  async #reconcile(): Promise<void> {
     try {
       await this.#renew();
       await this.#publish(await this.#liveAddresses());
@@ -63,7 +63,7 @@ export class EndpointReconciler {
     }
     if (this.#stopped) return;
     const { clock, timers } = this.#registry;
-    this.#timer = timers.schedule(renewalDelayMs(clock.now(), this.#periodMs), () => void this.#round());
+    this.#timer = timers.schedule(renewalDelayMs(clock.now(), this.#periodMs), () => void this.#reconcile());
   }
 
   async #renew(): Promise<void> {
@@ -127,7 +127,7 @@ export class EndpointReconciler {
     }
     await modify(registry, context, {
       ...target,
-      next: ({ object }): Next => {
+      next: ({ object }): WriteIntent => {
         if (object === null) return { kind: "put", object: wanted };
         if (isCurrent(object)) return { kind: "keep" };
         const next = Object.assign(structuredClone(object), changed);

@@ -6,14 +6,14 @@ import { loopbackUser } from "../authn/user.ts";
 import type { ServerConfig } from "../config.ts";
 import { addressAt } from "../registry/cidr.ts";
 import { create } from "../registry/create.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 
-type Needs = Writing & { readonly config: ServerConfig };
+type Deps = WriteDeps & { readonly config: ServerConfig };
 
 const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"] as const;
 
 /** Creates the system namespaces and other initial objects. Idempotent, so it runs at every start. */
-export async function createBootstrapObjects(registry: Needs): Promise<void> {
+export async function createBootstrapObjects(registry: Deps): Promise<void> {
   for (const name of systemNamespaces) {
     await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   }
@@ -31,7 +31,7 @@ export async function createBootstrapObjects(registry: Needs): Promise<void> {
 }
 
 /** Builds the selectorless `kubernetes` Service, which has the first address of the service CIDR. */
-function kubernetesService(registry: Needs): KubeObject {
+function kubernetesService(registry: Deps): KubeObject {
   const address = addressAt(registry.cidr, 1);
   const service = {
     apiVersion: "v1",
@@ -52,7 +52,7 @@ function kubernetesService(registry: Needs): KubeObject {
 }
 
 async function createIfMissing(
-  registry: Needs,
+  registry: Deps,
   info: typeof namespaces,
   namespace: string,
   object: KubeObject,

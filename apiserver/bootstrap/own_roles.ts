@@ -1,15 +1,15 @@
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { PolicyRule } from "../authz/policy_rule.ts";
 import {
-  authenticates,
-  authorizes,
+  accessReviewRule,
   clusterRole,
   type DefaultRole,
+  emptyRule,
   eventRule,
-  none,
   read,
   readWrite,
   rule,
+  tokenReviewRule,
 } from "./role_terms.ts";
 
 /** Subresources that the controllers' role must not grant: they run commands, read output or issue tokens. */
@@ -25,7 +25,7 @@ function everyResource(stored: readonly ResourceInfo[]): PolicyRule[] {
     byGroup.set(info.group, names);
   }
   return [...byGroup].map(([group, names]) => ({
-    ...none,
+    ...emptyRule,
     verbs: readWrite.split(" "),
     apiGroups: [group],
     resources: [...new Set(names)].sort(),
@@ -57,8 +57,8 @@ export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
       rule("patch update", "core", "nodes/status pods/status"),
       rule("delete", "core", "pods"),
       eventRule,
-      authenticates,
-      authorizes,
+      tokenReviewRule,
+      accessReviewRule,
     ]),
     // Our proxy also enforces NetworkPolicies, which upstream leaves to a network plug-in.
     clusterRole("system:sauropod:proxy", [

@@ -19,12 +19,12 @@ export interface DefaultBinding {
   readonly subjects: readonly Subject[];
 }
 
-export const none = { verbs: [], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] } as const;
+export const emptyRule = { verbs: [], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] } as const;
 
 /** Builds a rule from space-separated lists. The group `core` stands for "". */
 export function rule(verbs: string, groups: string, names: string, resourceNames: readonly string[] = []): PolicyRule {
   return {
-    ...none,
+    ...emptyRule,
     verbs: verbs.split(" "),
     apiGroups: groups.split(" ").map((group) => group === "core" ? "" : group),
     resources: names.split(" "),
@@ -33,7 +33,7 @@ export function rule(verbs: string, groups: string, names: string, resourceNames
 }
 
 export function paths(verbs: string, urls: string): PolicyRule {
-  return { ...none, verbs: verbs.split(" "), nonResourceURLs: urls.split(" ") };
+  return { ...emptyRule, verbs: verbs.split(" "), nonResourceURLs: urls.split(" ") };
 }
 
 export const read = "get list watch";
@@ -41,8 +41,8 @@ export const write = "create delete deletecollection patch update";
 export const readWrite = "create delete deletecollection get list patch update watch";
 
 export const eventRule = rule("create patch update", "core events.k8s.io", "events");
-export const authenticates = rule("create", "authentication.k8s.io", "tokenreviews");
-export const authorizes = rule("create", "authorization.k8s.io", "subjectaccessreviews");
+export const tokenReviewRule = rule("create", "authentication.k8s.io", "tokenreviews");
+export const accessReviewRule = rule("create", "authorization.k8s.io", "subjectaccessreviews");
 
 export function clusterRole(name: string, rules: readonly PolicyRule[], aggregateTo = ""): DefaultRole {
   return { name, namespace: "", labels: aggregateLabel(aggregateTo), rules };

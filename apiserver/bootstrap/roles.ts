@@ -3,16 +3,16 @@ import type { KubeObject } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
 import type { KeyValue } from "../../store/types.ts";
 import { limits } from "../limits.ts";
-import type { Reading } from "../registry/context.ts";
+import type { ReadDeps } from "../registry/context.ts";
 import type { Catalog } from "../catalog.ts";
 import { keyOf } from "../registry/write.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { encodeAtRest, parseObject } from "../watchcache/splice.ts";
 import { defaultObjects } from "./default_objects.ts";
 import type { DefaultObject } from "./types.ts";
 
-type Needs = Writing & Reading & { readonly catalog: Catalog };
+type Deps = WriteDeps & ReadDeps & { readonly catalog: Catalog };
 
 /** The stored state of a default object. `revision` is 0 if it does not exist. */
 interface StoredDefault {
@@ -26,7 +26,7 @@ interface StoredDefault {
  * Reconciles the default roles and bindings, and waits until this server's cache has them. Every apiserver runs this at
  * startup; batched compare-and-swap transactions preserve concurrent writes.
  */
-export async function reconcileRoles(registry: Needs): Promise<void> {
+export async function reconcileRoles(registry: Deps): Promise<void> {
   let revision = 0;
   const all = defaultObjects(registry.clock.now(), registry.catalog).map((of) => fromCache(registry, of));
   for (let at = 0; at < all.length; at += limits.bootstrapBatch) {
@@ -40,7 +40,7 @@ export async function reconcileRoles(registry: Needs): Promise<void> {
   throw new Error("the watch cache does not reach the default roles");
 }
 
-function fromCache(registry: Needs, of: DefaultObject): StoredDefault {
+function fromCache(registry: Deps, of: DefaultObject): StoredDefault {
   const strategy = registry.strategy(of.info);
   const cached = strategy.cache.get(of.namespace, of.name);
   const key = keyOf(strategy, of.namespace, of.name);
@@ -49,12 +49,12 @@ function fromCache(registry: Needs, of: DefaultObject): StoredDefault {
 }
 
 /** Reconciles one batch. Returns the revision of the write, or 0 if nothing was written. */
-async function reconcile(registry: Needs, batch: readonly StoredDefault[]): Promise<number> {
+async function reconcile(registry: Deps, batch: readonly StoredDefault[]): Promise<number> {
   let present = batch;
   for (let attempt = 0; attempt < limits.updateAttempts; attempt++) {
     const writes = present.flatMap((it) => {
       const object = it.of.wanted(it.object);
-      return object === null ? [] : [{ ...it, object: stamped(registry, object, it.object) }];
+      return object === null ? [] : [{ ...it, object: withServerFields(registry, object, it.object) }];
     });
     if (writes.length === 0) return 0;
     const answer = await registry.store.txn({
@@ -77,7 +77,7 @@ function asStored({ of, key }: StoredDefault, kv: KeyValue | undefined): StoredD
   return { of, key, object: parseObject(kv.value) as KubeObject, revision: kv.modRevision };
 }
 
-function stamped(registry: Needs, object: KubeObject, present: KubeObject | null): KubeObject {
+function withServerFields(registry: Deps, object: KubeObject, present: KubeObject | null): KubeObject {
   if (present !== null) return object;
   const { name, namespace, ...meta } = object.metadata ?? {};
   const uid = registry.random.uuid();

@@ -1,13 +1,13 @@
 import { attributesOf } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { isForAllSecrets, leaveOutCredentials } from "../authz/hub_credentials.ts";
-import { decideLoaded, denied } from "../authz/loaded.ts";
+import { decideWhenLoaded, denied } from "../authz/loaded.ts";
 import type { Filter } from "../exchange.ts";
 
 export function authorize(authorizer: Authorizer): Filter {
   return async (exchange, next) => {
     const attributes = attributesOf(exchange.info);
-    const decision = await decideLoaded(authorizer, exchange.user, attributes);
+    const decision = await decideWhenLoaded(authorizer, exchange.user, attributes);
     if (exchange.audit !== undefined) {
       const { annotations } = exchange.audit;
       annotations["authorization.k8s.io/decision"] = decision.allowed ? "allow" : "forbid";

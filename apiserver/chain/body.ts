@@ -15,10 +15,10 @@ export function readBody(timers: Pick<Timers, "schedule">): Filter {
     if (request instanceof BytesRequest && request.whole.length <= limits.requestBodyBytes) {
       exchange.body = request.whole;
     } else if (request.body !== null && request.method !== "GET" && request.method !== "HEAD") {
-      const announced = request.headers.get("content-length") ?? "";
+      const contentLength = request.headers.get("content-length") ?? "";
       // The HTTP server enforces a valid Content-Length. If the header is missing or repeated (`5, 5`), count the bytes
       // while reading.
-      const length = /^\d+$/.test(announced) ? Number(announced) : null;
+      const length = /^\d+$/.test(contentLength) ? Number(contentLength) : null;
       if (length !== null && length > limits.requestBodyBytes) throw tooLarge();
       exchange.body = await withBodyTimeout(timers, length === null ? readAll(request.body) : readWhole(request));
     }

@@ -12,7 +12,7 @@ import {
 import type { Attributes } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Filter } from "../exchange.ts";
-import { decideLoaded, denied } from "../authz/loaded.ts";
+import { decideWhenLoaded, denied } from "../authz/loaded.ts";
 
 /**
  * Implements impersonation (`kubectl --as`). The user, UID, groups and extras are each authorized separately.
@@ -20,13 +20,18 @@ import { decideLoaded, denied } from "../authz/loaded.ts";
  */
 export function impersonate(authorizer: Authorizer): Filter {
   return async (exchange, next) => {
-    const wanted = wantedIdentity(exchange.request.headers);
-    if (wanted === null) return await next(exchange);
-    for (const right of rightsFor(wanted)) {
-      const { allowed, reason } = await decideLoaded(authorizer, exchange.user, right);
-      if (!allowed) throw denied(exchange.user, right, reason);
+    const impersonated = requestedIdentity(exchange.request.headers);
+    if (impersonated === null) return await next(exchange);
+    for (const permission of permissionsFor(impersonated)) {
+      const { allowed, reason } = await decideWhenLoaded(authorizer, exchange.user, permission);
+      if (!allowed) throw denied(exchange.user, permission, reason);
     }
-    exchange.user = { name: wanted.user, uid: wanted.uid, groups: groupsOf(wanted), extra: wanted.extra };
+    exchange.user = {
+      name: impersonated.user,
+      uid: impersonated.uid,
+      groups: groupsOf(impersonated),
+      extra: impersonated.extra,
+    };
     if (exchange.audit !== undefined) exchange.audit.impersonated = exchange.user;
     // The impersonation headers stay on the request; nothing after this filter reads them.
     return await next(exchange);
@@ -44,13 +49,13 @@ const prefix = "impersonate-";
 const extraPrefix = "impersonate-extra-";
 
 /** Parses the Impersonate-* headers. Returns null if there are none. @throws ApiError 400, 500 */
-function wantedIdentity(headers: Headers): Identity | null {
+function requestedIdentity(headers: Headers): Identity | null {
   if (!hasNameWith(headers, prefix)) return null;
   const extra: Record<string, string[]> = Object.create(null);
   for (const [name, value] of headers) {
     if (!name.startsWith(prefix)) continue;
     if (name.startsWith(extraPrefix)) extra[percentDecoded(name.slice(extraPrefix.length))] = valuesOf(value);
-    else if (!known.has(name)) throw internal(`unknown impersonation header ${name}`);
+    else if (!knownHeaders.has(name)) throw internal(`unknown impersonation header ${name}`);
   }
   const identity = {
     user: textOf(headers.get("impersonate-user") ?? ""),
@@ -62,7 +67,7 @@ function wantedIdentity(headers: Headers): Identity | null {
   return identity;
 }
 
-const known: ReadonlySet<string> = new Set(["impersonate-user", "impersonate-group", "impersonate-uid"]);
+const knownHeaders: ReadonlySet<string> = new Set(["impersonate-user", "impersonate-group", "impersonate-uid"]);
 
 /**
  * Splits a repeated header, which arrives comma-joined. A value that contains a comma is split too; this is safe
@@ -82,19 +87,21 @@ function textOf(header: string): string {
 
 type ResourceAttributes = Extract<Attributes, { kind: "resource" }>;
 
-function rightsFor(wanted: Identity): ResourceAttributes[] {
+function permissionsFor(wanted: Identity): ResourceAttributes[] {
   const account = serviceAccountOf(wanted.user);
-  const rights = account === null
+  const permissions = account === null
     ? [right({ resource: "users", name: wanted.user })]
     : [right({ resource: "serviceaccounts", ...account })];
-  for (const name of wanted.groups) rights.push(right({ resource: "groups", name }));
+  for (const name of wanted.groups) permissions.push(right({ resource: "groups", name }));
   for (const [key, values] of Object.entries(wanted.extra)) {
     for (const name of values) {
-      rights.push(right({ group: "authentication.k8s.io", resource: "userextras", subresource: key, name }));
+      permissions.push(right({ group: "authentication.k8s.io", resource: "userextras", subresource: key, name }));
     }
   }
-  if (wanted.uid !== "") rights.push(right({ group: "authentication.k8s.io", resource: "uids", name: wanted.uid }));
-  return rights;
+  if (wanted.uid !== "") {
+    permissions.push(right({ group: "authentication.k8s.io", resource: "uids", name: wanted.uid }));
+  }
+  return permissions;
 }
 
 function right(of: Pick<ResourceAttributes, "resource" | "name"> & Partial<ResourceAttributes>): ResourceAttributes {

@@ -15,18 +15,18 @@ interface Series {
 export function measure(metrics: Metrics, clock: Clock): Filter {
   const total = metrics.counter("apiserver_request_total", "Requests by what they asked for and how they ended.");
   const seconds = metrics.histogram("apiserver_request_duration_seconds", "Time to the response, in seconds.", buckets);
-  const known = new Map<string, Series>();
+  const seriesCache = new Map<string, Series>();
 
   function seriesOf(info: RequestInfo, status: number): Series {
     const { key, labels } = kindOf(info);
-    const full = `${key} ${status}`;
-    let series = known.get(full);
+    const seriesKey = `${key} ${status}`;
+    let series = seriesCache.get(seriesKey);
     if (series === undefined) {
       series = {
         total: total.with({ ...labels, dry_run: "", code: String(status) }),
         seconds: labels.verb === "WATCH" ? null : seconds.with({ ...labels, dry_run: "" }),
       };
-      if (known.size < limits.requestSeries) known.set(full, series);
+      if (seriesCache.size < limits.requestSeries) seriesCache.set(seriesKey, series);
     }
     return series;
   }

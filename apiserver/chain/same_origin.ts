@@ -10,8 +10,8 @@ export async function refuseCrossSite(exchange: Exchange, next: Handler): Promis
   const upgrade = headers.get("upgrade") !== null;
   if (isReadOnly(method) && !upgrade) return await next(exchange);
   const site = headers.get("sec-fetch-site");
-  const foreign = site !== null ? site === "cross-site" || site === "same-site" : !sameHost(exchange);
-  if (foreign) throw forbidden({ group: "", resource: "" }, "", "the request comes from a page of another site");
+  const isCrossOrigin = site !== null ? site === "cross-site" || site === "same-site" : !sameHost(exchange);
+  if (isCrossOrigin) throw forbidden({ group: "", resource: "" }, "", "the request comes from a page of another site");
   return await next(exchange);
 }
 

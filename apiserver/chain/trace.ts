@@ -4,7 +4,7 @@ import type { HttpsPost, PostHttps, Random } from "../../platform/mod.ts";
 import type { Span, Tracer } from "../../platform/tracing/mod.ts";
 import type { User } from "../authn/user.ts";
 import type { Exchange, Filter, Handler } from "../exchange.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import type { RequestInfo } from "../request_info.ts";
 
 export interface TraceDeps {
@@ -26,25 +26,27 @@ const trustedTraceGroups: ReadonlySet<string> = new Set(["system:masters", "syst
 export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
   const isSampled = () => perMillion > 0 && random.int(million) < perMillion;
 
-  function begin({ request, user, info }: Exchange): Span | null {
+  function startSpan({ request, user, info }: Exchange): Span | null {
     const header = request.headers.get("traceparent");
     const remote = header === null ? null : parseTraceparent(header);
     if (remote === null) return isSampled() ? tracer.start(spanName(info), "server") : null;
-    if (mayDecide(user)) return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
+    if (mayForceSampling(user)) {
+      return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
+    }
     return isSampled() ? tracer.start(spanName(info), "server", { link: remote }) : null;
   }
 
   return (exchange, next) => {
-    const span = begin(exchange);
-    return span === null ? next(exchange) : follow(span, exchange, next);
+    const span = startSpan(exchange);
+    return span === null ? next(exchange) : runInSpan(span, exchange, next);
   };
 }
 
-function mayDecide({ groups }: User): boolean {
+function mayForceSampling({ groups }: User): boolean {
   return groups.some((group) => trustedTraceGroups.has(group));
 }
 
-async function follow(span: Span, exchange: Exchange, next: Handler): Promise<Response> {
+async function runInSpan(span: Span, exchange: Exchange, next: Handler): Promise<Response> {
   exchange.span = span;
   const { request, url, info, context } = exchange;
   span.set("http.request.method", request.method);
@@ -90,15 +92,17 @@ function routeOf(info: RequestInfo): string | null {
 /**
  * Wraps the dependencies of a traced request: its store calls become child spans, and webhooks get the trace context.
  */
-export function traced<T extends Pick<Writing, "admission" | "store"> & { readonly postHttps: PostHttps | undefined }>(
+export function traced<
+  T extends Pick<WriteDeps, "admission" | "store"> & { readonly postHttps: PostHttps | undefined },
+>(
   parts: T,
   span: Span,
 ): T {
   const { postHttps } = parts;
   const traceparent = formatTraceparent(span.context);
-  const way = {
+  const tracedClients = {
     store: parts.store.under(span),
     postHttps: postHttps && ((post: HttpsPost) => postHttps({ ...post, traceparent })),
   };
-  return { ...parts, ...way, admission: parts.admission.through(way) };
+  return { ...parts, ...tracedClients, admission: parts.admission.through(tracedClients) };
 }

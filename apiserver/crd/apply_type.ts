@@ -24,10 +24,10 @@ const scalars = new Map<string, ApplyType>([
 
 /** @param ancestorPreserves an ancestor preserves unknown fields, so apply accepts them here before pruning */
 function nodeType(schema: Schema, ancestorPreserves = false): ApplyType {
-  const open = ancestorPreserves || schema.preserveUnknown;
+  const preservesUnknown = ancestorPreserves || schema.preserveUnknown;
   if (schema.intOrString) return scalar;
-  if (schema.type === "object") return objectType(schema, open);
-  if (schema.type === "array") return listType(schema, open);
+  if (schema.type === "object") return objectType(schema, preservesUnknown);
+  if (schema.type === "array") return listType(schema, preservesUnknown);
   // A string with a format may be any scalar.
   const isFormatted = schema.type === "string" && (schema.props.format ?? "byte") !== "byte";
   return isFormatted ? { kind: "scalar", of: "any" } : scalars.get(schema.type) ?? untyped;

@@ -43,13 +43,13 @@ export function schemaType(schema: Schema, name: string, isResource = schema.emb
     return value && { ...cel.mapOf(cel.string, value), sizeMax: countMax(maxProperties, additional, 6) };
   }
   const properties = isResource ? withResourceFields(schema.properties) : schema.properties;
-  const known = new Map<string, cel.Type | undefined>();
+  const fieldTypeCache = new Map<string, cel.Type | undefined>();
   function field(wanted: string): cel.Type | undefined {
-    if (!known.has(wanted)) {
+    if (!fieldTypeCache.has(wanted)) {
       const inner = properties.get(propertyName(wanted) ?? "");
-      known.set(wanted, inner && schemaType(inner, `${name}.${wanted}`));
+      fieldTypeCache.set(wanted, inner && schemaType(inner, `${name}.${wanted}`));
     }
-    return known.get(wanted);
+    return fieldTypeCache.get(wanted);
   }
   return { name, params: [], field };
 }

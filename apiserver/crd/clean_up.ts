@@ -1,15 +1,15 @@
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Reading } from "../registry/context.ts";
+import type { ReadDeps } from "../registry/context.ts";
 import { remove } from "../registry/delete.ts";
 import type { DeleteOptions } from "../registry/deletion.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { ApiError } from "../../api/status.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import { type Condition, withCondition } from "./conditions.ts";
-import { changeDefinition, type StatusNeeds } from "./status.ts";
+import { changeDefinition, type StatusDeps } from "./status.ts";
 
-type Needs = Writing & Reading & StatusNeeds;
+type Deps = WriteDeps & ReadDeps & StatusDeps;
 
 /** Blocks the removal of a CRD until all its custom resources are deleted. */
 const cleanUpFinalizer = "customresourcecleanup.apiextensions.k8s.io";
@@ -39,7 +39,7 @@ function setTerminating(definition: CustomResourceDefinition, now: number, condi
  * @returns false if some resources still have finalizers, so the caller must retry
  */
 export async function cleanUp(
-  registry: Needs,
+  registry: Deps,
   definition: CustomResourceDefinition,
   strategyOf: (version: string) => Strategy | undefined,
 ): Promise<boolean> {
@@ -76,17 +76,17 @@ const deleteNow: DeleteOptions = {
 };
 
 /** Deletes all objects of the resource. Returns how many remain pending deletion. */
-async function deleteAll(registry: Needs, strategy: Strategy): Promise<number> {
+async function deleteAll(registry: Deps, strategy: Strategy): Promise<number> {
   const context = { user: loopbackUser, dryRun: false, warnings: [] };
   strategy.cache.requireReadable("");
-  let left = 0;
+  let remaining = 0;
   for (const { namespace, name } of strategy.cache.list("")) {
     try {
       const deleted = await remove(registry, context, strategy, namespace, name, deleteNow);
-      if (deleted.kind === "object") left++;
+      if (deleted.kind === "object") remaining++;
     } catch (error) {
       if (!(error instanceof ApiError) || error.reason !== "NotFound") throw error;
     }
   }
-  return left;
+  return remaining;
 }

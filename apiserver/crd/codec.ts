@@ -53,7 +53,7 @@ function read(
 ): Decoded<KubeObject> {
   if (!isRecord(value)) throw badRequest(`the object provided is unrecognized (must be of type ${info.kind})`);
   checkBounds(value);
-  checkHead(value, info);
+  checkTypeMeta(value, info);
   dropNulls(value, schema);
   setDefaults(value, schema);
   const unknown: string[] = [];
@@ -71,16 +71,18 @@ function read(
   return { object: value as KubeObject, warnings: validation === "Warn" ? strictErrors : [] };
 }
 
-function checkHead(value: Json, info: ResourceInfo): void {
+function checkTypeMeta(value: Json, info: ResourceInfo): void {
   const { apiVersion = "", kind = "" } = value;
-  const wanted = apiVersionOf(info);
+  const expectedApiVersion = apiVersionOf(info);
   if (kind === "") {
     const why = `Object 'Kind' is missing in '${jsonText(value)}'`;
     throw badRequest(`the object provided is unrecognized (must be of type ${info.kind}): ${why}`);
   }
-  if (apiVersion !== wanted) {
+  if (apiVersion !== expectedApiVersion) {
     throw badRequest(
-      `the API version in the data (${printPlain(apiVersion)}) does not match the expected API version (${wanted})`,
+      `the API version in the data (${
+        printPlain(apiVersion)
+      }) does not match the expected API version (${expectedApiVersion})`,
     );
   }
   if (kind !== info.kind) {

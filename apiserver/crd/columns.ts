@@ -23,12 +23,12 @@ const ageColumn: CustomResourceColumnDefinition = {
 
 /** Creates the table printer for a CRD's printer columns, defaulting to an Age column. */
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
-  const shown = definitions === undefined || definitions.length === 0 ? [ageColumn] : definitions;
-  const paths = shown.map((column) => ({ column, path: tryJsonPath(column.jsonPath) }));
+  const columnDefinitions = definitions === undefined || definitions.length === 0 ? [ageColumn] : definitions;
+  const paths = columnDefinitions.map((column) => ({ column, path: tryJsonPath(column.jsonPath) }));
   return {
     columns: [
       nameColumn,
-      ...shown.map((column) => ({
+      ...columnDefinitions.map((column) => ({
         name: column.name,
         type: column.type,
         format: column.format ?? "",

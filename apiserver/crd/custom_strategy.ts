@@ -56,7 +56,7 @@ export function customStrategy(parts: VersionParts): Strategy {
       object.metadata = { ...object.metadata, generation: 1 };
     },
     prepareForUpdate: (object, old) => {
-      if (hasStatus) keep(object, old, "status");
+      if (hasStatus) restoreField(object, old, "status");
       const same = equalJson(generationFields(object, hasStatus), generationFields(old, hasStatus));
       const generation = old.metadata?.generation ?? 0;
       object.metadata = { ...object.metadata, generation: same ? generation : generation + 1 };
@@ -82,7 +82,7 @@ function fields(object: KubeObject): Json {
   return object as Json;
 }
 
-function keep(object: KubeObject, old: KubeObject, name: string): void {
+function restoreField(object: KubeObject, old: KubeObject, name: string): void {
   const before = fields(old)[name];
   if (before === undefined) delete fields(object)[name];
   else fields(object)[name] = clone(before);
@@ -152,23 +152,23 @@ function converterOf(
   storageInfo: ResourceInfo,
   convert: Convert,
 ): Converter {
-  const served = apiVersionOf(info);
+  const servedVersion = apiVersionOf(info);
   const schemaOf = (apiVersion: string): Schema | undefined =>
     apiVersion.startsWith(`${info.group}/`) ? source.find(apiVersion.slice(info.group.length + 1))?.schema : undefined;
   return {
-    isForeign: (stored) => stored.apiVersion !== served,
+    isForeign: (stored) => stored.apiVersion !== servedVersion,
     async toServed(stored) {
       for (const object of stored) {
         const own = schemaOf(object.apiVersion ?? "");
         if (own !== undefined) normalizeBySchema(object, own);
       }
-      return (await convert(stored, served)).map((object) =>
+      return (await convert(stored, servedVersion)).map((object) =>
         normalizeBySchema(object, source.compiled(info.version).schema)
       );
     },
     async toStored(object) {
       const storage = apiVersionOf(storageInfo);
-      if (storage === served) return object;
+      if (storage === servedVersion) return object;
       const [converted = object] = await convert([object], storage);
       return converted;
     },

@@ -2,13 +2,13 @@ import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
 import { compareVersions } from "../discovery/versions.ts";
 import type { DynamicResource } from "../catalog.ts";
-import type { Reading } from "../registry/context.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { ReadDeps } from "../registry/context.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import type { WebhookCaller } from "../webhook_client.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Expressions } from "../../api/cel/expressions.ts";
 import type { Log } from "../../platform/mod.ts";
-import { cacheAt } from "../registry/list.ts";
+import { waitForCache } from "../registry/list.ts";
 import { type CachedObject, parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
 import { cleanUp } from "./clean_up.ts";
@@ -20,7 +20,7 @@ import { DefinitionSource } from "./source.ts";
 import { publishStatus } from "./status.ts";
 import { webhookConversion } from "./webhook_conversion.ts";
 
-type Needs = Writing & Reading & WebhookCaller & {
+type Deps = WriteDeps & ReadDeps & WebhookCaller & {
   readonly catalog: Catalog;
   readonly expressions: Expressions;
   readonly log: Log;
@@ -38,59 +38,59 @@ interface KnownDefinition {
  */
 export class Definitions implements Subscriber {
   readonly trigger = null;
-  readonly #registry: Needs;
-  readonly #idle: IdleCache;
+  readonly #registry: Deps;
+  readonly #idleCache: IdleCache;
   readonly #cache: ResourceCache;
-  readonly #serve: Loop;
-  readonly #report: Loop;
-  readonly #clean: Loop;
+  readonly #serveLoop: Loop;
+  readonly #statusLoop: Loop;
+  readonly #cleanupLoop: Loop;
   /** The known CRDs, by name. */
-  #known: ReadonlyMap<string, KnownDefinition> = new Map();
-  #served: ReadonlyMap<DefinitionSource, readonly DynamicResource[]> = new Map();
+  #knownDefinitions: ReadonlyMap<string, KnownDefinition> = new Map();
+  #servedResources: ReadonlyMap<DefinitionSource, readonly DynamicResource[]> = new Map();
   /** Maps each API group to the state of its CRDs when their statuses were last reconciled. */
-  #reported: ReadonlyMap<string, string> = new Map();
+  #reportedStatuses: ReadonlyMap<string, string> = new Map();
   #stopped = false;
 
   /** @param idle caches the compiled schemas */
-  constructor(registry: Needs, idle: IdleCache) {
+  constructor(registry: Deps, idle: IdleCache) {
     this.#registry = registry;
-    this.#idle = idle;
+    this.#idleCache = idle;
     this.#cache = registry.strategy(customResourceDefinitions).cache;
-    this.#serve = new Loop("serve custom resources", () => this.#serveAll(), registry);
-    this.#report = new Loop("report on definitions", () => this.#reportAll(), registry);
-    this.#clean = new Loop("delete the instances of definitions", () => this.#cleanAll(), registry);
+    this.#serveLoop = new Loop("serve custom resources", () => this.#serveAll(), registry);
+    this.#statusLoop = new Loop("report on definitions", () => this.#reportAll(), registry);
+    this.#cleanupLoop = new Loop("delete the instances of definitions", () => this.#cleanAll(), registry);
   }
 
   /** Resolves when all existing CRDs are served. The feed must have started. */
   async start(): Promise<void> {
     this.#cache.subscribe(this);
-    this.#kick();
-    await this.#serve.idle();
+    this.#triggerLoops();
+    await this.#serveLoop.idle();
   }
 
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cache.unsubscribe(this);
-    await Promise.all([this.#serve.stop(), this.#report.stop(), this.#clean.stop()]);
+    await Promise.all([this.#serveLoop.stop(), this.#statusLoop.stop(), this.#cleanupLoop.stop()]);
   }
 
   /** Returns the watch caches of all served custom resources. */
   caches(): ResourceCache[] {
-    return [...this.#served.values()].flat().map(({ strategy }) => strategy.cache);
+    return [...this.#servedResources.values()].flat().map(({ strategy }) => strategy.cache);
   }
 
   /** Waits until all CRDs at the store's current revision are served. Never rejects. */
   async caughtUp(): Promise<void> {
     try {
-      await cacheAt(this.#registry.feed, await this.#registry.gate.revision());
-      await this.#serve.idle();
+      await waitForCache(this.#registry.feed, await this.#registry.gate.revision());
+      await this.#serveLoop.idle();
     } catch {
       // The store is unreachable, so use the cache as it is.
     }
   }
 
   offer(): void {
-    this.#kick();
+    this.#triggerLoops();
   }
 
   bookmark(): void {}
@@ -99,24 +99,24 @@ export class Definitions implements Subscriber {
   end(): void {
     if (this.#stopped) return;
     this.#cache.subscribe(this);
-    this.#kick();
+    this.#triggerLoops();
   }
 
-  #kick(): void {
-    if (this.#cache.size === 0 && this.#served.size === 0) return;
-    this.#serve.kick();
-    this.#report.kick();
-    this.#clean.kick();
+  #triggerLoops(): void {
+    if (this.#cache.size === 0 && this.#servedResources.size === 0) return;
+    this.#serveLoop.kick();
+    this.#statusLoop.kick();
+    this.#cleanupLoop.kick();
   }
 
   /** Returns the cached CRDs. Only changed ones are parsed, since together they may take 100 MB. */
   #sources(): DefinitionSource[] {
     const next = new Map<string, KnownDefinition>();
     for (const cached of this.#cache.list("")) {
-      const known = this.#known.get(cached.name);
+      const known = this.#knownDefinitions.get(cached.name);
       next.set(cached.name, known?.source.cached === cached ? known : this.#read(cached, known));
     }
-    this.#known = next;
+    this.#knownDefinitions = next;
     return [...next.values()].map(({ source }) => source);
   }
 
@@ -128,7 +128,7 @@ export class Definitions implements Subscriber {
     const changes = (metadata?.generation ?? cached.revision) - (metadata?.deletionTimestamp === undefined ? 0 : 1);
     const fingerprint = JSON.stringify([metadata?.uid, changes, status?.acceptedNames]);
     if (known?.fingerprint !== fingerprint) {
-      return { fingerprint, source: new DefinitionSource(cached, definition, { idle: this.#idle, expressions }) };
+      return { fingerprint, source: new DefinitionSource(cached, definition, { idle: this.#idleCache, expressions }) };
     }
     known.source.renew(cached, definition);
     return known;
@@ -136,26 +136,26 @@ export class Definitions implements Subscriber {
 
   async #serveAll(): Promise<void> {
     const next = new Map<DefinitionSource, readonly DynamicResource[]>();
-    const fresh: DynamicResource[] = [];
+    const addedResources: DynamicResource[] = [];
     for (const source of this.#sources()) {
       if (!isServable(source.outline)) continue;
-      let resources = this.#served.get(source);
-      if (resources === undefined) fresh.push(...resources = this.#make(source));
+      let resources = this.#servedResources.get(source);
+      if (resources === undefined) addedResources.push(...resources = this.#buildResources(source));
       next.set(source, resources);
     }
-    await Promise.all(fresh.map(({ strategy }) => this.#registry.feed.add(strategy.cache)));
-    const gone = [...this.#served].filter(([source]) => !next.has(source));
-    this.#served = next;
-    if (fresh.length > 0 || gone.length > 0) {
+    await Promise.all(addedResources.map(({ strategy }) => this.#registry.feed.add(strategy.cache)));
+    const removedSources = [...this.#servedResources].filter(([source]) => !next.has(source));
+    this.#servedResources = next;
+    if (addedResources.length > 0 || removedSources.length > 0) {
       this.#registry.catalog.replace([...next.values()].flat().sort(inDiscoveryOrder));
     }
-    for (const [source, resources] of gone) {
+    for (const [source, resources] of removedSources) {
       for (const { strategy } of resources) this.#registry.feed.remove(strategy.cache);
       source.drop();
     }
   }
 
-  #make(source: DefinitionSource): DynamicResource[] {
+  #buildResources(source: DefinitionSource): DynamicResource[] {
     const convert = webhookConversion(this.#registry, source.outline);
     return source.outline.spec.versions.filter(({ served }) => served).map((version) => {
       const strategy = customStrategy({ source, version, convert });
@@ -179,25 +179,25 @@ export class Definitions implements Subscriber {
     const reported = new Map<string, string>();
     for (const [group, sources] of groups) {
       const state = `${sources.length} ${Math.max(...sources.map(({ cached }) => cached.revision))}`;
-      if (this.#reported.get(group) !== state) {
+      if (this.#reportedStatuses.get(group) !== state) {
         const all = sources.map(({ outline }) => outline);
         for (const definition of all) await publishStatus(this.#registry, definition, all);
       }
       reported.set(group, state);
     }
-    this.#reported = reported;
+    this.#reportedStatuses = reported;
   }
 
   async #cleanAll(): Promise<void> {
     for (const source of this.#sources()) {
       if (source.outline.metadata?.deletionTimestamp === undefined) continue;
-      await this.#serve.idle();
+      await this.#serveLoop.idle();
       const done = await cleanUp(
         this.#registry,
         source.outline,
-        (version) => this.#served.get(source)?.find(({ info }) => info.version === version)?.strategy,
+        (version) => this.#servedResources.get(source)?.find(({ info }) => info.version === version)?.strategy,
       );
-      if (!done) this.#clean.kickLater(1000);
+      if (!done) this.#cleanupLoop.kickLater(1000);
     }
   }
 }

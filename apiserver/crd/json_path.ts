@@ -105,7 +105,7 @@ function plainLiteral(literal: string): unknown {
 /** Returns all values that the path selects. */
 function findAll(path: JsonPath, value: unknown): unknown[] {
   let found: unknown[] = [value];
-  for (const step of path) found = found.flatMap((each) => take(step, each));
+  for (const step of path) found = found.flatMap((each) => applyStep(step, each));
   return found;
 }
 
@@ -113,7 +113,7 @@ export function findFirst(path: JsonPath | undefined, value: unknown): unknown {
   return path && findAll(path, value)[0];
 }
 
-function take(step: Step, value: unknown): unknown[] {
+function applyStep(step: Step, value: unknown): unknown[] {
   switch (step.kind) {
     case "field":
       return isRecord(value) && Object.hasOwn(value, step.name) ? [value[step.name]] : [];
@@ -126,15 +126,15 @@ function take(step: Step, value: unknown): unknown[] {
     case "slice":
       return Array.isArray(value) ? value.slice(step.from, step.to) : [];
     case "descend":
-      return [value, ...take({ kind: "all" }, value).flatMap((inner) => take(step, inner))];
+      return [value, ...applyStep({ kind: "all" }, value).flatMap((inner) => applyStep(step, inner))];
     case "filter":
       return Array.isArray(value)
-        ? value.filter((item) => holds(findFirst(step.path, item), step.operator, step.value))
+        ? value.filter((item) => matchesFilter(findFirst(step.path, item), step.operator, step.value))
         : [];
   }
 }
 
-function holds(found: unknown, operator: string, wanted: unknown): boolean {
+function matchesFilter(found: unknown, operator: string, wanted: unknown): boolean {
   if (found === undefined || operator === "") return found !== undefined;
   if (typeof found !== typeof wanted) return false;
   if (operator === "!=" || found === wanted) return operator === "!=" ? found !== wanted : operator.endsWith("=");

@@ -23,7 +23,7 @@ export function decideNames(
   resources.delete("");
   kinds.delete("");
   let conflict: NamesDecision["conflict"] = null;
-  const free = (taken: ReadonlySet<string>, name: string, old: string | undefined, reason: string) => {
+  const isAvailable = (taken: ReadonlySet<string>, name: string, old: string | undefined, reason: string) => {
     if (name === old || !taken.has(name)) return true;
     conflict = { reason, message: `${JSON.stringify(name)} is already in use` };
     return false;
@@ -31,12 +31,14 @@ export function decideNames(
   const singular = wanted.singular ?? "";
   const listKind = wanted.listKind ?? "";
   const accepted: CustomResourceDefinitionNames = { ...before, plural: before?.plural ?? "", kind: before?.kind ?? "" };
-  if (free(resources, wanted.plural, before?.plural, "PluralConflict")) accepted.plural = wanted.plural;
-  if (free(resources, singular, before?.singular, "SingularConflict")) accepted.singular = singular;
+  if (isAvailable(resources, wanted.plural, before?.plural, "PluralConflict")) accepted.plural = wanted.plural;
+  if (isAvailable(resources, singular, before?.singular, "SingularConflict")) accepted.singular = singular;
   const shortNames = wanted.shortNames ?? [];
-  const blocked = shortNames.filter((name) => !(before?.shortNames ?? []).includes(name) && resources.has(name));
-  if (blocked.length > 0) {
-    const messages = blocked.map((name) => `${JSON.stringify(name)} is already in use`);
+  const conflictingNames = shortNames.filter((name) =>
+    !(before?.shortNames ?? []).includes(name) && resources.has(name)
+  );
+  if (conflictingNames.length > 0) {
+    const messages = conflictingNames.map((name) => `${JSON.stringify(name)} is already in use`);
     conflict = {
       reason: "ShortNamesConflict",
       message: messages.length > 1 ? `[${messages.join(", ")}]` : messages.join(),
@@ -46,8 +48,8 @@ export function decideNames(
   } else {
     delete accepted.shortNames;
   }
-  if (free(kinds, wanted.kind, before?.kind, "KindConflict")) accepted.kind = wanted.kind;
-  if (free(kinds, listKind, before?.listKind, "ListKindConflict")) accepted.listKind = listKind;
+  if (isAvailable(kinds, wanted.kind, before?.kind, "KindConflict")) accepted.kind = wanted.kind;
+  if (isAvailable(kinds, listKind, before?.listKind, "ListKindConflict")) accepted.listKind = listKind;
   if (wanted.categories === undefined) delete accepted.categories;
   else accepted.categories = wanted.categories;
   return { accepted, conflict };
@@ -64,14 +66,14 @@ export function namesInUse(
     .filter((it) => it.spec.group === group && it.metadata?.name !== definition.metadata?.name)
     .map((it) => it.status?.acceptedNames)
     .filter((names) => names !== undefined);
-  const fixed = builtin.filter((info) => info.group === group).map((info) => ({
+  const builtinInGroup = builtin.filter((info) => info.group === group).map((info) => ({
     plural: info.resource,
     singular: info.singular,
     kind: info.kind,
     listKind: `${info.kind}List`,
     shortNames: [...info.shortNames],
   }));
-  return [...accepted, ...fixed];
+  return [...accepted, ...builtinInGroup];
 }
 
 /** Whether the definition's resources may be served. */

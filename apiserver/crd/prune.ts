@@ -37,15 +37,15 @@ function pruneObject(
   const keepsMeta = root || schema?.embedded === true;
   for (const key of Object.keys(object)) {
     if (keepsMeta && metaFields.has(key)) continue;
-    const place = path === "" ? key : `${path}.${key}`;
+    const fieldPath = path === "" ? key : `${path}.${key}`;
     const property = schema?.properties.get(key);
     if (property !== undefined) {
-      pruneValue(object[key], property, place, report);
+      pruneValue(object[key], property, fieldPath, report);
     } else if (schema !== null && schema.additional !== null) {
-      pruneValue(object[key], schema.additional === true ? null : schema.additional, place, report);
+      pruneValue(object[key], schema.additional === true ? null : schema.additional, fieldPath, report);
     } else if (!preserves) {
       delete object[key];
-      report(place);
+      report(fieldPath);
     }
   }
 }

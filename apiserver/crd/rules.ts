@@ -33,7 +33,7 @@ export interface RuleOptions {
 }
 
 export function checkRules(value: unknown, schema: Schema, rules: Rules, options: RuleOptions = {}): FieldError[] {
-  const run = new Run(rules, options);
+  const run = new RuleEvaluator(rules, options);
   run.visit({ value, old: options.old, schema, path: options.path ?? "" });
   return run.errors;
 }
@@ -49,12 +49,12 @@ interface ValueAtPath {
 
 const messageBytesMax = 5 * 1024;
 
-class Run {
+class RuleEvaluator {
   readonly errors: FieldError[] = [];
   readonly #rules: Rules;
   readonly #options: RuleOptions;
   readonly #unchanged = new Map<ValueAtPath, boolean>();
-  #costLeft: number = limits.celObjectBudget;
+  #remainingCost: number = limits.celObjectBudget;
   #stopped = false;
 
   constructor(rules: Rules, options: RuleOptions) {
@@ -128,8 +128,8 @@ class Run {
 
   /** Evaluates an expression under the per-call cost limit, and deducts its cost from the object's budget. */
   #evaluate(expression: string, scope: Scope): Value | Error {
-    const given = Math.min(limits.celCallBudget, this.#costLeft);
-    const budget = new Budget(given);
+    const callBudget = Math.min(limits.celCallBudget, this.#remainingCost);
+    const budget = new Budget(callBudget);
     const { engine } = this.#rules;
     try {
       return evaluate(engine.parse(expression), scope, budget, engine);
@@ -137,7 +137,7 @@ class Run {
       if (error instanceof CelError || error instanceof PatternError) return error;
       throw error;
     } finally {
-      this.#costLeft -= given - Math.max(0, budget.left);
+      this.#remainingCost -= callBudget - Math.max(0, budget.left);
     }
   }
 
@@ -145,7 +145,7 @@ class Run {
     const name = (rule.message ?? rule.rule).trim();
     if (error instanceof BudgetError) {
       this.#stopped = true;
-      return this.#costLeft <= 0
+      return this.#remainingCost <= 0
         ? "validation failed due to running out of cost budget, no further validation rules will be run"
         : `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${name}`;
     }
@@ -155,8 +155,8 @@ class Run {
   }
 
   #message({ rule, message, messageExpression }: ValidationRule, scope: Scope): string {
-    const made = messageExpression === undefined ? null : this.#evaluate(messageExpression, scope);
-    const text = typeof made === "string" ? made.trim() : "";
+    const evaluatedMessage = messageExpression === undefined ? null : this.#evaluate(messageExpression, scope);
+    const text = typeof evaluatedMessage === "string" ? evaluatedMessage.trim() : "";
     if (text !== "" && !text.includes("\n") && byteLength(text) <= messageBytesMax) return text;
     return message?.trim() ?? `failed rule: ${rule.trim()}`;
   }
@@ -176,15 +176,15 @@ function errorFor(
   const inner = resolveFieldPath(fieldPath, schema, true);
   const field = orNil(childPath(path, "path" in inner ? inner.path : ""));
   // Omit objects and lists from the message, because they may be large.
-  const shown = typeof value !== "object";
+  const showsValue = typeof value !== "object";
   switch (reason) {
     case "FieldValueForbidden":
       return forbidden(field, text);
     case "FieldValueRequired":
       return required(field, text);
     case "FieldValueDuplicate":
-      return shown ? duplicate(field, value) : { reason, field, message: "Duplicate value" };
+      return showsValue ? duplicate(field, value) : { reason, field, message: "Duplicate value" };
     default:
-      return shown ? invalid(field, value, text) : invalidBare(field, text);
+      return showsValue ? invalid(field, value, text) : invalidBare(field, text);
   }
 }

@@ -56,7 +56,7 @@ const bounds = [
 type Bounds = Readonly<Pick<JSONSchemaProps, typeof bounds[number]>>;
 
 // Shared empty values, which save memory because a CRD may have thousands of leaf nodes.
-const nothing: readonly never[] = [];
+const emptyList: readonly never[] = [];
 const noProperties: ReadonlyMap<string, Schema> = new Map();
 const noBounds: Bounds = {};
 
@@ -70,7 +70,7 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
   const additional = additionalOf(props.additionalProperties, compile);
   const items = isRecord(props.items) ? compile(props.items) : null;
   const { default: fallback, pattern } = props;
-  const rules = props["x-kubernetes-validations"] ?? nothing;
+  const rules = props["x-kubernetes-validations"] ?? emptyList;
   const children = [...properties.values(), additional === true ? null : additional, items];
   return {
     type: props.type ?? "",
@@ -83,14 +83,14 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
     closed: props.additionalProperties === false,
     items,
     listType: listTypeOf(props),
-    listKeys: props["x-kubernetes-list-map-keys"] ?? nothing,
+    listKeys: props["x-kubernetes-list-map-keys"] ?? emptyList,
     fallback,
     hasDefaults: fallback !== undefined || children.some((inner) => inner?.hasDefaults),
     matches: pattern === undefined || matchers === null ? null : (text) => matchers.compile(pattern)(text),
-    required: props.required ?? nothing,
-    allOf: props.allOf?.map(compile) ?? nothing,
-    anyOf: props.anyOf?.map(compile) ?? nothing,
-    oneOf: props.oneOf?.map(compile) ?? nothing,
+    required: props.required ?? emptyList,
+    allOf: props.allOf?.map(compile) ?? emptyList,
+    anyOf: props.anyOf?.map(compile) ?? emptyList,
+    oneOf: props.oneOf?.map(compile) ?? emptyList,
     not: props.not === undefined ? null : compile(props.not),
     rules,
     hasRules: rules.length > 0 || children.some((inner) => inner?.hasRules),

@@ -14,7 +14,7 @@ import { Rules } from "./compile_rules.ts";
 import { compileSchema, type Matchers, type Schema } from "./schema.ts";
 
 /** The artifacts compiled from one version's schema. */
-export interface Compiled {
+export interface CompiledVersion {
   readonly schema: Schema;
   readonly applyType: ApplyType;
   /** Requires a prior call to {@linkcode DefinitionSource.prepare}. */
@@ -24,7 +24,7 @@ export interface Compiled {
 }
 
 /** The schema for a version that has none. It accepts any object. */
-const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
+const permissiveSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 
 /**
  * A CRD in memory. Schemas and their compiled forms are large, so only the outline is retained; the rest is rebuilt on
@@ -36,7 +36,7 @@ export class DefinitionSource {
   #engine: ExpressionEngine | null = null;
   #hashes: ReadonlyMap<string, string> | null = null;
   readonly #expressions: Expressions;
-  readonly #compiled: Lazy<ReadonlyMap<string, Compiled>>;
+  readonly #compiled: Lazy<ReadonlyMap<string, CompiledVersion>>;
 
   /** @param definition the parsed form of `cached`; its schemas are deleted in place */
   constructor(
@@ -66,11 +66,11 @@ export class DefinitionSource {
   }
 
   /** Returns the version's compiled schema, or undefined if the version does not exist. */
-  find(version: string): Compiled | undefined {
+  find(version: string): CompiledVersion | undefined {
     return this.#compiled.get().get(version);
   }
 
-  compiled(version: string): Compiled {
+  compiled(version: string): CompiledVersion {
     return must(this.find(version), "a served version is one of its definition's");
   }
 
@@ -107,23 +107,23 @@ export class DefinitionSource {
   }
 
   /** Compiles the schemas of all versions. Versions with equal schemas share one result. */
-  #compile(): ReadonlyMap<string, Compiled> {
+  #compile(): ReadonlyMap<string, CompiledVersion> {
     const matchers: Matchers = { compile: (pattern) => this.engine.patterns.compile(pattern) };
-    const made: { readonly given: unknown; readonly compiled: Compiled }[] = [];
+    const compiledSchemas: { readonly given: unknown; readonly compiled: CompiledVersion }[] = [];
     return new Map(
       this.#versions().map(({ name, schema }) => {
-        const given = schema?.openAPIV3Schema ?? anything;
-        const same = made.find((each) => equalJson(each.given, given));
-        if (same !== undefined) return [name, same.compiled];
-        const compiled = compile(compileSchema(given, matchers), () => this.engine);
-        made.push({ given, compiled });
+        const openApiSchema = schema?.openAPIV3Schema ?? permissiveSchema;
+        const duplicate = compiledSchemas.find((each) => equalJson(each.given, openApiSchema));
+        if (duplicate !== undefined) return [name, duplicate.compiled];
+        const compiled = compile(compileSchema(openApiSchema, matchers), () => this.engine);
+        compiledSchemas.push({ given: openApiSchema, compiled });
         return [name, compiled];
       }),
     );
   }
 }
 
-function compile(schema: Schema, engine: () => ExpressionEngine): Compiled {
+function compile(schema: Schema, engine: () => ExpressionEngine): CompiledVersion {
   let applyType: ApplyType | undefined;
   let rules: Rules | undefined;
   return {

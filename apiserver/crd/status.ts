@@ -3,7 +3,7 @@ import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { customResourceDefinitions, type ResourceInfo } from "../../api/resources.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Modifying } from "../registry/context.ts";
+import type { ModifyDeps } from "../registry/context.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { trackChange } from "../registry/managed_fields.ts";
@@ -11,7 +11,7 @@ import { modify } from "../registry/write.ts";
 import { type Condition, withCondition } from "./conditions.ts";
 import { decideNames, namesInUse } from "./names.ts";
 
-export type StatusNeeds = Modifying & { readonly catalog: Catalog; readonly clock: Clock };
+export type StatusDeps = ModifyDeps & { readonly catalog: Catalog; readonly clock: Clock };
 
 /** Computes a CRD's desired status, without side effects. @param stored the built-in resources */
 export function statusOf(
@@ -25,17 +25,17 @@ export function statusOf(
     status.acceptedNames,
     namesInUse(definition, all, stored),
   );
-  const free = conflict === null;
+  const hasNoConflict = conflict === null;
   const conditions: Condition[] = [
-    free
+    hasNoConflict
       ? { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" }
       : { type: "NamesAccepted", status: "False", ...conflict },
   ];
   // An established CRD stays established, even if its names conflict later.
-  if (free && !hasCondition(definition, "Established")) {
+  if (hasNoConflict && !hasCondition(definition, "Established")) {
     const message = "the initial names have been accepted";
     conditions.push({ type: "Established", status: "True", reason: "InitialNamesAccepted", message });
-  } else if (!free && !hasCondition(definition, "Established")) {
+  } else if (!hasNoConflict && !hasCondition(definition, "Established")) {
     const message = "not all names are accepted";
     conditions.push({ type: "Established", status: "False", reason: "NotAccepted", message });
   }
@@ -48,7 +48,7 @@ export function statusOf(
 
 /** Writes the CRD's status if it differs from the desired one. */
 export async function publishStatus(
-  registry: StatusNeeds,
+  registry: StatusDeps,
   definition: CustomResourceDefinition,
   all: readonly CustomResourceDefinition[],
 ): Promise<void> {
@@ -67,7 +67,7 @@ export async function publishStatus(
 
 /** Runs a read-modify-write on a CRD. Does nothing if it was deleted or recreated with another UID. */
 export async function changeDefinition(
-  registry: StatusNeeds,
+  registry: StatusDeps,
   { metadata }: CustomResourceDefinition,
   next: (current: CustomResourceDefinition) => CustomResourceDefinition | null,
 ): Promise<void> {

@@ -21,7 +21,7 @@ import type { Schema } from "./schema.ts";
  * @param old the previous value; unchanged parts are not validated (KEP-4008)
  */
 export function validateValue(value: unknown, schema: Schema, base: string, old?: unknown): FieldError[] {
-  const run = new Run(base);
+  const run = new Validator(base);
   run.check(value, schema, "", old);
   return run.errors;
 }
@@ -57,7 +57,7 @@ function isMultiple(value: number | bigint, factor: number): boolean {
   return Math.abs(quotient) < 2 ** 53 && Math.abs(quotient - Math.round(quotient)) <= 1e-9 * Math.abs(quotient);
 }
 
-class Run {
+class Validator {
   readonly errors: FieldError[] = [];
   readonly #base: string;
   /** Counts the values checked. If all branches fail, the one that checked the most is reported. */
@@ -87,7 +87,7 @@ class Run {
     return orNil(childPath(this.#base, path.replace(/^\./, "")));
   }
 
-  #should(path: string, shown: unknown, text: string): void {
+  #reportInvalid(path: string, shown: unknown, text: string): void {
     this.errors.push(invalid(this.#field(path), shown, `${path} in body should ${text}`));
   }
 
@@ -103,15 +103,17 @@ class Run {
   }
 
   #type(value: unknown, schema: Schema, path: string): void {
-    const wanted = schema.intOrString ? "integer,string" : schema.type;
+    const expectedType = schema.intOrString ? "integer,string" : schema.type;
     const found = typeOf(value);
-    if (wanted.includes(found) || (wanted === "number" && found === "integer")) return;
+    if (expectedType.includes(found) || (expectedType === "number" && found === "integer")) return;
     const format = found === "null" || found === "string" ? "" : formatOf(schema);
     if (format !== "" && found !== "array") {
       this.#wrongType(path, format, found === "integer" ? "int64" : found === "number" ? "float64" : "");
-    } else if (wanted !== "" && !(found === "null" && schema.nullable) && !(format !== "" && wanted === "string")) {
+    } else if (
+      expectedType !== "" && !(found === "null" && schema.nullable) && !(format !== "" && expectedType === "string")
+    ) {
       // The last condition mirrors Kubernetes, which accepts a list for a string that has a format.
-      this.#wrongType(path, wanted, found);
+      this.#wrongType(path, expectedType, found);
     }
   }
 
@@ -119,8 +121,8 @@ class Run {
     const { maxLength, minLength, pattern } = schema.props;
     const length = (maxLength ?? minLength) === undefined ? 0 : [...value].length;
     if (maxLength !== undefined && length > maxLength) this.errors.push(tooLong(this.#field(path), maxLength));
-    else if (length < (minLength ?? 0)) this.#should(path, value, `be at least ${minLength} chars long`);
-    else if (schema.matches?.(value) === false) this.#should(path, value, `match '${pattern}'`);
+    else if (length < (minLength ?? 0)) this.#reportInvalid(path, value, `be at least ${minLength} chars long`);
+    else if (schema.matches?.(value) === false) this.#reportInvalid(path, value, `match '${pattern}'`);
     const format = formatOf(schema);
     if (format !== "" && !hasFormat(format, value)) this.#wrongType(path, format, value);
   }
@@ -141,22 +143,22 @@ class Run {
       const factor = bound(multipleOf, "MultipleOf");
       const problem = `factor MultipleOf declared for ${path} must be positive: ${factor}`;
       if (factor <= 0) this.errors.push(invalid(this.#field(path), factor, problem));
-      else if (!isMultiple(value, factor)) this.#should(path, value, `be a multiple of ${factor}`);
+      else if (!isMultiple(value, factor)) this.#reportInvalid(path, value, `be a multiple of ${factor}`);
     }
-    const least = minimum === undefined ? NaN : bound(minimum, "Minimum boundary");
-    if (exclusiveMinimum ? value <= least : value < least) {
-      this.#should(path, value, `be greater than ${exclusiveMinimum ? "" : "or equal to "}${least}`);
+    const lowerBound = minimum === undefined ? NaN : bound(minimum, "Minimum boundary");
+    if (exclusiveMinimum ? value <= lowerBound : value < lowerBound) {
+      this.#reportInvalid(path, value, `be greater than ${exclusiveMinimum ? "" : "or equal to "}${lowerBound}`);
     }
-    const most = maximum === undefined ? NaN : bound(maximum, "Maximum boundary");
-    if (exclusiveMaximum ? value >= most : value > most) {
-      this.#should(path, value, `be less than ${exclusiveMaximum ? "" : "or equal to "}${most}`);
+    const upperBound = maximum === undefined ? NaN : bound(maximum, "Maximum boundary");
+    if (exclusiveMaximum ? value >= upperBound : value > upperBound) {
+      this.#reportInvalid(path, value, `be less than ${exclusiveMaximum ? "" : "or equal to "}${upperBound}`);
     }
   }
 
   #list(value: readonly unknown[], schema: Schema, path: string, old: unknown): void {
     const { items, props: { maxItems = Infinity, minItems = 0 } } = schema;
     if (value.length > maxItems) this.errors.push(tooMany(this.#field(path), value.length, maxItems));
-    if (value.length < minItems) this.#should(path, value.length, `have at least ${minItems} items`);
+    if (value.length < minItems) this.#reportInvalid(path, value.length, `have at least ${minItems} items`);
     if (items === null) return;
     const before = itemsBefore(schema, old);
     for (const [index, item] of value.entries()) this.check(item, items, `${path}[${index}]`, before(item));
@@ -166,7 +168,9 @@ class Run {
     const keys = Object.keys(value);
     const { maxProperties = Infinity, minProperties = 0 } = schema.props;
     if (keys.length > maxProperties) this.errors.push(tooMany(this.#field(path), keys.length, maxProperties));
-    if (keys.length < minProperties) this.#should(path, keys.length, `have at least ${minProperties} properties`);
+    if (keys.length < minProperties) {
+      this.#reportInvalid(path, keys.length, `have at least ${minProperties} properties`);
+    }
     for (const name of schema.required) {
       if (!Object.hasOwn(value, name)) this.errors.push(required(this.#field(childPath(path, name))));
     }
@@ -182,34 +186,35 @@ class Run {
   /** Checks the allOf, anyOf, oneOf and not keywords. */
   #branches(value: unknown, { allOf, anyOf, oneOf, not }: Schema, path: string): void {
     if (allOf.length + anyOf.length + oneOf.length === 0 && not === null) return;
-    const attempt = (branch: Schema) => {
-      const run = new Run(this.#base);
+    const validateBranch = (branch: Schema) => {
+      const run = new Validator(this.#base);
       run.check(value, branch, path, undefined);
       return run;
     };
-    const failing = (branches: readonly Schema[]) => branches.map(attempt).filter(({ errors }) => errors.length > 0);
-    const closest = (runs: readonly Run[]) =>
+    const failedBranches = (branches: readonly Schema[]) =>
+      branches.map(validateBranch).filter(({ errors }) => errors.length > 0);
+    const closest = (runs: readonly Validator[]) =>
       runs.reduce((best, run) => run.#visited > best.#visited ? run : best).errors;
     const must = (text: string) => this.#fail(`${quote(path)} must ${text}`);
 
-    const notAny = failing(anyOf);
-    if (anyOf.length > 0 && notAny.length === anyOf.length) {
+    const failedAnyOf = failedBranches(anyOf);
+    if (anyOf.length > 0 && failedAnyOf.length === anyOf.length) {
       must("validate at least one schema (anyOf)");
-      this.errors.push(...closest(notAny));
+      this.errors.push(...closest(failedAnyOf));
     }
-    const notOne = failing(oneOf);
-    const valid = oneOf.length - notOne.length;
+    const failedOneOf = failedBranches(oneOf);
+    const valid = oneOf.length - failedOneOf.length;
     if (oneOf.length > 0 && valid !== 1) {
       must(
         `validate one and only one schema (oneOf). Found ${valid === 0 ? "none valid" : `${valid} valid alternatives`}`,
       );
-      if (valid === 0) this.errors.push(...closest(notOne));
+      if (valid === 0) this.errors.push(...closest(failedOneOf));
     }
-    const notAll = failing(allOf);
-    if (notAll.length > 0) {
-      this.errors.push(...notAll.flatMap(({ errors }) => errors).slice(0, limits.schemaErrors));
-      must(`validate all the schemas (allOf)${notAll.length === allOf.length ? ". None validated" : ""}`);
+    const failedAllOf = failedBranches(allOf);
+    if (failedAllOf.length > 0) {
+      this.errors.push(...failedAllOf.flatMap(({ errors }) => errors).slice(0, limits.schemaErrors));
+      must(`validate all the schemas (allOf)${failedAllOf.length === allOf.length ? ". None validated" : ""}`);
     }
-    if (not !== null && attempt(not).errors.length === 0) must("not validate the schema (not)");
+    if (not !== null && validateBranch(not).errors.length === 0) must("not validate the schema (not)");
   }
 }

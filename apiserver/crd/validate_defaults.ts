@@ -9,11 +9,11 @@ import { validateValue } from "./validate.ts";
 import { embeddedErrors, resourceErrors } from "./validate_extensions.ts";
 
 /** Wraps a value from within apiVersion, kind or metadata in its enclosing resource object. */
-type Surround = (value: unknown) => object;
+type WrapValue = (value: unknown) => object;
 
 export function defaultErrors(root: Schema, path: string, rules: Rules): FieldError[] {
   // As in Kubernetes, defaults under additionalProperties are not checked.
-  function visit(schema: Schema | null, at: string, surround?: Surround): FieldError[] {
+  function visit(schema: Schema | null, at: string, surround?: WrapValue): FieldError[] {
     if (schema === null || !schema.hasDefaults) return [];
     const isResource = schema === root || schema.embedded;
     // Kubernetes does not check the type of an int-or-string default.
@@ -36,7 +36,7 @@ export function defaultErrors(root: Schema, path: string, rules: Rules): FieldEr
 function valueErrors(
   schema: Schema,
   path: string,
-  surround: Surround | undefined,
+  surround: WrapValue | undefined,
   byRules: () => FieldError[],
 ): FieldError[] {
   const value = schema.fallback;

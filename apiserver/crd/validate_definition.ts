@@ -4,7 +4,7 @@ import { hasCondition } from "../../api/conditions.ts";
 import { type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
 import type { CustomResourceDefinition as Definition, CustomResourceDefinitionNames } from "../../api/gen/types.ts";
 import { dns1123Subdomain } from "../../api/names.ts";
-import { eachItem, ifSet, oneOf, requiredAt, requiredFields } from "../../api/rules/common.ts";
+import { eachItem, ifSet, oneOf, requiredFields, validateRequired } from "../../api/rules/common.ts";
 import { immutable } from "../../api/rules/meta.ts";
 import { validateClientConfig, validateReviewVersions } from "../../api/rules/webhook_client.ts";
 import { allSchemas } from "./schema.ts";
@@ -22,7 +22,7 @@ export function validateDefinition(
 ): FieldError[] {
   const { spec } = definition;
   return [
-    ...requiredAt(spec.group, "spec.group", groupErrors),
+    ...validateRequired(spec.group, "spec.group", groupErrors),
     ...oneOf(spec.scope, "spec.scope", ["Cluster", "Namespaced"]),
     ...versionsErrors(spec.versions, old?.spec.versions ?? [], engine),
     ...requiredFields(spec.names, "spec.names", "plural", "singular", "kind", "listKind"),
@@ -98,10 +98,10 @@ function approvalErrors(definition: Definition, old: Definition | undefined): Fi
   const isProtected = /(^|\.)(k8s|kubernetes)\.io$/.test(definition.spec.group);
   if (!isProtected || state === "given" || (old !== undefined && approvalState(old) === state)) return [];
   const path = `metadata.annotations[${approval}]`;
-  const need = `protected groups must have approval annotation "${approval}"`;
-  const see = "see https://github.com/kubernetes/enhancements/pull/1111";
-  if (state === "missing") return [required(path, `${need}, ${see}`)];
-  const text = `${need} with either a URL or a reason starting with "unapproved", ${see}`;
+  const requirementText = `protected groups must have approval annotation "${approval}"`;
+  const referenceText = "see https://github.com/kubernetes/enhancements/pull/1111";
+  if (state === "missing") return [required(path, `${requirementText}, ${referenceText}`)];
+  const text = `${requirementText} with either a URL or a reason starting with "unapproved", ${referenceText}`;
   return [invalid(path, definition.metadata?.annotations?.[approval], text)];
 }
 
@@ -111,11 +111,11 @@ function preservationErrors({ spec }: Definition): FieldError[] {
     allSchemas(schema?.openAPIV3Schema ?? {}, "").some(({ props }) => props.default !== undefined)
   );
   const { strategy = "None" } = spec.conversion ?? {};
-  const instead = "set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
+  const hintText = "set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
   return [
     ...hasDefaults ? [invalid(path, true, "must be false in order to use defaults in the schema")] : [],
     ...strategy === "None" ? [] : [invalid("spec.conversion.strategy", strategy, `must be None if ${path} is true`)],
-    invalid(path, true, `cannot set to true, ${instead}`),
+    invalid(path, true, `cannot set to true, ${hintText}`),
   ];
 }
 
@@ -136,13 +136,13 @@ function conversionErrors({ spec: { conversion } }: Definition, old: Definition 
   // A placeholder caBundle is allowed until it is injected, but a valid one may not become invalid.
   const oldBundle = old?.spec.conversion?.webhook?.clientConfig?.caBundle;
   const mustBeValid = old !== undefined && hasCondition(old, "Established") && isValidBundle(oldBundle);
-  const unreadable = "unable to load root certificates: unable to parse bytes as PEM block";
+  const invalidCaText = "unable to load root certificates: unable to parse bytes as PEM block";
   return [
     ...clientConfig === undefined
       ? [required(configPath, "required when strategy is set to Webhook")]
       : validateClientConfig(clientConfig, configPath),
     ...mustBeValid && !isValidBundle(clientConfig?.caBundle)
-      ? [invalid(`${configPath}.caBundle`, clientConfig?.caBundle, unreadable)]
+      ? [invalid(`${configPath}.caBundle`, clientConfig?.caBundle, invalidCaText)]
       : [],
     ...versions.length === 0 ? [required(versionsPath)] : validateReviewVersions(versions, versionsPath),
   ];

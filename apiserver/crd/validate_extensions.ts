@@ -41,17 +41,19 @@ export function listTypeErrors(root: unknown, rootSchema: Schema): FieldError[] 
   const errors: FieldError[] = [];
   walkValue(root, rootSchema, "", (list, { listType, listKeys }, path) => {
     if (!Array.isArray(list) || listType === "atomic") return;
-    const stray = listType === "map" ? list.findIndex((item) => item !== null && !isRecord(item)) : -1;
-    if (stray >= 0) {
-      errors.push(invalid(`${path}[${stray}]`, list[stray], "must be an object for an array of list-type map"));
+    const invalidIndex = listType === "map" ? list.findIndex((item) => item !== null && !isRecord(item)) : -1;
+    if (invalidIndex >= 0) {
+      errors.push(
+        invalid(`${path}[${invalidIndex}]`, list[invalidIndex], "must be an object for an array of list-type map"),
+      );
       return;
     }
     const counts = new Map<string, number>();
     for (const [index, item] of list.entries()) {
-      const shown = sortKeys(listType === "set" ? item : pick(item ?? {}, listKeys));
-      const key = jsonText(shown);
+      const duplicateValue = sortKeys(listType === "set" ? item : pick(item ?? {}, listKeys));
+      const key = jsonText(duplicateValue);
       const before = counts.get(key) ?? 0;
-      if (before === 1) errors.push(duplicate(`${path}[${index}]`, shown));
+      if (before === 1) errors.push(duplicate(`${path}[${index}]`, duplicateValue));
       counts.set(key, before + 1);
     }
   });

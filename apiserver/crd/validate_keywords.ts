@@ -2,7 +2,7 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../api/field_errors.ts";
 import type { JSONSchemaProps, ValidationRule } from "../../api/gen/types.ts";
 import { isRecord } from "../../api/json_value.ts";
-import { eachItem, optionalOneOf, repeats } from "../../api/rules/common.ts";
+import { duplicateDetector, eachItem, optionalOneOf } from "../../api/rules/common.ts";
 import { resolveFieldPath } from "./field_path.ts";
 import { metaFields } from "./prune.ts";
 import { allSchemas, compileSchema, type Schema } from "./schema.ts";
@@ -110,7 +110,7 @@ function mapListErrors(props: Props, items: Props | undefined, path: string): Fi
   else if (keys.some((key) => !Object.hasOwn(properties, key))) {
     errors.push(invalid(keysPath, keys, "entries must all be names of item properties"));
   }
-  if (type === "object" && keys.some(repeats())) {
+  if (type === "object" && keys.some(duplicateDetector())) {
     errors.push(invalid(keysPath, keys, "must not contain duplicate entries"));
   }
   const requiredNames = new Set(items.required);

@@ -9,14 +9,14 @@ import { validateFinalizerDomain, validateMeta, validateMetaUpdate } from "../..
 import type { Strategy, Warn } from "../registry/strategy.ts";
 import { scaleFieldNames } from "./json_path.ts";
 import { checkRules } from "./rules.ts";
-import type { Compiled } from "./source.ts";
+import type { CompiledVersion } from "./source.ts";
 import { validateValue } from "./validate.ts";
 import { embeddedErrors, listTypeErrors } from "./validate_extensions.ts";
 
 type Validation = Pick<Strategy, "validateCreate" | "validateUpdate" | "validateStatusUpdate" | "warnings">;
 
 export function resourceValidation(
-  compiled: () => Compiled,
+  compiled: () => CompiledVersion,
   namespaced: boolean,
   scale: CustomResourceSubresourceScale | undefined,
 ): Validation {
@@ -72,8 +72,8 @@ export function resourceValidation(
 /** Returns only the errors that the stored object does not have, since an earlier release may have allowed them. */
 function newErrors(check: (object: KubeObject) => FieldError[], object: KubeObject, old: KubeObject): FieldError[] {
   const errors = check(object);
-  const known = new Set(errors.length === 0 ? [] : check(old).map(fieldErrorText));
-  return errors.filter((error) => !known.has(fieldErrorText(error)));
+  const oldErrors = new Set(errors.length === 0 ? [] : check(old).map(fieldErrorText));
+  return errors.filter((error) => !oldErrors.has(fieldErrorText(error)));
 }
 
 function scaleStatusErrors(object: KubeObject, scale: CustomResourceSubresourceScale | undefined): FieldError[] {

@@ -1,5 +1,5 @@
 /** A definition's CEL rules must compile, and their estimated cost must be within Kubernetes's limits. */
-import { times } from "../../api/cel/call_costs.ts";
+import { saturatingMultiply } from "../../api/cel/call_costs.ts";
 import { type FieldError, forbidden, internalError, invalid } from "../../api/field_errors.ts";
 import type { ValidationRule } from "../../api/gen/types.ts";
 import { limits } from "../limits.ts";
@@ -48,7 +48,7 @@ function* placesWithRules(place: SchemaNode): Generator<SchemaNode> {
   const { items, additional, props } = schema;
   const each = schema.type === "array" ? props.maxItems : additional === null ? 1 : props.maxProperties;
   const inner = {
-    count: count === undefined || each === undefined ? undefined : times(count, Math.max(0, each)),
+    count: count === undefined || each === undefined ? undefined : saturatingMultiply(count, Math.max(0, each)),
     uncorrelatable,
   };
   for (const [name, property] of schema.properties) {
@@ -68,15 +68,15 @@ function* placesWithRules(place: SchemaNode): Generator<SchemaNode> {
 function errorsOf(compiled: CompiledRule, path: string, place: SchemaNode, costs: Cost[]): FieldError[] {
   const { rule, problem, messageProblem } = compiled;
   const errors: FieldError[] = [];
-  function spend(name: string, cost: number): void {
+  function recordCost(name: string, cost: number): void {
     costs.push({ path: `${path}.${name}`, cost });
     if (cost <= limits.celRuleEstimate) return;
     errors.push(forbidden(`${path}.${name}`, excessText(`estimated ${name} cost`, cost / limits.celRuleEstimate)));
   }
-  spend("rule", times(compiled.cost, place.count ?? occurrencesMax(place.schema)));
+  recordCost("rule", saturatingMultiply(compiled.cost, place.count ?? occurrencesMax(place.schema)));
   if (problem !== undefined) errors.push(invalidRule(`${path}.rule`, rule, problem));
   if (messageProblem !== undefined) errors.push(invalidRule(`${path}.messageExpression`, rule, messageProblem));
-  else spend("messageExpression", compiled.messageCost);
+  else recordCost("messageExpression", compiled.messageCost);
 
   const usesOldSelf = compiled.isTransition && problem === undefined;
   if (usesOldSelf && place.uncorrelatable !== undefined) {
@@ -92,7 +92,7 @@ function errorsOf(compiled: CompiledRule, path: string, place: SchemaNode, costs
 
 /** Builds an Invalid error that prints the rule like upstream's internal Go type. */
 function invalidRule(field: string, rule: ValidationRule, problem: string): FieldError {
-  const shown = JSON.stringify({
+  const ruleText = JSON.stringify({
     Rule: rule.rule,
     Message: rule.message ?? "",
     MessageExpression: rule.messageExpression ?? "",
@@ -100,7 +100,7 @@ function invalidRule(field: string, rule: ValidationRule, problem: string): Fiel
     FieldPath: rule.fieldPath ?? "",
     OptionalOldSelf: rule.optionalOldSelf ?? null,
   }).replace(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);
-  return { reason: "FieldValueInvalid", field, message: `Invalid value: ${shown}: ${problem}` };
+  return { reason: "FieldValueInvalid", field, message: `Invalid value: ${ruleText}: ${problem}` };
 }
 
 /** Checks the total cost. If it is too high, also reports the four costliest rules at 1% of the limit or more. */

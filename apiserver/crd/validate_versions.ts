@@ -11,7 +11,7 @@ import { byteLength } from "../../api/go_text.ts";
 import { kindOf } from "../../api/codec/typed.ts";
 import { equalJson, isRecord } from "../../api/json_value.ts";
 import { dns1035Label } from "../../api/names.ts";
-import { each, eachItem, ifSet, repeats, requiredAt, requiredFields } from "../../api/rules/common.ts";
+import { duplicateDetector, each, eachItem, ifSet, requiredFields, validateRequired } from "../../api/rules/common.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
 import { resolveFieldPath } from "./field_path.ts";
 import { cannotHandle } from "./codec.ts";
@@ -37,7 +37,9 @@ export function versionsErrors(
       ...version.schema?.openAPIV3Schema === undefined ? [required(`${at}.schema.openAPIV3Schema`)] : [],
     ]),
     ...ifSet(versions[0]?.name, "spec.version", labelErrors),
-    ...versions.map(({ name }) => name).some(repeats()) ? [listError("must contain unique version names")] : [],
+    ...versions.map(({ name }) => name).some(duplicateDetector())
+      ? [listError("must contain unique version names")]
+      : [],
     ...versions.filter(({ storage }) => storage).length === 1
       ? []
       : [listError("must have exactly one version marked as storage version")],
@@ -110,8 +112,8 @@ function versionSchemaErrors(
   if (problem !== undefined) throw cannotHandle(customResourceDefinitions, problem);
   const errors = schemaErrors(schema, path, engine);
   const isComparable = errors.length > 0 && before !== undefined && decodeNestedSchemas(before) === undefined;
-  const known = new Set(isComparable ? schemaErrors(before, path, engine).map(fieldErrorText) : []);
-  return [...root, ...errors.filter((error) => !known.has(fieldErrorText(error)))];
+  const oldErrors = new Set(isComparable ? schemaErrors(before, path, engine).map(fieldErrorText) : []);
+  return [...root, ...errors.filter((error) => !oldErrors.has(fieldErrorText(error)))];
 }
 
 function deprecationProblems({ deprecated, deprecationWarning: text }: Version): string[] {
@@ -151,8 +153,8 @@ function scaleErrors(scale: CustomResourceSubresourceScale | undefined, path: st
       ? jsonPathErrors(text, at)
       : [invalid(at, text, `should be a json path under ${name}`)];
   return [
-    ...requiredAt(scale.specReplicasPath, `${path}.specReplicasPath`, under(/^\.spec\./, ".spec")),
-    ...requiredAt(scale.statusReplicasPath, `${path}.statusReplicasPath`, under(/^\.status\./, ".status")),
+    ...validateRequired(scale.specReplicasPath, `${path}.specReplicasPath`, under(/^\.spec\./, ".spec")),
+    ...validateRequired(scale.statusReplicasPath, `${path}.statusReplicasPath`, under(/^\.status\./, ".status")),
     ...ifSet(
       scale.labelSelectorPath,
       `${path}.labelSelectorPath`,
@@ -173,7 +175,7 @@ function columnErrors(column: CustomResourceColumnDefinition, path: string): Fie
     ...requiredFields(column, path, "name"),
     ...oneOf(columnTypes)(column.type, `${path}.type`),
     ...ifSet(column.format, `${path}.format`, oneOf(columnFormats)),
-    ...requiredAt(column.jsonPath, `${path}.JSONPath`, jsonPathErrors),
+    ...validateRequired(column.jsonPath, `${path}.JSONPath`, jsonPathErrors),
   ];
 }
 
@@ -199,7 +201,7 @@ function selectableErrors(
     version.selectableFields,
     path,
     ({ jsonPath }, item) =>
-      requiredAt(jsonPath, `${item}.jsonPath`, (_, at) => {
+      validateRequired(jsonPath, `${item}.jsonPath`, (_, at) => {
         const found = resolveFieldPath(jsonPath, schema, false);
         if ("problem" in found) return [invalid(at, jsonPath, `is an invalid path: ${found.problem}`)];
         const notScalar = "must point to a field of type string, boolean or integer. " +

@@ -6,7 +6,7 @@ import { plainFailure } from "../../api/status.ts";
 import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import type { WebhookCaller } from "../webhook_client.ts";
-import { askWebhook, UnreachableError } from "../webhook_client.ts";
+import { postToWebhook, UnreachableError } from "../webhook_client.ts";
 
 /** Converts custom resources of any version to `apiVersion`, preserving their order. @throws ApiError 500 */
 export type Convert = (objects: readonly KubeObject[], apiVersion: string) => Promise<KubeObject[]>;
@@ -21,7 +21,7 @@ export function webhookConversion(registry: WebhookCaller, definition: CustomRes
   const { conversion } = definition.spec;
   const { webhook } = conversion ?? {};
   if (conversion?.strategy !== "Webhook" || webhook?.clientConfig === undefined) return null;
-  const place = webhook.clientConfig;
+  const clientConfig = webhook.clientConfig;
   const version = webhook.conversionReviewVersions.find((each) => each === "v1" || each === "v1beta1");
   return async (objects, apiVersion) => {
     const converted: KubeObject[] = [];
@@ -33,14 +33,14 @@ export function webhookConversion(registry: WebhookCaller, definition: CustomRes
       const request = { uid, desiredAPIVersion: apiVersion, objects: batch };
       const body = jsonText({ kind: "ConversionReview", apiVersion: review, request });
       const what = `conversion webhook for ${gvk(batch[0] ?? {})}`;
-      const answers = await withWebhookErrors(what, async () => {
-        const answer = await askWebhook(registry, place, body, timeoutSeconds);
+      const results = await withWebhookErrors(what, async () => {
+        const answer = await postToWebhook(registry, clientConfig, body, timeoutSeconds);
         return convertedObjects(answer, review, version === "v1" ? uid : null);
       });
-      if (answers.length !== batch.length) {
-        throw plainFailure(`${what} returned ${answers.length} objects, expected ${batch.length}`);
+      if (results.length !== batch.length) {
+        throw plainFailure(`${what} returned ${results.length} objects, expected ${batch.length}`);
       }
-      for (const [index, original] of batch.entries()) converted.push(accept(original, answers[index], apiVersion));
+      for (const [index, original] of batch.entries()) converted.push(accept(original, results[index], apiVersion));
     }
     return converted;
   };
@@ -63,9 +63,9 @@ function gvk(object: KubeObject): string {
 /** @param uid the expected response UID, or null for v1beta1, whose responses are not checked for it */
 function convertedObjects(answer: unknown, apiVersion: string, uid: string | null): readonly unknown[] {
   const receivedType = `${text(dig(answer, "apiVersion"))}, Kind=${text(dig(answer, "kind"))}`;
-  const wanted = `${apiVersion}, Kind=ConversionReview`;
-  if (uid !== null && receivedType !== wanted) {
-    throw new UnreachableError(`expected webhook response of ${wanted}, got ${receivedType}`);
+  const expectedType = `${apiVersion}, Kind=ConversionReview`;
+  if (uid !== null && receivedType !== expectedType) {
+    throw new UnreachableError(`expected webhook response of ${expectedType}, got ${receivedType}`);
   }
   const response = dig(answer, "response");
   if (!isRecord(response)) throw new UnreachableError("no response provided");

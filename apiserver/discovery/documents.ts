@@ -10,7 +10,7 @@ import { type GroupVersion, groupVersions, subresourceOf, verbsOf } from "./reso
 import { compareVersions } from "./versions.ts";
 
 /** The resources that this server serves, in discovery order, and the versions that other servers serve. */
-export interface Served {
+export interface ServedApis {
   readonly resources: readonly ResourceInfo[];
   readonly remotes: readonly RemoteVersion[];
   /** Returns whether the group version comes from CRDs. */
@@ -20,7 +20,7 @@ export interface Served {
 }
 
 /** Builds the response to GET /api. @param address the `host:port` that clients should use */
-export function apiVersions({ resources }: Served, address: string): Json {
+export function apiVersions({ resources }: ServedApis, address: string): Json {
   return {
     kind: "APIVersions",
     versions: groupVersions(resources).filter((it) => it.group === "").map((it) => it.version),
@@ -29,13 +29,13 @@ export function apiVersions({ resources }: Served, address: string): Json {
 }
 
 /** Builds the response to GET /apis. */
-export function apiGroupList(served: Served): Json {
+export function apiGroupList(served: ServedApis): Json {
   const groups = groupsOf(served).filter(({ name }) => name !== "").map(groupOf);
   return { kind: "APIGroupList", apiVersion: "v1", groups };
 }
 
 /** Builds the response to GET /apis/GROUP, or returns null if the group does not exist. */
-export function apiGroup(served: Served, group: string): Json | null {
+export function apiGroup(served: ServedApis, group: string): Json | null {
   const found = groupsOf(served).find(({ name }) => name === group && name !== "");
   return found === undefined ? null : { kind: "APIGroup", apiVersion: "v1", ...groupOf(found) };
 }
@@ -55,7 +55,7 @@ interface Group {
 }
 
 /** Returns the groups, sorted by the highest group priority among their versions and then by name. */
-function groupsOf(served: Served): Group[] {
+function groupsOf(served: ServedApis): Group[] {
   const groups = new Map<string, Version[]>();
   const add = (group: string, version: Version) => {
     groups.getOrInsert(group, []).push(version);
@@ -84,7 +84,7 @@ function groupOf({ name, versions }: Group): Json {
 }
 
 /** Builds the response to GET /api/v1 or /apis/GROUP/VERSION, or returns null if it is not served. */
-export function apiResourceList(served: Served, group: string, version: string): Json | null {
+export function apiResourceList(served: ServedApis, group: string, version: string): Json | null {
   const found = groupVersions(served.resources).find((it) => it.group === group && it.version === version);
   if (found === undefined) return null;
   return {
@@ -107,7 +107,7 @@ export function apiResourceList(served: Served, group: string, version: string):
 }
 
 /** Returns a hash of the storage version, which storage migrators use to detect a change. */
-function storageVersionHash(served: Served, info: ResourceInfo): string {
+function storageVersionHash(served: ServedApis, info: ResourceInfo): string {
   const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ??
     kinds.find((it) => it.info === info)?.storedAs?.kind.info ?? info;
   return Uint8Array.fromHex(digestOf(`${group}/${version}/${kind}`).slice(0, 16)).toBase64();
@@ -115,12 +115,12 @@ function storageVersionHash(served: Served, info: ResourceInfo): string {
 
 function subresourceEntry(info: ResourceInfo, name: string): Json {
   const sub = subresourceOf(info, name);
-  const foreign = sub.group !== info.group || sub.version !== info.version;
+  const isOtherGroupVersion = sub.group !== info.group || sub.version !== info.version;
   return {
     name: `${info.resource}/${name}`,
     singularName: "",
     namespaced: info.namespaced,
-    ...(foreign ? { group: sub.group, version: sub.version } : {}),
+    ...(isOtherGroupVersion ? { group: sub.group, version: sub.version } : {}),
     kind: sub.kind,
     verbs: sub.verbs,
   };
@@ -137,7 +137,7 @@ function shortAndCategories(info: ResourceInfo): Json {
  * Builds the aggregated discovery document (KEP-3352) for /api (if `core`) or /apis.
  * @param version the version of apidiscovery.k8s.io
  */
-export function aggregated(served: Served, core: boolean, version: "v2" | "v2beta1"): Json {
+export function aggregated(served: ServedApis, core: boolean, version: "v2" | "v2beta1"): Json {
   return {
     kind: "APIGroupDiscoveryList",
     apiVersion: `apidiscovery.k8s.io/${version}`,

@@ -38,7 +38,7 @@ export class OpenApiDocuments {
   readonly #version: string;
   readonly #v3 = new Map<string, CachedDocument>();
   readonly #catalog: Catalog;
-  readonly #idle: IdleCache;
+  readonly #idleCache: IdleCache;
   #v2: Lazy<Document>;
   #generation = 0;
 
@@ -47,7 +47,7 @@ export class OpenApiDocuments {
   constructor(version: string, catalog: Catalog, idle: IdleCache, declarationOf?: DeclarationOf) {
     this.#version = version;
     this.#catalog = catalog;
-    this.#idle = idle;
+    this.#idleCache = idle;
     this.#declarationOf = declarationOf;
     this.#v2 = idle.lazily(() => this.#makeV2());
   }
@@ -81,8 +81,8 @@ export class OpenApiDocuments {
 
   #documentOf(it: GroupVersion): Document {
     const name = pathName(it);
-    const known = this.#v3.get(name);
-    if (known !== undefined) return known.document;
+    const cachedDocument = this.#v3.get(name);
+    if (cachedDocument !== undefined) return cachedDocument.document;
     const head = {
       openapi: "3.0.0",
       info: { title: "Kubernetes", version: this.#version },
@@ -94,8 +94,8 @@ export class OpenApiDocuments {
       write(schemasOf([it], "v3", this.#catalog, (dynamic) => ({ hash: dynamic.openApiHash() }))),
     );
     const schemas = schemasOf([it], "v3", this.#catalog);
-    const bytes = this.#idle.lazily(() => write(described(schemas, this.#declarationOf)));
-    const protobuf = this.#idle.lazily(() => encodeOpenApi(parse(bytes.get()), "v3"));
+    const bytes = this.#idleCache.lazily(() => write(withDescriptions(schemas, this.#declarationOf)));
+    const protobuf = this.#idleCache.lazily(() => encodeOpenApi(parse(bytes.get()), "v3"));
     const document = { hash, bytes: bytes.get, protobuf: protobuf.get };
     this.#v3.set(name, { document, made: [bytes, protobuf] });
     return document;
@@ -160,7 +160,7 @@ function writeDocument(head: Json, path: readonly string[], schemas: Schemas): B
   return concatBytes(parts);
 }
 
-function described(schemas: Schemas, declarationOf: DeclarationOf | undefined): Schemas {
+function withDescriptions(schemas: Schemas, declarationOf: DeclarationOf | undefined): Schemas {
   if (declarationOf === undefined) return schemas;
   return new Map([...schemas].map(([type, make]) => [type, () => describeSchema(type, make(), declarationOf)]));
 }

@@ -23,8 +23,8 @@ const patchTypes = [
 const dryRun = ["dryRun", "string"] as const;
 const fieldManager = ["fieldManager", "string"] as const;
 const fieldValidation = ["fieldValidation", "string"] as const;
-const writes = [dryRun, fieldManager, fieldValidation] as const;
-const lists = [
+const writeParameters = [dryRun, fieldManager, fieldValidation] as const;
+const listParameters = [
   ["allowWatchBookmarks", "boolean"],
   ["continue", "string"],
   ["fieldSelector", "string"],
@@ -36,7 +36,7 @@ const lists = [
   ["timeoutSeconds", "integer"],
   ["watch", "boolean"],
 ] as const;
-const deletes = [dryRun, ["gracePeriodSeconds", "integer"], ["propagationPolicy", "string"]] as const;
+const deleteParameters = [dryRun, ["gracePeriodSeconds", "integer"], ["propagationPolicy", "string"]] as const;
 
 type Parameters = readonly (readonly [name: string, type: string])[];
 
@@ -59,21 +59,23 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
   const placeholders = info.namespaced ? ["namespace"] : [];
   const make = (action: string, on: Target, options: Partial<OperationOptions> = {}) =>
     operation(action, on, { dialect, ...options });
-  const post = make("post", target, { parameters: writes, body: target.type });
+  const post = make("post", target, { parameters: writeParameters, body: target.type });
   if (isCreateOnly(info)) return { [collection]: pathItem(dialect, placeholders, { post }) };
   if (info === componentStatuses) {
     return {
-      [collection]: pathItem(dialect, [], { get: make("list", target, { parameters: lists, answer: list.type }) }),
+      [collection]: pathItem(dialect, [], {
+        get: make("list", target, { parameters: listParameters, answer: list.type }),
+      }),
       [`${collection}/{name}`]: pathItem(dialect, ["name"], { get: make("get", target) }),
     };
   }
   const paths: Record<string, Json> = {
     [collection]: pathItem(dialect, placeholders, {
-      get: make("list", target, { parameters: lists, answer: list.type }),
+      get: make("list", target, { parameters: listParameters, answer: list.type }),
       post,
       ...(info.resource === "namespaces" ? {} : {
         delete: make("deletecollection", target, {
-          parameters: [...lists, ...deletes],
+          parameters: [...listParameters, ...deleteParameters],
           body: deleteOptions,
           answer: status,
         }),
@@ -81,22 +83,28 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
     }),
     [`${collection}/{name}`]: pathItem(dialect, [...placeholders, "name"], {
       get: make("get", target),
-      put: make("put", target, { parameters: writes, body: target.type }),
-      patch: make("patch", target, { parameters: [...writes, ["force", "boolean"]], patch: true }),
-      delete: make("delete", target, { parameters: deletes, body: deleteOptions, answer: status }),
+      put: make("put", target, { parameters: writeParameters, body: target.type }),
+      patch: make("patch", target, { parameters: [...writeParameters, ["force", "boolean"]], patch: true }),
+      delete: make("delete", target, { parameters: deleteParameters, body: deleteOptions, answer: status }),
     }),
   };
   if (info.namespaced) {
-    const all = { get: make("list", target, { parameters: lists, answer: list.type }) };
+    const all = { get: make("list", target, { parameters: listParameters, answer: list.type }) };
     paths[pathOf(info)] = pathItem(dialect, [], all);
   }
   for (const name of info.subresources) {
     const sub = subresourceOf(info, name);
     const operations: Json = {};
     if (sub.verbs.includes("get")) operations["get"] = make("get", sub);
-    if (sub.verbs.includes("create")) operations["post"] = make("post", sub, { parameters: writes, body: sub.type });
-    if (sub.verbs.includes("update")) operations["put"] = make("put", sub, { parameters: writes, body: sub.type });
-    if (sub.verbs.includes("patch")) operations["patch"] = make("patch", sub, { parameters: writes, patch: true });
+    if (sub.verbs.includes("create")) {
+      operations["post"] = make("post", sub, { parameters: writeParameters, body: sub.type });
+    }
+    if (sub.verbs.includes("update")) {
+      operations["put"] = make("put", sub, { parameters: writeParameters, body: sub.type });
+    }
+    if (sub.verbs.includes("patch")) {
+      operations["patch"] = make("patch", sub, { parameters: writeParameters, patch: true });
+    }
     paths[`${collection}/{name}/${name}`] = pathItem(dialect, [...placeholders, "name"], operations);
   }
   return paths;
@@ -120,7 +128,7 @@ function patchTypesOf(type: string): readonly string[] {
 
 function operation(action: string, on: Target, options: Pick<OperationOptions, "dialect"> & Partial<OperationOptions>) {
   const { dialect } = options;
-  const answer = options.answer ?? on.type;
+  const responseType = options.answer ?? on.type;
   const parameters: Json[] = (options.parameters ?? []).map(([name, type]) => query(name, type, dialect));
   const body = options.patch === true ? "io.k8s.apimachinery.pkg.apis.meta.v1.Patch" : options.body;
   const json: Json = {
@@ -133,7 +141,7 @@ function operation(action: string, on: Target, options: Pick<OperationOptions, "
     if (body !== undefined) {
       json["requestBody"] = { content: contents(options.patch ? patchTypesOf(on.type) : ["*/*"], body) };
     }
-    json["responses"] = { "200": { description: "OK", content: contents(["application/json"], answer) } };
+    json["responses"] = { "200": { description: "OK", content: contents(["application/json"], responseType) } };
   } else {
     if (body !== undefined) {
       const schema = { $ref: `#/definitions/${body}` };
@@ -141,7 +149,7 @@ function operation(action: string, on: Target, options: Pick<OperationOptions, "
     }
     json["consumes"] = mediaTypes;
     json["produces"] = ["application/json", "application/yaml"];
-    json["responses"] = { "200": { description: "OK", schema: { $ref: `#/definitions/${answer}` } } };
+    json["responses"] = { "200": { description: "OK", schema: { $ref: `#/definitions/${responseType}` } } };
   }
   return json;
 }

@@ -70,14 +70,14 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
 /** Returns the sorted names of `roots` and of all types that they transitively reference. */
 export function typeClosure(roots: readonly string[]): string[] {
   const found = new Set<string>();
-  const open = [...roots];
-  for (let type = open.pop(); type !== undefined; type = open.pop()) {
+  const pendingTypes = [...roots];
+  for (let type = pendingTypes.pop(); type !== undefined; type = pendingTypes.pop()) {
     if (found.has(type) || findSchema(type) === undefined) continue;
     found.add(type);
     for (const field of schemaOf(type).fields.values()) {
       let inner = field.type;
       while (inner.kind === "list" || inner.kind === "map") inner = inner.of;
-      if (inner.kind === "ref") open.push(inner.type);
+      if (inner.kind === "ref") pendingTypes.push(inner.type);
     }
   }
   return [...found].sort();

@@ -41,7 +41,7 @@ export function encryptStore(
 ): EncryptingStore {
   const transformers = new Map(rules.map((rule) => [rule, transformerOf(rule.providers, deps)]));
   const find = keyRules(rules, deps.kinds);
-  const stale = new Set<string>();
+  const staleKeys = new Set<string>();
 
   function transformer(key: Uint8Array): Transformer | undefined {
     const rule = find(fromUtf8(key));
@@ -49,15 +49,15 @@ export function encryptStore(
   }
 
   /** Decrypts a value. On failure, throws if `strict`, and otherwise logs the error and returns null. */
-  function open(kv: KeyValue, strict: boolean): KeyValue | null {
-    const by = kv.value.length === 0 ? undefined : transformer(kv.key);
-    if (by === undefined) return kv;
+  function decrypt(kv: KeyValue, strict: boolean): KeyValue | null {
+    const keyTransformer = kv.value.length === 0 ? undefined : transformer(kv.key);
+    if (keyTransformer === undefined) return kv;
     const key = fromUtf8(kv.key);
     try {
-      const opened = by.open(kv.value, kv.key);
-      if (opened.stale) stale.add(key);
-      else stale.delete(key);
-      return { ...kv, value: opened.plain };
+      const decrypted = keyTransformer.open(kv.value, kv.key);
+      if (decrypted.stale) staleKeys.add(key);
+      else staleKeys.delete(key);
+      return { ...kv, value: decrypted.plain };
     } catch (error) {
       const why = errorMessage(error);
       if (strict) throw internal(`unable to transform key ${JSON.stringify(key)}: ${why}`);
@@ -66,64 +66,64 @@ export function encryptStore(
     }
   }
 
-  function openRange(request: RangeRequest, response: RangeResponse): RangeResponse {
+  function decryptRange(request: RangeRequest, response: RangeResponse): RangeResponse {
     if (request.keysOnly === true || response.kvs.length === 0) return response;
     // Keep an undecryptable entry with an empty value, because pagination continues from the last key.
     const strict = request.rangeEnd === undefined;
-    return { ...response, kvs: response.kvs.map((kv) => open(kv, strict) ?? { ...kv, value: emptyBytes }) };
+    return { ...response, kvs: response.kvs.map((kv) => decrypt(kv, strict) ?? { ...kv, value: emptyBytes }) };
   }
 
-  function sealed(operation: Operation): Operation {
-    if (operation.kind === "txn") return { kind: "txn", request: sealTxn(operation.request) };
+  function encryptOperation(operation: Operation): Operation {
+    if (operation.kind === "txn") return { kind: "txn", request: encryptTxn(operation.request) };
     if (operation.kind !== "put" || operation.ignoreValue === true) return operation;
     const by = transformer(operation.key);
     return by === undefined ? operation : { ...operation, value: by.seal(operation.value, operation.key) };
   }
 
-  function sealTxn({ compare, success, failure }: TxnRequest): TxnRequest {
-    return { compare, success: success.map(sealed), failure: failure.map(sealed) };
+  function encryptTxn({ compare, success, failure }: TxnRequest): TxnRequest {
+    return { compare, success: success.map(encryptOperation), failure: failure.map(encryptOperation) };
   }
 
-  function openTxn(request: TxnRequest, response: TxnResponse): TxnResponse {
-    const ran = response.succeeded ? request.success : request.failure;
-    const responses = response.responses.map((it, at) => openAnswer(ran[at], it));
+  function decryptTxn(request: TxnRequest, response: TxnResponse): TxnResponse {
+    const executedOps = response.succeeded ? request.success : request.failure;
+    const responses = response.responses.map((it, at) => decryptResponse(executedOps[at], it));
     return { ...response, responses };
   }
 
-  function openAnswer(operation: Operation | undefined, answer: OperationResponse): OperationResponse {
+  function decryptResponse(operation: Operation | undefined, answer: OperationResponse): OperationResponse {
     switch (answer.kind) {
       case "range":
         if (operation?.kind !== "range") return answer;
-        return { kind: "range", response: openRange(operation.request, answer.response) };
+        return { kind: "range", response: decryptRange(operation.request, answer.response) };
       case "put": {
-        const prevKv = answer.prevKv === undefined ? null : open(answer.prevKv, false);
+        const prevKv = answer.prevKv === undefined ? null : decrypt(answer.prevKv, false);
         return { kind: "put", ...(prevKv === null ? {} : { prevKv }) };
       }
       case "delete":
-        return { ...answer, prevKvs: answer.prevKvs.flatMap((kv) => open(kv, false) ?? []) };
+        return { ...answer, prevKvs: answer.prevKvs.flatMap((kv) => decrypt(kv, false) ?? []) };
       case "txn":
         if (operation?.kind !== "txn") return answer;
-        return { kind: "txn", response: openTxn(operation.request, answer.response) };
+        return { kind: "txn", response: decryptTxn(operation.request, answer.response) };
     }
   }
 
-  function openEvent(event: StoreEvent): StoreEvent {
-    if (event.type === "delete") stale.delete(fromUtf8(event.kv.key));
+  function decryptEvent(event: StoreEvent): StoreEvent {
+    if (event.type === "delete") staleKeys.delete(fromUtf8(event.kv.key));
     // Decrypt the previous value first, so that the current one determines whether the key is stale.
-    const prevKv = event.prevKv === undefined ? null : open(event.prevKv, false);
+    const prevKv = event.prevKv === undefined ? null : decrypt(event.prevKv, false);
     const before = prevKv === null ? {} : { prevKv };
-    const kv = event.type === "delete" ? event.kv : open(event.kv, false);
+    const kv = event.type === "delete" ? event.kv : decrypt(event.kv, false);
     return { type: event.type, kv: kv ?? { ...event.kv, value: emptyBytes }, ...before };
   }
 
   return {
-    isStale: (key) => stale.has(fromUtf8(key)),
-    range: async (request) => openRange(request, await store.range(request)),
-    txn: async (request, trace) => openTxn(request, await store.txn(sealTxn(request), trace)),
+    isStale: (key) => staleKeys.has(fromUtf8(key)),
+    range: async (request) => decryptRange(request, await store.range(request)),
+    txn: async (request, trace) => decryptTxn(request, await store.txn(encryptTxn(request), trace)),
     watch: (request: WatchRequest, sink: WatchSink): Watch =>
       store.watch(request, {
         onCreated: (revision) => sink.onCreated?.(revision),
-        onEvents: (events, revision) => sink.onEvents(events.map(openEvent), revision),
+        onEvents: (events, revision) => sink.onEvents(events.map(decryptEvent), revision),
         onProgress: (revision) => sink.onProgress?.(revision),
         onClose: (error) => sink.onClose(error),
         congested: () => sink.congested?.() ?? false,
@@ -152,19 +152,19 @@ function keyRules(
     prefix,
     rule: ruleFor(rules, info.group, info.resource),
   }));
-  const known = new Map<string, EncryptionRule | undefined>();
+  const ruleCache = new Map<string, EncryptionRule | undefined>();
   return (key) => {
     // Keys look like `/registry/secrets/...`, `/registry/services/specs/...` or `/registry/GROUP/RESOURCE/...`.
     const [, , second = "", third = ""] = key.split("/", 4);
-    const single = known.get(second);
-    if (single !== undefined || known.has(second)) return single;
+    const single = ruleCache.get(second);
+    if (single !== undefined || ruleCache.has(second)) return single;
     const both = `${second}/${third}`;
-    if (known.has(both)) return known.get(both);
+    if (ruleCache.has(both)) return ruleCache.get(both);
     const found = builtin.find(({ prefix }) => key.startsWith(prefix));
     const isSingle = found !== undefined && found.prefix === `/registry/${second}/`;
     // A custom resource's group contains a dot. Any other key is internal and is not encrypted.
     const rule = found !== undefined ? found.rule : second.includes(".") ? ruleFor(rules, second, third) : undefined;
-    known.set(isSingle ? second : both, rule);
+    ruleCache.set(isSingle ? second : both, rule);
     return rule;
   };
 }

@@ -36,10 +36,10 @@ export function transformerOf(
     open(stored, key) {
       for (const cipher of all) {
         // The identity provider has no prefix, and matches only unencrypted values.
-        const fits = cipher.prefix.length === 0
+        const matchesPrefix = cipher.prefix.length === 0
           ? !startsWith(stored, encryptedPrefix)
           : startsWith(stored, cipher.prefix);
-        if (!fits) continue;
+        if (!matchesPrefix) continue;
         return { plain: cipher.open(stored.subarray(cipher.prefix.length), key), stale: cipher !== writer };
       }
       throw new Error("no matching prefix found");
@@ -68,8 +68,8 @@ function cipherOf(
 }
 
 function operations(kind: KeyKind, key: Uint8Array, ciphers: Ciphers) {
-  type Run = (nonce: Uint8Array, text: Uint8Array, path: Uint8Array) => Uint8Array;
-  const byKind: Readonly<Record<KeyKind, { readonly seal: Run; readonly open: Run }>> = {
+  type CipherFunction = (nonce: Uint8Array, text: Uint8Array, path: Uint8Array) => Uint8Array;
+  const byKind: Readonly<Record<KeyKind, { readonly seal: CipherFunction; readonly open: CipherFunction }>> = {
     aesgcm: {
       seal: (nonce, plain, path) => ciphers.sealGcm(key, nonce, plain, path),
       open: (nonce, sealed, path) => ciphers.openGcm(key, nonce, sealed, path),

@@ -11,7 +11,7 @@ export interface Flow {
 }
 
 /** Sorts FlowSchemas in matching order: by precedence, then by name. */
-export function inOrder(flows: readonly Flow[]): Flow[] {
+export function sortByPrecedence(flows: readonly Flow[]): Flow[] {
   const precedence = ({ spec }: Flow) => spec.matchingPrecedence ?? 1000;
   return [...flows].sort((a, b) => precedence(a) - precedence(b) || (a.name < b.name ? -1 : 1));
 }
@@ -48,9 +48,9 @@ function matchesSubject({ kind, user: named, group, serviceAccount }: Flowcontro
       return group?.name === "*" || user.groups.includes(group?.name ?? "");
     case "ServiceAccount": {
       if (serviceAccount === undefined || !user.name.startsWith(accountPrefix)) return false;
-      const own = `${accountPrefix}${serviceAccount.namespace}:`;
-      return user.name.startsWith(own) &&
-        (serviceAccount.name === "*" || user.name.length === own.length + serviceAccount.name.length &&
+      const namespacePrefix = `${accountPrefix}${serviceAccount.namespace}:`;
+      return user.name.startsWith(namespacePrefix) &&
+        (serviceAccount.name === "*" || user.name.length === namespacePrefix.length + serviceAccount.name.length &&
             user.name.endsWith(serviceAccount.name));
     }
     default:

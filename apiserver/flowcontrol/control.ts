@@ -7,9 +7,9 @@ import { limits } from "../limits.ts";
 import type { RequestInfo } from "../request_info.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
-import { distinguisher, type Flow, inOrder, isHealthCheck, matchesRequest, rulesForUser } from "./classify.ts";
+import { distinguisher, type Flow, isHealthCheck, matchesRequest, rulesForUser, sortByPrecedence } from "./classify.ts";
 import { defaultLevels, defaultSchemas } from "./defaults.ts";
-import { FairQueue, flowHash, type QueueShape } from "./fair_queue.ts";
+import { FairQueue, flowHash, type QueueConfig } from "./fair_queue.ts";
 
 /** The reason that a request was rejected. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out";
@@ -56,8 +56,8 @@ export class FlowControl {
   readonly #schemas: ResourceCache;
   readonly #levels: ResourceCache;
   readonly #timers: Timers;
-  readonly #total: number;
-  #seen = { schemas: -2, levels: -2, sizes: -1 };
+  readonly #totalSeats: number;
+  #seenVersions = { schemas: -2, levels: -2, sizes: -1 };
   #flows: readonly Assignment[] = [];
   #flowsByName: ReadonlyMap<string, Assignment> = new Map();
   readonly #users = new Map<
@@ -66,7 +66,7 @@ export class FlowControl {
   >();
   readonly #byName = new Map<string, Level>();
   /** The non-exempt levels, in a fixed order. */
-  #limited: readonly Level[] = [];
+  #limitedLevels: readonly Level[] = [];
   #executing = 0;
 
   /** @param total the server's total number of seats */
@@ -81,7 +81,7 @@ export class FlowControl {
     this.#schemas = schemas;
     this.#levels = levels;
     this.#timers = timers;
-    this.#total = total;
+    this.#totalSeats = total;
   }
 
   get levels(): Iterable<Level> {
@@ -113,7 +113,7 @@ export class FlowControl {
       return true;
     }
     if ((level.queue?.waiting ?? 0) > 0 || !this.#hasSeat(level)) return false;
-    this.#seat(level);
+    this.#takeSeat(level);
     return true;
   }
 
@@ -123,7 +123,7 @@ export class FlowControl {
     if (queue === null) return reject(level, "concurrency-limit");
     const seated = Promise.withResolvers<boolean>();
     const request = queue.add(flowHash(flow.name, distinguisher(flow, user, info)), () => {
-      this.#seat(level);
+      this.#takeSeat(level);
       seated.resolve(true);
     });
     if (request === null) return reject(level, "queue-full");
@@ -142,14 +142,14 @@ export class FlowControl {
     if (level.seats === null) return;
     this.#executing--;
     if (this.#dispatchNext(level)) return;
-    for (const other of this.#limited) if (other !== level && this.#dispatchNext(other)) return;
+    for (const other of this.#limitedLevels) if (other !== level && this.#dispatchNext(other)) return;
   }
 
   /** Returns the FlowSchemas that can match the user. Cached, since a few users make most requests. */
   #candidatesFor(user: User): readonly Candidate[] {
     const { name, groups } = user;
-    const known = this.#users.get(name);
-    if (known !== undefined && sameList(known.groups, groups)) return known.candidates;
+    const cachedUser = this.#users.get(name);
+    if (cachedUser !== undefined && sameList(cachedUser.groups, groups)) return cachedUser.candidates;
     const candidates = this.#flows.flatMap((assignment) => {
       const rules = rulesForUser(assignment.flow, user);
       return rules.length === 0 ? [] : [{ assignment, rules }];
@@ -163,7 +163,7 @@ export class FlowControl {
     return level.queue !== null && level.queue.waiting > 0 && this.#hasSeat(level) && level.queue.next();
   }
 
-  #seat(level: Level): void {
+  #takeSeat(level: Level): void {
     level.executing++;
     level.dispatched++;
     if (level.seats !== null) this.#executing++;
@@ -173,22 +173,22 @@ export class FlowControl {
     if (level.executing < (level.seats ?? Infinity)) return true;
     // To borrow a seat, leave free the unused seats that other levels do not lend.
     let reserved = 0;
-    for (const other of this.#limited) {
+    for (const other of this.#limitedLevels) {
       if (other !== level) reserved += Math.max(0, other.kept - other.executing);
     }
-    return this.#executing + reserved < this.#total;
+    return this.#executing + reserved < this.#totalSeats;
   }
 
   #refresh(): void {
-    const seen = this.#seen;
+    const seen = this.#seenVersions;
     const [schemas, levels] = [this.#schemas, this.#levels];
     const sizes = schemas.size + levels.size;
     if (seen.schemas === schemas.changedAt && seen.levels === levels.changedAt && seen.sizes === sizes) return;
-    this.#seen = { schemas: schemas.changedAt, levels: levels.changedAt, sizes };
+    this.#seenVersions = { schemas: schemas.changedAt, levels: levels.changedAt, sizes };
     this.#users.clear();
     this.#setLevels(storedWithDefaults(defaultLevels, levels));
     // Ignore a FlowSchema whose priority level does not exist (upstream's Dangling condition).
-    this.#flows = inOrder(storedWithDefaults(defaultSchemas, schemas)).flatMap((flow) => {
+    this.#flows = sortByPrecedence(storedWithDefaults(defaultSchemas, schemas)).flatMap((flow) => {
       const level = this.#byName.get(flow.spec.priorityLevelConfiguration?.name ?? "");
       return level === undefined ? [] : [{ flow, level }];
     });
@@ -205,13 +205,13 @@ export class FlowControl {
       const { name, uid, spec } = configured;
       const level = this.#byName.getOrInsertComputed(name, () => newLevel(name));
       level.uid = uid;
-      const seats = Math.ceil(this.#total * sharesOf(configured) / Math.max(1, sum));
+      const seats = Math.ceil(this.#totalSeats * sharesOf(configured) / Math.max(1, sum));
       level.seats = spec.type === "Exempt" ? null : seats;
-      const lent = clamp(spec.limited?.lendablePercent ?? 0, 0, 100);
-      level.kept = level.seats === null ? 0 : seats - Math.round(seats * lent / 100);
+      const lendablePercent = clamp(spec.limited?.lendablePercent ?? 0, 0, 100);
+      level.kept = level.seats === null ? 0 : seats - Math.round(seats * lendablePercent / 100);
       setQueue(level, spec);
     }
-    this.#limited = [...this.#byName.values()].filter(({ seats }) => seats !== null);
+    this.#limitedLevels = [...this.#byName.values()].filter(({ seats }) => seats !== null);
   }
 }
 
@@ -232,17 +232,17 @@ function newLevel(name: string): Level {
 /** Replaces the level's queue if its queuing configuration changed. */
 function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): void {
   const queuing = limited?.limitResponse?.type === "Queue" ? limited.limitResponse.queuing : undefined;
-  const shape: QueueShape | null = queuing === undefined ? null : {
+  const queueConfig: QueueConfig | null = queuing === undefined ? null : {
     queues: clamp(queuing.queues ?? 64, 1, limits.flowQueues),
     handSize: clamp(queuing.handSize ?? 8, 1, limits.flowHandSize),
     lengthLimit: queuing.queueLengthLimit ?? 50,
   };
-  const text = JSON.stringify(shape);
+  const text = JSON.stringify(queueConfig);
   if (text === level.shape) return;
   // Dispatch everything in the old queue. This is safe because queues are bounded and changes are rare.
   while (level.queue?.next() === true);
   level.shape = text;
-  level.queue = shape === null ? null : new FairQueue(shape);
+  level.queue = queueConfig === null ? null : new FairQueue(queueConfig);
 }
 
 function clamp(value: number, min: number, max: number): number {
@@ -268,10 +268,14 @@ function storedWithDefaults<Spec extends FlowSchemaSpec | PriorityLevelConfigura
   const stored = cache.list("").map((cached): Configured<Spec> => {
     const object = parseCached(cached) as KubeObject & { spec?: Spec };
     // Earlier releases allowed edits to mandatory objects. Ignore all but the exempt level's shares.
-    const fixed = defaults.find(({ name, mandatory }) => mandatory && name === cached.name)?.spec;
+    const mandatoryDefault = defaults.find(({ name, mandatory }) => mandatory && name === cached.name)?.spec;
     const spec = object.spec ?? {} as Spec;
     const shares = "exempt" in spec ? { exempt: spec.exempt } : {};
-    return { name: cached.name, uid: object.metadata?.uid ?? "", spec: fixed ? { ...fixed, ...shares } : spec };
+    return {
+      name: cached.name,
+      uid: object.metadata?.uid ?? "",
+      spec: mandatoryDefault ? { ...mandatoryDefault, ...shares } : spec,
+    };
   });
   const names = new Set(stored.map(({ name }) => name));
   const missing = defaults.filter(({ name, mandatory }) => !names.has(name) && (mandatory || stored.length === 0));

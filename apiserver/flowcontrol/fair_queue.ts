@@ -1,6 +1,6 @@
 import { Deque } from "../../base/deque.ts";
 
-export interface QueueShape {
+export interface QueueConfig {
   readonly queues: number;
   /** The number of queues assigned to each flow. A request joins the shortest of them. */
   readonly handSize: number;
@@ -8,7 +8,7 @@ export interface QueueShape {
   readonly lengthLimit: number;
 }
 
-export interface Waiting {
+export interface QueuedRequest {
   /** Called once, when the request has a seat. */
   readonly start: () => void;
   /** False once the request has been dispatched or canceled. */
@@ -19,7 +19,7 @@ export interface Waiting {
 }
 
 interface Queue {
-  readonly requests: Deque<Waiting>;
+  readonly requests: Deque<QueuedRequest>;
   /** The number of entries in `requests`. */
   length: number;
   /** The virtual finish time of the most recently added request. */
@@ -34,47 +34,47 @@ interface Queue {
  */
 export class FairQueue {
   readonly #queues: Queue[];
-  readonly #shape: QueueShape;
-  #virtual = 0;
-  #waiting = 0;
+  readonly #config: QueueConfig;
+  #virtualTime = 0;
+  #waitingCount = 0;
 
-  constructor(shape: QueueShape) {
-    this.#shape = shape;
+  constructor(shape: QueueConfig) {
+    this.#config = shape;
     this.#queues = Array.from(
       { length: shape.queues },
-      () => ({ requests: new Deque<Waiting>(), length: 0, finish: 0 }),
+      () => ({ requests: new Deque<QueuedRequest>(), length: 0, finish: 0 }),
     );
   }
 
   get waiting(): number {
-    return this.#waiting;
+    return this.#waitingCount;
   }
 
   /** Enqueues a request, or returns null if the flow's queues are full. `flow` is a 32-bit flow hash. */
-  add(flow: number, start: () => void): Waiting | null {
-    const queue = this.#shortest(flow);
-    if (queue.length >= this.#shape.lengthLimit) return null;
-    const tag = Math.max(this.#virtual, queue.finish);
+  add(flow: number, start: () => void): QueuedRequest | null {
+    const queue = this.#shortestQueue(flow);
+    if (queue.length >= this.#config.lengthLimit) return null;
+    const tag = Math.max(this.#virtualTime, queue.finish);
     queue.finish = tag + 1;
     const request = { start, waiting: true, tag, queue };
     queue.requests.push(request);
     queue.length++;
-    this.#waiting++;
+    this.#waitingCount++;
     return request;
   }
 
   /** Cancels a queued request. */
-  giveUp(request: Waiting): void {
+  giveUp(request: QueuedRequest): void {
     if (!request.waiting) return;
     request.waiting = false;
-    this.#waiting--;
+    this.#waitingCount--;
     // All requests have the same timeout, so a canceled one is at the front of its queue.
     this.#skip(request.queue);
   }
 
   /** Dispatches the request with the earliest virtual start time. Returns false if none is queued. */
   next(): boolean {
-    if (this.#waiting === 0) return false;
+    if (this.#waitingCount === 0) return false;
     let best: Queue | null = null;
     let bestTag = Infinity;
     for (const queue of this.#queues) {
@@ -87,15 +87,15 @@ export class FairQueue {
     const request = best?.requests.shift();
     if (best === null || request === undefined) return false;
     best.length--;
-    this.#waiting--;
-    this.#virtual = request.tag;
+    this.#waitingCount--;
+    this.#virtualTime = request.tag;
     request.waiting = false;
     request.start();
     return true;
   }
 
   /** Drops canceled requests from the front of the queue and returns the first remaining one. */
-  #skip(queue: Queue): Waiting | undefined {
+  #skip(queue: Queue): QueuedRequest | undefined {
     for (;;) {
       const first = queue.requests.at(0);
       if (first === undefined || first.waiting) return first;
@@ -104,9 +104,9 @@ export class FairQueue {
     }
   }
 
-  #shortest(flow: number): Queue {
+  #shortestQueue(flow: number): Queue {
     let best: Queue | null = null;
-    for (const index of hand(flow, this.#shape.queues, this.#shape.handSize)) {
+    for (const index of dealHand(flow, this.#config.queues, this.#config.handSize)) {
       const queue = this.#queues[index] as Queue;
       this.#skip(queue);
       if (best === null || queue.length < best.length) best = queue;
@@ -116,7 +116,7 @@ export class FairQueue {
 }
 
 /** Picks `size` distinct queue indexes below `deck`, deterministically for each flow. */
-export function hand(flow: number, deck: number, size: number): number[] {
+export function dealHand(flow: number, deck: number, size: number): number[] {
   const dealt: number[] = [];
   let state = flow >>> 0;
   for (let i = 0; i < Math.min(size, deck); i++) {

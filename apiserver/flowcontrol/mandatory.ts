@@ -9,10 +9,10 @@ import { defaultLevels, defaultSchemas } from "./defaults.ts";
 export function mandatoryFlowStrategy(strategy: Strategy): Strategy {
   const defaults = strategy.info === flowSchemas ? defaultSchemas : defaultLevels;
   function check(object: KubeObject): FieldError[] {
-    const fixed = defaults.find(({ name, mandatory }) => mandatory && name === object.metadata?.name);
+    const mandatoryDefault = defaults.find(({ name, mandatory }) => mandatory && name === object.metadata?.name);
     const spec = dig(object, "spec");
-    if (fixed === undefined || equalJson(comparable(spec), comparable(fixed.spec))) return [];
-    return [invalid("spec", spec, `spec of '${fixed.name}' must equal the fixed value`)];
+    if (mandatoryDefault === undefined || equalJson(comparable(spec), comparable(mandatoryDefault.spec))) return [];
+    return [invalid("spec", spec, `spec of '${mandatoryDefault.name}' must equal the fixed value`)];
   }
   return {
     ...strategy,

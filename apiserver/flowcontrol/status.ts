@@ -4,10 +4,10 @@ import { formatTime } from "../../api/time.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { Loop } from "../loop.ts";
 import { applyStatus } from "../registry/apply_status.ts";
-import type { Modifying } from "../registry/context.ts";
+import type { ModifyDeps } from "../registry/context.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
 
-type Needs = Modifying & Pick<Platform, "clock" | "log" | "timers">;
+type Deps = ModifyDeps & Pick<Platform, "clock" | "log" | "timers">;
 
 const manager = "api-priority-and-fairness-config-consumer-v1";
 
@@ -20,13 +20,13 @@ export function danglingCondition(level: string, exists: boolean): FlowSchemaCon
 /** Sets each FlowSchema's Dangling condition according to whether its priority level exists. */
 export class FlowSchemaStatus implements Subscriber {
   readonly trigger = null;
-  readonly #registry: Needs;
+  readonly #registry: Deps;
   readonly #schemas: ResourceCache;
   readonly #levels: ResourceCache;
   readonly #loop: Loop;
   #stopped = false;
 
-  constructor(registry: Needs) {
+  constructor(registry: Deps) {
     this.#registry = registry;
     this.#schemas = registry.strategy(flowSchemas).cache;
     this.#levels = registry.strategy(priorityLevelConfigurations).cache;
@@ -60,18 +60,22 @@ export class FlowSchemaStatus implements Subscriber {
   async #updateAll(): Promise<void> {
     const strategy = this.#registry.strategy(flowSchemas);
     for (const { name, parsed } of this.#schemas.list("")) {
-      if (this.#dueStatus(parsed) === null) continue;
-      await applyStatus(this.#registry, { strategy, name, manager }, (schema) => this.#dueStatus(schema));
+      if (this.#pendingStatus(parsed) === null) continue;
+      await applyStatus(this.#registry, { strategy, name, manager }, (schema) => this.#pendingStatus(schema));
     }
   }
 
   /** Returns the status to apply, or null if the condition is already up to date. */
-  #dueStatus({ spec, status }: Readonly<FlowSchema>): object | null {
+  #pendingStatus({ spec, status }: Readonly<FlowSchema>): object | null {
     const level = spec?.priorityLevelConfiguration?.name ?? "";
-    const wanted = danglingCondition(level, this.#levels.get("", level) !== undefined);
-    if (status?.conditions?.some(({ type, message }) => type === wanted.type && message === wanted.message)) {
+    const desiredCondition = danglingCondition(level, this.#levels.get("", level) !== undefined);
+    if (
+      status?.conditions?.some(({ type, message }) =>
+        type === desiredCondition.type && message === desiredCondition.message
+      )
+    ) {
       return null;
     }
-    return { conditions: [{ ...wanted, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };
+    return { conditions: [{ ...desiredCondition, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };
   }
 }

@@ -5,7 +5,7 @@ import type { Json } from "../../api/json_value.ts";
 import { tryParseJson } from "../../base/json.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { limits } from "../limits.ts";
-import { isUnion, jsonSchemaProps, zeroCounts } from "../../api/go_shape.ts";
+import { isUnion, isZeroSignificant, jsonSchemaProps } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
 import { readFields } from "./wire.ts";
 
@@ -108,7 +108,7 @@ function decodeInto(
 
 /** Returns whether a value is a scalar zero that means unset. Go always encodes non-pointer fields. */
 function isUnset(owner: string, name: string, value: unknown): boolean {
-  return (value === "" || value === 0 || value === false) && !zeroCounts(owner, name);
+  return (value === "" || value === 0 || value === false) && !isZeroSignificant(owner, name);
 }
 
 function addEntry(object: Json, name: string, value: bigint | Uint8Array, of: FieldType, depth: number): void {
@@ -122,8 +122,8 @@ function addEntry(object: Json, name: string, value: bigint | Uint8Array, of: Fi
   }
   const map = object[name] ??= {};
   // The key is set with defineProperty below, so that `__proto__` is treated as an ordinary key.
-  const emptied = item ?? (of.kind === "string" || of.kind === "bytes" ? "" : {});
-  Object.defineProperty(map, key, { value: emptied, enumerable: true, writable: true, configurable: true });
+  const itemOrZero = item ?? (of.kind === "string" || of.kind === "bytes" ? "" : {});
+  Object.defineProperty(map, key, { value: itemOrZero, enumerable: true, writable: true, configurable: true });
 }
 
 /** Decodes a list-valued map entry, which is wrapped in its own message (ExtraValue). */
@@ -221,14 +221,14 @@ function doubleOf(bytes: Uint8Array): number {
 function timeOf(bytes: Uint8Array, kind: "time" | "microtime"): string | undefined {
   let seconds = 0n;
   let nanos = 0n;
-  let any = false;
+  let hasFields = false;
   for (const { number, value } of readFields(bytes)) {
-    any = true;
+    hasFields = true;
     if (number === 1) seconds = BigInt.asIntN(64, numberOf(value));
     if (number === 2) nanos = numberOf(value);
   }
   // -62135596800 is Go's zero time (year 1) in Unix seconds.
-  if (!any || seconds <= -62135596800n) return undefined;
+  if (!hasFields || seconds <= -62135596800n) return undefined;
   const unixMs = Number(seconds) * 1000;
   if (Math.abs(unixMs) > 8.64e15) throw new ProtobufError("time out of range");
   if (kind === "time") return formatTime(unixMs);

@@ -73,11 +73,11 @@ type Layout = readonly (Field | { readonly number: number; readonly embedded: La
 const layouts = new Map<string, Layout>();
 
 function layoutOf(schema: TypeSchema): Layout {
-  const known = layouts.get(schema.name);
-  if (known !== undefined) return known;
-  const own: Record<string, number> = {};
-  for (const { name, pb } of schema.fields.values()) if (pb !== undefined) own[name] = pb;
-  const layout = makeLayout(schema, own, embeddedIn[schema.name]);
+  const cachedLayout = layouts.get(schema.name);
+  if (cachedLayout !== undefined) return cachedLayout;
+  const fieldNumbers: Record<string, number> = {};
+  for (const { name, pb } of schema.fields.values()) if (pb !== undefined) fieldNumbers[name] = pb;
+  const layout = makeLayout(schema, fieldNumbers, embeddedIn[schema.name]);
   layouts.set(schema.name, layout);
   return layout;
 }

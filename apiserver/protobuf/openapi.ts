@@ -13,7 +13,7 @@ type Fields = readonly (readonly [name: string, number: number, write: FieldWrit
 
 const text: FieldWriter = (writer, number, value) => writer.textField(number, String(value));
 const flag: FieldWriter = (writer, number, value) => value === true ? writer.varintField(number, 1) : undefined;
-const whole: FieldWriter = (writer, number, value) => writer.varintField(number, Number(value));
+const integer: FieldWriter = (writer, number, value) => writer.varintField(number, Number(value));
 const double: FieldWriter = (writer, number, value) => writer.doubleField(number, Number(value));
 
 /** Writes gnostic's Any, whose field 2 holds YAML. JSON is valid YAML. */
@@ -103,14 +103,14 @@ const schema2: FieldWriter = message(() => [
   ["default", 5, any],
   ["maximum", 7, double],
   ["minimum", 9, double],
-  ["maxLength", 11, whole],
-  ["minLength", 12, whole],
+  ["maxLength", 11, integer],
+  ["minLength", 12, integer],
   ["pattern", 13, text],
-  ["maxItems", 14, whole],
-  ["minItems", 15, whole],
+  ["maxItems", 14, integer],
+  ["minItems", 15, integer],
   ["uniqueItems", 16, flag],
-  ["maxProperties", 17, whole],
-  ["minProperties", 18, whole],
+  ["maxProperties", 17, integer],
+  ["minProperties", 18, integer],
   ["required", 19, list(text)],
   ["enum", 20, list(any)],
   ["additionalProperties", 21, schemaOrBoolean(schema2)],
@@ -205,14 +205,14 @@ const schema3: FieldWriter = message(() => [
   ["title", 9, text],
   ["maximum", 11, double],
   ["minimum", 13, double],
-  ["maxLength", 15, whole],
-  ["minLength", 16, whole],
+  ["maxLength", 15, integer],
+  ["minLength", 16, integer],
   ["pattern", 17, text],
-  ["maxItems", 18, whole],
-  ["minItems", 19, whole],
+  ["maxItems", 18, integer],
+  ["minItems", 19, integer],
   ["uniqueItems", 20, flag],
-  ["maxProperties", 21, whole],
-  ["minProperties", 22, whole],
+  ["maxProperties", 21, integer],
+  ["minProperties", 22, integer],
   ["required", 23, list(text)],
   ["enum", 24, list(any)],
   ["type", 25, text],

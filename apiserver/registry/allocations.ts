@@ -6,9 +6,9 @@ import { formatTime } from "../../api/time.ts";
 import type { SideWrite } from "../store_access.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { type Cidr, parseCidr } from "./cidr.ts";
-import { allocate, nodePortsOf, released } from "./service_allocation.ts";
+import { allocate, nodePortsOf, releaseWritesOf } from "./service_allocation.ts";
 import type { Strategy } from "./strategy.ts";
-import type { Writing } from "./writing.ts";
+import type { WriteDeps } from "./writing.ts";
 
 export interface Allocation {
   readonly side: readonly SideWrite[];
@@ -16,16 +16,16 @@ export interface Allocation {
   onTaken(indexes: readonly number[]): void;
 }
 
-const nothing: Allocation = { side: [], onTaken: () => {} };
+const noAllocation: Allocation = { side: [], onTaken: () => {} };
 
 /** Returns the IP and node port allocations and releases for a Service write. Other kinds have none. */
 export function sideWritesFor(
-  registry: Pick<Writing, "cidr" | "clock" | "random" | "strategy">,
+  registry: Pick<WriteDeps, "cidr" | "clock" | "random" | "strategy">,
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
 ): Allocation {
-  if (strategy.info !== services) return nothing;
+  if (strategy.info !== services) return noAllocation;
   // Computed lazily, because most Services need no node port.
   let ports: Set<number> | undefined;
   const allocation = allocate(object, old, {
@@ -51,7 +51,7 @@ export function sideWritesFor(
 
 /** Returns the writes that release a deleted Service's IPs and node ports. */
 export function sideWritesForRemoval(strategy: Strategy, old: KubeObject): readonly SideWrite[] {
-  return strategy.info === services ? released(old, null) : [];
+  return strategy.info === services ? releaseWritesOf(old, null) : [];
 }
 
 /** Returns the IPv4 ranges (/8 to /30) of all ServiceCIDRs that are not terminating. */

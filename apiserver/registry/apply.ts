@@ -8,7 +8,7 @@ import {
   type FieldConflict,
   fieldSetOf,
   isEmpty,
-  ownable,
+  ownableFields,
   restoreEmpty,
   trackUpdate,
   union,
@@ -23,13 +23,13 @@ import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { ApiError, applyConflict, badRequest, conflict, plainFailure } from "../../api/status.ts";
 import { withNulls } from "../../api/nulls.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import type { WriteContext, Written } from "./context.ts";
+import type { WriteContext, WriteResult } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
 import { checkName, revisionOf } from "./preconditions.ts";
 import type { Strategy } from "./strategy.ts";
 import { change, checkMayCreate, type UpdateTarget } from "./update.ts";
-import type { Applying } from "./writing.ts";
+import type { ApplyDeps } from "./writing.ts";
 
 export interface ApplyRequest {
   readonly body: Uint8Array;
@@ -46,11 +46,11 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
  * @throws ApiError 400, 404 for a subresource of a missing object, or 409 for field ownership conflicts
  */
 export async function apply(
-  registry: Applying,
+  registry: ApplyDeps,
   context: WriteContext,
   target: UpdateTarget,
   request: ApplyRequest,
-): Promise<Written> {
+): Promise<WriteResult> {
   const config = readConfig(target.strategy, target.strategy.info, request);
   const onExisting = () =>
     change(
@@ -154,7 +154,7 @@ function parseText(body: string): ReturnType<typeof parseYaml> {
 
 /** Merges the applied configuration into `live` ({} on create) and updates managedFields. */
 export function merged(
-  registry: Applying,
+  registry: ApplyDeps,
   context: WriteContext,
   target: UpdateTarget,
   live: KubeObject,
@@ -231,8 +231,8 @@ function ownsByAnnotation(
   } catch {
     return false;
   }
-  const before = ownable(config);
-  const { added, modified, removed } = compareValues(before, ownable(live), type);
+  const before = ownableFields(config);
+  const { added, modified, removed } = compareValues(before, ownableFields(live), type);
   const owned = difference(fieldSetOf(before, type), union(union(added, modified), removed));
   return conflicts.every(({ fields }) => isEmpty(difference(fields, owned)));
 }

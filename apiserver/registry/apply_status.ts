@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { invariant } from "../../base/assert.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Modifying } from "./context.ts";
+import type { ModifyDeps } from "./context.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { modify } from "./write.ts";
@@ -13,7 +13,7 @@ import { modify } from "./write.ts";
  * @param statusOf returns the fields to set given the current object, or null to skip the write
  */
 export async function applyStatus(
-  registry: Modifying & { readonly clock: Clock },
+  registry: ModifyDeps & { readonly clock: Clock },
   { strategy, name, manager }: { readonly strategy: Strategy; readonly name: string; readonly manager: string },
   statusOf: (object: KubeObject) => object | null,
 ): Promise<void> {

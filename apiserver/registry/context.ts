@@ -5,22 +5,22 @@ import type { StoreFeed } from "../watchcache/feed.ts";
 import type { ReadGate } from "../watchcache/read_gate.ts";
 import type { EventLeases } from "./event_leases.ts";
 import type { Strategy } from "./strategy.ts";
-import type { Turns } from "./turns.ts";
+import type { WriterQueue } from "./turns.ts";
 
 /** Access to objects of any kind, through the watch caches or the store. */
-export interface Objects {
+export interface ObjectDeps {
   readonly store: StoreAccess;
   strategy(info: ResourceInfo): Strategy;
 }
 
 /** The dependencies for changing an existing object. */
-export interface Modifying extends Objects {
+export interface ModifyDeps extends ObjectDeps {
   readonly eventLeases: EventLeases;
-  readonly turns: Turns;
+  readonly turns: WriterQueue;
 }
 
 /** The dependencies for listing and watching. */
-export interface Reading {
+export interface ReadDeps {
   readonly store: StoreAccess;
   readonly feed: StoreFeed;
   readonly gate: ReadGate;
@@ -39,13 +39,13 @@ export interface WriteContext {
 }
 
 /** The status code and response body of a write. The bytes include the new resourceVersion. */
-export interface Written {
+export interface WriteResult {
   readonly code: 200 | 201;
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
 /** A reserved slot for a long-running request. */
-export interface WatchHold {
+export interface WatchSlot {
   /** Idempotent. */
   release(): void;
 }

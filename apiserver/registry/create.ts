@@ -22,11 +22,11 @@ import { limits } from "../limits.ts";
 import { convertedBytes, parseCached } from "../watchcache/cached.ts";
 import { encodeAtRest } from "../watchcache/splice.ts";
 import { type Allocation, sideWritesFor } from "./allocations.ts";
-import type { WriteContext, Written } from "./context.ts";
+import type { WriteContext, WriteResult } from "./context.ts";
 import { trackCreate } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { asReadBack, bytesToStore, keyOf, namespaceKey, writeObject } from "./write.ts";
-import type { Writing } from "./writing.ts";
+import type { WriteDeps } from "./writing.ts";
 
 /**
  * Creates an object in upstream's order: defaulting, field tracking, mutating admission, name generation, preparation,
@@ -35,33 +35,33 @@ import type { Writing } from "./writing.ts";
  * @param owners the managedFields, if an apply has already computed them
  */
 export async function create(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   strategy: Strategy,
   namespace: string,
   object: KubeObject,
   owners?: readonly ManagedFieldsEntry[],
-): Promise<Written> {
+): Promise<WriteResult> {
   const { info } = strategy;
   checkNamespace(strategy, object, namespace);
-  const given = object.metadata?.managedFields;
+  const givenManagedFields = object.metadata?.managedFields;
   const { resourceVersion = "" } = object.metadata ?? {};
   wipeServerFields(object);
-  foldOwners(object, context);
+  dedupeOwners(object, context);
   if (strategy.prepare !== undefined) await strategy.prepare();
   strategy.setDefaults(object);
-  if (owners === undefined) trackCreate(registry, context, strategy, object, given);
+  if (owners === undefined) trackCreate(registry, context, strategy, object, givenManagedFields);
   else object.metadata = { ...object.metadata, managedFields: [...owners] };
   await registry.admission.admit(admissionOf(strategy, namespace, object), context);
   const { name: givenName = "", generateName = "" } = object.metadata ?? {};
   const generate = givenName === "" && generateName !== "";
-  const stamp = { uid: registry.random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
+  const serverFields = { uid: registry.random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
   let reviewed = false;
   for (let attempt = 1;; attempt++) {
     const name = generate ? generatedName(generateName, (bound) => registry.random.int(bound)) : givenName;
     // Skip a taken name before `prepareForCreate`, which may copy it into the object (e.g. a Job's labels).
     if (!generate || strategy.cache.get(namespace, name) === undefined) {
-      object.metadata = { ...object.metadata, name, ...stamp };
+      object.metadata = { ...object.metadata, name, ...serverFields };
       if (!reviewed) strategy.prepareForCreate(object);
       const problems = strategy.validateCreate(object);
       if (problems.length > 0) throw invalid(info, name, withInternalValues(problems, object, info.type));
@@ -83,7 +83,7 @@ export async function create(
 }
 
 /** Echoes the request's resourceVersion in a dry-run response. */
-function withResourceVersion(written: Written, resourceVersion: string): Written {
+function withResourceVersion(written: WriteResult, resourceVersion: string): WriteResult {
   if (resourceVersion === "") return written;
   const object = parseCached(written);
   return { ...written, bytes: utf8(jsonText({ ...object, metadata: { ...object.metadata, resourceVersion } })) };
@@ -102,12 +102,12 @@ function admissionOf({ info }: Strategy, namespace: string, object: KubeObject):
 }
 
 async function insert(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   strategy: Strategy,
   namespace: string,
   object: KubeObject,
-): Promise<Written | "taken"> {
+): Promise<WriteResult | "taken"> {
   const { info, cache } = strategy;
   const name = object.metadata?.name ?? "";
   const key = keyOf(strategy, namespace, name);
@@ -166,7 +166,7 @@ function wipeServerFields(object: KubeObject): void {
 }
 
 /** Removes duplicate owner references and adds a warning. */
-export function foldOwners({ metadata }: KubeObject, context: WriteContext): void {
+export function dedupeOwners({ metadata }: KubeObject, context: WriteContext): void {
   const owners = metadata?.ownerReferences;
   if (metadata === undefined || owners === undefined || owners.length < 2) return;
   const groups = Map.groupBy(owners, (owner) => JSON.stringify(Object.entries(owner).sort()));

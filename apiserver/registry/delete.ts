@@ -6,19 +6,19 @@ import { dig, items } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
-import type { Reading, WriteContext, Written } from "./context.ts";
+import type { ReadDeps, WriteContext, WriteResult } from "./context.ts";
 import { type DeleteOptions, deletionStep, orphaningPolicy, podGraceSeconds } from "./deletion.ts";
 import { list, type Page } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
 import { mismatchText, unmetPrecondition } from "./preconditions.ts";
 import type { Selection } from "./selection.ts";
 import type { Strategy } from "./strategy.ts";
-import { modify, type Next } from "./write.ts";
-import type { Writing } from "./writing.ts";
+import { modify, type WriteIntent } from "./write.ts";
+import type { WriteDeps } from "./writing.ts";
 
-export type Deleted =
+export type DeleteResult =
   /** The object still exists, or its kind returns the deleted object instead of a Status. */
-  | { readonly kind: "object"; readonly written: Written; readonly isGone: boolean }
+  | { readonly kind: "object"; readonly written: WriteResult; readonly isGone: boolean }
   | { readonly kind: "status"; readonly status: Status };
 
 function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
@@ -27,27 +27,27 @@ function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
 
 /** Deletes one object. */
 export async function remove(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   strategy: Strategy,
   namespace: string,
   name: string,
   options: DeleteOptions,
-): Promise<Deleted> {
-  const dry = options.dryRun && !context.dryRun ? { ...context, dryRun: true } : context;
+): Promise<DeleteResult> {
+  const effectiveContext = options.dryRun && !context.dryRun ? { ...context, dryRun: true } : context;
   const { info } = strategy;
   if (isSystemPriorityClass(strategy, name)) {
     throw forbidden(info, name, "this is a system priority class and cannot be deleted");
   }
   const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
-  await registry.admission.admit(write, dry);
+  await registry.admission.admit(write, effectiveContext);
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
-  const written = await modify(registry, dry, {
+  const writeResult = await modify(registry, effectiveContext, {
     strategy,
     namespace,
     name,
-    next: ({ object }): Next => {
+    next: ({ object }): WriteIntent => {
       if (object === null) throw notFound(strategy.info, name);
       checkPreconditions(strategy, object, options);
       const next = strategy.info === namespaces
@@ -57,7 +57,9 @@ export async function remove(
       return next;
     },
   });
-  if (removed === null || strategy.returnsDeleted) return { kind: "object", written, isGone: removed !== null };
+  if (removed === null || strategy.returnsDeleted) {
+    return { kind: "object", written: writeResult, isGone: removed !== null };
+  }
   const uid = (removed as KubeObject).metadata?.uid ?? "";
   return { kind: "status", status: deletedStatus(strategy.info, name, uid) };
 }
@@ -67,7 +69,7 @@ function warnOfOrphans({ warnings }: WriteContext, { orphans }: Strategy, option
   if (warning !== "" && options.propagationPolicy === undefined && !warnings.includes(warning)) warnings.push(warning);
 }
 
-function nextFor(registry: Writing, strategy: Strategy, object: KubeObject, options: DeleteOptions): Next {
+function nextFor(registry: WriteDeps, strategy: Strategy, object: KubeObject, options: DeleteOptions): WriteIntent {
   strategy.prepareForDelete?.(object);
   if (strategy.orphans !== undefined) options = { ...options, propagationPolicy: orphaningPolicy(object, options) };
   const grace = strategy.info === pods ? podGraceSeconds(object, options.gracePeriodSeconds) : 0;
@@ -85,7 +87,7 @@ function nextFor(registry: Writing, strategy: Strategy, object: KubeObject, opti
 }
 
 /** Marks a namespace Terminating. It is removed once its controller has emptied it and no finalizer remains. */
-function nextForNamespace(registry: Writing, object: KubeObject, options: DeleteOptions): Next {
+function nextForNamespace(registry: WriteDeps, object: KubeObject, options: DeleteOptions): WriteIntent {
   const finalizers = items(dig(object, "spec", "finalizers"));
   const step = deletionStep(object, options, 0, registry.clock.now());
   if (finalizers.length === 0) {
@@ -122,7 +124,7 @@ export function checkPreconditions(strategy: Strategy, object: KubeObject, optio
 
 /** Deletes each selected object individually, ignoring those already gone. Returns the deleted objects. */
 export async function removeCollection(
-  registry: Writing & Reading,
+  registry: WriteDeps & ReadDeps,
   context: WriteContext,
   strategy: Strategy,
   target: { namespace: string; selection: Selection; listOptions: ListOptions },

@@ -11,8 +11,8 @@ const type = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
 
 /** Parses DeleteOptions from the body, or from the query if there is no body. @throws ApiError 400, 415, 422 */
 export function deleteOptions(body: Uint8Array, contentType: string, query: URLSearchParams): DeleteOptions {
-  const given: KubeObject = body.length > 0 ? fromBody(body, contentType) : fromQuery(query);
-  return deleteOptionsOf(given, query.getAll("dryRun"));
+  const rawOptions: KubeObject = body.length > 0 ? fromBody(body, contentType) : fromQuery(query);
+  return deleteOptionsOf(rawOptions, query.getAll("dryRun"));
 }
 
 /** Validates decoded DeleteOptions, merging in the query's `dryRun` values. @throws ApiError 400, 422 */

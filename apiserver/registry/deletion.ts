@@ -90,13 +90,13 @@ function repeatedDeleteStep(
   graceSeconds: number,
 ): DeletionStep {
   const before = meta.deletionGracePeriodSeconds ?? 0;
-  const shorter = before > 0 && graceSeconds < before &&
+  const shortensGrace = before > 0 && graceSeconds < before &&
     (options.gracePeriodSeconds !== undefined || graceSeconds === 0);
-  const after = shorter ? graceSeconds : before;
+  const after = shortensGrace ? graceSeconds : before;
   if (after === 0 && finalizers.length === 0) return { kind: "remove" };
   const changed = finalizers.join() !== (meta.finalizers ?? []).join();
-  if (!shorter && !changed) return { kind: "pending" };
-  if (shorter) {
+  if (!shortensGrace && !changed) return { kind: "pending" };
+  if (shortensGrace) {
     const deadline = Date.parse(meta.deletionTimestamp ?? "") - (before - after) * 1000;
     meta.deletionTimestamp = formatTime(deadline);
     meta.deletionGracePeriodSeconds = after;
@@ -115,8 +115,8 @@ export function isFinished(object: KubeObject): boolean {
   const meta = object.metadata ?? {};
   if (meta.deletionTimestamp === undefined || (meta.finalizers?.length ?? 0) > 0) return false;
   if (object.kind === "Namespace") {
-    const left = dig(object, "spec", "finalizers");
-    if (Array.isArray(left) && left.length > 0) return false;
+    const specFinalizers = dig(object, "spec", "finalizers");
+    if (Array.isArray(specFinalizers) && specFinalizers.length > 0) return false;
   }
   return (meta.deletionGracePeriodSeconds ?? 0) === 0;
 }

@@ -7,7 +7,7 @@ const defaultTtlMs = 3_600_000;
 const reuseMs = 60_000;
 const reuseCount = 1000;
 /** For a short TTL, a lease is reused for only this fraction of it. */
-const reuseShare = 0.05;
+const reuseFraction = 0.05;
 
 /** Shares store leases among Events, as kube-apiserver does. An Event may expire late, but never early. */
 export class EventLeases {
@@ -16,27 +16,27 @@ export class EventLeases {
   readonly #ttlMs: number;
   readonly #reuseMs: number;
   #current: Promise<LeaseId> | null = null;
-  #since = 0;
-  #used = 0;
+  #grantedAt = 0;
+  #useCount = 0;
 
   constructor(store: StoreAccess, clock: Clock, ttlMs = defaultTtlMs) {
     this.#ttlMs = ttlMs;
-    this.#reuseMs = Math.min(reuseMs, ttlMs * reuseShare);
+    this.#reuseMs = Math.min(reuseMs, ttlMs * reuseFraction);
     this.#store = store;
     this.#clock = clock;
   }
 
   lease(): Promise<LeaseId> {
     const now = this.#clock.monotonic();
-    if (this.#current === null || now - this.#since > this.#reuseMs || this.#used >= reuseCount) {
-      this.#since = now;
-      this.#used = 0;
+    if (this.#current === null || now - this.#grantedAt > this.#reuseMs || this.#useCount >= reuseCount) {
+      this.#grantedAt = now;
+      this.#useCount = 0;
       const granted = this.#store.leaseGrant(Math.ceil((this.#ttlMs + this.#reuseMs) / 1000));
       this.#current = granted;
       // Do not cache a failed grant.
       granted.catch(() => this.forget(granted));
     }
-    this.#used++;
+    this.#useCount++;
     return this.#current;
   }
 

@@ -1,4 +1,4 @@
-import type { Reading } from "./context.ts";
+import type { ReadDeps } from "./context.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import { ApiError, badRequest, expired, failure, internal, resourceVersionTooLarge } from "../../api/status.ts";
 import { limits } from "../limits.ts";
@@ -24,7 +24,7 @@ export interface Page {
  * @see COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
  */
 export async function list(
-  deps: Reading,
+  deps: ReadDeps,
   cache: ResourceCache,
   namespace: string,
   selection: Selection,
@@ -50,39 +50,39 @@ interface Scope {
   readonly selection: Selection;
 }
 
-async function listCached(deps: Reading, scope: Scope, options: ListOptions): Promise<Page> {
+async function listCached(deps: ReadDeps, scope: Scope, options: ListOptions): Promise<Page> {
   if (options.continueToken !== "") return await nextPage(deps, scope, options);
   const { resourceVersion, resourceVersionMatch: match } = options;
   if (resourceVersion === "0") {
-    await cacheAt(deps.feed, 0);
+    await waitForCache(deps.feed, 0);
     // Upstream's watch cache ignores `limit` for resourceVersion=0.
     return await latest(deps, scope, { ...options, limit: 0 });
   }
   if (resourceVersion === "") {
-    await cacheAt(deps.feed, await deps.gate.revision());
+    await waitForCache(deps.feed, await deps.gate.revision());
     return await latest(deps, scope, options);
   }
   const revision = Number(resourceVersion);
   const exact = match === "Exact" || (match === "" && options.limit > 0);
-  await cacheAt(deps.feed, revision);
+  await waitForCache(deps.feed, revision);
   if (!exact) return await latest(deps, scope, options);
   return await atRevision(deps, scope, { revision, limit: options.limit, start: "" });
 }
 
 /** Waits until the caches have reached `revision`. */
-export async function cacheAt(feed: StoreFeed, revision: number): Promise<void> {
+export async function waitForCache(feed: StoreFeed, revision: number): Promise<void> {
   if (await feed.waitUntil(revision, limits.cacheWaitMs)) return;
   throw resourceVersionTooLarge(revision, feed.revision);
 }
 
-async function nextPage(deps: Reading, scope: Scope, options: ListOptions): Promise<Page> {
+async function nextPage(deps: ReadDeps, scope: Scope, options: ListOptions): Promise<Page> {
   if (options.resourceVersion !== "" && options.resourceVersion !== "0") {
     throw badRequest("specifying resource version is not allowed when using continue");
   }
   const token = decodeContinue(options.continueToken, scope.namespace);
   const limit = options.resourceVersion === "0" ? 0 : options.limit;
   const revision = token.revision < 0 ? await deps.gate.revision() : token.revision;
-  await cacheAt(deps.feed, revision);
+  await waitForCache(deps.feed, revision);
   try {
     if (token.revision > 0 && isUnchangedSince(deps.feed, scope.cache, revision)) {
       await checkHistory(deps.store, revision);
@@ -115,13 +115,13 @@ function isUnchangedSince(feed: StoreFeed, cache: ResourceCache, revision: numbe
   return !cache.isDetached && cache.changedAt <= revision && revision <= feed.revision;
 }
 
-async function atRevision(deps: Reading, scope: Scope, cut: PageBounds): Promise<Page> {
-  if (isUnchangedSince(deps.feed, scope.cache, cut.revision)) return cutPage(scope, cut);
+async function atRevision(deps: ReadDeps, scope: Scope, cut: PageBounds): Promise<Page> {
+  if (isUnchangedSince(deps.feed, scope.cache, cut.revision)) return buildPage(scope, cut);
   return await fromHistory(deps.store, scope, cut);
 }
 
 /** Lists the latest state. Reads from the store if a CRD change detached the cache during the request. */
-function latest({ feed, store }: Reading, scope: Scope, options: ListOptions): Page | Promise<Page> {
+function latest({ feed, store }: ReadDeps, scope: Scope, options: ListOptions): Page | Promise<Page> {
   if (!scope.cache.isDetached) return fromCache(feed, scope, options);
   return fromHistory(store, scope, { revision: feed.revision, limit: options.limit, start: "" });
 }
@@ -135,11 +135,11 @@ function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {
     const objects = one !== undefined && selection.matches(one) ? [one] : [];
     return { revision, objects, continueToken: "", remaining: undefined };
   }
-  return cutPage(scope, { revision, limit: options.limit, start: "" });
+  return buildPage(scope, { revision, limit: options.limit, start: "" });
 }
 
 /** Returns one page from the cache, scanning at most one match past it, so total cost stays linear. */
-function cutPage({ cache, namespace, selection }: Scope, { revision, limit, start }: PageBounds): Page {
+function buildPage({ cache, namespace, selection }: Scope, { revision, limit, start }: PageBounds): Page {
   cache.requireReadable(namespace, selection.name);
   const from = cache.resource.prefix + start;
   const objects = cache.list(namespace, from, limit > 0 ? limit + 1 : Infinity, selection.matches);

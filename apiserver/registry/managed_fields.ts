@@ -20,16 +20,16 @@ import type { WriteContext } from "./context.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Strategy } from "./strategy.ts";
 
-type Tracked = Pick<Strategy, "info" | "applyType" | "unowned">;
+type TrackingStrategy = Pick<Strategy, "info" | "applyType" | "unowned">;
 
-export function applyTypeFor(strategy: Tracked): ApplyType {
+export function applyTypeFor(strategy: TrackingStrategy): ApplyType {
   return strategy.applyType ?? applyTypeOf(strategy.info.type);
 }
 
 export function writerOf(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Tracked,
+  strategy: TrackingStrategy,
   subresource: string,
 ): Writer {
   return {
@@ -47,7 +47,7 @@ export function writerOf(
 export function trackCreate(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Tracked,
+  strategy: TrackingStrategy,
   object: KubeObject,
   given: NonNullable<KubeObject["metadata"]>["managedFields"],
 ): void {
@@ -66,7 +66,7 @@ export function trackCreate(
 }
 
 /** Returns the object with the nulls that Go would serialize, minus the field that cannot be owned. */
-function trackable({ info, unowned }: Tracked, object: KubeObject): Json {
+function trackable({ info, unowned }: TrackingStrategy, object: KubeObject): Json {
   const whole: Json = withNulls(object as Json, info.type);
   return unowned === undefined ? whole : { ...whole, [unowned]: undefined };
 }
@@ -93,23 +93,23 @@ function blankOf(type: string): Json {
 export function trackChange(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Tracked,
+  strategy: TrackingStrategy,
   subresource: string,
   object: KubeObject,
   old: KubeObject,
 ): void {
   const meta = object.metadata ??= {};
-  const given = meta.managedFields;
-  if (isReset(given)) {
+  const givenEntries = meta.managedFields;
+  if (isReset(givenEntries)) {
     delete meta.managedFields;
     return;
   }
-  const own = (given?.length ?? 0) > 0 ? decodeManagers(given) : null;
-  if (own === null) {
+  const givenManagers = (givenEntries?.length ?? 0) > 0 ? decodeManagers(givenEntries) : null;
+  if (givenManagers === null) {
     if (old.metadata?.managedFields === undefined) delete meta.managedFields;
     else meta.managedFields = old.metadata.managedFields;
   }
-  const managers = own ?? decodeManagers(old.metadata?.managedFields) ?? [];
+  const managers = givenManagers ?? decodeManagers(old.metadata?.managedFields) ?? [];
   if (managers.length === 0 || context.manager === undefined) return;
   const writer = writerOf(registry, context, strategy, subresource);
   const next = trackUpdate(

@@ -42,12 +42,12 @@ function tableOptions(options: OutputOptions): TableOptions {
 const managedFieldsPath = ["metadata", "managedFields"];
 
 /** Returns the object's JSON as byte slices, without managedFields if the client asked to drop them. */
-function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
+function responseParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
   return unmanaged === true ? partsWithout(bytes, managedFieldsPath) : [bytes];
 }
 
-function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
-  const parts = wantedParts(bytes, negotiated);
+function responseBytes(bytes: Bytes, negotiated: Negotiated): Bytes {
+  const parts = responseParts(bytes, negotiated);
   return parts.length === 1 ? bytes : shortLivedPool.concat(parts);
 }
 
@@ -56,7 +56,7 @@ function reader(info: ResourceInfo, negotiated: Negotiated): (object: Pick<Cache
   const { encoding, shape } = negotiated;
   const hasNulls = shape === "object" && (encoding === "json" || encoding === "yaml");
   return ({ bytes }) => {
-    const object = parseBytes({ bytes: wanted(bytes, negotiated) });
+    const object = parseBytes({ bytes: responseBytes(bytes, negotiated) });
     return hasNulls ? withNulls(object, info.type) : object;
   };
 }
@@ -64,7 +64,7 @@ function reader(info: ResourceInfo, negotiated: Negotiated): (object: Pick<Cache
 /** Builds the response for one object. Plain JSON is sent without re-encoding. */
 export function respondObject(code: number, info: ResourceInfo, whole: Bytes, options: OutputOptions): Response {
   const { negotiated } = options;
-  const bytes = wanted(whole, negotiated);
+  const bytes = responseBytes(whole, negotiated);
   if (negotiated.shape === "object" && negotiated.encoding === "json" && !negotiated.pretty) {
     return respondBytes(code, negotiated.contentType, bytes);
   }
@@ -157,7 +157,7 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
   }
   if (negotiated.encoding !== "json" || negotiated.pretty) {
     const items = page.objects.map(read);
-    return respondValue(200, { ...head, items: options.typedItems ? items : items.map(untyped) }, negotiated);
+    return respondValue(200, { ...head, items: options.typedItems ? items : items.map(withoutTypeMeta) }, negotiated);
   }
   return respondParts(
     200,
@@ -166,7 +166,7 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
   );
 }
 
-function untyped({ kind: _kind, apiVersion: _apiVersion, ...rest }: Json): Json {
+function withoutTypeMeta({ kind: _kind, apiVersion: _apiVersion, ...rest }: Json): Json {
   return rest;
 }
 
@@ -182,7 +182,7 @@ const listEnd = utf8("]}\n");
 function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated, skipped: number): Bytes[] {
   const parts: Bytes[] = [utf8(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
   for (const [index, object] of objects.entries()) {
-    const [first = object.bytes, ...rest] = wantedParts(object.bytes, negotiated);
+    const [first = object.bytes, ...rest] = responseParts(object.bytes, negotiated);
     parts.push(openers[index === 0 ? 0 : 1], first.subarray(Math.max(1, skipped)), ...rest);
   }
   parts.push(listEnd);
@@ -207,7 +207,7 @@ export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFo
   if (negotiated.shape === "object") {
     return {
       encode: negotiated.encoding === "json"
-        ? (type, { bytes }) => jsonFrame(type, ...wantedParts(bytes, negotiated))
+        ? (type, { bytes }) => jsonFrame(type, ...responseParts(bytes, negotiated))
         : (type, object) => line(type, read(object)),
       sharedAs: negotiated.unmanaged === true ? `${negotiated.encoding} unmanaged` : negotiated.encoding,
       bookmark: (revision, initialEnd) => line("BOOKMARK", bookmarkObject(revision, initialEnd)),

@@ -14,14 +14,14 @@ import {
 import { findSchema } from "../../api/schema.ts";
 import { ApiError, badRequest, failure, unsupportedMediaType } from "../../api/status.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import type { WriteContext, Written } from "./context.ts";
+import type { WriteContext, WriteResult } from "./context.ts";
 import { applyPatchType } from "../write_options.ts";
 import { checkNamespace } from "./create.ts";
 import { patchDecodeFailure } from "./patch_failure.ts";
 import { checkName } from "./preconditions.ts";
 import type { ObjectCodec } from "./strategy.ts";
 import { change, type UpdateTarget } from "./update.ts";
-import type { Writing } from "./writing.ts";
+import type { WriteDeps } from "./writing.ts";
 
 export interface PatchRequest {
   readonly body: Uint8Array;
@@ -115,11 +115,11 @@ export function readPatch(request: PatchRequest, type: string, codec: Pick<Objec
 
 /** Applies a patch to the latest object, retrying on conflicts. */
 export async function patch(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   target: UpdateTarget,
   request: PatchRequest,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { strategy } = target;
   const apply = readPatch(request, strategy.info.type, strategy.codec);
   return await change(registry, context, target, (current) => {

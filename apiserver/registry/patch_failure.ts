@@ -4,7 +4,7 @@ import { ApiError, invalid } from "../../api/status.ts";
 import { goValue } from "../../api/go_text.ts";
 
 /** The inputs for a patch error message. */
-export interface Patched {
+export interface PatchAttempt {
   readonly strategic: boolean;
   readonly patch: unknown;
   /** The patched object. */
@@ -16,7 +16,7 @@ export interface Patched {
  * differently. The error quotes the patch for a strategic merge, and otherwise the whole result.
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/patch.go
  */
-export function patchDecodeFailure(error: unknown, { strategic, patch, result }: Patched): unknown {
+export function patchDecodeFailure(error: unknown, { strategic, patch, result }: PatchAttempt): unknown {
   if (!(error instanceof ApiError) || error.status.reason !== "BadRequest") return error;
   const why = error.message.replace(/^\S+ in version "\S*" cannot be handled as a \S+: /, "");
   const value = strategic ? goValue(patch) : jsonText(result);

@@ -22,7 +22,7 @@ function ratchet(validate: Strategy["validateUpdate"]): (object: KubeObject, old
   return (object, old) => {
     const errors = validate(object, old);
     if (errors.length === 0) return [];
-    const known = new Set(validate(old, old).map(fieldErrorText));
-    return errors.filter((error) => !known.has(fieldErrorText(error)));
+    const oldErrors = new Set(validate(old, old).map(fieldErrorText));
+    return errors.filter((error) => !oldErrors.has(fieldErrorText(error)));
   };
 }

@@ -34,8 +34,8 @@ export function selectionOf(resource: StoredResource, query: URLSearchParams): S
   if (labelText.length > limits.selectorLength || fieldText.length > limits.selectorLength) {
     throw badRequest(`selectors are limited to ${limits.selectorLength} characters`);
   }
-  const labels = parsing(() => parseSelector(labelText));
-  const fields = parsing(() => parseFieldSelector(fieldText))
+  const labels = catchParseError(() => parseSelector(labelText));
+  const fields = catchParseError(() => parseFieldSelector(fieldText))
     .map((term) => resource.info === pods && term.field === "spec.host" ? { ...term, field: "spec.nodeName" } : term);
   checkFields(resource, fields);
   return {
@@ -82,7 +82,7 @@ function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSe
 }
 
 /** Runs `parse`, converting a SelectorError to ApiError 400. */
-export function parsing<T>(parse: () => T): T {
+export function catchParseError<T>(parse: () => T): T {
   try {
     return parse();
   } catch (error) {

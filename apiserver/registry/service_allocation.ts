@@ -65,41 +65,41 @@ export function nodePortsOf(service: KubeObject | null): number[] {
 export function allocate(service: KubeObject, old: KubeObject | null, deps: AllocationDeps): Allocation {
   const spec = record(dig(service, "spec"));
   const name = text(service.metadata?.name);
-  const side: SideWrite[] = [];
+  const sideWrites: SideWrite[] = [];
   const refusals: (ApiError | null)[] = [];
-  const held = new Set(addressesOf(old));
-  const asked = addressesOf(service);
-  if (wantsAddress(spec) && asked.length === 0) {
+  const currentAddresses = new Set(addressesOf(old));
+  const requestedAddresses = addressesOf(service);
+  if (wantsAddress(spec) && requestedAddresses.length === 0) {
     const address = freeAddress(deps);
     spec["clusterIP"] = address;
     spec["clusterIPs"] = [address];
-    take(addressKey(address), addressObject(address, service, deps), null);
+    reserve(addressKey(address), addressObject(address, service, deps), null);
   } else {
-    for (const address of asked) {
-      if (held.has(address)) continue;
+    for (const address of requestedAddresses) {
+      if (currentAddresses.has(address)) continue;
       if (![deps.cidr, ...deps.moreCidrs].some((cidr) => contains(cidr, address))) {
         throw notInRange(name, address, deps.cidr);
       }
-      take(addressKey(address), addressObject(address, service, deps), addressRefused(name, address));
+      reserve(addressKey(address), addressObject(address, service, deps), addressRefused(name, address));
     }
-    if (asked.length > 0) spec["clusterIPs"] = asked;
+    if (requestedAddresses.length > 0) spec["clusterIPs"] = requestedAddresses;
   }
   allocatePorts(spec, name, new Set(nodePortsOf(old)), deps, (port, refusal) => {
-    take(portKey(port), utf8(JSON.stringify({ namespace: service.metadata?.namespace, name })), refusal);
+    reserve(portKey(port), utf8(JSON.stringify({ namespace: service.metadata?.namespace, name })), refusal);
   });
-  const freed = released(old, service);
-  side.push(...freed);
-  for (const _ of freed) refusals.push(null);
-  return { side, refusals };
+  const releaseWrites = releaseWritesOf(old, service);
+  sideWrites.push(...releaseWrites);
+  for (const _ of releaseWrites) refusals.push(null);
+  return { side: sideWrites, refusals };
 
-  function take(key: Uint8Array, value: Uint8Array, refusal: ApiError | null): void {
-    side.push({ key, value, mustBeAbsent: true });
+  function reserve(key: Uint8Array, value: Uint8Array, refusal: ApiError | null): void {
+    sideWrites.push({ key, value, mustBeAbsent: true });
     refusals.push(refusal);
   }
 }
 
 /** Returns deletes for the IPs and ports that `old` has and `service` lacks. `service` is null on delete. */
-export function released(old: KubeObject | null, service: KubeObject | null): SideWrite[] {
+export function releaseWritesOf(old: KubeObject | null, service: KubeObject | null): SideWrite[] {
   const addresses = new Set(addressesOf(service));
   const ports = new Set(nodePortsOf(service));
   return [
@@ -117,30 +117,32 @@ function allocatePorts(
 ): void {
   const ports = items(spec["ports"]).map(record);
   if (spec["type"] !== "NodePort" && spec["type"] !== "LoadBalancer") return;
-  const mine = new Set<number>(held);
-  const taken = "provided port is already allocated";
-  function claim(asked: number, field: string): void {
-    if (asked === 0 || mine.has(asked)) return;
+  const reservedPorts = new Set<number>(held);
+  const portAllocatedText = "provided port is already allocated";
+  function reservePort(asked: number, field: string): void {
+    if (asked === 0 || reservedPorts.has(asked)) return;
     if (asked < nodePortRange.first || asked > nodePortRange.last) {
       const range = `${nodePortRange.first}-${nodePortRange.last}`;
       throw refuse(name, field, asked, `provided port is not in the valid range. The range of valid ports is ${range}`);
     }
-    mine.add(asked);
-    take(asked, refuse(name, field, asked, taken));
+    reservedPorts.add(asked);
+    take(asked, refuse(name, field, asked, portAllocatedText));
   }
   function pick(): number {
-    const free = freePort(deps, mine);
-    mine.add(free);
+    const free = freePort(deps, reservedPorts);
+    reservedPorts.add(free);
     take(free, null);
     return free;
   }
-  for (const [index, port] of ports.entries()) claim(numberOrZero(port["nodePort"]), `spec.ports[${index}].nodePort`);
+  for (const [index, port] of ports.entries()) {
+    reservePort(numberOrZero(port["nodePort"]), `spec.ports[${index}].nodePort`);
+  }
   if (needsHealthCheck(spec)) {
     const asked = numberOrZero(spec["healthCheckNodePort"]);
     const field = "spec.healthCheckNodePort";
     if (asked === 0) spec["healthCheckNodePort"] = pick();
-    else if (ports.some((port) => port["nodePort"] === asked)) throw refuse(name, field, asked, taken);
-    else claim(asked, field);
+    else if (ports.some((port) => port["nodePort"] === asked)) throw refuse(name, field, asked, portAllocatedText);
+    else reservePort(asked, field);
   }
   if (!wantsPorts(spec)) return;
   for (const port of ports) port["nodePort"] ||= pick();

@@ -7,17 +7,17 @@ import { copyField } from "../../base/objects.ts";
 import type { Admission } from "../admission/plugin.ts";
 import { clone, dig } from "../../api/json_value.ts";
 import { attributesOn } from "../authz/attributes.ts";
-import { decideLoaded, denied } from "../authz/loaded.ts";
+import { decideWhenLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
-import type { WriteContext, Written } from "./context.ts";
-import { checkNamespace, create, foldOwners } from "./create.ts";
+import type { WriteContext, WriteResult } from "./context.ts";
+import { checkNamespace, create, dedupeOwners } from "./create.ts";
 import { keepTimesIfUnchanged } from "./apply_times.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
 import { checkName, checkStored, checkVersion, revisionOf } from "./preconditions.ts";
 import type { Strategy, Warn } from "./strategy.ts";
-import { type Current, modify, type Next } from "./write.ts";
-import type { Applying, Writing } from "./writing.ts";
+import { type CurrentState, modify, type WriteIntent } from "./write.ts";
+import type { ApplyDeps, WriteDeps } from "./writing.ts";
 
 export interface UpdateTarget {
   readonly strategy: Strategy;
@@ -46,18 +46,18 @@ export interface SubresourceView {
 
 /** Handles a PUT. `object` is the decoded body. */
 export async function update(
-  registry: Applying,
+  registry: ApplyDeps,
   context: WriteContext,
   target: UpdateTarget,
   object: KubeObject,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { strategy, namespace, name } = target;
   checkNamespace(strategy, object, namespace);
   checkName(object, name);
   const creates = strategy.createsOnUpdate && target.subresource === "";
   if (creates && strategy.cache.get(namespace, name) === undefined) {
-    const made = await createByUpdate(registry, context, target, object);
-    if (made !== null) return made;
+    const created = await createByUpdate(registry, context, target, object);
+    if (created !== null) return created;
   }
   return await change(registry, context, target, (old) => {
     checkStored(strategy, context, { uid: object.metadata?.uid || undefined }, old);
@@ -67,11 +67,11 @@ export async function update(
 
 /** Creates an object for a PUT. Returns null if the request should be handled as an update instead. */
 async function createByUpdate(
-  registry: Applying,
+  registry: ApplyDeps,
   context: WriteContext,
   target: UpdateTarget,
   object: KubeObject,
-): Promise<Written | null> {
+): Promise<WriteResult | null> {
   const { strategy, namespace, name } = target;
   // A UID refers to a deleted object. Fail with 404, not upstream's 409, so a kubelet recreates its Lease.
   if ((object.metadata?.uid ?? "") !== "") return null;
@@ -85,9 +85,9 @@ async function createByUpdate(
 }
 
 /** Authorizes `create` for a patch or update that creates the object. @throws ApiError 403 */
-export async function checkMayCreate(registry: Applying, context: WriteContext, target: UpdateTarget): Promise<void> {
+export async function checkMayCreate(registry: ApplyDeps, context: WriteContext, target: UpdateTarget): Promise<void> {
   const attributes = attributesOn("create", target.strategy.info, target.namespace, target.name);
-  const decision = await decideLoaded(registry.authorizer, context.user, attributes);
+  const decision = await decideWhenLoaded(registry.authorizer, context.user, attributes);
   if (!decision.allowed) throw denied(context.user, attributes, decision.reason);
 }
 
@@ -96,11 +96,11 @@ export async function checkMayCreate(registry: Applying, context: WriteContext, 
  * @param desired computes the new object from the current one; called again after each conflict
  */
 export async function change(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   target: UpdateTarget,
   desired: (current: KubeObject) => KubeObject | Promise<KubeObject>,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { strategy, namespace, name } = target;
   let onTaken: (indexes: readonly number[]) => void = () => {};
   return await modify(registry, context, {
@@ -108,7 +108,7 @@ export async function change(
     namespace,
     name,
     onSideTaken: (indexes) => onTaken(indexes),
-    next: async (current: Current): Promise<Next> => {
+    next: async (current: CurrentState): Promise<WriteIntent> => {
       const old = current.object;
       if (old === null) throw notFound(strategy.info, name);
       strategy.upgradeStored?.(old);
@@ -130,7 +130,7 @@ export async function change(
 }
 
 async function prepare(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   target: UpdateTarget,
   object: KubeObject,
@@ -138,12 +138,12 @@ async function prepare(
 ): Promise<void> {
   const { strategy } = target;
   if (strategy.prepare !== undefined) await strategy.prepare();
-  const isWhole = target.subresource === "";
+  const isMainResource = target.subresource === "";
   keepServerFields(object, old);
-  foldOwners(object, context);
+  dedupeOwners(object, context);
   strategy.setDefaults(object);
   // Reset the fields that this endpoint cannot write before tracking, so the client never owns them.
-  if (!isWhole) prepareSubresource(target, object, old);
+  if (!isMainResource) prepareSubresource(target, object, old);
   else if (strategy.info.subresources.includes("status")) keepField(object, old, "status");
   if (target.applied !== true) {
     trackChange(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old);
@@ -152,7 +152,7 @@ async function prepare(
   await registry.admission.admit(write, context);
   if (write.object !== null) target.face?.take(object, write.object);
   // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
-  if (isWhole) strategy.prepareForUpdate(object, old);
+  if (isMainResource) strategy.prepareForUpdate(object, old);
 }
 
 function prepareSubresource(target: UpdateTarget, object: KubeObject, old: KubeObject): void {
@@ -199,8 +199,8 @@ function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
   const target = object as Record<string, unknown>;
   for (const key of Object.keys(target)) delete target[key];
   Object.assign(target, clone(old));
-  const kept = Array.isArray(finalizers) && finalizers.length > 0 ? { finalizers } : {};
-  target["spec"] = kept;
+  const finalizersOnlySpec = Array.isArray(finalizers) && finalizers.length > 0 ? { finalizers } : {};
+  target["spec"] = finalizersOnlySpec;
 }
 
 function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, warn: Warn): void {

@@ -1,4 +1,4 @@
-import type { Reading } from "./context.ts";
+import type { ReadDeps } from "./context.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import { ApiError, tooManyRequests } from "../../api/status.ts";
 import type { Timers } from "../../platform/mod.ts";
@@ -11,7 +11,7 @@ import type { WatchPacers } from "../watchcache/pacer.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { ConvertingWatcher } from "../watchcache/converting_watcher.ts";
 import { Watcher, type WatcherOptions } from "../watchcache/watcher.ts";
-import { cacheAt, tooOld } from "./list.ts";
+import { tooOld, waitForCache } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
 import type { Selection } from "./selection.ts";
 
@@ -51,7 +51,7 @@ type AnyWatcher = Watcher | ConvertingWatcher;
  * @throws ApiError 504 for a revision that is too large, or 429
  */
 export async function startWatch(
-  deps: Reading & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
+  deps: ReadDeps & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
   request: WatchRequest,
 ): Promise<Pick<Watcher, "body">> {
   try {
@@ -72,27 +72,27 @@ export async function startWatch(
 }
 
 async function openWatch(
-  deps: Reading & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
+  deps: ReadDeps & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
   request: WatchRequest,
 ): Promise<AnyWatcher> {
   const { options, cache } = request;
   const { resourceVersion } = options;
-  const fromState = options.sendInitialEvents ?? (resourceVersion === "" || resourceVersion === "0");
-  if (fromState || resourceVersion === "" || resourceVersion === "0") {
+  const sendsInitialState = options.sendInitialEvents ?? (resourceVersion === "" || resourceVersion === "0");
+  if (sendsInitialState || resourceVersion === "" || resourceVersion === "0") {
     // Without a resourceVersion, wait for the store's current revision so the client sees its own writes.
     const revision = resourceVersion === "" ? await deps.gate.revision() : Number(resourceVersion);
-    await cacheAt(deps.feed, revision);
+    await waitForCache(deps.feed, revision);
     requireOpen(cache);
     const { feed } = deps;
-    const initial = fromState ? selected(cache, request) : [];
-    const marks = options.sendInitialEvents === true && options.allowWatchBookmarks;
-    const last = marks ? request.format.bookmark(feed.revision, true) : null;
+    const initial = sendsInitialState ? selected(cache, request) : [];
+    const sendsInitialBookmark = options.sendInitialEvents === true && options.allowWatchBookmarks;
+    const last = sendsInitialBookmark ? request.format.bookmark(feed.revision, true) : null;
     const watcher = makeWatcher(deps, request, initial, last, feed.revision);
     cache.subscribe(watcher);
     return watcher;
   }
   const after = Number(resourceVersion);
-  if (after > deps.feed.revision) await cacheAt(deps.feed, after);
+  if (after > deps.feed.revision) await waitForCache(deps.feed, after);
   requireOpen(cache);
   const changes = cache.changesAfter(after);
   const watcher = makeWatcher(deps, request, [], null, after);
@@ -178,10 +178,10 @@ function triggerOf(namespace: string, selection: Selection): string | null {
  * Replays the store's history to `watcher` until the ring buffer covers the rest, then subscribes it. Resolves on the
  * store's first response, so that a compacted revision fails before the body starts.
  */
-function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after: number): Promise<void> {
+function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after: number): Promise<void> {
   const { resource } = cache;
   const key = utf8(resource.prefix);
-  let reached = after;
+  let replayedRevision = after;
   let source: Watch | null = null;
   let done = false;
   const finish = () => {
@@ -191,7 +191,7 @@ function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after:
   const catchUp = () => {
     if (cache.isClosed) watcher.end();
     if (watcher.ended || cache.isClosed) return finish();
-    const rest = cache.changesAfter(reached);
+    const rest = cache.changesAfter(replayedRevision);
     if (rest === null) return;
     for (const change of rest) watcher.offer(change);
     cache.subscribe(watcher);
@@ -205,13 +205,13 @@ function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after:
           if (done) return;
           resolve();
           for (const event of events) watcher.offer(changeOf(cache, event));
-          reached = revision;
+          replayedRevision = revision;
           catchUp();
         },
         onProgress: (revision) => {
           if (done) return;
           resolve();
-          reached = Math.max(reached, revision);
+          replayedRevision = Math.max(replayedRevision, revision);
           catchUp();
         },
         onClose: (error) => {

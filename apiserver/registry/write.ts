@@ -8,19 +8,19 @@ import { limits } from "../limits.ts";
 import type { ConditionalWrite, SideWrite, WriteOutcome } from "../store_access.ts";
 import { convertedBytes, parseCached, readStored, storedBytes, type StoredResource } from "../watchcache/cached.ts";
 import { encodeAtRest, headOf, isCanonical, spliceRevision } from "../watchcache/splice.ts";
-import type { Modifying, Objects, WriteContext, Written } from "./context.ts";
+import type { ModifyDeps, ObjectDeps, WriteContext, WriteResult } from "./context.ts";
 import { isFinished } from "./deletion.ts";
 import type { Strategy } from "./strategy.ts";
 
 /** A stored object and its revision. If it does not exist, `object` is null and `revision` is 0. */
-export interface Current {
+export interface CurrentState {
   readonly object: KubeObject | null;
   readonly revision: number;
   /** Whether it is stored in an old API version, in which case even a no-op update rewrites it. */
   readonly outdated?: boolean;
 }
 
-export type Next =
+export type WriteIntent =
   | { readonly kind: "put"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
   | { readonly kind: "remove"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
   /** Skip the write and return the current object. */
@@ -34,7 +34,7 @@ export interface Modification {
    * Computes the next state, or throws the error for the client. Called again after a conflict, and after an error or
    * `keep` that was based on a stale cache entry.
    */
-  readonly next: (current: Current) => Next | Promise<Next>;
+  readonly next: (current: CurrentState) => WriteIntent | Promise<WriteIntent>;
   /** The maximum attempts on conflicts. By default only `limits.contendedAttempts` applies. */
   readonly attempts?: number;
   /** Called when a key in `side` is already allocated. It may throw to stop retrying. */
@@ -51,17 +51,17 @@ export function namespaceKey(name: string): Uint8Array {
 
 /** Reads an object linearizably from the store. `resource` is needed if it requires conversion. */
 export async function readCurrent(
-  registry: Pick<Objects, "store">,
+  registry: Pick<ObjectDeps, "store">,
   key: Uint8Array,
   resource: Pick<StoredResource, "form"> = {},
-): Promise<Current> {
+): Promise<CurrentState> {
   const kv = await registry.store.get(key);
   return kv === null ? absent : await decodeCurrent(resource, kv.value, kv.modRevision);
 }
 
 /** Looks up an object in the cache, falling back to the store. The result must not be modified. */
 export async function findObject(
-  objects: Objects,
+  objects: ObjectDeps,
   info: ResourceInfo,
   namespace: string,
   name: string,
@@ -72,13 +72,13 @@ export async function findObject(
   return (await readCurrent(objects, keyOf(strategy, namespace, name), strategy.cache.resource)).object;
 }
 
-const absent: Current = { object: null, revision: 0 };
+const absent: CurrentState = { object: null, revision: 0 };
 
 function decodeCurrent(
   resource: Pick<StoredResource, "form">,
   stored: Uint8Array,
   revision: number,
-): Current | Promise<Current> {
+): CurrentState | Promise<CurrentState> {
   const { form } = resource;
   const object = readStored(resource, stored);
   if (form === undefined) return current(object, revision);
@@ -87,7 +87,7 @@ function decodeCurrent(
   return form.conversion.value(object).then((served) => ({ ...current(served, revision), outdated }));
 }
 
-function current(object: KubeObject, revision: number): Current {
+function current(object: KubeObject, revision: number): CurrentState {
   object.metadata = { ...object.metadata, resourceVersion: String(revision) };
   return { object, revision };
 }
@@ -101,7 +101,7 @@ export function bytesToStore(resource: StoredResource, object: KubeObject): Uint
  * Runs an optimistic read-modify-write with retries, like upstream's GuaranteedUpdate. The first attempt uses the
  * cached object; if it fails, the failure is rechecked against the store.
  */
-export async function modify(registry: Modifying, context: WriteContext, it: Modification): Promise<Written> {
+export async function modify(registry: ModifyDeps, context: WriteContext, it: Modification): Promise<WriteResult> {
   let endTurn: (() => void) | undefined;
   const takeTurn = async (key: string) => void (endTurn ??= await registry.turns.take(key));
   try {
@@ -113,30 +113,30 @@ export async function modify(registry: Modifying, context: WriteContext, it: Mod
 
 /** @param takeTurn waits for earlier writers of the object; further calls do nothing */
 async function modifyInTurn(
-  registry: Modifying,
+  registry: ModifyDeps,
   context: WriteContext,
   it: Modification,
   takeTurn: (key: string) => Promise<void>,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { strategy } = it;
   const key = keyOf(strategy, it.namespace, it.name);
   const { resource } = strategy.cache;
   // Bypass the cache for converted resources: only the store shows whether the stored version is outdated.
   const cached = resource.form === undefined ? strategy.cache.get(it.namespace, it.name) : undefined;
-  let certain = cached === undefined;
-  let current: Current = cached === undefined
+  let isFresh = cached === undefined;
+  let current: CurrentState = cached === undefined
     ? await readCurrent(registry, key, resource)
     : { object: parseCached(cached), revision: cached.revision };
   let conflicts = 0;
   for (let attempt = 0; attempt < limits.contendedAttempts; attempt++) {
-    let next: Next;
+    let next: WriteIntent;
     try {
       next = await it.next(current);
-      if (next.kind === "keep" && !certain) throw new UnconfirmedNoOp();
+      if (next.kind === "keep" && !isFresh) throw new UnconfirmedNoOp();
     } catch (error) {
-      if (certain) throw error;
+      if (isFresh) throw error;
       const fresh = await readCurrent(registry, key, resource);
-      certain = true;
+      isFresh = true;
       if (fresh.revision === current.revision && !(error instanceof UnconfirmedNoOp)) throw error;
       current = fresh;
       continue;
@@ -148,7 +148,7 @@ async function modifyInTurn(
       it.onSideTaken(done.taken);
       continue;
     }
-    certain = true;
+    isFresh = true;
     if (++conflicts >= (it.attempts ?? limits.contendedAttempts)) throw conflict(strategy.info, it.name);
     if (conflicts === 1) {
       await takeTurn(strategy.cache.keyOf(it.namespace, it.name));
@@ -163,27 +163,27 @@ class UnconfirmedNoOp extends Error {
   override readonly name = "UnconfirmedNoOp";
 }
 
-type Attempt =
-  | { readonly kind: "written"; readonly written: Written }
-  | { readonly kind: "conflict"; readonly current: Current }
+type AttemptResult =
+  | { readonly kind: "written"; readonly written: WriteResult }
+  | { readonly kind: "conflict"; readonly current: CurrentState }
   | { readonly kind: "sideTaken"; readonly taken: readonly number[] };
 
 async function tryWrite(
-  registry: Modifying,
+  registry: ModifyDeps,
   context: WriteContext,
   strategy: Strategy,
   key: Uint8Array,
-  current: Current,
-  next: Next,
-): Promise<Attempt> {
+  current: CurrentState,
+  next: WriteIntent,
+): Promise<AttemptResult> {
   if (next.kind === "keep") {
     return { kind: "written", written: writtenResult(strategy, current.object ?? {}, current.revision) };
   }
   const { object } = next;
-  const side = next.side ?? [];
+  const sideWrites = next.side ?? [];
   const remove = next.kind === "remove" || isFinished(object);
-  const same = current.outdated !== true && current.object !== null && equalJson(object, current.object);
-  if (!remove && side.length === 0 && same && !registry.store.isStale(key)) {
+  const isUnchanged = current.outdated !== true && current.object !== null && equalJson(object, current.object);
+  if (!remove && sideWrites.length === 0 && isUnchanged && !registry.store.isStale(key)) {
     return { kind: "written", written: writtenResult(strategy, object, current.revision) };
   }
   const code = current.object === null ? 201 : 200;
@@ -198,7 +198,7 @@ async function tryWrite(
     key,
     expected: current.revision,
     value: stored,
-    side,
+    side: sideWrites,
   });
   switch (outcome.kind) {
     case "written": {
@@ -233,7 +233,7 @@ export async function asReadBack(
 }
 
 /** @param revision 0 if the object was not stored, in which case it gets no resourceVersion */
-function writtenResult(strategy: Strategy, object: KubeObject, revision: number, code: 200 | 201 = 200): Written {
+function writtenResult(strategy: Strategy, object: KubeObject, revision: number, code: 200 | 201 = 200): WriteResult {
   const { info, cache } = strategy;
   const stored = encodeAtRest(info, object);
   if (revision === 0) return { code, bytes: new Uint8Array(stored) };
@@ -242,7 +242,7 @@ function writtenResult(strategy: Strategy, object: KubeObject, revision: number,
 
 /** Performs one conditional write. Events are attached to a store lease so that they expire. */
 export async function writeObject(
-  registry: Modifying,
+  registry: ModifyDeps,
   strategy: Strategy,
   write: ConditionalWrite,
 ): Promise<WriteOutcome> {

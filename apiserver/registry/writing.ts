@@ -2,10 +2,10 @@ import type { Clock, Random } from "../../platform/mod.ts";
 import type { Admitter } from "../admission/admit.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Cidr } from "./cidr.ts";
-import type { Modifying } from "./context.ts";
+import type { ModifyDeps } from "./context.ts";
 
 /** The dependencies of create, update and delete. */
-export interface Writing extends Modifying {
+export interface WriteDeps extends ModifyDeps {
   readonly admission: Admitter;
   /** The range from which Cluster IPs are allocated. */
   readonly cidr: Cidr;
@@ -14,6 +14,6 @@ export interface Writing extends Modifying {
 }
 
 /** The dependencies of server-side apply, which creates a missing object if the client is authorized to. */
-export interface Applying extends Writing {
+export interface ApplyDeps extends WriteDeps {
   readonly authorizer: Authorizer;
 }

@@ -5,34 +5,34 @@ import type { KubeObject } from "../../api/meta.ts";
 import { badRequest, invalid } from "../../api/status.ts";
 import type { User } from "../authn/user.ts";
 import { type Attributes, equalities } from "../authz/attributes.ts";
-import { decideLoaded } from "../authz/loaded.ts";
+import { decideWhenLoaded } from "../authz/loaded.ts";
 import { dig, isRecord, items, type Json, record, text, texts } from "../../api/json_value.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 
-type Needs = { readonly authorizer: Authorizer };
+type Deps = { readonly authorizer: Authorizer };
 
 const group = "authorization.k8s.io";
 
 /** Evaluates a SelfSubjectAccessReview for the requesting user. */
-export async function reviewOwnAccess(registry: Needs, user: User, review: KubeObject): Promise<Json> {
+export async function reviewOwnAccess(registry: Deps, user: User, review: KubeObject): Promise<Json> {
   const problems = [...attributeProblems(review), ...metadataProblems(review, [], "must be empty")];
   if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
-  return await decided(registry, user, review);
+  return await decisionStatus(registry, user, review);
 }
 
 /** Evaluates a SubjectAccessReview for the user in its spec. */
-export async function reviewAccess(registry: Needs, review: KubeObject): Promise<Json> {
+export async function reviewAccess(registry: Deps, review: KubeObject): Promise<Json> {
   const problems = [
     ...attributeProblems(review),
     ...subjectProblems(review),
     ...metadataProblems(review, [], "must be empty"),
   ];
   if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
-  return await decided(registry, subjectOf(review), review);
+  return await decisionStatus(registry, subjectOf(review), review);
 }
 
 /** Evaluates a LocalSubjectAccessReview, which is limited to one namespace. */
-export async function reviewLocalAccess(registry: Needs, namespace: string, review: KubeObject): Promise<Json> {
+export async function reviewLocalAccess(registry: Deps, namespace: string, review: KubeObject): Promise<Json> {
   const given = review.metadata?.namespace ?? "";
   if (given !== "" && given !== namespace) {
     throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
@@ -53,11 +53,15 @@ export async function reviewLocalAccess(registry: Needs, namespace: string, revi
     problems.push(invalidField("spec.nonResourceAttributes", path, "disallowed on this kind of request"));
   }
   if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
-  return await decided(registry, subjectOf(review), review);
+  return await decisionStatus(registry, subjectOf(review), review);
 }
 
-async function decided(registry: Needs, user: User, review: KubeObject): Promise<Json> {
-  const { allowed, reason } = await decideLoaded(registry.authorizer, user, attributesOf(record(dig(review, "spec"))));
+async function decisionStatus(registry: Deps, user: User, review: KubeObject): Promise<Json> {
+  const { allowed, reason } = await decideWhenLoaded(
+    registry.authorizer,
+    user,
+    attributesOf(record(dig(review, "spec"))),
+  );
   const ignored = ignoredSelectors(resourceAttributesOf(review));
   return { allowed, ...(reason === "" ? {} : { reason }), ...(ignored === "" ? {} : { evaluationError: ignored }) };
 }

@@ -27,7 +27,7 @@ import { reviewAccess, reviewLocalAccess, reviewOwnAccess } from "./access.ts";
 import { reviewSelf, reviewToken } from "./identity.ts";
 import { reviewRules } from "./rules.ts";
 
-export type ReviewNeeds = {
+export type ReviewDeps = {
   readonly authorizer: Authorizer;
   readonly clock: Clock;
   readonly authenticateToken: TokenAuthenticator;
@@ -36,7 +36,7 @@ export type ReviewNeeds = {
 
 /** Handles a review of authentication.k8s.io or authorization.k8s.io, returning the result in `status`. */
 export async function handleReview(
-  registry: ReviewNeeds,
+  registry: ReviewDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -70,7 +70,7 @@ function decoded(exchange: Exchange, { info: { group, version, kind, type } }: R
 }
 
 function reviewStatus(
-  registry: ReviewNeeds,
+  registry: ReviewDeps,
   { user }: Exchange,
   { info, namespace }: ResourceRequest,
   object: KubeObject,

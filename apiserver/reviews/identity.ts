@@ -6,7 +6,7 @@ import { dig, type Json, text, texts } from "../../api/json_value.ts";
 import type { ServiceAccountTokens } from "../authn/service_account_tokens.ts";
 import type { TokenAuthenticator } from "../authn/token_authenticator.ts";
 
-type Needs = { readonly authenticateToken: TokenAuthenticator; readonly tokens: ServiceAccountTokens };
+type Deps = { readonly authenticateToken: TokenAuthenticator; readonly tokens: ServiceAccountTokens };
 
 /** Returns the status of a SelfSubjectReview (`kubectl auth whoami`). */
 export function reviewSelf(user: User): Json {
@@ -14,17 +14,17 @@ export function reviewSelf(user: User): Json {
 }
 
 /** Authenticates a TokenReview's token for its audiences, and returns the status. */
-export async function reviewToken(registry: Needs, review: KubeObject): Promise<Json> {
+export async function reviewToken(registry: Deps, review: KubeObject): Promise<Json> {
   const token = text(dig(review, "spec", "token"));
   if (token === "") throw badRequest("token is required for TokenReview in authentication");
-  const asked = texts(dig(review, "spec", "audiences"));
-  const audiences = asked.length > 0 ? asked : [registry.tokens.issuer];
-  let proof;
+  const requestedAudiences = texts(dig(review, "spec", "audiences"));
+  const audiences = requestedAudiences.length > 0 ? requestedAudiences : [registry.tokens.issuer];
+  let authResult;
   try {
-    proof = await registry.authenticateToken(token, audiences);
+    authResult = await registry.authenticateToken(token, audiences);
   } catch (error) {
     return { user: {}, error: errorMessage(error) };
   }
-  if (proof === null) return { user: {}, error: "invalid bearer token" };
-  return { authenticated: true, user: userInfo(proof.user), audiences: [...proof.audiences] };
+  if (authResult === null) return { user: {}, error: "invalid bearer token" };
+  return { authenticated: true, user: userInfo(authResult.user), audiences: [...authResult.audiences] };
 }

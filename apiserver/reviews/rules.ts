@@ -6,13 +6,13 @@ import { rulesFor } from "../authz/rbac.ts";
 import { dig, type Json, text } from "../../api/json_value.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 
-type Needs = { readonly authorizer: Authorizer };
+type Deps = { readonly authorizer: Authorizer };
 
 /**
  * Evaluates a SelfSubjectRulesReview by listing the user's RBAC rules in a namespace. Node authorizer grants are
  * omitted, because they depend on pods.
  */
-export async function reviewRules(registry: Needs, user: User, review: KubeObject): Promise<Json> {
+export async function reviewRules(registry: Deps, user: User, review: KubeObject): Promise<Json> {
   const namespace = text(dig(review, "spec", "namespace"));
   if (namespace === "") throw badRequest("no namespace on request");
   if (!(await registry.authorizer.whenLoaded())) throw serviceUnavailable("the roles are not loaded yet", 1);

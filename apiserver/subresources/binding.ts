@@ -8,18 +8,18 @@ import { badRequest, conflict, notFound, plainFailure } from "../../api/status.t
 import { formatTime } from "../../api/time.ts";
 import { dig, items, type Json, record, text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
-import type { Modifying } from "../registry/context.ts";
+import type { ModifyDeps } from "../registry/context.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkStored } from "../registry/preconditions.ts";
-import { modify, type Next } from "../registry/write.ts";
+import { modify, type WriteIntent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
 
 /** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
 export async function handleBinding(
-  registry: Modifying & { readonly clock: Clock; readonly config: ServerConfig },
+  registry: ModifyDeps & { readonly clock: Clock; readonly config: ServerConfig },
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -47,10 +47,10 @@ export async function handleBinding(
     strategy,
     namespace: request.namespace,
     name,
-    next: ({ object }): Next => {
+    next: ({ object }): WriteIntent => {
       if (object === null) throw notFound(pods, name);
       checkStored(strategy, context, { uid: uid || undefined, resourceVersion: resourceVersion || undefined }, object);
-      const pod = bound(object, binding, node, formatTime(registry.clock.now()));
+      const pod = bindPod(object, binding, node, formatTime(registry.clock.now()));
       if (registry.config.admissionPlugins?.disable?.includes(podTopologyLabels.name) !== true) {
         pod.metadata = withTopology(registry, pod.metadata ?? {}, node);
       }
@@ -75,15 +75,15 @@ function targetOf(binding: KubeObject): string {
   return name;
 }
 
-function bound(pod: KubeObject, binding: KubeObject, node: string, now: string): KubeObject {
+function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string): KubeObject {
   const meta = pod.metadata ?? {};
   const name = meta.name ?? "";
   const spec = record(dig(pod, "spec"));
   if (meta.deletionTimestamp !== undefined) {
     throw conflict(bindings, name, `pod ${name} is being deleted, cannot be assigned to a host`);
   }
-  const assigned = text(spec["nodeName"]);
-  if (assigned !== "") throw conflict(bindings, name, `pod ${name} is already assigned to node "${assigned}"`);
+  const currentNode = text(spec["nodeName"]);
+  if (currentNode !== "") throw conflict(bindings, name, `pod ${name} is already assigned to node "${currentNode}"`);
   if (items(spec["schedulingGates"]).length > 0) {
     throw conflict(bindings, name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
@@ -93,7 +93,7 @@ function bound(pod: KubeObject, binding: KubeObject, node: string, now: string):
     ...pod,
     metadata: withMetadataOf(binding, pod),
     spec: { ...spec, nodeName: node },
-    status: { ...status, conditions: scheduled(items(status["conditions"]).map(record), now) },
+    status: { ...status, conditions: withScheduledCondition(items(status["conditions"]).map(record), now) },
   } as KubeObject;
 }
 
@@ -108,7 +108,7 @@ function withMetadataOf(binding: KubeObject, pod: KubeObject): KubeObject["metad
   return meta;
 }
 
-function scheduled(conditions: readonly Json[], now: string): Json[] {
+function withScheduledCondition(conditions: readonly Json[], now: string): Json[] {
   const others = conditions.filter((it) => it["type"] !== "PodScheduled");
   const before = conditions.find((it) => it["type"] === "PodScheduled");
   const since = before?.["status"] === "True" ? before["lastTransitionTime"] : now;

@@ -11,7 +11,7 @@ import { dig, items, numberOrZero, record, text, texts } from "../../api/json_va
 import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
-import type { Reading, WriteContext } from "../registry/context.ts";
+import type { ReadDeps, WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkPreconditions, remove } from "../registry/delete.ts";
 import { deleteOptionsOf } from "../registry/delete_options.ts";
@@ -21,7 +21,7 @@ import { listOptions } from "../registry/list_options.ts";
 import { respondValue } from "../registry/output.ts";
 import { selectionOf } from "../registry/selection.ts";
 import { keyOf, modify, readCurrent } from "../registry/write.ts";
-import type { Writing } from "../registry/writing.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
@@ -33,7 +33,7 @@ import { parseCached } from "../watchcache/cached.ts";
  * @see kubernetes pkg/registry/core/pod/storage/eviction.go
  */
 export async function handleEviction(
-  registry: Writing & Reading,
+  registry: WriteDeps & ReadDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -84,7 +84,7 @@ interface Target {
 }
 
 async function evict(
-  registry: Writing & Reading,
+  registry: WriteDeps & ReadDeps,
   context: WriteContext,
   target: Target,
   options: DeleteOptions,
@@ -93,9 +93,9 @@ async function evict(
   const attempts = options.resourceVersion === undefined ? limits.evictionAttempts : 1;
   const deletePod = async (resourceVersion: string | undefined) => {
     const wanted = { ...options, resourceVersion: options.resourceVersion ?? resourceVersion };
-    const noted = await markDisruptionTarget(registry, context, target, wanted);
+    const markedPod = await markDisruptionTarget(registry, context, target, wanted);
     // Adding the condition changed the resourceVersion, so use the new one as the precondition.
-    const version = wanted.resourceVersion === undefined ? undefined : noted.metadata?.resourceVersion;
+    const version = wanted.resourceVersion === undefined ? undefined : markedPod.metadata?.resourceVersion;
     await remove(registry, context, strategy, target.namespace, target.name, { ...wanted, resourceVersion: version });
   };
   for (let attempt = 1;; attempt++) {
@@ -105,14 +105,14 @@ async function evict(
     const version = pod.metadata?.resourceVersion;
     const budget = isExemptFromBudgets(pod) ? null : await budgetOf(registry, pod);
     // When bypassing the budget, delete only the observed version, in case the pod becomes ready meanwhile.
-    const isGuarded = isExemptFromBudgets(pod) ? !isOver(pod) : budget !== null && needsNoBudget(pod, budget);
-    if (budget !== null && !isGuarded) await spend(registry, context, budget, target.name);
+    const isGuarded = isExemptFromBudgets(pod) ? !isTerminal(pod) : budget !== null && needsNoBudget(pod, budget);
+    if (budget !== null && !isGuarded) await consumeBudget(registry, context, budget, target.name);
     try {
       await deletePod(isGuarded ? version : undefined);
       return;
     } catch (error) {
       if (!isConflict(error) || options.resourceVersion !== undefined || !isGuarded) throw error;
-      if (budget !== null) throw busy(nameOf(budget));
+      if (budget !== null) throw budgetPendingError(nameOf(budget));
       if (attempt >= attempts) throw error;
     }
   }
@@ -120,13 +120,13 @@ async function evict(
 
 /** Adds the DisruptionTarget condition, which lets Jobs avoid counting the eviction as a failure. */
 async function markDisruptionTarget(
-  registry: Writing,
+  registry: WriteDeps,
   context: WriteContext,
   { namespace, name }: Target,
   options: DeleteOptions,
 ): Promise<KubeObject> {
   const strategy = registry.strategy(pods);
-  const written = await modify(registry, context, {
+  const writeResult = await modify(registry, context, {
     strategy,
     namespace,
     name,
@@ -135,17 +135,22 @@ async function markDisruptionTarget(
       checkPreconditions(strategy, object, options);
       const status = record(dig(object, "status"));
       const before = items(status["conditions"]).map(record);
-      const known = before.find((it) => it["type"] === evicted.type);
-      if (known?.["status"] === "True" && known["reason"] === evicted.reason) return { kind: "keep" };
+      const existingCondition = before.find((it) => it["type"] === evictionCondition.type);
+      if (existingCondition?.["status"] === "True" && existingCondition["reason"] === evictionCondition.reason) {
+        return { kind: "keep" };
+      }
       const lastTransitionTime = formatTime(registry.clock.now());
-      const conditions = [...before.filter((it) => it !== known), { ...evicted, lastTransitionTime }];
+      const conditions = [...before.filter((it) => it !== existingCondition), {
+        ...evictionCondition,
+        lastTransitionTime,
+      }];
       return { kind: "put", object: { ...object, status: { ...status, conditions } } as KubeObject };
     },
   });
-  return parseBytes(written);
+  return parseBytes(writeResult);
 }
 
-const evicted = {
+const evictionCondition = {
   type: "DisruptionTarget",
   status: "True",
   reason: "EvictionByEvictionAPI",
@@ -158,20 +163,20 @@ function isConflict(error: unknown): boolean {
 
 /** Returns whether disruption budgets ignore the pod because it is pending, finished or terminating. */
 function isExemptFromBudgets(pod: KubeObject): boolean {
-  return isOver(pod) || dig(pod, "status", "phase") === "Pending";
+  return isTerminal(pod) || dig(pod, "status", "phase") === "Pending";
 }
 
-function isOver(pod: KubeObject): boolean {
+function isTerminal(pod: KubeObject): boolean {
   const phase = dig(pod, "status", "phase");
   return phase === "Succeeded" || phase === "Failed" || pod.metadata?.deletionTimestamp !== undefined;
 }
 
 /** Returns the PodDisruptionBudget that selects the pod, or null. @throws ApiError 500 if several do */
-async function budgetOf(registry: Writing & Reading, pod: KubeObject): Promise<PodDisruptionBudget | null> {
+async function budgetOf(registry: WriteDeps & ReadDeps, pod: KubeObject): Promise<PodDisruptionBudget | null> {
   const { cache } = registry.strategy(podDisruptionBudgets);
-  const none = new URLSearchParams();
-  const all = selectionOf(cache.resource, none);
-  const page = await list(registry, cache, pod.metadata?.namespace ?? "", all, listOptions(none, false));
+  const emptyQuery = new URLSearchParams();
+  const all = selectionOf(cache.resource, emptyQuery);
+  const page = await list(registry, cache, pod.metadata?.namespace ?? "", all, listOptions(emptyQuery, false));
   const [budget, ...more] = page.objects.map((cached) => parseCached(cached) as PodDisruptionBudget)
     .filter((it) => matchesLabelSelector(it.spec?.selector, pod.metadata?.labels));
   if (more.length === 0) return budget ?? null;
@@ -196,7 +201,12 @@ function needsNoBudget(pod: KubeObject, budget: PodDisruptionBudget): boolean {
 }
 
 /** Decrements `disruptionsAllowed` and records the pod in `disruptedPods` for the disruption controller. */
-async function spend(registry: Writing & Reading, context: WriteContext, budget: PodDisruptionBudget, pod: string) {
+async function consumeBudget(
+  registry: WriteDeps & ReadDeps,
+  context: WriteContext,
+  budget: PodDisruptionBudget,
+  pod: string,
+) {
   const name = nameOf(budget);
   try {
     await modify(registry, context, {
@@ -206,7 +216,10 @@ async function spend(registry: Writing & Reading, context: WriteContext, budget:
       attempts: limits.evictionAttempts,
       next: ({ object }) => {
         if (object === null) throw notFound(podDisruptionBudgets, name);
-        return { kind: "put", object: spent(object as PodDisruptionBudget, pod, formatTime(registry.clock.now())) };
+        return {
+          kind: "put",
+          object: decrementBudget(object as PodDisruptionBudget, pod, formatTime(registry.clock.now())),
+        };
       },
     });
   } catch (error) {
@@ -217,10 +230,10 @@ async function spend(registry: Writing & Reading, context: WriteContext, budget:
 
 const budgetResource = { group: "policy", resource: "poddisruptionbudget" };
 
-function spent(budget: PodDisruptionBudget, pod: string, now: string): KubeObject {
+function decrementBudget(budget: PodDisruptionBudget, pod: string, now: string): KubeObject {
   const name = nameOf(budget);
   const status = record(budget.status);
-  if (numberOrZero(status["observedGeneration"]) < (budget.metadata?.generation ?? 0)) throw busy(name);
+  if (numberOrZero(status["observedGeneration"]) < (budget.metadata?.generation ?? 0)) throw budgetPendingError(name);
   const allowed = numberOrZero(status["disruptionsAllowed"]);
   if (allowed < 0) throw forbidden(budgetResource, name, "pdb disruptions allowed is negative");
   const disrupted = record(status["disruptedPods"]);
@@ -228,7 +241,7 @@ function spent(budget: PodDisruptionBudget, pod: string, now: string): KubeObjec
     const why = "DisruptedPods map too big - too many evictions not confirmed by PDB controller";
     throw forbidden(budgetResource, name, why);
   }
-  if (allowed === 0) throw violated(name, budget);
+  if (allowed === 0) throw budgetViolationError(name, budget);
   const changed = {
     ...status,
     disruptionsAllowed: allowed - 1,
@@ -257,27 +270,27 @@ function nameOf(budget: PodDisruptionBudget): string {
 }
 
 /** Builds the 429 for a budget whose controller has not yet processed its latest change. */
-function busy(name: string): ApiError {
-  return refused(`The disruption budget ${name} is still being processed by the server.`, 10);
+function budgetPendingError(name: string): ApiError {
+  return evictionDeniedError(`The disruption budget ${name} is still being processed by the server.`, 10);
 }
 
-function violated(name: string, budget: PodDisruptionBudget): ApiError {
+function budgetViolationError(name: string, budget: PodDisruptionBudget): ApiError {
   const failed = items(budget.status?.conditions).map(record).find((it) =>
     it["type"] === "DisruptionAllowed" && it["status"] === "False" && it["reason"] === "SyncFailed" &&
     text(it["message"]) !== ""
   );
   if (failed !== undefined) {
     const why = `does not allow evicting pods currently because it failed sync: ${text(failed["message"])}`;
-    return refused(`The disruption budget ${name} ${why}`, 0);
+    return evictionDeniedError(`The disruption budget ${name} ${why}`, 0);
   }
   const { desiredHealthy = 0, currentHealthy = 0 } = budget.status ?? {};
-  return refused(
+  return evictionDeniedError(
     `The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`,
     0,
   );
 }
 
-function refused(message: string, retryAfterSeconds: number): ApiError {
+function evictionDeniedError(message: string, retryAfterSeconds: number): ApiError {
   return new ApiError(failure("TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.", {
     causes: [{ reason: "DisruptionBudget", message }],
     ...(retryAfterSeconds > 0 ? { retryAfterSeconds } : {}),

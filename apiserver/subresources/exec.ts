@@ -6,7 +6,7 @@ import type { ServerDeps } from "../config.ts";
 import { text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { holdLongRunning } from "../long_running.ts";
 import { isTrue } from "../query.ts";
@@ -23,31 +23,31 @@ const protocols = ["v5.channel.k8s.io", "v4.channel.k8s.io"] as const;
  * contacted before the upgrade, so that any failure can be returned as a Status.
  */
 export async function handleStream(
-  registry: Objects & LongRunning,
+  registry: ObjectDeps & LongRunning,
   deps: ServerDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
-  if (place.kubelet === null) throw badRequest(`pod ${request.name} does not have a host assigned`);
+  const location = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
+  if (location.kubelet === null) throw badRequest(`pod ${request.name} does not have a host assigned`);
   const client = kubeletClient(deps);
   const bytes = canPassUpgrade(exchange, client);
   const protocol = bytes ? "" : agreeOnProtocol(exchange.request.headers);
   const streams = streamsOf(request.query);
-  const parts = [request.subresource, request.namespace, request.name, place.container].map(encodeURIComponent);
-  const path = `${place.kubelet.address}/${parts.join("/")}?${streamQuery(request, streams, place.kubelet)}`;
+  const parts = [request.subresource, request.namespace, request.name, location.container].map(encodeURIComponent);
+  const path = `${location.kubelet.address}/${parts.join("/")}?${streamQuery(request, streams, location.kubelet)}`;
   if (bytes) {
     const isV5 = offeredProtocols(exchange.request.headers).includes(protocols[0]);
     return await passUpgrade(registry, exchange, client, `https://${path}`, isV5 ? { translate: streams } : {});
   }
-  const hold = holdLongRunning(registry);
+  const slot = holdLongRunning(registry);
   try {
     const backend = await dial(registry, deps, `wss://${path}`);
     const { response, channel } = exchange.context.upgradeWebSocket(exchange.request, protocol);
-    join(channel, backend, hold.release);
+    bridgeSockets(channel, backend, slot.release);
     return response;
   } catch (error) {
-    hold.release();
+    slot.release();
     throw error;
   }
 }
@@ -56,11 +56,13 @@ export async function handleStream(
 function agreeOnProtocol(headers: Headers): string {
   const upgrade = text(headers.get("upgrade")).toLowerCase();
   if (upgrade !== "websocket") throw badRequest("Upgrade request required");
-  const offered = offeredProtocols(headers);
-  const chosen = protocols.find((it) => offered.includes(it));
+  const clientProtocols = offeredProtocols(headers);
+  const chosen = protocols.find((it) => clientProtocols.includes(it));
   if (chosen === undefined) {
     throw badRequest(
-      `unable to negotiate a sub-protocol: client offers [${offered.join(" ")}], server knows [${protocols.join(" ")}]`,
+      `unable to negotiate a sub-protocol: client offers [${clientProtocols.join(" ")}], server knows [${
+        protocols.join(" ")
+      }]`,
     );
   }
   return chosen;
@@ -68,9 +70,9 @@ function agreeOnProtocol(headers: Headers): string {
 
 /** Returns the requested streams. With a TTY, stderr is dropped and a resize stream is added. */
 function streamsOf(query: URLSearchParams): StreamType[] {
-  const asked = (["stdin", "stdout", "stderr"] as const).filter((name) => isTrue(query.get(name)));
+  const requestedStreams = (["stdin", "stdout", "stderr"] as const).filter((name) => isTrue(query.get(name)));
   const tty = isTrue(query.get("tty"));
-  const streams = asked.filter((name) => !tty || name !== "stderr");
+  const streams = requestedStreams.filter((name) => !tty || name !== "stderr");
   if (streams.length === 0) throw badRequest("you must specify at least one of stdin, stdout, stderr");
   return tty ? [...streams, "resize"] : streams;
 }
@@ -91,24 +93,24 @@ function streamQuery(request: ResourceRequest, streams: readonly StreamType[], k
   return query;
 }
 
-async function dial(registry: Objects & LongRunning, deps: ServerDeps, url: string): Promise<WebSocketChannel> {
+async function dial(registry: ObjectDeps & LongRunning, deps: ServerDeps, url: string): Promise<WebSocketChannel> {
   const client = kubeletClient(deps);
-  let late = false;
+  let hasTimedOut = false;
   const dialled = client.webSocket(url, { protocols: [protocols[0]] });
   // Close the connection if it opens after the timeout.
-  dialled.then((channel) => late && channel.close(), () => {});
+  dialled.then((channel) => hasTimedOut && channel.close(), () => {});
   try {
     return await raceTimeout(registry.timers, limits.kubeletDialMs, dialled, () => {
-      late = true;
+      hasTimedOut = true;
       throw internal("the kubelet did not answer in time");
     });
   } catch (error) {
-    throw late ? error : internal(error);
+    throw hasTimedOut ? error : internal(error);
   }
 }
 
 /** Relays messages in both directions until one side closes or its send buffer overflows. */
-function join(client: WebSocketChannel, kubelet: WebSocketChannel, ended: () => void): void {
+function bridgeSockets(client: WebSocketChannel, kubelet: WebSocketChannel, ended: () => void): void {
   let open = true;
   const finish = (code: number, reason: string) => {
     if (!open) return;
@@ -116,13 +118,13 @@ function join(client: WebSocketChannel, kubelet: WebSocketChannel, ended: () => 
     ended();
     for (const side of [client, kubelet]) closeWith(side, code, reason);
   };
-  const pass = (to: WebSocketChannel) => (data: Uint8Array | string) => {
+  const forwardTo = (to: WebSocketChannel) => (data: Uint8Array | string) => {
     if (!open) return;
     to.send(data);
     if (to.bufferedBytes > limits.channelBufferedBytes) finish(1011, "the other side does not read");
   };
-  client.onMessage = pass(kubelet);
-  kubelet.onMessage = pass(client);
+  client.onMessage = forwardTo(kubelet);
+  kubelet.onMessage = forwardTo(client);
   client.onClose = finish;
   kubelet.onClose = finish;
 }

@@ -3,10 +3,10 @@ import { admitConnect } from "../admission/connect.ts";
 import type { ServerConfig, ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { overWebSocket } from "../over_web_socket.ts";
-import type { Reading } from "../registry/context.ts";
+import type { ReadDeps } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import type { ServiceAccountTokens } from "../authn/service_account_tokens.ts";
-import type { Applying } from "../registry/writing.ts";
+import type { ApplyDeps } from "../registry/writing.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { writeContext } from "../resource_handler.ts";
 import { handleBinding } from "./binding.ts";
@@ -18,7 +18,7 @@ import { handleLog } from "./log.ts";
 import { handleScale } from "./scale.ts";
 import { handleToken } from "./token.ts";
 
-export type SubresourceNeeds = Applying & Reading & LongRunning & {
+export type SubresourceDeps = ApplyDeps & ReadDeps & LongRunning & {
   readonly tokens: ServiceAccountTokens;
   readonly config: ServerConfig;
 };
@@ -32,7 +32,7 @@ const views: ReadonlySet<string> = new Set(["approval", "ephemeralcontainers", "
 
 /** Handles the subresources that have their own kind, and the streaming ones. */
 export async function handleSubresource(
-  registry: SubresourceNeeds,
+  registry: SubresourceDeps,
   deps: ServerDeps,
   exchange: Exchange,
   request: ResourceRequest,

@@ -6,7 +6,7 @@ import { abortAfter } from "../../platform/async/mod.ts";
 import type { HttpClient, Timers } from "../../platform/mod.ts";
 import { dig, items, numberOrZero, record, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 
 /** A pod's container and the kubelet that runs it. */
@@ -42,7 +42,7 @@ export function kubeletClient(deps: KubeletDeps): HttpClient {
  * @throws ApiError 400, 404
  */
 export async function findContainer(
-  registry: Objects,
+  registry: ObjectDeps,
   namespace: string,
   name: string,
   asked: string,
@@ -74,7 +74,7 @@ function names(pod: KubeObject, list: string): string[] {
 }
 
 /** @throws ApiError 404, 500 */
-export async function findKubelet(registry: Objects, node: string): Promise<Kubelet> {
+export async function findKubelet(registry: ObjectDeps, node: string): Promise<Kubelet> {
   const strategy = registry.strategy(nodes);
   const { object } = await readCurrent(registry, keyOf(strategy, "", node));
   if (object === null) throw notFound(nodes, node);

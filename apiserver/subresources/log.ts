@@ -4,7 +4,7 @@ import { parseTimeExact } from "../../api/time.ts";
 import { ApiError, badRequest, internal, invalid } from "../../api/status.ts";
 import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { ServerDeps } from "../config.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { holdLongRunning } from "../long_running.ts";
 import { integerParameter, isTrue } from "../query.ts";
@@ -13,28 +13,28 @@ import { findContainer, kubeletClient, kubeletDeadline, kubeletFailure } from ".
 
 /** Handles GET pods/NAME/log by streaming the log from the kubelet. */
 export async function handleLog(
-  registry: Objects & LongRunning,
+  registry: ObjectDeps & LongRunning,
   deps: ServerDeps,
   request: ResourceRequest,
 ): Promise<Response> {
   const query = logQuery(request);
-  const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
+  const location = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
   // An unscheduled pod has no log, which is not an error.
-  if (place.kubelet === null) return new Response(null, { status: 204 });
-  const path = ["containerLogs", request.namespace, request.name, place.container].map(encodeURIComponent).join("/");
-  const hold = holdLongRunning(registry);
+  if (location.kubelet === null) return new Response(null, { status: 204 });
+  const path = ["containerLogs", request.namespace, request.name, location.container].map(encodeURIComponent).join("/");
+  const slot = holdLongRunning(registry);
   using deadline = kubeletDeadline(registry.timers);
   try {
-    const answer = await kubeletClient(deps).fetch(`https://${place.kubelet.address}/${path}?${query}`, {
+    const kubeletResponse = await kubeletClient(deps).fetch(`https://${location.kubelet.address}/${path}?${query}`, {
       redirect: "error",
       signal: deadline.signal,
     });
-    if (!answer.ok) throw await kubeletFailure(answer);
-    const body = answer.body === null ? null : onStreamEnd(answer.body, hold.release);
-    if (body === null) hold.release();
+    if (!kubeletResponse.ok) throw await kubeletFailure(kubeletResponse);
+    const body = kubeletResponse.body === null ? null : onStreamEnd(kubeletResponse.body, slot.release);
+    if (body === null) slot.release();
     return new Response(body, { headers: { "content-type": "text/plain" } });
   } catch (error) {
-    hold.release();
+    slot.release();
     throw error instanceof ApiError ? error : internal(error);
   }
 }
@@ -50,9 +50,9 @@ function logQuery({ query: given, name: pod }: ResourceRequest): URLSearchParams
   for (const name of numbers) {
     const value = given.get(name) === "" ? undefined : integerParameter(given, name);
     if (value === undefined) continue;
-    const least = name === "tailLines" ? 0 : 1;
-    const detail = `must be greater than ${least === 0 ? "or equal to 0" : "0"}`;
-    if (value < least) problems.push(invalidField(name, value, detail));
+    const minimum = name === "tailLines" ? 0 : 1;
+    const detail = `must be greater than ${minimum === 0 ? "or equal to 0" : "0"}`;
+    if (value < minimum) problems.push(invalidField(name, value, detail));
     query.set(name, String(Math.min(value, Number.MAX_SAFE_INTEGER)));
   }
   const since = given.get("sinceTime") ?? "";

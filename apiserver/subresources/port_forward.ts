@@ -3,7 +3,7 @@ import { pods } from "../../api/resources.ts";
 import type { ServerDeps } from "../config.ts";
 import { dig, text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
@@ -12,7 +12,7 @@ import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
 /** Handles port-forward by proxying the upgraded connection to the kubelet, regardless of protocol. */
 export async function handlePortForward(
-  registry: Objects & LongRunning,
+  registry: ObjectDeps & LongRunning,
   deps: ServerDeps,
   exchange: Exchange,
   request: ResourceRequest,

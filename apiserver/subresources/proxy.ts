@@ -11,7 +11,7 @@ import { findBackend } from "./proxy_backend.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
 /** Headers that are not forwarded, such as hop-by-hop headers (RFC 9110 7.6.1) and credentials. */
-const dropped = new Set([
+const strippedHeaders = new Set([
   ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "te", "trailer", "transfer-encoding"],
   ...["upgrade", "host", "content-length", "authorization", "accept-encoding"],
 ]);
@@ -36,21 +36,21 @@ export async function handleProxy(
   const path = request.tail === "" ? "/" : request.tail;
   const url = `${backend.base}${path}${exchange.url.search}`;
   const prefix = exchange.url.pathname.slice(0, exchange.url.pathname.length - request.tail.length);
-  const sent = requestHeaders(exchange, prefix);
+  const outgoingHeaders = requestHeaders(exchange, prefix);
   if (headers.has("upgrade") && canPassUpgrade(exchange, backend.client)) {
-    return await passUpgrade(registry, exchange, backend.client, url, { more: sent });
+    return await passUpgrade(registry, exchange, backend.client, url, { more: outgoingHeaders });
   }
-  const hold = holdLongRunning(registry);
+  const slot = holdLongRunning(registry);
   try {
-    const answer = await backend.client.fetch(url, {
+    const backendResponse = await backend.client.fetch(url, {
       method,
-      headers: sent,
+      headers: outgoingHeaders,
       redirect: "manual",
       ...(exchange.body.length === 0 ? {} : { body: exchange.body }),
     });
-    return relayResponse(answer, prefix, hold.release);
+    return relayResponse(backendResponse, prefix, slot.release);
   } catch (error) {
-    hold.release();
+    slot.release();
     if (error instanceof ApiError) throw error;
     const why = errorMessage(error);
     throw new ApiError(failure("ServiceUnavailable", `error trying to reach service: ${why}`));
@@ -61,7 +61,7 @@ function requestHeaders({ request, context, url }: Exchange, prefix: string): He
   const headers = new Headers();
   for (const [name, value] of request.headers) {
     if (
-      !dropped.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-") &&
+      !strippedHeaders.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-") &&
       !name.startsWith("sec-websocket-")
     ) {
       headers.append(name, value);
@@ -76,7 +76,7 @@ function requestHeaders({ request, context, url }: Exchange, prefix: string): He
 
 function relayResponse(answer: Response, prefix: string, ended: () => void): Response {
   const headers = new Headers();
-  for (const [name, value] of answer.headers) if (!dropped.has(name)) headers.append(name, value);
+  for (const [name, value] of answer.headers) if (!strippedHeaders.has(name)) headers.append(name, value);
   // fetch() has already decompressed the body.
   headers.delete("content-encoding");
   const location = headers.get("location");

@@ -1,5 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
-import type { Applying } from "../registry/writing.ts";
+import type { ApplyDeps } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import { applyTypeOf } from "../../api/apply/mod.ts";
 import { decodeValue } from "../../api/codec/mod.ts";
@@ -44,7 +44,7 @@ const printer: Printer = {
 
 /** Handles GET, PUT and PATCH of `/scale`, which exposes spec.replicas as an autoscaling/v1 Scale. */
 export async function handleScale(
-  registry: Applying,
+  registry: ApplyDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -69,11 +69,13 @@ export async function handleScale(
   };
   const contentType = exchange.request.headers.get("content-type") ?? "";
   if (request.verb === "patch" && isApply(contentType)) {
-    const desired = applied(registry, exchange, context, target);
+    const desired = applyScale(registry, exchange, context, target);
     return respond(parseBytes(await change(registry, context, { ...target, applied: true }, desired)));
   }
-  const wanted = readWanted(exchange, context, target);
-  return respond(parseBytes(await change(registry, context, target, (old) => scaled(old, wanted(old), target))));
+  const requestedScale = readRequestedScale(exchange, context, target);
+  return respond(
+    parseBytes(await change(registry, context, target, (old) => withScale(old, requestedScale(old), target))),
+  );
 }
 
 function scaleViewOf(strategy: Strategy): SubresourceView {
@@ -99,8 +101,8 @@ function scaleViewOf(strategy: Strategy): SubresourceView {
 }
 
 /** Translates a server-side apply of a Scale into an apply of the parent's replicas field. */
-function applied(
-  registry: Applying,
+function applyScale(
+  registry: ApplyDeps,
   exchange: Exchange,
   context: WriteContext,
   target: UpdateTarget,
@@ -121,7 +123,7 @@ function applied(
 }
 
 /** Returns a function that computes the requested Scale from the current object. */
-function readWanted(
+function readRequestedScale(
   exchange: Exchange,
   context: WriteContext,
   target: UpdateTarget,
@@ -131,7 +133,7 @@ function readWanted(
   const { body, warnings, request } = exchange;
   const contentType = request.headers.get("content-type") ?? "";
   const { fieldValidation } = writeOptions(exchange);
-  const checked = (scale: KubeObject) => {
+  const validateScale = (scale: KubeObject) => {
     checkNamespace(strategy, scale, namespace);
     checkName(scale, name);
     return scale;
@@ -139,7 +141,7 @@ function readWanted(
   if (request.method === "PATCH") {
     const apply = readPatch({ body, contentType, fieldValidation, warnings }, scaleType, codec);
     return (current) => {
-      const scale = checked(apply(scaleOf(current, strategy.scale)));
+      const scale = validateScale(apply(scaleOf(current, strategy.scale)));
       const mismatch = unmetPrecondition({ uid: scale.metadata?.uid || undefined }, current);
       if (mismatch === undefined) return scale;
       throw conflict(
@@ -151,14 +153,14 @@ function readWanted(
   }
   const decoded = codec.decode(body, contentType, fieldValidation);
   warnings.push(...decoded.warnings);
-  const scale = checked(decoded.object);
+  const scale = validateScale(decoded.object);
   return (current) => {
     checkStored(strategy, context, { uid: scale.metadata?.uid || undefined }, current);
     return scale;
   };
 }
 
-function scaled(current: KubeObject, scale: KubeObject, { strategy, name }: UpdateTarget): KubeObject {
+function withScale(current: KubeObject, scale: KubeObject, { strategy, name }: UpdateTarget): KubeObject {
   const replicas = numberOrZero(dig(scale, "spec", "replicas"));
   const problems = validateMeta(scale.metadata, {
     namespaced: strategy.info.namespaced,

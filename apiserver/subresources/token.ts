@@ -7,7 +7,7 @@ import { formatTime } from "../../api/time.ts";
 import { nodeOfUser } from "../authn/user.ts";
 import { dig, record, text, texts } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
-import type { Objects } from "../registry/context.ts";
+import type { ObjectDeps } from "../registry/context.ts";
 import type { ServiceAccountTokens } from "../authn/service_account_tokens.ts";
 import type { Clock, Random } from "../../platform/mod.ts";
 import { respondValue } from "../registry/output.ts";
@@ -15,18 +15,18 @@ import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 
-type Needs = Objects & { readonly clock: Clock; readonly random: Random; readonly tokens: ServiceAccountTokens };
+type Deps = ObjectDeps & { readonly clock: Clock; readonly random: Random; readonly tokens: ServiceAccountTokens };
 
 const type = "io.k8s.api.authentication.v1.TokenRequest";
 const defaultSeconds = 3600;
 /** Default token volumes request this lifetime. It is extended to a year for clients that never reload. */
 const mountedSeconds = 3607;
 const extendedSeconds = 365 * 86_400;
-const bindable = { Pod: pods, Secret: secrets, Node: nodes } as const;
+const bindableKinds = { Pod: pods, Secret: secrets, Node: nodes } as const;
 const secondsMin = 600;
 const secondsMax = 2 ** 32;
 
-interface Bound {
+interface BoundObject {
   readonly kind: "Pod" | "Secret" | "Node";
   readonly name: string;
   readonly uid: string;
@@ -36,7 +36,7 @@ interface Bound {
 
 /** Handles POST serviceaccounts/NAME/token by issuing a token, optionally bound to an object (KEP-1205). */
 export async function handleToken(
-  registry: Needs,
+  registry: Deps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -46,22 +46,22 @@ export async function handleToken(
     fieldValidation: fieldValidation(exchange),
   });
   exchange.warnings.push(...decoded.warnings);
-  const wanted = decoded.object;
-  checkNames(wanted, request);
+  const tokenRequest = decoded.object;
+  checkNames(tokenRequest, request);
   const account = await find(registry, serviceAccounts, request.namespace, request.name);
   const uid = account.metadata?.uid ?? "";
-  const askedUid = wanted.metadata?.uid ?? "";
-  if (askedUid !== "" && askedUid !== uid) {
-    const why = `the UID in the token request (${askedUid}) does not match the UID of the service account (${uid})`;
+  const requestedUid = tokenRequest.metadata?.uid ?? "";
+  if (requestedUid !== "" && requestedUid !== uid) {
+    const why = `the UID in the token request (${requestedUid}) does not match the UID of the service account (${uid})`;
     throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
   }
-  const seconds = secondsOf(wanted);
-  const audiences = texts(dig(wanted, "spec", "audiences"));
-  const bound = await boundTo(registry, request.namespace, request.name, wanted);
-  checkNodeMayAsk(exchange, request.name, wanted, bound);
+  const seconds = secondsOf(tokenRequest);
+  const audiences = texts(dig(tokenRequest, "spec", "audiences"));
+  const boundObject = await resolveBoundObject(registry, request.namespace, request.name, tokenRequest);
+  checkNodeMayAsk(exchange, request.name, tokenRequest, boundObject);
   const issuedAt = Math.floor(registry.clock.now() / 1000);
   const expiresAt = issuedAt + seconds;
-  const extended = bound?.kind === "Pod" && seconds === mountedSeconds &&
+  const extended = boundObject?.kind === "Pod" && seconds === mountedSeconds &&
     audiences.every((it) => it === registry.tokens.issuer);
   const token = writeContext(exchange).dryRun ? "" : await registry.tokens.sign({
     namespace: request.namespace,
@@ -70,7 +70,7 @@ export async function handleToken(
     issuedAt,
     ...(extended ? { expiresAt: issuedAt + extendedSeconds, warnAfter: expiresAt } : { expiresAt }),
     id: registry.random.uuid(),
-    ...(bound === undefined ? {} : bindingClaims(registry, bound)),
+    ...(boundObject === undefined ? {} : bindingClaims(registry, boundObject)),
   });
   return respondValue(201, {
     kind: "TokenRequest",
@@ -83,13 +83,13 @@ export async function handleToken(
     spec: {
       audiences: audiences.length > 0 ? audiences : [registry.tokens.issuer],
       expirationSeconds: seconds,
-      boundObjectRef: dig(wanted, "spec", "boundObjectRef") ?? null,
+      boundObjectRef: dig(tokenRequest, "spec", "boundObjectRef") ?? null,
     },
     status: { token, expirationTimestamp: formatTime(expiresAt * 1000) },
   }, negotiated);
 }
 
-function bindingClaims(registry: Needs, { kind, name, uid, node = "" }: Bound) {
+function bindingClaims(registry: Deps, { kind, name, uid, node = "" }: BoundObject) {
   if (kind === "Secret") return { secret: { name, uid } };
   if (kind === "Node") return { node: { name, uid } };
   const nodeUid = registry.strategy(nodes).cache.get("", node)?.parsed.metadata?.uid ?? "";
@@ -120,12 +120,12 @@ function secondsOf(wanted: KubeObject): number {
   return seconds;
 }
 
-async function boundTo(
-  registry: Needs,
+async function resolveBoundObject(
+  registry: Deps,
   namespace: string,
   account: string,
   wanted: KubeObject,
-): Promise<Bound | undefined> {
+): Promise<BoundObject | undefined> {
   const reference = record(dig(wanted, "spec", "boundObjectRef"));
   const name = text(reference["name"]);
   const kind = text(reference["kind"]);
@@ -138,29 +138,34 @@ async function boundTo(
       `cannot bind token to object of type ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`,
     );
   }
-  const info = bindable[kind];
+  const info = bindableKinds[kind];
   const object = await find(registry, info, info.namespaced ? namespace : "", name);
   const uid = object.metadata?.uid ?? "";
-  const asked = text(reference["uid"]);
-  if (asked !== "" && asked !== uid) {
+  const referenceUid = text(reference["uid"]);
+  if (referenceUid !== "" && referenceUid !== uid) {
     throw conflict(
       { group: "", resource: kind },
       name,
-      `the UID in the bound object reference (${asked}) does not match the UID in record. The object might have been ` +
+      `the UID in the bound object reference (${referenceUid}) does not match the UID in record. The object might have been ` +
         "deleted and then recreated",
     );
   }
   if (kind === "Pod" && text(dig(object, "spec", "serviceAccountName")) !== account) {
-    const used = text(dig(object, "spec", "serviceAccountName"));
+    const podAccountName = text(dig(object, "spec", "serviceAccountName"));
     throw badRequest(
-      `cannot bind token for serviceaccount "${account}" to pod running with different serviceaccount name. (${used})`,
+      `cannot bind token for serviceaccount "${account}" to pod running with different serviceaccount name. (${podAccountName})`,
     );
   }
   return kind === "Pod" ? { kind, name, uid, node: text(dig(object, "spec", "nodeName")) } : { kind, name, uid };
 }
 
 /** Restricts a kubelet to tokens that are bound by UID to pods on its own node (NodeRestriction). */
-function checkNodeMayAsk(exchange: Exchange, account: string, wanted: KubeObject, bound: Bound | undefined): void {
+function checkNodeMayAsk(
+  exchange: Exchange,
+  account: string,
+  wanted: KubeObject,
+  bound: BoundObject | undefined,
+): void {
   const node = nodeOfUser(exchange.user);
   if (node === null) return;
   const refuse = (why: string) => forbidden(serviceAccounts, account, why);
@@ -171,7 +176,7 @@ function checkNodeMayAsk(exchange: Exchange, account: string, wanted: KubeObject
   if (bound.node !== node) throw refuse("node requested token bound to a pod scheduled on a different node");
 }
 
-async function find(registry: Needs, info: typeof nodes, namespace: string, name: string): Promise<KubeObject> {
+async function find(registry: Deps, info: typeof nodes, namespace: string, name: string): Promise<KubeObject> {
   const strategy = registry.strategy(info);
   const { object } = await readCurrent(registry, keyOf(strategy, namespace, name));
   if (object === null) throw notFound(info, name);

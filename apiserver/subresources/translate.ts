@@ -1,6 +1,6 @@
 import { concatBytes } from "../../base/bytes.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
-import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
+import { byteTransport, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { limits } from "../limits.ts";
 
@@ -20,7 +20,7 @@ export async function translateStreams(
   connection: ByteConnection,
   wanted: readonly StreamType[],
 ): Promise<void> {
-  const kubelet = new SpdyConnection(bytesCarrier(connection, limits.streamMessageBytes));
+  const kubelet = new SpdyConnection(byteTransport(connection, limits.streamMessageBytes));
   void kubelet.run();
   const streams = new Map<StreamType, SpdyStream>();
   for (const type of ["error", ...wanted] as const) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
-import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
+import { byteTransport, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
 import { opcodes, ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { TestWebSocketClient } from "../../platform/websocket/testing.ts";
 import { translateStreams } from "./translate.ts";
@@ -30,7 +30,7 @@ Deno.test("the end of a WebSocket's stdin ends the SPDY stream, and output that 
   const [ours, theirs] = connectedPair();
   const streams = new Map<string | undefined, SpdyStream>();
   const opened = Promise.withResolvers<void>();
-  const kubelet = new SpdyConnection(bytesCarrier(theirs, 1024), (stream) => {
+  const kubelet = new SpdyConnection(byteTransport(theirs, 1024), (stream) => {
     if (streams.set(stream.headers.get("streamtype"), stream).size === 3) opened.resolve();
     return true;
   });

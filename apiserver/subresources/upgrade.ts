@@ -15,9 +15,9 @@ export function canPassUpgrade(exchange: Exchange, client: HttpClient): boolean 
 }
 
 const handshake = ["upgrade", "sec-websocket-key", "sec-websocket-version", "sec-websocket-protocol"];
-const forwarded = [...handshake, "x-stream-protocol-version"];
+const forwardedHeaders = [...handshake, "x-stream-protocol-version"];
 const handshakeResponse = ["upgrade", "connection", "sec-websocket-accept", "sec-websocket-protocol"];
-const returned = [...handshakeResponse, "x-stream-protocol-version"];
+const returnedHeaders = [...handshakeResponse, "x-stream-protocol-version"];
 
 const spdyHandshake = { upgrade: "SPDY/3.1", "x-stream-protocol-version": "v4.channel.k8s.io" };
 
@@ -46,29 +46,31 @@ export async function passUpgrade(
 ): Promise<Response> {
   const { upgradeBytes } = exchange.context;
   if (upgradeBytes === undefined || client.upgrade === undefined) throw internal("this connection cannot be upgraded");
-  const headers = pickHeaders(exchange.request.headers, forwarded);
+  const headers = pickHeaders(exchange.request.headers, forwardedHeaders);
   for (const [name, value] of more) headers.set(name, value);
   dropWebSocketToken(headers);
-  const hold = holdLongRunning(registry);
+  const slot = holdLongRunning(registry);
   try {
-    let answer = await requestUpgrade(registry, client, url, exchange.request.method, headers);
+    let upgradeResponse = await requestUpgrade(registry, client, url, exchange.request.method, headers);
     // Go's WebSocket server responds with 403 to unsupported subprotocols.
-    const streams = answer.status === 403 ? translate : undefined;
-    if (streams !== undefined) answer = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
-    if (answer.connection === null) {
-      throw await kubeletFailure(new Response(answer.text, { status: Math.max(200, answer.status) }));
+    const streams = upgradeResponse.status === 403 ? translate : undefined;
+    if (streams !== undefined) {
+      upgradeResponse = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
+    }
+    if (upgradeResponse.connection === null) {
+      throw await kubeletFailure(new Response(upgradeResponse.text, { status: Math.max(200, upgradeResponse.status) }));
     }
     if (streams !== undefined) {
       const { response, connection } = upgradeBytes(acceptHeaders(exchange.request.headers, "v5.channel.k8s.io"));
-      void translateStreams(new ServerWebSocket(connection), answer.connection, streams).finally(hold.release);
+      void translateStreams(new ServerWebSocket(connection), upgradeResponse.connection, streams).finally(slot.release);
       return response;
     }
-    const { response, connection } = upgradeBytes(pickHeaders(answer.headers, returned));
+    const { response, connection } = upgradeBytes(pickHeaders(upgradeResponse.headers, returnedHeaders));
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;
-    void splice(connection, answer.connection, options).finally(hold.release);
+    void splice(connection, upgradeResponse.connection, options).finally(slot.release);
     return response;
   } catch (error) {
-    hold.release();
+    slot.release();
     throw error instanceof ApiError ? error : internal(error);
   }
 }

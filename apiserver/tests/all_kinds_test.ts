@@ -12,7 +12,7 @@ import {
   volumeAttributesClasses,
 } from "../../api/resources.ts";
 import { kindOf, kinds } from "../../api/kinds/mod.ts";
-import { type Answer, start, type TestServer, until } from "../testing.ts";
+import { start, type TestResponse, type TestServer, until } from "../testing.ts";
 
 const strategic = { headers: { "content-type": "application/strategic-merge-patch+json" } };
 
@@ -28,7 +28,7 @@ function minimal(info: ResourceInfo): Record<string, unknown> & { metadata: { na
   };
 }
 
-function good(answer: Answer, code: number, what: string): Answer {
+function good(answer: TestResponse, code: number, what: string): TestResponse {
   assert.equal(answer.code, code, `${what}: ${JSON.stringify(answer.body)}`);
   return answer;
 }
@@ -116,7 +116,7 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
     return;
   }
   // A definition waits for its instances.
-  const isGone = (it: Answer) => info !== customResourceDefinitions || it.code === 404;
+  const isGone = (it: TestResponse) => info !== customResourceDefinitions || it.code === 404;
   good(await until(() => server.get(path), isGone), 404, `get of the deleted ${what}`);
   assert.equal((await watch.next()).type, "ADDED");
   let event = await watch.next();

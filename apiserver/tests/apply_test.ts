@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Loose, start, type TestServer } from "../testing.ts";
+import { type AnyJson, start, type TestServer } from "../testing.ts";
 
 const deployments = "/apis/apps/v1/namespaces/default/deployments";
 const applyType = "application/apply-patch+yaml";
 
-function config(spec: Loose = {}, metadata: Loose = {}): Loose {
+function config(spec: AnyJson = {}, metadata: AnyJson = {}): AnyJson {
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -20,12 +20,12 @@ function config(spec: Loose = {}, metadata: Loose = {}): Loose {
   };
 }
 
-function apply(server: TestServer, body: Loose, query = "?fieldManager=me", path = `${deployments}/web`) {
+function apply(server: TestServer, body: AnyJson, query = "?fieldManager=me", path = `${deployments}/web`) {
   return server.patch(`${path}${query}`, body, { headers: { "content-type": applyType } });
 }
 
-function owners(object: Loose): string[] {
-  return (object.metadata.managedFields ?? []).map((it: Loose) =>
+function owners(object: AnyJson): string[] {
+  return (object.metadata.managedFields ?? []).map((it: AnyJson) =>
     `${it.manager} ${it.operation}${it.subresource === undefined ? "" : ` ${it.subresource}`}`
   );
 }
@@ -69,7 +69,7 @@ Deno.test("a conflict is 409 with a cause for every field; force takes the field
   const forced = await apply(server, config({ replicas: 2 }), "?fieldManager=me&force=true");
   assert.equal(forced.code, 200);
   const { managedFields } = forced.body.metadata;
-  const creator = managedFields.find((it: Loose) => it.manager === "kubectl-create");
+  const creator = managedFields.find((it: AnyJson) => it.manager === "kubectl-create");
   assert.equal(creator.fieldsV1["f:spec"]["f:replicas"], undefined);
   // With dry run, nothing of it stays.
   const dry = await apply(server, config({ replicas: 9 }), "?fieldManager=other&force=true&dryRun=All");
@@ -98,7 +98,7 @@ Deno.test("every verb is tracked under its manager and sub-resource; status is a
   await server.patch(`${deployments}/web/status?fieldManager=controller`, { status: { replicas: 3 } });
   const { body } = await server.get(`${deployments}/web`);
   assert.deepEqual(owners(body).sort(), ["controller Update status", "curl Update", "scaler Update scale"]);
-  const status = body.metadata.managedFields.find((it: Loose) => it.subresource === "status");
+  const status = body.metadata.managedFields.find((it: AnyJson) => it.subresource === "status");
   assert.deepEqual(status.fieldsV1, { "f:status": { "f:replicas": {} } });
   // Status in a configuration for the object itself does not count.
   const applied = await apply(server, { ...config(), status: { replicas: 99 } });
@@ -157,7 +157,7 @@ Deno.test("who may patch and not create gets 403 for an apply that would create"
 
 Deno.test("apply refuses what it cannot do, in upstream's words", async () => {
   await using server = await start();
-  const cases: [body: Loose, query: string, code: number, message: string][] = [
+  const cases: [body: AnyJson, query: string, code: number, message: string][] = [
     [
       config(),
       "",
@@ -205,7 +205,7 @@ Deno.test("an applied null or empty value is owned, conflicts with another manag
   const empty = { ...head, spec: { template: { spec: { nodeSelector: {} } } } };
   const { metadata } = (await apply(server, empty, "?fieldManager=second")).body;
   assert.deepEqual(
-    metadata.managedFields.find((it: Loose) => it.manager === "second").fieldsV1,
+    metadata.managedFields.find((it: AnyJson) => it.manager === "second").fieldsV1,
     { "f:spec": { "f:template": { "f:spec": { "f:nodeSelector": {} } } } },
   );
   await server.time.advance(2000);

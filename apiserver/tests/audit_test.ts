@@ -4,7 +4,7 @@ import { createMetrics } from "../../platform/metrics.ts";
 import { openAuditFile } from "../audit/log.ts";
 import { AuditPolicyError, parseAuditPolicy } from "../audit/policy.ts";
 import type { Json } from "../../api/json_value.ts";
-import { type Loose, quiet, start } from "../testing.ts";
+import { type AnyJson, silentLog, start } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 const jane = { commonName: "jane", organizations: ["dev"] };
@@ -14,7 +14,7 @@ function policy(rules: unknown[], more: Record<string, unknown> = {}) {
 }
 
 async function audited(rules: unknown[], more: Record<string, unknown> = {}) {
-  const events: Loose[] = [];
+  const events: AnyJson[] = [];
   const log = { write: (event: Json) => void events.push(JSON.parse(JSON.stringify(event))) };
   const server = await start({ config: { audit: { policy: policy(rules, more), log } } });
   events.length = 0;
@@ -165,7 +165,7 @@ Deno.test("the log is a file of lines that goes on where it ended; what it canno
   const metrics = createMetrics();
   try {
     for (const part of [0, 1]) {
-      const file = openAuditFile(path, { disk: createDisk(), metrics, log: quiet });
+      const file = openAuditFile(path, { disk: createDisk(), metrics, log: silentLog });
       for (let i = 0; i < 500; i++) file.write({ part, i });
       await file.flush();
       file.write({ part, i: 500 });
@@ -174,7 +174,7 @@ Deno.test("the log is a file of lines that goes on where it ended; what it canno
     const lines = (await Deno.readTextFile(path)).trimEnd().split("\n").map((line) => JSON.parse(line));
     assert.equal(lines.length, 1002);
     assert.deepEqual([lines[0], lines[1001]], [{ part: 0, i: 0 }, { part: 1, i: 500 }]);
-    const full = openAuditFile(path, { disk: createDisk(), metrics, log: quiet });
+    const full = openAuditFile(path, { disk: createDisk(), metrics, log: silentLog });
     const filler = "x".repeat(1024 * 1024);
     for (let i = 0; i < 40; i++) full.write({ filler });
     await full.close();

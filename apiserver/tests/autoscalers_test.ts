@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Answer, type Loose, start, until } from "../testing.ts";
+import { type AnyJson, start, type TestResponse, until } from "../testing.ts";
 
 const v1 = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers";
 const v2 = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
@@ -28,7 +28,7 @@ const podsMetric = {
   pods: { metric: { name: "p" }, target: { type: "AverageValue", averageValue: "4" } },
 };
 
-function good(answer: Answer, code = 200): Answer["body"] {
+function good(answer: TestResponse, code = 200): TestResponse["body"] {
   assert.equal(answer.code, code, JSON.stringify(answer.body));
   return answer.body;
 }
@@ -158,7 +158,7 @@ Deno.test("a webhook for autoscaling/v2 sees, and changes, an autoscaler that is
   const patch = btoa(JSON.stringify([{ op: "add", path: "/spec/metrics/-", value: podsMetric }]));
   await using server = await start({
     postHttps: ({ body }) => {
-      const { request }: Loose = JSON.parse(body);
+      const { request }: AnyJson = JSON.parse(body);
       seen.push([request.kind.version, request.requestKind.version, request.object.spec.metrics]);
       const response = { uid: request.uid, allowed: true, patchType: "JSONPatch", patch };
       const review = { apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type BatchRequest, batchType, decodeBatchAnswers, encodeBatchRequests } from "../../api/batch.ts";
 import type { PeerIdentity } from "../../platform/mod.ts";
-import { type Loose, start, type TestServer } from "../testing.ts";
+import { type AnyJson, start, type TestServer } from "../testing.ts";
 
 const scheduler: PeerIdentity = { commonName: "system:kube-scheduler", organizations: [] };
 
@@ -25,11 +25,11 @@ async function send(api: TestServer, requests: readonly BatchRequest[], as?: Pee
   });
   const bytes = new Uint8Array(await response.arrayBuffer());
   if (response.status !== 200) {
-    return { code: response.status, body: JSON.parse(fromUtf8(bytes)) as Loose, answers: [] };
+    return { code: response.status, body: JSON.parse(fromUtf8(bytes)) as AnyJson, answers: [] };
   }
   const answers = decodeBatchAnswers(bytes).map(({ status, body, contentType }) => {
     assert.equal(contentType, "application/json");
-    return { status, body: JSON.parse(fromUtf8(body)) as Loose };
+    return { status, body: JSON.parse(fromUtf8(body)) as AnyJson };
   });
   return { code: 200, body: null, answers };
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Loose, start, type TestServer, until } from "../testing.ts";
+import { type AnyJson, start, type TestServer, until } from "../testing.ts";
 
 const things = "/apis/example.com/v1/namespaces/default/things";
 const text = { type: "string" };
@@ -51,14 +51,14 @@ async function define(server: TestServer): Promise<void> {
   await until(() => server.get(things), ({ code }) => code === 200);
 }
 
-function apply(server: TestServer, manager: string, body: Loose, sub = "", query = "") {
+function apply(server: TestServer, manager: string, body: AnyJson, sub = "", query = "") {
   const object = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "t" }, ...body };
   const headers = { "content-type": "application/apply-patch+yaml" };
   return server.patch(`${things}/t${sub}?fieldManager=${manager}${query}`, object, { headers });
 }
 
-const fieldsOf = (body: Loose, manager: string): Loose =>
-  body.metadata.managedFields.find((it: Loose) => it.manager === manager)?.fieldsV1;
+const fieldsOf = (body: AnyJson, manager: string): AnyJson =>
+  body.metadata.managedFields.find((it: AnyJson) => it.manager === manager)?.fieldsV1;
 
 Deno.test("lists of custom resources are merged by their keys, sets by their values, others are owned whole", async () => {
   await using server = await start();
@@ -71,7 +71,7 @@ Deno.test("lists of custom resources are merged by their keys, sets by their val
     spec: { ports: [{ port: 80, protocol: "UDP" }, { port: 443 }], tags: ["b"], limits: { memory: "2" } },
   });
   assert.equal(two.code, 200, JSON.stringify(two.body));
-  assert.deepEqual(two.body.spec.ports.map((it: Loose) => [it.port, it.protocol, it.name]), [
+  assert.deepEqual(two.body.spec.ports.map((it: AnyJson) => [it.port, it.protocol, it.name]), [
     [80, "TCP", "http"],
     [80, "UDP", undefined],
     [443, "TCP", undefined],
@@ -84,14 +84,14 @@ Deno.test("lists of custom resources are merged by their keys, sets by their val
     spec: { ports: [{ port: 80, name: "web" }], order: ["y"], whole: { b: "2" } },
   });
   assert.equal(clash.code, 409);
-  assert.deepEqual(clash.body.details.causes.map((it: Loose) => it.field).sort(), [
+  assert.deepEqual(clash.body.details.causes.map((it: AnyJson) => it.field).sort(), [
     ".spec.order",
     '.spec.ports[port=80,protocol="TCP"].name',
     ".spec.whole",
   ]);
   // A field that a manager no longer applies is removed, unless another manager owns it.
   const less = await apply(server, "two", { spec: { ports: [{ port: 443 }] } });
-  assert.deepEqual(less.body.spec.ports.map((it: Loose) => [it.port, it.protocol]), [[80, "TCP"], [443, "TCP"]]);
+  assert.deepEqual(less.body.spec.ports.map((it: AnyJson) => [it.port, it.protocol]), [[80, "TCP"], [443, "TCP"]]);
   assert.deepEqual([less.body.spec.tags, less.body.spec.limits], [["a"], { cpu: "1" }]);
 });
 
@@ -101,7 +101,7 @@ Deno.test("status and scale of a custom resource are applied by themselves, and 
   await apply(server, "one", { spec: { replicas: 1 } });
   const status = await apply(server, "two", { status: { phase: "Ready" } }, "/status");
   assert.deepEqual([status.code, status.body.status, status.body.spec], [200, { phase: "Ready" }, { replicas: 1 }]);
-  const entry = status.body.metadata.managedFields.find((it: Loose) => it.manager === "two");
+  const entry = status.body.metadata.managedFields.find((it: AnyJson) => it.manager === "two");
   assert.equal(entry.subresource, "status");
   const scale = { apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "t" }, spec: { replicas: 3 } };
   const headers = { "content-type": "application/apply-patch+yaml" };
@@ -111,6 +111,6 @@ Deno.test("status and scale of a custom resource are applied by themselves, and 
   assert.deepEqual([forced.code, forced.body.spec], [200, { replicas: 3 }]);
   const { body } = await server.get(`${things}/t`);
   assert.equal(body.spec.replicas, 3);
-  const owner = body.metadata.managedFields.find((it: Loose) => it.manager === "three");
+  const owner = body.metadata.managedFields.find((it: AnyJson) => it.manager === "three");
   assert.deepEqual([owner.subresource, owner.fieldsV1], ["scale", { "f:spec": { "f:replicas": {} } }]);
 });

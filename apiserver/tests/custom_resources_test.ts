@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createLocalStore } from "../../store/mod.ts";
 import { limits } from "../limits.ts";
-import { type Answer, type Loose, start, testRandom, type TestServer, until, VirtualTime } from "../testing.ts";
+import { type AnyJson, start, testRandom, type TestResponse, type TestServer, until, VirtualTime } from "../testing.ts";
 
 const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const things = "/apis/example.com/v1/namespaces/default/things";
@@ -42,7 +42,7 @@ const schema = {
   },
 };
 
-function definition(change: (it: Loose) => void = () => {}): Loose {
+function definition(change: (it: AnyJson) => void = () => {}): AnyJson {
   const it = {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -77,15 +77,15 @@ function definition(change: (it: Loose) => void = () => {}): Loose {
   return structuredClone(it);
 }
 
-function thing(name: string, spec: Loose, more: Loose = {}): Loose {
+function thing(name: string, spec: AnyJson, more: AnyJson = {}): AnyJson {
   return { apiVersion: "example.com/v1", kind: "Thing", metadata: { name }, spec, ...more };
 }
 
-function hasCondition(answer: Answer, type: string, status: string): boolean {
-  return (answer.body.status?.conditions ?? []).some((it: Loose) => it.type === type && it.status === status);
+function hasCondition(answer: TestResponse, type: string, status: string): boolean {
+  return (answer.body.status?.conditions ?? []).some((it: AnyJson) => it.type === type && it.status === status);
 }
 
-async function define(server: TestServer, body: Loose = definition()): Promise<void> {
+async function define(server: TestServer, body: AnyJson = definition()): Promise<void> {
   const answer = await server.post(path, body);
   assert.equal(answer.code, 201, JSON.stringify(answer.body));
   const name = body.metadata.name;
@@ -97,7 +97,7 @@ Deno.test("a definition is accepted, established and served; discovery and OpenA
   assert.equal((await server.get(things)).code, 404);
   await define(server);
   const { body } = await server.get(`${path}/things.example.com`);
-  const told = body.status.conditions.map((it: Loose) => [it.type, it.status, it.reason, it.message]);
+  const told = body.status.conditions.map((it: AnyJson) => [it.type, it.status, it.reason, it.message]);
   assert.deepEqual(told, [
     ["NamesAccepted", "True", "NoConflicts", "no conflicts found"],
     ["Established", "True", "InitialNamesAccepted", "the initial names have been accepted"],
@@ -105,10 +105,10 @@ Deno.test("a definition is accepted, established and served; discovery and OpenA
   assert.deepEqual(body.status.storedVersions, ["v1"]);
   assert.equal(body.status.acceptedNames.listKind, "ThingList");
   assert.equal((await server.get(things)).body.kind, "ThingList");
-  const groups = (await server.get("/apis")).body.groups.map((it: Loose) => it.name);
+  const groups = (await server.get("/apis")).body.groups.map((it: AnyJson) => it.name);
   assert.equal(groups.at(-1), "example.com");
   const list = (await server.get("/apis/example.com/v1")).body.resources;
-  assert.deepEqual(list.map((it: Loose) => it.name), ["things", "things/scale", "things/status"]);
+  assert.deepEqual(list.map((it: AnyJson) => it.name), ["things", "things/scale", "things/status"]);
   assert.deepEqual([list[0].shortNames, list[0].categories, list[0].kind], [["th"], ["all"], "Thing"]);
   const v3 = (await server.get("/openapi/v3/apis/example.com/v1")).body;
   assert.equal(v3.components.schemas["com.example.v1.Thing"].properties.spec.properties.size.type, "integer");
@@ -164,7 +164,7 @@ Deno.test("a custom resource is defaulted, pruned, counted and shown by its defi
   assert.equal((await server.get(`${things}/a`)).body.spec.replicas, 5);
   const accept = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
   const table = (await server.get(things, { headers: { accept } })).body;
-  assert.deepEqual(table.columnDefinitions.map((it: Loose) => it.name), ["Name", "Size", "Color", "Age"]);
+  assert.deepEqual(table.columnDefinitions.map((it: AnyJson) => it.name), ["Name", "Size", "Color", "Age"]);
   assert.deepEqual(table.rows[0].cells.slice(0, 3), ["a", 4, "red"]);
   assert.equal((await server.get(`${things}?fieldSelector=spec.color%3Dred`)).body.items.length, 1);
   assert.equal((await server.get(`${things}?fieldSelector=spec.color%3Dblue`)).body.items.length, 0);
@@ -178,10 +178,10 @@ Deno.test("a custom resource is defaulted, pruned, counted and shown by its defi
 Deno.test("values are refused in kube-openapi's words; what an update leaves alone is not", async () => {
   await using server = await start();
   await define(server);
-  const refused = async (spec: Loose): Promise<string[]> => {
+  const refused = async (spec: AnyJson): Promise<string[]> => {
     const { code, body } = await server.post(things, thing("x", spec));
     assert.equal(code, 422, JSON.stringify(body));
-    return body.details.causes.map((it: Loose) => `${it.reason} ${it.field}: ${it.message}`);
+    return body.details.causes.map((it: AnyJson) => `${it.reason} ${it.field}: ${it.message}`);
   };
   assert.deepEqual(await refused({}), ["FieldValueRequired spec.size: Required value"]);
   assert.deepEqual(await refused({ size: "3" }), [
@@ -217,8 +217,8 @@ Deno.test("values are refused in kube-openapi's words; what an update leaves alo
   assert.equal((await server.patch(`${things}/old`, { spec: { size: 8 } })).code, 422);
 });
 
-function narrower(maximum: number): Loose {
-  const copy: Loose = structuredClone(schema);
+function narrower(maximum: number): AnyJson {
+  const copy: AnyJson = structuredClone(schema);
   copy.properties.spec.properties.size.maximum = maximum;
   return copy;
 }
@@ -234,7 +234,7 @@ Deno.test("a head that is no text and holds a number beyond a double is 400 (fou
 Deno.test("__proto__ keys, deep nesting and patterns that JavaScript would choke on cost nothing", async () => {
   await using server = await start();
   const evil = definition((it) => {
-    const { properties }: Loose =
+    const { properties }: AnyJson =
       (it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema)).properties.spec;
     properties.code = { type: "string", pattern: "^(a+)+$" };
   });
@@ -243,11 +243,11 @@ Deno.test("__proto__ keys, deep nesting and patterns that JavaScript would choke
     `"spec":{"size":1,"__proto__":{"polluted":1},"labels":{"__proto__":"x"},"free":{"__proto__":{"a":1}}}}`;
   const made = await server.post(things, text);
   assert.equal(made.code, 201, JSON.stringify(made.body));
-  assert.equal(({} as Loose).polluted, undefined);
+  assert.equal(({} as AnyJson).polluted, undefined);
   // A backtracking matcher would never finish.
   const slow = await server.post(things, thing("slow", { size: 1, code: `${"a".repeat(40_000)}!` }));
   assert.equal(slow.code, 422);
-  let deep: Loose = 1;
+  let deep: AnyJson = 1;
   for (let i = 0; i < 5000; i++) deep = { a: deep };
   assert.equal((await server.post(things, thing("deep", { size: 1, free: deep }))).code, 400);
 });
@@ -367,10 +367,10 @@ Deno.test("a second server serves what the first one learned; a new one what is 
 
 Deno.test("definitions are refused in upstream's words", async () => {
   await using server = await start();
-  const causes = async (change: (it: Loose) => void): Promise<string[]> => {
+  const causes = async (change: (it: AnyJson) => void): Promise<string[]> => {
     const { code, body } = await server.post(path, definition(change));
     assert.equal(code, 422, JSON.stringify(body));
-    return body.details.causes.map((it: Loose) => `${it.field}: ${it.message}`);
+    return body.details.causes.map((it: AnyJson) => `${it.field}: ${it.message}`);
   };
   assert.deepEqual(await causes((it) => it.metadata.name = "x.example.com"), [
     'metadata.name: Invalid value: "x.example.com": must be spec.names.plural+"."+spec.group',
@@ -383,7 +383,7 @@ Deno.test("definitions are refused in upstream's words", async () => {
     'spec.selectableFields: Invalid value: "": may only be set when validations.schema is included',
   ]);
   const at = "spec.validation.openAPIV3Schema";
-  const withSpec = (props: Loose) => (it: Loose) => {
+  const withSpec = (props: AnyJson) => (it: AnyJson) => {
     delete it.spec.versions[0].selectableFields;
     it.spec.versions[0].schema = { openAPIV3Schema: { type: "object", properties: { spec: props } } };
   };
@@ -405,7 +405,7 @@ Deno.test("definitions are refused in upstream's words", async () => {
 Deno.test("x-kubernetes-validations: rules, transitions, messages, places and reasons", async () => {
   await using server = await start();
   const ruled = definition((it) => {
-    const copy: Loose = it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema);
+    const copy: AnyJson = it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema);
     const { spec } = copy.properties;
     spec["x-kubernetes-validations"] = [
       {
@@ -422,8 +422,8 @@ Deno.test("x-kubernetes-validations: rules, transitions, messages, places and re
     ];
   });
   await define(server, ruled);
-  const causes = (answer: Answer) =>
-    answer.body.details.causes.map((it: Loose) => `${it.reason} ${it.field}: ${it.message}`);
+  const causes = (answer: TestResponse) =>
+    answer.body.details.causes.map((it: AnyJson) => `${it.reason} ${it.field}: ${it.message}`);
   const many = await server.post(things, thing("a", { size: 2, replicas: 3, code: "no" }));
   assert.deepEqual(causes(many), [
     "FieldValueInvalid spec.replicas: Invalid value: too many replicas",
@@ -440,7 +440,7 @@ Deno.test("x-kubernetes-validations: rules, transitions, messages, places and re
   const bad = definition((it) => {
     it.metadata.name = "bads.example.com";
     it.spec.names = { plural: "bads", kind: "Bad" };
-    const copy: Loose = it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema);
+    const copy: AnyJson = it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema);
     copy.properties.spec["x-kubernetes-validations"] = [{ rule: "self.size > other" }];
   });
   assert.match(

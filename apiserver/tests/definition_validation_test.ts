@@ -1,13 +1,13 @@
 /** These cases come from the differential suite `definitions`, and need no kube-apiserver. */
 import assert from "node:assert/strict";
-import { type Answer, type Loose, start, storeUnchecked, type TestServer, until } from "../testing.ts";
+import { type AnyJson, start, storeUnchecked, type TestResponse, type TestServer, until } from "../testing.ts";
 
 const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const things = "/apis/example.com/v1/things";
 const text = { type: "string" };
 const integer = { type: "integer" };
 
-function definition(spec: Loose, version: Loose = {}, status: Loose = { type: "object" }): Loose {
+function definition(spec: AnyJson, version: AnyJson = {}, status: AnyJson = { type: "object" }): AnyJson {
   const schema = { openAPIV3Schema: { type: "object", properties: { spec, status } } };
   return {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -22,23 +22,23 @@ function definition(spec: Loose, version: Loose = {}, status: Loose = { type: "o
   };
 }
 
-function object(properties: Loose, more: Loose = {}): Loose {
+function object(properties: AnyJson, more: AnyJson = {}): AnyJson {
   return { type: "object", properties, ...more };
 }
 
-function ruled(schema: Loose, rule: string, more: Loose = {}): Loose {
+function ruled(schema: AnyJson, rule: string, more: AnyJson = {}): AnyJson {
   return { ...schema, "x-kubernetes-validations": [{ rule, ...more }] };
 }
 
-function thing(spec: Loose): Loose {
+function thing(spec: AnyJson): AnyJson {
   return { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec };
 }
 
-function outcome({ code, body }: Answer): string {
+function outcome({ code, body }: TestResponse): string {
   return code < 400 ? "accepted" : body.message;
 }
 
-async function define(server: TestServer, body: Loose): Promise<void> {
+async function define(server: TestServer, body: AnyJson): Promise<void> {
   assert.equal(outcome(await server.post(definitions, body)), "accepted");
   await until(() => server.get(things), ({ code }) => code === 200);
 }
@@ -46,9 +46,9 @@ async function define(server: TestServer, body: Loose): Promise<void> {
 Deno.test("a definition's rules, defaults, keys, columns and selectable fields are checked against its schema", async () => {
   await using server = await start();
   const sized = object({ size: integer });
-  const list = (items: Loose, more: Loose = {}) => ({ type: "array", items, ...more });
+  const list = (items: AnyJson, more: AnyJson = {}) => ({ type: "array", items, ...more });
   const column = { name: "a", type: "string", jsonPath: ".spec[?(@.a!=1)]" };
-  const cases: readonly [Loose, RegExp][] = [
+  const cases: readonly [AnyJson, RegExp][] = [
     [definition(ruled(sized, "self.siez > 0")), /rule: Invalid value: .*undefined field 'siez'/],
     [definition(ruled(sized, "self.size")), /must evaluate to a bool/],
     [definition(ruled(sized, "true", { messageExpression: "self.size" })), /must evaluate to a string/],
@@ -90,8 +90,8 @@ Deno.test("custom resources: typed rules, embedded metadata, scale, apply, and a
     definition(spec, { subresources: { status: {}, scale } }, object({ n: integer }, { default: { n: 1 } })),
   );
   const { managedFields } = (await server.get(`${definitions}/things.example.com`)).body.metadata;
-  assert.ok(managedFields.some((it: Loose) => it.manager === "kube-apiserver" && it.subresource === "status"));
-  const create = (fields: Loose) => server.post(`${things}?dryRun=All`, thing(fields));
+  assert.ok(managedFields.some((it: AnyJson) => it.manager === "kube-apiserver" && it.subresource === "status"));
+  const create = (fields: AnyJson) => server.post(`${things}?dryRun=All`, thing(fields));
   const made = await create({ at: "2001-01-01T00:00:00Z", tags: ["b", "a"], labels: { a: null } });
   assert.deepEqual([made.body.spec.labels, made.body.status], [{}, { n: 1 }]);
   assert.match(outcome(await create({ replicas: -1 })), /\.spec\.replicas: .*non-negative/);
@@ -99,7 +99,7 @@ Deno.test("custom resources: typed rules, embedded metadata, scale, apply, and a
   assert.match(outcome(await create({ inner })), /spec\.inner\.metadata\.name: .*may not contain/);
 
   const headers = { "content-type": "application/apply-patch+yaml" };
-  const apply = (fields: Loose) => server.patch(`${things}/a?fieldManager=m`, thing(fields), { headers });
+  const apply = (fields: AnyJson) => server.patch(`${things}/a?fieldManager=m`, thing(fields), { headers });
   assert.match(outcome(await apply({ note: null })), /must be of type string: "null"/);
   const { body } = await apply({ note: "a" });
   assert.deepEqual([body.spec.replicas, body.metadata.managedFields[0].fieldsV1], [1, { "f:spec": { "f:note": {} } }]);
@@ -148,7 +148,7 @@ Deno.test("a definition that an earlier release stored and that is now invalid i
 
 Deno.test("the expressions of device selectors and policies are type-checked when they are stored", async () => {
   await using server = await start();
-  const create = async (path: string, spec: Loose) =>
+  const create = async (path: string, spec: AnyJson) =>
     outcome(await server.post(`/apis/${path}?dryRun=All`, { metadata: { name: "a" }, spec }));
   const selector = (expression: string) =>
     create("resource.k8s.io/v1/deviceclasses", { selectors: [{ cel: { expression } }] });

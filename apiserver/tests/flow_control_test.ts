@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { FairQueue, flowHash, hand } from "../flowcontrol/fair_queue.ts";
+import { dealHand, FairQueue, flowHash } from "../flowcontrol/fair_queue.ts";
 import { settle, start, storeUnchecked, type TestServer } from "../testing.ts";
 
 const flows = "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas";
@@ -237,14 +237,14 @@ Deno.test("FairQueue serves a light flow between the requests of a heavy one, wh
   assert.equal(taken, 4 * 50);
 });
 
-Deno.test("hand() deals different cards, evenly, the same to the same flow", () => {
+Deno.test("dealHand() deals different cards, evenly, the same to the same flow", () => {
   const counts = new Array(128).fill(0);
   for (let flow = 0; flow < 20_000; flow++) {
-    const dealt = hand(flowHash("s", String(flow)), 128, 6);
+    const dealt = dealHand(flowHash("s", String(flow)), 128, 6);
     assert.equal(new Set(dealt).size, 6);
     for (const card of dealt) counts[card]++;
   }
   const expected = 20_000 * 6 / 128;
   for (const count of counts) assert.ok(Math.abs(count - expected) < expected * 0.25, `${count} of ${expected}`);
-  assert.deepEqual(hand(7, 128, 6), hand(7, 128, 6));
+  assert.deepEqual(dealHand(7, 128, 6), dealHand(7, 128, 6));
 });

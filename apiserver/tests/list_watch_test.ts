@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { decodeContinue, encodeContinue } from "../registry/continue_token.ts";
 import { createLocalStore, StoreError } from "../../store/mod.ts";
-import { type Answer, settle, start, testRandom, type TestServer, VirtualTime } from "../testing.ts";
+import { settle, start, testRandom, type TestResponse, type TestServer, VirtualTime } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 const everywhere = "/api/v1/configmaps";
 
-function names(answer: Answer): string[] {
+function names(answer: TestResponse): string[] {
   return answer.body.items.map((it: { metadata: { name: string } }) => it.metadata.name);
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type Answer, start, type TestServer } from "../testing.ts";
+import { start, type TestResponse, type TestServer } from "../testing.ts";
 
-async function namespace(server: TestServer, name: string, labels: Record<string, string>): Promise<Answer> {
+async function namespace(server: TestServer, name: string, labels: Record<string, string>): Promise<TestResponse> {
   const prefixed = Object.entries(labels).map(([key, value]) => [`pod-security.kubernetes.io/${key}`, value]);
   const answer = await server.post("/api/v1/namespaces", { metadata: { name, labels: Object.fromEntries(prefixed) } });
   await server.post(`/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: "default" } });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createLocalStore } from "../../store/mod.ts";
-import { type Loose, start, testRandom, VirtualTime } from "../testing.ts";
+import { type AnyJson, start, testRandom, VirtualTime } from "../testing.ts";
 
 const rbac = "/apis/rbac.authorization.k8s.io/v1";
 const jane = { commonName: "jane", organizations: ["dev"] };
@@ -43,12 +43,12 @@ Deno.test("the default roles and bindings are there after the first start, with 
     resources: ["events"],
     verbs: ["create", "patch", "update"],
   });
-  const bindings = (await server.get(`${rbac}/clusterrolebindings`)).body.items as Loose[];
+  const bindings = (await server.get(`${rbac}/clusterrolebindings`)).body.items as AnyJson[];
   const scheduler = bindings.find((it) => it.metadata.name === "system:kube-scheduler");
   assert.deepEqual(scheduler.subjects, [
     { kind: "User", apiGroup: "rbac.authorization.k8s.io", name: "system:kube-scheduler" },
   ]);
-  const names = (await server.get(`${rbac}/namespaces/kube-system/roles`)).body.items.map((it: Loose) =>
+  const names = (await server.get(`${rbac}/namespaces/kube-system/roles`)).body.items.map((it: AnyJson) =>
     it.metadata.name
   );
   assert.ok(names.includes("system::leader-locking-kube-scheduler"));
@@ -82,7 +82,7 @@ Deno.test("three servers that start at once on an empty store write each default
   const lists: string[][] = [];
   for (const server of servers) {
     const { items } = (await server.get(`${rbac}/clusterroles`)).body;
-    lists.push(items.map((it: Loose) => `${it.metadata.name} ${it.metadata.uid} ${it.metadata.resourceVersion}`));
+    lists.push(items.map((it: AnyJson) => `${it.metadata.name} ${it.metadata.uid} ${it.metadata.resourceVersion}`));
   }
   assert.ok((lists[0]?.length ?? 0) > 20);
   assert.deepEqual(lists[1], lists[0]);

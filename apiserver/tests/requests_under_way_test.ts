@@ -1,6 +1,6 @@
 /** Requests that wait for the store while their watch cache is closed, by a shutdown or by a change of their CRD. */
 import assert from "node:assert/strict";
-import { type Loose, settle, start, type TestServer, until } from "../testing.ts";
+import { type AnyJson, settle, start, type TestServer, until } from "../testing.ts";
 
 const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const core = "/api/v1/namespaces/default";
@@ -34,7 +34,7 @@ async function defineThings(server: TestServer): Promise<void> {
   await server.post(things, { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" } });
 }
 
-const namesOf = ({ body }: Loose): string[] => body.items.map(({ metadata }: Loose) => metadata.name);
+const namesOf = ({ body }: AnyJson): string[] => body.items.map(({ metadata }: AnyJson) => metadata.name);
 
 Deno.test("a list that is under way when its server stops has all objects", async () => {
   await using server = await start();

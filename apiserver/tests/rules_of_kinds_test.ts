@@ -4,7 +4,7 @@ import * as r from "../../api/resources.ts";
 import { encodeYaml, parseYaml } from "../../api/codec/yaml.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { reasonText, violations } from "../admission/pod_security/evaluate.ts";
-import { type Loose, start, type TestServer, until } from "../testing.ts";
+import { type AnyJson, start, type TestServer, until } from "../testing.ts";
 
 const box = { name: "c", image: "i" };
 const selector = { matchLabels: { app: "a" } };
@@ -16,7 +16,7 @@ function at(info: r.ResourceInfo, name?: string, subresource?: string): string {
   return r.pathOf(info, info.namespaced ? "default" : undefined, name, subresource);
 }
 
-async function make(server: TestServer, info: r.ResourceInfo, object: object, name = "x"): Promise<Loose> {
+async function make(server: TestServer, info: r.ResourceInfo, object: object, name = "x"): Promise<AnyJson> {
   if (info === r.pods) await server.post(at(r.serviceAccounts), { metadata: { name: "default" } });
   const { code, body } = await server.post(at(info), { metadata: { name }, ...object });
   assert.equal(code, 201, body.message);

@@ -4,7 +4,7 @@ import { batchType, encodeBatchRequests } from "../../api/batch.ts";
 import type { PostHttps } from "../../platform/mod.ts";
 import { createTracer, type OtlpSpan } from "../../platform/tracing/mod.ts";
 import { createLocalStore } from "../../store/mod.ts";
-import { type Loose, start, type StartOptions, testRandom, until, VirtualTime } from "../testing.ts";
+import { type AnyJson, start, type StartOptions, testRandom, until, VirtualTime } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -163,7 +163,7 @@ Deno.test("a webhook hears which trace it is asked for, and of none for a reques
   const heard: (string | undefined)[] = [];
   const postHttps: PostHttps = ({ body, traceparent }) => {
     heard.push(traceparent);
-    const { apiVersion, kind, request }: Loose = JSON.parse(body);
+    const { apiVersion, kind, request }: AnyJson = JSON.parse(body);
     return Promise.resolve(Response.json({ apiVersion, kind, response: { uid: request.uid, allowed: true } }));
   };
   await using it = await tracing(0, { postHttps });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { decodeMsgpack } from "../../api/codec/mod.ts";
-import { type Loose, start } from "../testing.ts";
+import { type AnyJson, start } from "../testing.ts";
 
 const path = "/api/v1/namespaces/default/configmaps";
 const headers = { accept: "application/json;drop=metadata.managedFields" };
@@ -19,11 +19,11 @@ Deno.test("drop=metadata.managedFields leaves them out for who asks, and for nob
   assert.deepEqual((await server.get(path, { headers })).body.items, [item]);
   assert.deepEqual([(await lean.next())?.object, (await whole.next())?.object], [wanted, body]);
   const packed = await server.raw("GET", path, { headers: { accept: headers.accept.replace("json", "vnd.msgpack") } });
-  assert.deepEqual((decodeMsgpack(await packed.bytes()) as Loose).items, [item]);
+  assert.deepEqual((decodeMsgpack(await packed.bytes()) as AnyJson).items, [item]);
 
   const updated = await server.put(`${path}/a?fieldManager=other`, { ...wanted, immutable: true });
   assert.deepEqual(
-    updated.body.metadata.managedFields.filter((each: Loose) => each.manager !== "other"),
+    updated.body.metadata.managedFields.filter((each: AnyJson) => each.manager !== "other"),
     managedFields,
   );
 });

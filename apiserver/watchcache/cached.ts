@@ -195,8 +195,8 @@ export function cachedObject(
   if (resource.form?.conversion !== undefined) return convertible(resource, key, stored, revision);
   if (resource.form?.write !== undefined) {
     // This resource is a rarely read view of another one, so convert the bytes lazily.
-    const kept = new Uint8Array(stored);
-    return new LazyObject(resource, key, revision, () => servedBytes(resource, kept, revision));
+    const storedCopy = new Uint8Array(stored);
+    return new LazyObject(resource, key, revision, () => servedBytes(resource, storedCopy, revision));
   }
   const object = new LazyObject(resource, key, revision, servedBytes(resource, stored, revision));
   // Non-canonical bytes may be invalid, so parse them now, while the caller handles errors.
@@ -234,14 +234,14 @@ export function parseCached<T extends KubeObject>(object: Pick<CachedObject, "by
 
 export type ChangeType = "ADDED" | "MODIFIED" | "DELETED";
 
-const opening: Readonly<Record<ChangeType, Uint8Array>> = {
+const framePrefixes: Readonly<Record<ChangeType, Uint8Array>> = {
   ADDED: utf8(`{"type":"ADDED","object":`),
   MODIFIED: utf8(`{"type":"MODIFIED","object":`),
   DELETED: utf8(`{"type":"DELETED","object":`),
 };
-const closing = utf8("}\n");
+const frameSuffix = utf8("}\n");
 
 /** Builds one line of a JSON watch stream. */
 export function jsonFrame(type: ChangeType, ...object: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  return concatBytes([opening[type], ...object, closing]);
+  return concatBytes([framePrefixes[type], ...object, frameSuffix]);
 }

@@ -35,10 +35,10 @@ export class Change {
    * ADDED, and one that stops matching is DELETED.
    */
   typeFor(matches: (object: CachedObject) => boolean): ChangeType | null {
-    const was = this.previous !== null && matches(this.previous);
-    const is = this.object !== null && matches(this.object);
-    if (is) return was ? "MODIFIED" : "ADDED";
-    return was ? "DELETED" : null;
+    const matchedBefore = this.previous !== null && matches(this.previous);
+    const matchesNow = this.object !== null && matches(this.object);
+    if (matchesNow) return matchedBefore ? "MODIFIED" : "ADDED";
+    return matchedBefore ? "DELETED" : null;
   }
 
   /** Returns the event's object: the new state, or for DELETED the old state at this change's revision. */
@@ -54,7 +54,9 @@ export class Change {
     const subject = this.subject(type);
     if (subject === null) return null;
     if (sharedAs === undefined) return encode(type, subject);
-    for (const made of this.#frames ??= []) if (made.type === type && made.sharedAs === sharedAs) return made.frame;
+    for (const cachedFrame of this.#frames ??= []) {
+      if (cachedFrame.type === type && cachedFrame.sharedAs === sharedAs) return cachedFrame.frame;
+    }
     const frame = encode(type, subject);
     this.#frames.push({ sharedAs, type, frame });
     return frame;

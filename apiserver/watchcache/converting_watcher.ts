@@ -23,7 +23,7 @@ export class ConvertingWatcher implements Subscriber {
   readonly ready: Promise<void>;
   readonly #options: ConvertingOptions;
   #inner: Watcher | null = null;
-  #waiting = 0;
+  #pendingSteps = 0;
   #ended = false;
   readonly #mutex = new Mutex();
 
@@ -77,7 +77,7 @@ export class ConvertingWatcher implements Subscriber {
 
   #queue(step: (inner: Watcher) => void | Promise<void>): void {
     if (this.ended) return;
-    if (++this.#waiting > limits.watcherPendingEvents) {
+    if (++this.#pendingSteps > limits.watcherPendingEvents) {
       // The backlog is too long. End the watch, and the client resumes from its last event.
       this.#ended = true;
       if (this.#inner === null) this.#finish();
@@ -85,7 +85,7 @@ export class ConvertingWatcher implements Subscriber {
       return;
     }
     void this.#mutex.run(async () => {
-      this.#waiting--;
+      this.#pendingSteps--;
       const inner = this.#inner;
       if (inner === null || this.ended) return;
       try {

@@ -8,7 +8,7 @@ import type { ResourceCache } from "./resource_cache.ts";
 
 const registryPrefix = "/registry/";
 
-const nowhere: readonly ResourceCache[] = [];
+const noCaches: readonly ResourceCache[] = [];
 
 interface PendingChange {
   readonly key: string;
@@ -33,7 +33,7 @@ export class StoreFeed {
   readonly #bySegment = new Map<string, ResourceCache[]>();
   readonly #caches = new Set<ResourceCache>();
   /** Caches that are still loading, with the changes buffered for them. */
-  readonly #adding = new Map<ResourceCache, PendingChange[]>();
+  readonly #loadingCaches = new Map<ResourceCache, PendingChange[]>();
   #revision = 0;
   #loaded = false;
   #watch: Watch | null = null;
@@ -87,7 +87,7 @@ export class StoreFeed {
         }),
       };
       this.#waiters.push(waiter);
-      this.#askProgress();
+      this.#requestProgress();
     });
   }
 
@@ -98,15 +98,15 @@ export class StoreFeed {
   async add(cache: ResourceCache): Promise<void> {
     const pending: PendingChange[] = [];
     this.#connect(cache);
-    this.#adding.set(cache, pending);
+    this.#loadingCaches.set(cache, pending);
     let retries = 0;
-    // A full reload also loads this cache and clears `#adding`, which ends the loop.
-    while (this.#adding.get(cache) === pending && !this.#stopped) {
+    // A full reload also loads this cache and clears `#loadingCaches`, which ends the loop.
+    while (this.#loadingCaches.get(cache) === pending && !this.#stopped) {
       try {
         const revision = await this.#loadOne(cache);
-        if (this.#adding.get(cache) === pending) {
-          this.#adding.delete(cache);
-          for (const { key, event } of pending) this.#tolerate(cache, key, () => cache.apply(key, event));
+        if (this.#loadingCaches.get(cache) === pending) {
+          this.#loadingCaches.delete(cache);
+          for (const { key, event } of pending) this.#runCatching(cache, key, () => cache.apply(key, event));
         }
         while (!this.#stopped && !(await this.waitUntil(revision, limits.cacheWaitMs)));
         return;
@@ -121,11 +121,11 @@ export class StoreFeed {
   /** Stops feeding the cache and ends its watches. */
   remove(cache: ResourceCache): void {
     this.#caches.delete(cache);
-    this.#adding.delete(cache);
+    this.#loadingCaches.delete(cache);
     const segment = segmentOf(cache.resource.prefix);
-    const left = this.#bySegment.get(segment)?.filter((other) => other !== cache) ?? [];
-    if (left.length === 0) this.#bySegment.delete(segment);
-    else this.#bySegment.set(segment, left);
+    const remainingCaches = this.#bySegment.get(segment)?.filter((other) => other !== cache) ?? [];
+    if (remainingCaches.length === 0) this.#bySegment.delete(segment);
+    else this.#bySegment.set(segment, remainingCaches);
     cache.detach(this.#revision);
   }
 
@@ -142,11 +142,11 @@ export class StoreFeed {
     for (;;) {
       const at = revision > 0 ? { revision } : {};
       const page = await this.#store.range({ key, rangeEnd, limit: limits.rangePageKeys, ...at });
-      if (!this.#adding.has(cache)) return page.revision;
+      if (!this.#loadingCaches.has(cache)) return page.revision;
       if (revision === 0) cache.reset(revision = page.revision);
       for (const kv of page.kvs) {
         const name = fromUtf8(kv.key);
-        this.#tolerate(cache, name, () => cache.load(name, kv.value, kv.modRevision));
+        this.#runCatching(cache, name, () => cache.load(name, kv.value, kv.modRevision));
       }
       const last = page.kvs.at(-1);
       if (!page.more || last === undefined) return revision;
@@ -188,9 +188,9 @@ export class StoreFeed {
   /** Loads at a past revision, so that the subsequent watch fills the ring buffers with history. */
   async #load(generation: number): Promise<number> {
     const status = await this.#store.status();
-    const back = Math.max(status.compactRevision, status.revision - limits.ringRevisions, 1);
+    const loadRevision = Math.max(status.compactRevision, status.revision - limits.ringRevisions, 1);
     try {
-      return await this.#loadAt(generation, back);
+      return await this.#loadAt(generation, loadRevision);
     } catch (error) {
       if (!(error instanceof StoreError) || (error.code !== "Compacted" && error.code !== "FutureRevision")) {
         throw error;
@@ -214,14 +214,14 @@ export class StoreFeed {
       if (generation !== this.#generation) return revision;
       if (revision === 0) revision = page.revision;
       if (first) {
-        this.#adding.clear();
+        this.#loadingCaches.clear();
         for (const cache of this.#caches) cache.reset(revision);
       }
       first = false;
       for (const kv of page.kvs) {
         const name = fromUtf8(kv.key);
         for (const cache of this.#route(name)) {
-          this.#tolerate(cache, name, () => cache.load(name, kv.value, kv.modRevision));
+          this.#runCatching(cache, name, () => cache.load(name, kv.value, kv.modRevision));
         }
       }
       const last = page.kvs.at(-1);
@@ -239,7 +239,7 @@ export class StoreFeed {
         onCreated: () => {
           if (generation !== this.#generation) return;
           this.#retries = 0;
-          if (this.#waiters.length > 0) this.#askProgress();
+          if (this.#waiters.length > 0) this.#requestProgress();
         },
         onEvents: (events, revision) => {
           if (generation === this.#generation) this.#apply(events, revision);
@@ -248,7 +248,7 @@ export class StoreFeed {
           if (generation === this.#generation) this.#advance(revision);
         },
         onClose: (error) => {
-          if (generation === this.#generation) this.#lost(error);
+          if (generation === this.#generation) this.#onWatchLost(error);
         },
       },
     );
@@ -256,7 +256,7 @@ export class StoreFeed {
     if (generation !== this.#generation) this.#watch = null;
   }
 
-  #lost(error: StoreError | null): void {
+  #onWatchLost(error: StoreError | null): void {
     this.#generation++;
     this.#watch = null;
     if (this.#stopped) return;
@@ -282,8 +282,8 @@ export class StoreFeed {
       if (event.kv.modRevision <= this.#revision) continue;
       const key = fromUtf8(event.kv.key);
       for (const cache of this.#route(key)) {
-        const pending = this.#adding.get(cache);
-        if (pending === undefined) this.#tolerate(cache, key, () => cache.apply(key, event));
+        const pending = this.#loadingCaches.get(cache);
+        if (pending === undefined) this.#runCatching(cache, key, () => cache.apply(key, event));
         else pending.push({ key, event });
       }
     }
@@ -291,7 +291,7 @@ export class StoreFeed {
   }
 
   /** Runs `fn`, marking the key unreadable on a decode error so that one bad value cannot stop the feed. */
-  #tolerate(cache: ResourceCache, key: string, fn: () => void): void {
+  #runCatching(cache: ResourceCache, key: string, fn: () => void): void {
     try {
       fn();
     } catch (error) {
@@ -304,40 +304,40 @@ export class StoreFeed {
   #advance(revision: number): void {
     if (revision > this.#revision) this.#revision = revision;
     if (this.#waiters.length === 0) return;
-    const waiting: Waiter[] = [];
+    const remainingWaiters: Waiter[] = [];
     for (const waiter of this.#waiters) {
       if (waiter.revision > this.#revision) {
-        waiting.push(waiter);
+        remainingWaiters.push(waiter);
         continue;
       }
       waiter.timer.cancel();
       waiter.resolve(true);
     }
-    this.#waiters = waiting;
-    if (waiting.length === 0) {
+    this.#waiters = remainingWaiters;
+    if (remainingWaiters.length === 0) {
       this.#poll?.cancel();
       this.#poll = null;
     }
   }
 
   /** Polls for progress notifications, since writes outside `/registry/` advance the revision without events. */
-  #askProgress(): void {
+  #requestProgress(): void {
     if (this.#poll !== null || this.#stopped) return;
     this.#watch?.requestProgress();
     if (this.#waiters.length === 0) return;
     this.#poll = this.#timers.schedule(limits.progressPollMs, () => {
       this.#poll = null;
-      if (this.#waiters.length > 0) this.#askProgress();
+      if (this.#waiters.length > 0) this.#requestProgress();
     });
   }
 
   /** Returns the caches for a key. A first segment can be shared, e.g. by Services and Endpoints, or by a group. */
   #route(key: string): readonly ResourceCache[] {
-    const sharing = this.#bySegment.get(segmentOf(key));
-    if (sharing === undefined) return nowhere;
-    const only = sharing[0];
-    if (sharing.length === 1 && only !== undefined && key.startsWith(only.resource.prefix)) return sharing;
-    return sharing.filter((cache) => key.startsWith(cache.resource.prefix));
+    const segmentCaches = this.#bySegment.get(segmentOf(key));
+    if (segmentCaches === undefined) return noCaches;
+    const only = segmentCaches[0];
+    if (segmentCaches.length === 1 && only !== undefined && key.startsWith(only.resource.prefix)) return segmentCaches;
+    return segmentCaches.filter((cache) => key.startsWith(cache.resource.prefix));
   }
 }
 

@@ -11,7 +11,7 @@ import {
   type WatchSink,
 } from "../../store/mod.ts";
 import { limits } from "../limits.ts";
-import { quiet, testRandom, VirtualTime } from "../testing.ts";
+import { silentLog, testRandom, VirtualTime } from "../testing.ts";
 import { storedResource } from "./cached.ts";
 import type { Change } from "./change.ts";
 import { StoreFeed } from "./feed.ts";
@@ -72,7 +72,7 @@ async function world(): Promise<World> {
   const inner = createLocalStore({ clock: time, timers: time, random });
   const cuttable = new CuttableStore(inner);
   const cache = new ResourceCache(resource);
-  const feed = new StoreFeed([cache], { store: cuttable.store, timers: time, random, log: quiet });
+  const feed = new StoreFeed([cache], { store: cuttable.store, timers: time, random, log: silentLog });
   const seen: string[] = [];
   const put = async (name: string) => {
     const value = utf8(`{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"${name}","namespace":"ns"}}`);

@@ -15,10 +15,10 @@ export class FlushPacer {
   readonly #busyMs: number;
   readonly #creditMs: number;
   /** The number of consecutive busy periods. */
-  #streak = 0;
+  #busyPeriods = 0;
   /** The end of the current period. To avoid wake-ups, a timer is set only when a flush is pending. */
-  #freeAt = -Infinity;
-  #waiting = new Set<() => void>();
+  #periodEndsAt = -Infinity;
+  #pendingFlushes = new Set<() => void>();
   #scheduled = false;
   #timer: Timer | null = null;
   #stopped = false;
@@ -39,13 +39,13 @@ export class FlushPacer {
 
   /** Schedules `flush` in a microtask, or at the end of the current period if one is running. */
   request(flush: () => void): void {
-    this.#waiting.add(flush);
+    this.#pendingFlushes.add(flush);
     if (this.#timer !== null || this.#scheduled) return;
-    const waitMs = this.#stopped ? 0 : this.#freeAt - this.#time.clock.monotonic();
+    const waitMs = this.#stopped ? 0 : this.#periodEndsAt - this.#time.clock.monotonic();
     if (waitMs > 0) {
       this.#timer = this.#time.timers.schedule(waitMs, () => {
         this.#timer = null;
-        this.#begin(Math.min(this.#streak + 1, streakMax), 0);
+        this.#begin(Math.min(this.#busyPeriods + 1, busyPeriodsMax), 0);
       });
       return;
     }
@@ -76,39 +76,40 @@ export class FlushPacer {
 
   /** Starts a new period and then runs the flushes, in that order because a flush may request another. */
   #begin(streak: number, creditMs: number): void {
-    this.#streak = streak;
+    this.#busyPeriods = streak;
     if (this.#periodMs > 0) {
-      const loadedMs = Math.min(this.#waiting.size * limits.watchFlushMsAWrite, limits.watchFlushMsLoaded);
+      const loadedMs = Math.min(this.#pendingFlushes.size * limits.watchFlushMsAWrite, limits.watchFlushMsLoaded);
       const busyMs = Math.min(this.#periodMs * 2 ** streak, this.#busyMs);
-      this.#freeAt = Math.max(this.#freeAt, this.#time.clock.monotonic() - creditMs) + Math.max(busyMs, loadedMs);
+      this.#periodEndsAt = Math.max(this.#periodEndsAt, this.#time.clock.monotonic() - creditMs) +
+        Math.max(busyMs, loadedMs);
     }
     this.#run();
   }
 
   #run(): void {
-    const waiting = this.#waiting;
-    this.#waiting = new Set();
-    for (const flush of waiting) flush();
+    const flushes = this.#pendingFlushes;
+    this.#pendingFlushes = new Set();
+    for (const flush of flushes) flush();
     this.#lastParts = [];
     this.#lastJoined = new Uint8Array(0);
   }
 }
 
 /** Caps the doubling exponent. 2 ** 16 exceeds any ratio of `busyMs` to `periodMs`. */
-const streakMax = 16;
+const busyPeriodsMax = 16;
 
 /** Holds one pacer per batching delay, so that watchers that tolerate delay do not slow down the others. */
 export class WatchPacers {
   readonly #delayedPacers: readonly { readonly periodMs: number; readonly pacer: FlushPacer }[];
-  readonly #prompt: FlushPacer;
+  readonly #lowLatencyPacer: FlushPacer;
   readonly #defaultPacer: FlushPacer;
 
   /** @param promptMs the shortest period; 0 disables batching for all watchers */
   constructor(time: Time, promptMs: number) {
     const creditMs = promptMs * limits.watchFlushesSaved;
-    this.#prompt = new FlushPacer(time, promptMs, { creditMs });
+    this.#lowLatencyPacer = new FlushPacer(time, promptMs, { creditMs });
     this.#defaultPacer = promptMs === 0
-      ? this.#prompt
+      ? this.#lowLatencyPacer
       : new FlushPacer(time, promptMs, { busyMs: limits.watchFlushMsBusy, creditMs });
     this.#delayedPacers = promptMs === 0
       ? []
@@ -118,12 +119,12 @@ export class WatchPacers {
   /** Returns the pacer with the longest period within `gatherMs`, or the default pacer for null. */
   of(gatherMs: number | null): FlushPacer {
     if (gatherMs === null) return this.#defaultPacer;
-    const fitting = this.#delayedPacers.filter(({ periodMs }) => periodMs <= gatherMs);
-    return fitting.at(-1)?.pacer ?? this.#prompt;
+    const eligiblePacers = this.#delayedPacers.filter(({ periodMs }) => periodMs <= gatherMs);
+    return eligiblePacers.at(-1)?.pacer ?? this.#lowLatencyPacer;
   }
 
   stop(): void {
-    this.#prompt.stop();
+    this.#lowLatencyPacer.stop();
     this.#defaultPacer.stop();
     for (const { pacer } of this.#delayedPacers) pacer.stop();
   }

@@ -1,19 +1,19 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Store } from "../../store/types.ts";
 
-const probe = utf8("/registry/health");
+const probeKey = utf8("/registry/health");
 
 /**
  * Reads the store's current revision linearizably. Callers that arrive during a read share the next one, because the
  * read must start after their request.
  */
 export class ReadGate {
-  readonly #ask: () => Promise<number>;
+  readonly #readRevision: () => Promise<number>;
   #running: Promise<number> | null = null;
   #next: Promise<number> | null = null;
 
   constructor(store: Pick<Store, "range">) {
-    this.#ask = async () => (await store.range({ key: probe, countOnly: true })).revision;
+    this.#readRevision = async () => (await store.range({ key: probeKey, countOnly: true })).revision;
   }
 
   revision(): Promise<number> {
@@ -26,7 +26,7 @@ export class ReadGate {
   }
 
   #run(): Promise<number> {
-    const run = this.#ask().finally(() => {
+    const run = this.#readRevision().finally(() => {
       if (this.#running === run) this.#running = null;
     });
     this.#running = run;

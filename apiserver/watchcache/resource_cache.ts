@@ -27,15 +27,15 @@ export class ResourceCache {
   readonly resource: StoredResource;
   readonly #objects = new SortedMap<CachedObject>();
   /** The keys whose stored values cannot be decrypted or parsed. */
-  readonly #unreadable = new Set<string>();
+  readonly #unreadableKeys = new Set<string>();
   readonly #ring = new Deque<Change>();
   #ringFrom = 0;
   #ringBytes = 0;
   #changedAt = 0;
-  readonly #everything = new Set<Subscriber>();
-  readonly #triggered = new Map<string, Set<Subscriber>>();
+  readonly #unindexedSubscribers = new Set<Subscriber>();
+  readonly #subscribersByTrigger = new Map<string, Set<Subscriber>>();
   /** The number of `spec.nodeName` triggers. */
-  #byNode = 0;
+  #nodeTriggerCount = 0;
   #isClosed = false;
   #isDetached = false;
 
@@ -53,8 +53,8 @@ export class ResourceCache {
   }
 
   get subscribers(): number {
-    let count = this.#everything.size;
-    for (const set of this.#triggered.values()) count += set.size;
+    let count = this.#unindexedSubscribers.size;
+    for (const set of this.#subscribersByTrigger.values()) count += set.size;
     return count;
   }
 
@@ -83,7 +83,7 @@ export class ResourceCache {
   /** Clears the cache and ends all watches, for example after a gap in the store's history. */
   reset(revision: number): void {
     this.#objects.clear();
-    this.#unreadable.clear();
+    this.#unreadableKeys.clear();
     this.#ring.clear();
     this.#ringFrom = revision;
     this.#ringBytes = 0;
@@ -92,7 +92,7 @@ export class ResourceCache {
   }
 
   #endSubscribers(): void {
-    const all = [...this.#everything, ...[...this.#triggered.values()].flatMap((set) => [...set])];
+    const all = [...this.#unindexedSubscribers, ...[...this.#subscribersByTrigger.values()].flatMap((set) => [...set])];
     for (const subscriber of all) subscriber.end();
   }
 
@@ -104,7 +104,7 @@ export class ResourceCache {
     const revision = event.kv.modRevision;
     // Skip events already included in the load, which may have been ahead of the feed.
     if (revision <= this.#ringFrom) return;
-    if (this.#unreadable.size > 0) this.#unreadable.delete(key);
+    if (this.#unreadableKeys.size > 0) this.#unreadableKeys.delete(key);
     const previous = this.#objects.get(key) ?? null;
     let object: CachedObject | null = null;
     if (event.type === "put") {
@@ -116,13 +116,13 @@ export class ResourceCache {
     }
     this.#changedAt = revision;
     const change = new Change(this.resource, revision, object, previous, event.kv.value.length);
-    this.#remember(change);
+    this.#appendToRing(change);
     this.#publish(change);
   }
 
   /** Marks a key as unreadable. No event is sent, and the cache keeps the last readable state. */
   markUnreadable(key: string): void {
-    this.#unreadable.add(key);
+    this.#unreadableKeys.add(key);
   }
 
   /**
@@ -132,7 +132,7 @@ export class ResourceCache {
    * @throws ApiError 500
    */
   requireReadable(namespace: string, name?: string): void {
-    for (const key of this.#unreadable) {
+    for (const key of this.#unreadableKeys) {
       if (!key.startsWith(this.#prefixOf(namespace)) || (name !== undefined && !key.endsWith(`/${name}`))) continue;
       throw internal(`failed to read one or more ${this.resource.info.resource} from the storage: ${key}`);
     }
@@ -177,38 +177,40 @@ export class ResourceCache {
 
   subscribe(subscriber: Subscriber): void {
     if (subscriber.trigger === null) {
-      this.#everything.add(subscriber);
+      this.#unindexedSubscribers.add(subscriber);
       return;
     }
-    let set = this.#triggered.get(subscriber.trigger);
+    let set = this.#subscribersByTrigger.get(subscriber.trigger);
     if (set === undefined) {
-      this.#triggered.set(subscriber.trigger, set = new Set());
-      if (subscriber.trigger.startsWith(nodePrefix)) this.#byNode++;
+      this.#subscribersByTrigger.set(subscriber.trigger, set = new Set());
+      if (subscriber.trigger.startsWith(nodePrefix)) this.#nodeTriggerCount++;
     }
     set.add(subscriber);
   }
 
   unsubscribe(subscriber: Subscriber): void {
     if (subscriber.trigger === null) {
-      this.#everything.delete(subscriber);
+      this.#unindexedSubscribers.delete(subscriber);
       return;
     }
-    const set = this.#triggered.get(subscriber.trigger);
+    const set = this.#subscribersByTrigger.get(subscriber.trigger);
     if (set === undefined) return;
     set.delete(subscriber);
     if (set.size > 0) return;
-    this.#triggered.delete(subscriber.trigger);
-    if (subscriber.trigger.startsWith(nodePrefix)) this.#byNode--;
+    this.#subscribersByTrigger.delete(subscriber.trigger);
+    if (subscriber.trigger.startsWith(nodePrefix)) this.#nodeTriggerCount--;
   }
 
   isSubscribed(subscriber: Subscriber): boolean {
     const { trigger } = subscriber;
-    return trigger === null ? this.#everything.has(subscriber) : this.#triggered.get(trigger)?.has(subscriber) === true;
+    return trigger === null
+      ? this.#unindexedSubscribers.has(subscriber)
+      : this.#subscribersByTrigger.get(trigger)?.has(subscriber) === true;
   }
 
   /** Ends stalled watches and sends bookmarks. Call it once per bookmark period. */
   bookmark(revision: number): void {
-    for (const set of [this.#everything, ...this.#triggered.values()]) {
+    for (const set of [this.#unindexedSubscribers, ...this.#subscribersByTrigger.values()]) {
       for (const subscriber of set) {
         subscriber.endIfStalled?.();
         subscriber.bookmark(revision);
@@ -219,31 +221,31 @@ export class ResourceCache {
   /** Evicts changes up to `revision`, but keeps the newest few. Older watches then resume from the store. */
   forgetUpTo(revision: number): void {
     while (this.#ring.size > limits.ringEventsMin && (this.#ring.at(0) as Change).revision <= revision) {
-      this.#forgetOldest();
+      this.#evictOldest();
     }
   }
 
-  #remember(change: Change): void {
+  #appendToRing(change: Change): void {
     this.#ring.push(change);
     this.#ring.at(this.#ring.size - 1 - limits.ringFrames)?.dropFrames();
     this.#ringBytes += change.size;
-    while (this.#ring.size > limits.ringEvents || this.#ringBytes > limits.ringBytes) this.#forgetOldest();
+    while (this.#ring.size > limits.ringEvents || this.#ringBytes > limits.ringBytes) this.#evictOldest();
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const oldest = this.#ring.shift() as Change;
     this.#ringFrom = oldest.revision;
     this.#ringBytes -= oldest.size;
   }
 
   #publish(change: Change): void {
-    for (const subscriber of this.#everything) subscriber.offer(change);
-    if (this.#triggered.size === 0) return;
+    for (const subscriber of this.#unindexedSubscribers) subscriber.offer(change);
+    if (this.#subscribersByTrigger.size === 0) return;
     // A change never alters the namespace or name, so either state will do.
     const { namespace, name } = change.object ?? must(change.previous, "a change has an object, now or before");
     this.#publishTo(`namespace=${namespace}`, change);
     this.#publishTo(`name=${namespace}/${name}`, change);
-    if (this.#byNode === 0) return;
+    if (this.#nodeTriggerCount === 0) return;
     const now = change.object?.nodeName;
     const before = change.previous?.nodeName;
     if (now !== undefined) this.#publishTo(nodeTrigger(now), change);
@@ -251,7 +253,7 @@ export class ResourceCache {
   }
 
   #publishTo(trigger: string, change: Change): void {
-    const set = this.#triggered.get(trigger);
+    const set = this.#subscribersByTrigger.get(trigger);
     if (set !== undefined) { for (const subscriber of set) subscriber.offer(change); }
   }
 }

@@ -37,7 +37,7 @@ export class Watcher implements Subscriber {
   #afterInitialSent: boolean;
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
-  #wanted = false;
+  #hasDemand = false;
   /** Whether frames were pending at the last {@linkcode endIfStalled} and the client has not read since. */
   #isBehind = false;
   readonly #flush = () => this.#drain();
@@ -56,7 +56,7 @@ export class Watcher implements Subscriber {
         this.#controller = controller;
       },
       pull: () => {
-        this.#wanted = true;
+        this.#hasDemand = true;
         this.#isBehind = false;
         this.#drain();
       },
@@ -91,7 +91,7 @@ export class Watcher implements Subscriber {
 
   endIfStalled(): void {
     if (this.#isBehind) this.#finish("stalled");
-    this.#isBehind = !this.#wanted && !this.#isEmpty();
+    this.#isBehind = !this.#hasDemand && !this.#isEmpty();
   }
 
   /** Sends a final frame, such as an ERROR, and ends the watch. */
@@ -120,14 +120,14 @@ export class Watcher implements Subscriber {
   }
 
   #scheduleFlush(): void {
-    if (this.#wanted || this.#ending) this.#options.pacer.request(this.#flush);
+    if (this.#hasDemand || this.#ending) this.#options.pacer.request(this.#flush);
   }
 
   #drain(): void {
-    if (this.#ended || !this.#wanted && !this.#ending) return;
-    const parts = this.#wanted ? this.#take() : [];
+    if (this.#ended || !this.#hasDemand && !this.#ending) return;
+    const parts = this.#hasDemand ? this.#take() : [];
     if (parts.length > 0) {
-      this.#wanted = false;
+      this.#hasDemand = false;
       this.#controller?.enqueue(this.#options.pacer.joined(parts));
     }
     if (this.#ending && this.#isEmpty()) this.#finish("server");

@@ -14,7 +14,7 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 /** Maps spelled-out unit names to their abbreviations. */
-const words: readonly (readonly [RegExp, string])[] = [
+const unitAliases: readonly (readonly [RegExp, string])[] = [
   [/^(msecs?|millis|milliseconds?)$/, "ms"],
   [/^(secs?|seconds?)$/, "s"],
   [/^(mins?|minutes?)$/, "m"],
@@ -45,7 +45,7 @@ function sumOfParts(value: string): number {
   let [sum, end] = [0, 0];
   for (const match of value.matchAll(part)) {
     const [whole, number = "", word = ""] = match;
-    const unit = words.find(([pattern]) => pattern.test(word))?.[1] ?? word;
+    const unit = unitAliases.find(([pattern]) => pattern.test(word))?.[1] ?? word;
     const factor = unitMs[unit];
     if (factor === undefined) throw invalidDuration();
     if (/^\d+,\d{3}$/.test(number)) {

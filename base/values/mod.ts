@@ -4,7 +4,7 @@
 export { byteCount } from "./byte_count.ts";
 export { duration } from "./duration.ts";
 export { filePath, type PathContext } from "./file_path.ts";
-export { dashed, imageReference, labelLike, nameList, nearest, objectName } from "./names.ts";
+export { imageReference, kebabCase, nameList, nearest, objectName, toDnsLabel } from "./names.ts";
 export { numberBetween, parseBoolean, parseFraction, portNumber, wholeNumber } from "./numbers.ts";
-export { normalizeToAscii, splitAtNoBreakSpaces, unpastedYaml, unwrapped, withPlainDashes } from "./typed_text.ts";
+export { cleanPastedYaml, normalizeToAscii, splitAtNoBreakSpaces, unwrapped, withPlainDashes } from "./typed_text.ts";
 export { ValueError } from "./value_error.ts";

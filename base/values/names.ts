@@ -11,9 +11,9 @@ export function nameList(text: string): string[] {
 export function objectName(text: string): string {
   const name = normalizeToAscii(text);
   if (/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name)) return name;
-  const like = labelLike(name, 253);
+  const suggestion = toDnsLabel(name, 253);
   throw new ValueError(
-    `Not a name: those have lower-case letters, digits and dashes${like === "" ? "." : `, as ${like}.`}`,
+    `Not a name: those have lower-case letters, digits and dashes${suggestion === "" ? "." : `, as ${suggestion}.`}`,
   );
 }
 
@@ -22,25 +22,25 @@ export function imageReference(text: string): string {
   const reference = normalizeToAscii(text);
   if (parseImage(reference) !== null) return reference;
   const lower = reference.toLowerCase();
-  const instead = lower !== reference && parseImage(lower) !== null ? `: write ${lower}.` : " such as nginx:1.27.";
-  throw new ValueError(`Not an image${instead}`);
+  const hint = lower !== reference && parseImage(lower) !== null ? `: write ${lower}.` : " such as nginx:1.27.";
+  throw new ValueError(`Not an image${hint}`);
 }
 
 /**
  * Converts `text` to a valid DNS label, such as `my-cluster` for `My_Cluster`. Returns "" if no character is usable.
  */
-export function labelLike(text: string, lengthMax: number): string {
+export function toDnsLabel(text: string, lengthMax: number): string {
   const letters = normalizeToAscii(text).normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return letters.replace(/[^a-z0-9]+/g, "-").replace(/^-+/, "").slice(0, lengthMax).replace(/-+$/, "");
 }
 
 /** Returns the word that `text` most likely misspells, or null if none is close enough. */
 export function nearest(text: string, words: Iterable<string>): string | null {
-  const bare = (word: string) => word.toLowerCase().replace(/[^a-z0-9]/g, "");
-  const given = bare(text);
+  const normalize = (word: string) => word.toLowerCase().replace(/[^a-z0-9]/g, "");
+  const given = normalize(text);
   let best: { word: string; distance: number } | null = null;
   for (const word of words) {
-    const distance = editDistance(given, bare(word));
+    const distance = editDistance(given, normalize(word));
     const isNear = distance <= Math.max(1, Math.floor(Math.min(word.length, given.length) / 3));
     if (isNear && distance < (best?.distance ?? Infinity)) best = { word, distance };
   }
@@ -58,8 +58,8 @@ function editDistance(first: string, second: string): number {
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
-      const changed = (last[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      let cost = Math.min(changed, (last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1);
+      const substitutionCost = (last[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      let cost = Math.min(substitutionCost, (last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1);
       if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
         cost = Math.min(cost, (before[j - 2] ?? 0) + 1);
       }
@@ -71,6 +71,6 @@ function editDistance(first: string, second: string): number {
 }
 
 /** `controlPlanes` -> `control-planes` */
-export function dashed(name: string): string {
+export function kebabCase(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

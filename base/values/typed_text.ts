@@ -4,7 +4,7 @@
 const unicodeSpaces = /[\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/g;
 /** Zero-width characters: joiners, soft hyphens, direction marks and the byte-order mark. */
 const invisible = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/g;
-const edges =
+const edgeWhitespace =
   /^[\s\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]+|[\s\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]+$/g;
 const unicodeDashes = /[\u2010-\u2015\u2212\ufe58\ufe63\uff0d]/g;
 /** The pairs of quotation marks that may enclose a value. */
@@ -25,10 +25,10 @@ const quotes: readonly (readonly [string, string])[] = [
 
 /** Strips surrounding whitespace and quotes only. Use it where every other character matters, as in a file name. */
 export function unwrapped(text: string): string {
-  const trimmed = text.replace(edges, "");
+  const trimmed = text.replace(edgeWhitespace, "");
   const isQuoted = trimmed.length > 1 &&
     quotes.some(([open, close]) => trimmed.startsWith(open) && trimmed.endsWith(close));
-  return isQuoted ? trimmed.slice(1, -1).replace(edges, "") : trimmed;
+  return isQuoted ? trimmed.slice(1, -1).replace(edgeWhitespace, "") : trimmed;
 }
 
 /** Replaces Unicode lookalikes with ASCII characters. Use it for numbers, units and names that must be ASCII. */
@@ -58,7 +58,7 @@ export function splitAtNoBreakSpaces(flag: string): string[] {
  * Repairs pasted YAML: removes Markdown fences, and replaces no-break spaces in indentation and after colons. This also
  * alters multi-line strings, so use it only for a file that fails to parse.
  */
-export function unpastedYaml(text: string): string {
+export function cleanPastedYaml(text: string): string {
   return text.replace(/^```.*$/gm, "")
     .replace(/^[ \u00a0\u202f]+|(?<=:)[\u00a0\u202f]/gm, (spaces) => " ".repeat(spaces.length));
 }

@@ -5,7 +5,6 @@ import {
   duration,
   filePath,
   imageReference,
-  labelLike,
   nameList,
   nearest,
   normalizeToAscii,
@@ -15,6 +14,7 @@ import {
   parseFraction,
   portNumber,
   splitAtNoBreakSpaces,
+  toDnsLabel,
   unwrapped,
   ValueError,
   wholeNumber,
@@ -158,7 +158,7 @@ Deno.test("nearest() finds what was meant, and keeps silent about what is far", 
     "name",
     null,
   ]);
-  equal(["My_Cluster", "Café №1", "--"].map((text) => labelLike(text, 40)), ["my-cluster", "cafe-no1", ""]);
+  equal(["My_Cluster", "Café №1", "--"].map((text) => toDnsLabel(text, 40)), ["my-cluster", "cafe-no1", ""]);
 });
 
 Deno.test("flags survive a chat's dashes and spaces", () => {

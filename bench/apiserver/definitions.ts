@@ -1,7 +1,7 @@
 import { createLocalStore } from "../../store/mod.ts";
 import { start, testRandom, type TestServer, until, VirtualTime } from "../../apiserver/testing.ts";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
-import { madeDefinitions } from "./made_definitions.ts";
+import { syntheticDefinitions } from "./made_definitions.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { eventually, inParallel } from "../workers.ts";
 import { usedBytes } from "./memory.ts";
@@ -26,8 +26,8 @@ export interface DefinitionFigures {
  * process too, but is not counted because it outlives the server.
  */
 export async function definitionBytes(count: number, seed: number): Promise<DefinitionFigures> {
-  const none = await heldBytes(async () => {});
-  const definitions = (): Iterable<CustomResourceDefinition> => madeDefinitions(count, seed);
+  const baselineBytes = await retainedBytes(async () => {});
+  const definitions = (): Iterable<CustomResourceDefinition> => syntheticDefinitions(count, seed);
   let text = 0;
   const define = async (server: TestServer) => {
     text = 0;
@@ -46,20 +46,20 @@ export async function definitionBytes(count: number, seed: number): Promise<Defi
     expect(200, await server.get("/openapi/v3"));
     expect(200, await server.get("/openapi/v2"));
   };
-  const rest = async (server: TestServer) => {
+  const useThenIdle = async (server: TestServer) => {
     await use(server);
     for (let i = 0; i < 3; i++) await server.time.advance(60_000);
   };
   return {
-    defined: (await heldBytes(define) - none) / count,
-    used: (await heldBytes(use) - none) / count,
-    idle: (await heldBytes(rest) - none) / count,
+    defined: (await retainedBytes(define) - baselineBytes) / count,
+    used: (await retainedBytes(use) - baselineBytes) / count,
+    idle: (await retainedBytes(useThenIdle) - baselineBytes) / count,
     text: text / count,
   };
 }
 
 /** Runs `work` on a new server and measures the memory that is freed when the server stops. */
-async function heldBytes(work: (server: TestServer) => Promise<void>): Promise<number> {
+async function retainedBytes(work: (server: TestServer) => Promise<void>): Promise<number> {
   const time = new VirtualTime();
   const store = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
   const before = await (async () => {
@@ -92,7 +92,7 @@ export async function applyDefinitions(
   target: ApiTarget,
   { count, clients, seed }: { readonly count: number; readonly clients: number; readonly seed: number },
 ): Promise<StepResult> {
-  const definitions = [...madeDefinitions(count, seed)];
+  const definitions = [...syntheticDefinitions(count, seed)];
   const samplesMs: number[] = [];
   const transportOf = (i: number) => target.transports[i % target.transports.length];
   const before = await target.cpu();

@@ -27,7 +27,7 @@ export async function killApiServers(cluster: LiveCluster, kills: number): Promi
     if (pid === undefined) throw new Error(`${name} does not run`);
     client.reset();
     Deno.kill(pid, "SIGKILL");
-    await backUp(cluster, name, pid);
+    await waitForRestart(cluster, name, pid);
     samplesMs.push(client.longestGapMs());
     await client.sees(`gap-${crypto.randomUUID().slice(0, 8)}`);
     relists += client.lists() - before;
@@ -54,22 +54,22 @@ function startClient(cluster: LiveCluster, first: number): Client {
   const random = { ...cluster.platform.random, int: () => 0, next: () => 0.5 };
   const transport = createTransport({ endpoints, tls: { ca, cert, key } }, { ...cluster.platform, random });
   let lists = 0;
-  const counting: Transport = (path, init) => {
+  const countingTransport: Transport = (path, init) => {
     if (!/[?&]watch=true/.test(path)) lists++;
     else if (/[?&]sendInitialEvents=true/.test(path)) lists++;
     return transport(path, init);
   };
-  const rest = createRestClient(counting, { encoding: "json", userAgent: "sauropod-bench" });
+  const rest = createRestClient(countingTransport, { encoding: "json", userAgent: "sauropod-bench" });
   const informer = createInformer(rest, configMaps, { namespace: "default" }, cluster.platform);
-  const waiting = new Map<string, () => void>();
-  informer.subscribe({ added: ({ metadata }) => waiting.get(metadata?.name ?? "")?.() });
+  const waiters = new Map<string, () => void>();
+  informer.subscribe({ added: ({ metadata }) => waiters.get(metadata?.name ?? "")?.() });
   informer.start();
   const headers = { accept: "application/json", "content-type": "application/json" };
   const path = pathOf(configMaps, "kube-system", "extension-apiserver-authentication");
   let answeredAt = performance.now();
   let longest = 0;
   let stopped = false;
-  const asking = (async () => {
+  const probeLoop = (async () => {
     while (!stopped) {
       const response = await transport(path, { method: "GET", headers }).catch(() => null);
       if (response !== null && response.status < 500) {
@@ -88,7 +88,7 @@ function startClient(cluster: LiveCluster, first: number): Client {
     },
     longestGapMs: () => longest,
     async sees(name) {
-      const seen = new Promise<void>((resolve) => void waiting.set(name, resolve));
+      const seen = new Promise<void>((resolve) => void waiters.set(name, resolve));
       const body = utf8(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }));
       const response = await transport(pathOf(configMaps, "default"), { method: "POST", headers, body });
       if (!response.ok) throw new Error(`POST: ${response.status} ${await response.text()}`);
@@ -97,13 +97,13 @@ function startClient(cluster: LiveCluster, first: number): Client {
     async [Symbol.asyncDispose]() {
       stopped = true;
       informer.stop();
-      await asking;
+      await probeLoop;
       transport.close();
     },
   };
 }
 
-async function backUp(cluster: LiveCluster, name: string, oldPid: number): Promise<void> {
+async function waitForRestart(cluster: LiveCluster, name: string, oldPid: number): Promise<void> {
   await pollUntil(
     realTime,
     { timeoutMs: backTimeoutMs, intervalMs: 50, description: `${name} to restart` },

@@ -6,7 +6,7 @@ import { type Prng, prng } from "../../base/prng.ts";
  * some hundred fields, and a few, which embed a pod template, have thousands. Half of the text is descriptions, a few
  * expressions recur hundreds of times, and every fifth CRD has three versions with one schema.
  */
-export function* madeDefinitions(count: number, seed: number): Generator<CustomResourceDefinition> {
+export function* syntheticDefinitions(count: number, seed: number): Generator<CustomResourceDefinition> {
   const random = prng(seed);
   for (let i = 0; i < count; i++) yield definition(i, random.fork());
 }

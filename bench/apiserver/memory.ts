@@ -28,12 +28,12 @@ export async function cachedObjectOverhead(
       kv: { key, value: bytes, createRevision: revision, modRevision: revision, version: 1, lease: 0n as LeaseId },
     });
   }
-  const spent = await usedBytes() - before;
+  const allocatedBytes = await usedBytes() - before;
   // `stored` was kept alive until here so that it counts in both measurements.
   stored.length = 0;
-  let served = 0;
-  for (const { bytes } of cache.list("")) served += bytes.length;
-  return { bytesPerObject: spent / count, factor: spent / served };
+  let servedBytes = 0;
+  for (const { bytes } of cache.list("")) servedBytes += bytes.length;
+  return { bytesPerObject: allocatedBytes / count, factor: allocatedBytes / servedBytes };
 }
 
 function pod(name: string): KubeObject {

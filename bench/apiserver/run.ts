@@ -52,7 +52,7 @@ export async function benchApiServer(options: ApiServerOptions): Promise<ApiServ
   log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   const figures: Figure[] = [];
   const samplesMs: Record<string, readonly number[]> = {};
-  const keep = (name: ApiStep, step: StepResult, rows: readonly Figure[]) => {
+  const recordStep = (name: ApiStep, step: StepResult, rows: readonly Figure[]) => {
     samplesMs[name] = step.samplesMs;
     figures.push(...rows);
     log(`${name}: done`);
@@ -71,19 +71,19 @@ export async function benchApiServer(options: ApiServerOptions): Promise<ApiServ
   await createPods(target, { count: warmUpPods, clients: createClients, prefix: "warm" });
   const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
   if (options.steps.includes("create") || options.steps.includes("list")) {
-    const created = await createPods(target, { count: options.pods, clients: createClients, prefix: "pod" });
-    keep("create", created, createFigures(created));
+    const createResult = await createPods(target, { count: options.pods, clients: createClients, prefix: "pod" });
+    recordStep("create", createResult, createFigures(createResult));
   }
   if (options.steps.includes("list")) {
-    const listed = await listPods(target, listTimes);
-    keep("list", listed, listFigures(listed));
+    const listResult = await listPods(target, listTimes);
+    recordStep("list", listResult, listFigures(listResult));
   }
-  if (options.steps.includes("fanout")) await fanOutStep(cluster, target, options, keep);
-  if (options.steps.includes("definitions")) await definitionsStep(cluster, target, options.definitions, keep);
+  if (options.steps.includes("fanout")) await fanOutStep(cluster, target, options, recordStep);
+  if (options.steps.includes("definitions")) await definitionsStep(cluster, target, options.definitions, recordStep);
   for (const file of await stopProfiles?.() ?? []) log(`wrote ${file}`);
   if (options.steps.includes("kill")) {
-    const killed = await killApiServers(cluster, options.kills);
-    keep("kill", killed, killFigures(killed));
+    const killResult = await killApiServers(cluster, options.kills);
+    recordStep("kill", killResult, killFigures(killResult));
   }
   return { benchmark: "apiserver", input, machine, figures, samplesMs };
 }
@@ -112,7 +112,7 @@ async function fanOutStep(
   const pid = (await cluster.pids()).get("apiserver-0") ?? 0;
   const before = residentBytes(pid);
   let after = 0;
-  const fanned = await fanOut(target, {
+  const fanoutResult = await fanOut(target, {
     watchers,
     events,
     clients: createClients,
@@ -121,8 +121,8 @@ async function fanOutStep(
       after = residentBytes(pid);
     },
   });
-  keep("fanout", fanned, [
-    ...fanoutFigures(fanned),
+  keep("fanout", fanoutResult, [
+    ...fanoutFigures(fanoutResult),
     {
       what: "resident growth a watch, garbage of opening",
       value: (after - before) / watchers / 1_024,
@@ -139,18 +139,18 @@ async function definitionsStep(
   count: number,
   keep: (name: ApiStep, step: StepResult, rows: readonly Figure[]) => void,
 ): Promise<void> {
-  const held = await definitionBytes(count, 1);
+  const definitionMemory = await definitionBytes(count, 1);
   const pid = (await cluster.pids()).get("apiserver-0") ?? 0;
   const before = residentBytes(pid);
-  const applied = await applyDefinitions(target, { count, clients: 4, seed: 1 });
+  const applyResult = await applyDefinitions(target, { count, clients: 4, seed: 1 });
   await new Promise((resolve) => setTimeout(resolve, settleMs));
   const growth = residentBytes(pid) - before;
-  const { figures, samplesMs } = applied;
-  keep("definitions", applied, [
-    { what: "definition: its text", value: held.text / 1_024, unit: "KiB", goal: "" },
-    { what: "memory a definition", value: held.defined / 1_024, unit: "KiB", goal: "<= 1024" },
-    { what: "memory a definition in use", value: held.used / 1_024, unit: "KiB", goal: "" },
-    { what: "memory a definition, minutes after its use", value: held.idle / 1_024, unit: "KiB", goal: "" },
+  const { figures, samplesMs } = applyResult;
+  keep("definitions", applyResult, [
+    { what: "definition: its text", value: definitionMemory.text / 1_024, unit: "KiB", goal: "" },
+    { what: "memory a definition", value: definitionMemory.defined / 1_024, unit: "KiB", goal: "<= 1024" },
+    { what: "memory a definition in use", value: definitionMemory.used / 1_024, unit: "KiB", goal: "" },
+    { what: "memory a definition, minutes after its use", value: definitionMemory.idle / 1_024, unit: "KiB", goal: "" },
     { what: "resident growth a definition, garbage of applying", value: growth / count / 1_024, unit: "KiB", goal: "" },
     { what: "CPU of the apiservers a definition", value: figures["cpuMsPerCall"] ?? 0, unit: "ms", goal: "" },
     { what: "first list of a new kind p50", value: percentile(samplesMs, 0.5) ?? 0, unit: "ms", goal: "" },

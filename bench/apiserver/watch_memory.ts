@@ -38,9 +38,9 @@ export async function idleWatchBytes(count: number): Promise<number> {
   await open(streamsPerConnection);
   const before = await usedBytes();
   await open(count);
-  const spent = await usedBytes() - before;
+  const allocatedBytes = await usedBytes() - before;
   for (const client of clients) client.close();
-  return spent / count;
+  return allocatedBytes / count;
 }
 
 /** Connects an HTTP/2 client to the server in memory, without a socket. */

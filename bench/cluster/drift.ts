@@ -1,8 +1,8 @@
 import { percentile } from "../store/compare.ts";
-import type { Mishaps } from "./vitals.ts";
+import type { FailureCounts } from "./vitals.ts";
 
 /** The figures of one interval of a long run. Its disruption counts are cumulative since the run began. */
-export interface Stretch extends Mishaps {
+export interface Interval extends FailureCounts {
   readonly podsPerSecond: number;
   /** From a pod's creation until it is seen Running. */
   readonly p50Ms: number;
@@ -18,7 +18,7 @@ const latencyGrowthMax = 1.5;
 /**
  * Lists the violations of a long run. Histories fill in its first third, so the last third is compared with the second.
  */
-export function violationsOf(stretches: readonly Stretch[]): string[] {
+export function violationsOf(stretches: readonly Interval[]): string[] {
   const last = stretches.at(-1);
   if (last === undefined) return ["nothing was measured"];
   const counts = {
@@ -29,17 +29,17 @@ export function violationsOf(stretches: readonly Stretch[]): string[] {
     "stretches without a pod": stretches.filter(({ podsPerSecond }) => podsPerSecond === 0).length,
   };
   const third = Math.floor(stretches.length / 3);
-  const grew = (what: string, factorMax: number, of: (stretch: Stretch) => number) => {
+  const checkGrowth = (what: string, factorMax: number, of: (stretch: Interval) => number) => {
     const [before = 0, after = 0] = [stretches.slice(-2 * third, -third), stretches.slice(-third)]
       .map((part) => percentile(part.map(of), 0.5) ?? 0);
     return after > before * factorMax ? [`${what} grew from ${before} to ${after}`] : [];
   };
   return [
     ...Object.entries(counts).flatMap(([what, count]) => count > 0 ? [`${count} ${what}`] : []),
-    ...grew("p50 in ms", latencyGrowthMax, ({ p50Ms }) => p50Ms),
-    ...grew("p99 in ms", latencyGrowthMax, ({ p99Ms }) => p99Ms),
+    ...checkGrowth("p50 in ms", latencyGrowthMax, ({ p50Ms }) => p50Ms),
+    ...checkGrowth("p99 in ms", latencyGrowthMax, ({ p99Ms }) => p99Ms),
     ...Object.keys(last.memoryMb).flatMap((kind) =>
-      grew(`memory of ${kind} in MB`, memoryGrowthMax, ({ memoryMb }) => memoryMb[kind] ?? 0)
+      checkGrowth(`memory of ${kind} in MB`, memoryGrowthMax, ({ memoryMb }) => memoryMb[kind] ?? 0)
     ),
   ];
 }

@@ -3,10 +3,10 @@ import { Latency } from "../histograms.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
-import { Arrivals } from "./arrivals.ts";
-import { type Stretch, violationsOf } from "./drift.ts";
+import { PodWaiter } from "./arrivals.ts";
+import { type Interval, violationsOf } from "./drift.ts";
 import { smallPod } from "./objects.ts";
-import { memoryByKind, mishapsOf } from "./vitals.ts";
+import { failureCountsOf, memoryByKind } from "./vitals.ts";
 
 export interface EnduranceOptions {
   readonly seconds: number;
@@ -18,7 +18,7 @@ export interface EnduranceOptions {
 
 /** A short TTL. With the default of one hour, Events would accumulate until the store reached its quota. */
 const eventTtlMs = 60_000;
-const stretchesMax = 60;
+const intervalsMax = 60;
 const stretchSecondsMin = 10;
 
 /** Creates, schedules, runs and deletes pods at the cluster's maximum rate for a long time. */
@@ -33,17 +33,17 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
     ...profile === undefined ? {} : { profile },
   });
   const { direct, platform: { timers } } = cluster;
-  using running = await Arrivals.of(direct, "status.phase=Running");
+  using running = await PodWaiter.of(direct, "status.phase=Running");
   const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
-  const first = await mishapsOf(cluster);
+  const first = await failureCountsOf(cluster);
   const begin = () => ({ startedAt: performance.now(), latency: new Latency(), failures: 0 });
   let current = begin();
-  let made = 0;
+  let createdCount = 0;
   const endAt = performance.now() + seconds * 1_000;
 
   async function churn(): Promise<void> {
     while (performance.now() < endAt) {
-      const [pod, startedAt] = [smallPod(made++), performance.now()];
+      const [pod, startedAt] = [smallPod(createdCount++), performance.now()];
       try {
         await running.create(pod);
         current.latency.record(performance.now() - startedAt);
@@ -56,14 +56,14 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
   }
   const load = Promise.all(Array.from({ length: concurrency }, churn));
 
-  const count = Math.max(3, Math.min(stretchesMax, Math.floor(seconds / stretchSecondsMin)));
-  const stretches: Stretch[] = [];
+  const count = Math.max(3, Math.min(intervalsMax, Math.floor(seconds / stretchSecondsMin)));
+  const intervals: Interval[] = [];
   for (let left = count; left > 0; left--) {
     await (left === 1 ? load : timers.sleep((endAt - performance.now()) / left));
     const { startedAt, latency, failures } = current;
     current = begin();
-    const [{ p50, p99 }, now] = [latency.summary("ms"), await mishapsOf(cluster)];
-    stretches.push({
+    const [{ p50, p99 }, now] = [latency.summary("ms"), await failureCountsOf(cluster)];
+    intervals.push({
       podsPerSecond: Math.round(latency.count / (current.startedAt - startedAt) * 1_000),
       p50Ms: Math.round(p50),
       p99Ms: Math.round(p99),
@@ -73,8 +73,15 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
       restarts: now.restarts - first.restarts,
       memoryMb: await memoryByKind(cluster),
     });
-    log(`${stretches.length} of ${count}: ${JSON.stringify(stretches.at(-1)).replaceAll('"', "")}`);
+    log(`${intervals.length} of ${count}: ${JSON.stringify(intervals.at(-1)).replaceAll('"', "")}`);
   }
   await stopProfiles?.();
-  return { benchmark: "endurance", input, machine, pods: made, stretches, violations: violationsOf(stretches) };
+  return {
+    benchmark: "endurance",
+    input,
+    machine,
+    pods: createdCount,
+    stretches: intervals,
+    violations: violationsOf(intervals),
+  };
 }

@@ -39,11 +39,11 @@ export async function benchCluster(input: ClusterOptions, log: (line: string) =>
   const figures: Record<string, number[][]> = {};
   for (const step of new Set(only)) {
     const { needsSauropod, measure } = steps[step];
-    const able = subjects.filter(({ isSauropod }) => isSauropod || !needsSauropod);
+    const supportedSubjects = subjects.filter(({ isSauropod }) => isSauropod || !needsSauropod);
     // Warm up, because the first start of a checkout downloads and compiles code.
-    if (step === "up") { for (const subject of able) await measure(subject, () => 0); }
+    if (step === "up") { for (const subject of supportedSubjects) await measure(subject, () => 0); }
     for (let run = 0; run < runs; run++) {
-      for (const subject of run % 2 === 0 ? able : able.toReversed()) {
+      for (const subject of run % 2 === 0 ? supportedSubjects : supportedSubjects.toReversed()) {
         const found = Object.entries(await measure(subject, (usual) => Math.ceil(usual * percent / 100)))
           .filter(([, value]) => !Number.isNaN(value));
         for (const [row, value] of found) {

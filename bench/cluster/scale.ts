@@ -8,11 +8,11 @@ import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { percentile } from "../store/compare.ts";
 import { inParallel } from "../workers.ts";
-import { Arrivals } from "./arrivals.ts";
+import { PodWaiter } from "./arrivals.ts";
 import { bareNode, smallPod } from "./objects.ts";
 import { threeDigits } from "./run.ts";
 import type { Figures } from "./steps.ts";
-import { memoryByKind, mishapsOf } from "./vitals.ts";
+import { failureCountsOf, memoryByKind } from "./vitals.ts";
 
 export interface ScaleOptions {
   readonly nodes: number;
@@ -29,7 +29,7 @@ export async function benchScale(input: ScaleOptions, log: (line: string) => voi
   await using cluster = await startLiveCluster({ controlPlanes: input.controlPlanes, hollowNodes: 0, log });
   const batches = createBatchingTransport(must(cluster.transports[0], "an apiserver"));
   const client = createRestClient(batches, { encoding: "json", userAgent: "sauropod-bench" });
-  const first = await mishapsOf(cluster);
+  const first = await failureCountsOf(cluster);
   const sizes: Figures[] = [];
   let from = { nodes: 0, pods: 0 };
   for (const share of [0.1, 1]) {
@@ -49,7 +49,7 @@ export async function benchScale(input: ScaleOptions, log: (line: string) => voi
       "filling, ms a pod": fillMs,
       ...await latencies(cluster, to),
       ...Object.fromEntries(memory),
-      "elections so far": (await mishapsOf(cluster)).term - first.term,
+      "elections so far": (await failureCountsOf(cluster)).term - first.term,
     });
     from = to;
   }
@@ -78,7 +78,7 @@ async function latencies(cluster: LiveCluster, size: { nodes: number; pods: numb
     200,
     (i) => direct.patch(pods, { name: anyPod(), namespace }, "merge", { metadata: { annotations: { n: `${i}` } } }),
   );
-  using bound = await Arrivals.of(direct, "spec.nodeName!=", "kube-public");
+  using bound = await PodWaiter.of(direct, "spec.nodeName!=", "kube-public");
   await time("create -> bound", 100, (i) => {
     const pod: Pod = { ...smallPod(i), metadata: { name: `probe-${size.pods}-${i}`, namespace: "kube-public" } };
     return bound.create(pod);

@@ -7,9 +7,9 @@ import { cpuSeconds } from "../machine.ts";
 import type { ClusterStep } from "../step_names.ts";
 import { percentile } from "../store/compare.ts";
 import { inParallel } from "../workers.ts";
-import { Arrivals } from "./arrivals.ts";
+import { PodWaiter } from "./arrivals.ts";
 import { smallPod } from "./objects.ts";
-import type { Running, Subject } from "./subject.ts";
+import type { RunningCluster, Subject } from "./subject.ts";
 
 /** The figures by the names of their rows. NaN means that the subject has no such figure. */
 export type Figures = Readonly<Record<string, number>>;
@@ -84,7 +84,7 @@ async function fanout(subject: Subject, sized: (usual: number) => number): Promi
 async function hollow(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
   const [nodes, count] = [sized(5_000), sized(10_000)];
   await using cluster = await subject.start(["--workers=0", `--hollow-nodes=${nodes}`]);
-  using running = await Arrivals.of(cluster.client, "status.phase=Running");
+  using running = await PodWaiter.of(cluster.client, "status.phase=Running");
   const [startedAt, before] = [performance.now(), sum(cluster, cpuSeconds)];
   await inParallel(count, 512, (i) => running.create(smallPod(i)));
   return {
@@ -94,12 +94,12 @@ async function hollow(subject: Subject, sized: (usual: number) => number): Promi
   };
 }
 
-function sum({ pids }: Running, of: (pid: number) => number): number {
+function sum({ pids }: RunningCluster, of: (pid: number) => number): number {
   return pids.length === 0 ? NaN : pids.reduce((all, pid) => all + of(pid), 0);
 }
 
 /** Creates a temporary namespace, so that an external cluster is left as it was found. */
-async function temporaryNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposable> {
+async function temporaryNamespace(cluster: RunningCluster): Promise<ApiTarget & AsyncDisposable> {
   const { client, transport, openWatch } = cluster;
   const namespace = `sauropod-bench-${crypto.randomUUID().slice(0, 8)}`;
   await client.create(namespaces, { metadata: { name: namespace } });

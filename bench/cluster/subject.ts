@@ -11,7 +11,7 @@ import type { OpenWatch } from "../apiserver/steps.ts";
 import { bareWatches } from "./bare_watches.ts";
 
 /** A running cluster of any implementation, measured from outside. */
-export interface Running extends AsyncDisposable {
+export interface RunningCluster extends AsyncDisposable {
   /** A transport to one apiserver. */
   readonly transport: ClosableTransport;
   readonly client: RestClient;
@@ -27,7 +27,7 @@ export interface Subject {
   readonly name: string;
   /** Whether `start` uses the flags of `cluster up`. Other subjects ignore them. */
   readonly isSauropod: boolean;
-  start(flags: readonly string[]): Promise<Running>;
+  start(flags: readonly string[]): Promise<RunningCluster>;
 }
 
 /** A long timeout, so that a peer that is slow under load is still measured. */
@@ -48,10 +48,10 @@ export function checkout(name: string, directory: string, controlPlanes: number)
       const startedAt = performance.now();
       await cli("up", `--control-planes=${controlPlanes}`, "--wait=120s", ...flags);
       const upMs = performance.now() - startedAt;
-      const printed = await cli("status", "--output=json");
+      const statusOutput = await cli("status", "--output=json");
       const allReadyMs = performance.now() - startedAt;
       // This output is the same in every release.
-      const { components, kubeconfig } = JSON.parse(printed) as ClusterStatus;
+      const { components, kubeconfig } = JSON.parse(statusOutput) as ClusterStatus;
       const access = await connect(kubeconfig, stack, components.find(({ kind }) => kind === "apiserver")?.address);
       const supervisor: { pid: number } = JSON.parse(await Deno.readTextFile(`${home}/default/run/supervisor.pid`));
       const pids = [...new Set([supervisor.pid, ...components.flatMap(({ pid }) => pid ?? [])])];
@@ -93,8 +93,8 @@ export function anyCluster(kubeconfig: string): Subject {
 }
 
 function moveOwnership(stack: AsyncDisposableStack): AsyncDisposable {
-  const kept = stack.move();
-  return { [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  const movedStack = stack.move();
+  return { [Symbol.asyncDispose]: () => movedStack.disposeAsync() };
 }
 
 /** @param server overrides the server in the kubeconfig */

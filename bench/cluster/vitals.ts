@@ -5,7 +5,7 @@ import { residentBytes } from "../../cluster/system/processes.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
 /** Counters that stay constant in an undisturbed cluster. */
-export interface Mishaps {
+export interface FailureCounts {
   /** The store's Raft term. */
   readonly term: number;
   /** The number of leader changes among the schedulers and the controller managers. */
@@ -13,7 +13,7 @@ export interface Mishaps {
   readonly restarts: number;
 }
 
-export async function mishapsOf({ spec, platform, direct }: LiveCluster): Promise<Mishaps> {
+export async function failureCountsOf({ spec, platform, direct }: LiveCluster): Promise<FailureCounts> {
   const { components } = await requireRunning(spec.name, platform);
   const { items } = await direct.list<Lease>(leases, { namespace: "kube-system" });
   const terms = components.flatMap(({ detail }) => /^term (\d+)/.exec(detail)?.[1] ?? []).map(Number);

@@ -42,7 +42,7 @@ export async function benchLive(runtime: WorkerOptions["runtime"], options: Live
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-cri-" });
   try {
     const criSocket = runtime === "cri" ? await startContainerd(directory, "10.88.0.0/20") : undefined;
-    const began = performance.now();
+    const startedAt = performance.now();
     await using cluster = await startLiveCluster({
       controlPlanes: options.controlPlanes,
       hollowNodes: 0,
@@ -50,7 +50,7 @@ export async function benchLive(runtime: WorkerOptions["runtime"], options: Live
       ...(profile === undefined ? {} : { profile }),
       log,
     });
-    const upSeconds = (performance.now() - began) / 1_000;
+    const upSeconds = (performance.now() - startedAt) / 1_000;
     log(`${runtime}: cluster is up after ${upSeconds.toFixed(1)} s`);
     const result = await measure(cluster, { ...options, runtime });
     return { ...result, figures: [row("cluster up", upSeconds, "s"), ...result.figures] };
@@ -59,9 +59,9 @@ export async function benchLive(runtime: WorkerOptions["runtime"], options: Live
   }
 }
 
-type Measured = LiveOptions & { readonly runtime: WorkerOptions["runtime"] };
+type MeasureOptions = LiveOptions & { readonly runtime: WorkerOptions["runtime"] };
 
-async function measure(cluster: LiveCluster, options: Measured): Promise<LiveResult> {
+async function measure(cluster: LiveCluster, options: MeasureOptions): Promise<LiveResult> {
   const { runtime, log, profile } = options;
   if (runtime === "container") await loadImage(cluster);
   const components = await cluster.pids();
@@ -73,11 +73,11 @@ async function measure(cluster: LiveCluster, options: Measured): Promise<LiveRes
 
   const load = await openPodLoad(cluster, testImage);
   await load.inTurn(warmUpPods);
-  const inTurn = await load.inTurn(options.pods);
+  const sequentialResult = await load.inTurn(options.pods);
   log(`${runtime}: ${options.pods} pods one after the other`);
   await load.removeAll();
   await sleep(settleMs);
-  const emptyRate = await rateOf(cpu);
+  const emptyCpuRate = await rateOf(cpu);
 
   const isKubelet = (name: string) => name.startsWith("kubelet");
   const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile, isKubelet);
@@ -87,33 +87,33 @@ async function measure(cluster: LiveCluster, options: Measured): Promise<LiveRes
   const burst = await load.atOnce(options.burst);
   await sleep(settleMs);
   const seconds = (performance.now() - began) / 1_000;
-  const spent = difference(before.cpu, cpu(), options.burst, (kind) => (emptyRate.get(kind) ?? 0) * seconds);
+  const cpuPerPod = difference(before.cpu, cpu(), options.burst, (kind) => (emptyCpuRate.get(kind) ?? 0) * seconds);
   for (const file of await stopProfiles?.() ?? []) log(`wrote ${file}`);
   log(`${runtime}: ${options.burst} pods at once`);
   const ownBytes = sum(pidsOf(runtimeHelpers[runtime]));
-  const grown = sum(kubelets) - before.kubelets;
-  const fullRate = await rateOf(cpu);
+  const kubeletGrowth = sum(kubelets) - before.kubelets;
+  const loadedCpuRate = await rateOf(cpu);
   await load.removeAll();
   load.stop();
 
   const total = (rates: ReadonlyMap<string, number>) => [...rates.values()].reduce((all, each) => all + each, 0);
-  const perPod = Object.values(spent).reduce((all, each) => all + each, 0);
+  const perPod = Object.values(cpuPerPod).reduce((all, each) => all + each, 0);
   const figures = [
     row("cluster: private memory", clusterBytes / 1e6, "MB"),
-    row("created -> Running, p50", percentile(inTurn, 0.5) ?? 0, "ms", "<= 150"),
-    row("created -> Running, p99", percentile(inTurn, 0.99) ?? 0, "ms"),
+    row("created -> Running, p50", percentile(sequentialResult, 0.5) ?? 0, "ms", "<= 150"),
+    row("created -> Running, p99", percentile(sequentialResult, 0.99) ?? 0, "ms"),
     row(`${options.burst} pods at once: first runs`, (burst[0] ?? 0) / 1_000, "s"),
     row(`${options.burst} pods at once: all run`, (burst.at(-1) ?? 0) / 1_000, "s", "<= 6"),
     row("CPU a pod, all processes", perPod, "ms"),
     row("memory a pod beside its programs", ownBytes / options.burst / 1e6, "MB", "<= 0.5"),
-    row("growth of the kubelets a pod, garbage included", grown / options.burst / 1e6, "MB"),
-    row("CPU of the cluster without pods", total(emptyRate) * 1_000, "ms/s"),
-    row(`CPU of the cluster with ${options.burst} idle pods`, total(fullRate) * 1_000, "ms/s"),
+    row("growth of the kubelets a pod, garbage included", kubeletGrowth / options.burst / 1e6, "MB"),
+    row("CPU of the cluster without pods", total(emptyCpuRate) * 1_000, "ms/s"),
+    row(`CPU of the cluster with ${options.burst} idle pods`, total(loadedCpuRate) * 1_000, "ms/s"),
   ];
   return {
     figures,
-    samplesMs: { inTurn, burst },
-    cpuMsPerPodByKind: spent,
+    samplesMs: { inTurn: sequentialResult, burst },
+    cpuMsPerPodByKind: cpuPerPod,
   };
 
   async function rateOf(read: () => ReadonlyMap<string, number>): Promise<ReadonlyMap<string, number>> {

@@ -5,14 +5,14 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
  * namespaces, which isolate everything it creates and disappear when it exits.
  */
 
-const variable = "SAUROPOD_BENCH_MACHINE";
+const reexecVariable = "SAUROPOD_BENCH_MACHINE";
 const flags = ["--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"];
 /** The shell does not `exec`, because as PID 1 it must reap orphaned processes. */
 const prepare = 'ip link set lo up && mount -t tmpfs tmpfs /run && "$@"; exit $?';
 
 /** Re-runs this program in new namespaces and returns its exit code. Returns null when already inside them. */
 export async function onOwnMachine(args: readonly string[]): Promise<number | null> {
-  if (Deno.env.get(variable) === "own") return null;
+  if (Deno.env.get(reexecVariable) === "own") return null;
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) {
     throw new CliError(exitCode.usage, "Containers on a network of their own need Linux, and root: use sudo");
   }
@@ -20,7 +20,7 @@ export async function onOwnMachine(args: readonly string[]): Promise<number | nu
   const main = new URL("../main.ts", import.meta.url).pathname;
   const child = new Deno.Command("unshare", {
     args: [...flags, "sh", "-c", prepare, "sh", ...program, main, ...args],
-    env: { [variable]: "own" },
+    env: { [reexecVariable]: "own" },
     stdin: "null",
   }).spawn();
   return (await child.status).code;

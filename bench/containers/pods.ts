@@ -21,7 +21,7 @@ export async function openPodLoad(cluster: LiveCluster, image: string): Promise<
   const runningAt = new Map<string, number>();
   const existingPods = new Set<string>();
   let changed = Promise.withResolvers<void>();
-  const note = ({ metadata, status }: Readonly<Pod>) => {
+  const onPod = ({ metadata, status }: Readonly<Pod>) => {
     const name = metadata?.name ?? "";
     existingPods.add(name);
     if (status?.phase === "Running" && !runningAt.has(name)) runningAt.set(name, performance.now());
@@ -34,8 +34,8 @@ export async function openPodLoad(cluster: LiveCluster, image: string): Promise<
     cluster.platform,
   );
   informer.subscribe({
-    added: note,
-    updated: (_, pod) => note(pod),
+    added: onPod,
+    updated: (_, pod) => onPod(pod),
     deleted({ metadata }) {
       existingPods.delete(metadata?.name ?? "");
       changed.resolve();
@@ -57,23 +57,23 @@ export async function openPodLoad(cluster: LiveCluster, image: string): Promise<
     }
   }
 
-  let made = 0;
+  let createdCount = 0;
   async function create(): Promise<string> {
-    const name = `pod-${++made}`;
+    const name = `pod-${++createdCount}`;
     await cluster.client.create<Pod>(podsInfo, podObject(name, image));
     return name;
   }
 
   return {
     async inTurn(count) {
-      const took: number[] = [];
+      const durationsMs: number[] = [];
       for (let index = 0; index < count; index++) {
-        const began = performance.now();
+        const startedAt = performance.now();
         const name = await create();
         await until(`${name} runs`, () => runningAt.has(name));
-        took.push((runningAt.get(name) ?? Infinity) - began);
+        durationsMs.push((runningAt.get(name) ?? Infinity) - startedAt);
       }
-      return took;
+      return durationsMs;
     },
     async atOnce(count) {
       const began = performance.now();

@@ -38,11 +38,11 @@ function treeOf(processes: ReadonlyMap<number, Process>, roots: Iterable<number>
   const children = new Map<number, number[]>();
   for (const [pid, { parent }] of processes) children.set(parent, [...children.get(parent) ?? [], pid]);
   const tree = new Set<number>();
-  const waiting = [...roots];
-  for (let pid = waiting.pop(); pid !== undefined; pid = waiting.pop()) {
+  const pendingPids = [...roots];
+  for (let pid = pendingPids.pop(); pid !== undefined; pid = pendingPids.pop()) {
     if (tree.has(pid)) continue;
     tree.add(pid);
-    waiting.push(...children.get(pid) ?? []);
+    pendingPids.push(...children.get(pid) ?? []);
   }
   return tree;
 }
@@ -59,11 +59,11 @@ export function cpuByKind(
   const processes = readProcesses();
   const kinds = new Map<string, number>([["children", 0]]);
   const add = (kind: string, seconds: number) => kinds.set(kind, (kinds.get(kind) ?? 0) + seconds);
-  const known = new Set(components.values());
+  const componentPids = new Set(components.values());
   for (const [name, pid] of components) add(name.replace(/-.*$/, ""), processes.get(pid)?.own ?? 0);
-  for (const pid of treeOf(processes, [...known, ...others])) {
+  for (const pid of treeOf(processes, [...componentPids, ...others])) {
     const process = processes.get(pid);
-    add("children", (process?.ended ?? 0) + (known.has(pid) ? 0 : process?.own ?? 0));
+    add("children", (process?.ended ?? 0) + (componentPids.has(pid) ? 0 : process?.own ?? 0));
   }
   return kinds;
 }

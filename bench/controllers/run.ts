@@ -5,7 +5,7 @@ import { startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
 import { controllerSteps } from "./names.ts";
-import { clear, type Ground, steps } from "./steps.ts";
+import { clear, type StepContext, steps } from "./steps.ts";
 
 export interface ControllersOptions {
   readonly only: readonly (keyof typeof steps)[] | undefined;
@@ -44,7 +44,7 @@ export async function benchControllers(options: ControllersOptions): Promise<Con
   await using cluster = await startLiveCluster({ ...input, ...(profile === undefined ? {} : { profile }), log });
   const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
   const figures: Figure[] = [];
-  let previous: Ground | undefined;
+  let previous: StepContext | undefined;
   for (const step of new Set(only)) {
     const { unit, of, measure } = steps[step];
     const count = Math.ceil(steps[step].count * percent / 100);
@@ -54,17 +54,22 @@ export async function benchControllers(options: ControllersOptions): Promise<Con
       if (previous !== undefined) await clear(previous);
       const namespace = `${step}-${run}`;
       await cluster.direct.create(namespaces, { metadata: { name: namespace } });
-      const watched = createInformer<Deployment>(cluster.direct, deployments, { namespace }, cluster.platform);
-      previous = { cluster, namespace, watched };
-      watched.start();
+      const deploymentInformer = createInformer<Deployment>(
+        cluster.direct,
+        deployments,
+        { namespace },
+        cluster.platform,
+      );
+      previous = { cluster, namespace, watched: deploymentInformer };
+      deploymentInformer.start();
       const before = await cluster.cpu();
-      figure.values.push(tenths(await measure(previous, count).finally(() => watched.stop())));
-      const spent = [...await cluster.cpu()].map(([name, seconds]) => ({
+      figure.values.push(tenths(await measure(previous, count).finally(() => deploymentInformer.stop())));
+      const cpuUsage = [...await cluster.cpu()].map(([name, seconds]) => ({
         name,
         seconds: Math.max(0, seconds - (before.get(name) ?? 0)),
       }));
-      figure.cpuSeconds.push(tenths(spent.reduce((sum, { seconds }) => sum + seconds, 0)));
-      const busiest = spent.sort((a, b) => b.seconds - a.seconds).slice(0, 6).map(({ name, seconds }) =>
+      figure.cpuSeconds.push(tenths(cpuUsage.reduce((sum, { seconds }) => sum + seconds, 0)));
+      const busiest = cpuUsage.sort((a, b) => b.seconds - a.seconds).slice(0, 6).map(({ name, seconds }) =>
         `${name} ${tenths(seconds)}`
       );
       log(`${namespace}: ${figure.values.at(-1)} ${unit}; CPU seconds: ${busiest.join(", ")}`);

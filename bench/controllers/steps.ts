@@ -16,7 +16,7 @@ const writers = 32;
 const settleMs = 30_000;
 const idleMs = 10_000;
 
-export interface Ground {
+export interface StepContext {
   readonly cluster: LiveCluster;
   readonly namespace: string;
   /** The namespace's Deployments. */
@@ -28,7 +28,7 @@ export interface Step {
   /** The input size at full scale, in units of `of`. */
   readonly count: number;
   readonly of: string;
-  measure(ground: Ground, count: number): Promise<number>;
+  measure(ground: StepContext, count: number): Promise<number>;
 }
 
 export const steps: Readonly<Record<typeof controllerSteps[number], Step>> = {
@@ -45,28 +45,28 @@ export const steps: Readonly<Record<typeof controllerSteps[number], Step>> = {
   idle: { unit: "% of a core", count: 10_000, of: "pods", measure: idle },
 };
 
-async function scale(ground: Ground, replicas: number): Promise<number> {
+async function scale(ground: StepContext, replicas: number): Promise<number> {
   await deploy(ground, "web", 0);
   await waitFor(ground, () => ground.watched.list()[0]?.status?.observedGeneration === 1);
   const began = performance.now();
   await resize(ground, replicas);
-  return await available(ground, replicas) - began;
+  return await waitForAvailable(ground, replicas) - began;
 }
 
-async function manyDeployments(ground: Ground, count: number): Promise<number> {
+async function manyDeployments(ground: StepContext, count: number): Promise<number> {
   const began = performance.now();
   await write(count, (name) => deploy(ground, name, 3));
-  return await available(ground, 3 * count) - began;
+  return await waitForAvailable(ground, 3 * count) - began;
 }
 
-async function deleteNamespace(ground: Ground, count: number): Promise<number> {
+async function deleteNamespace(ground: StepContext, count: number): Promise<number> {
   const { cluster, namespace } = ground;
   await write(count, (name) => cluster.direct.create(configMaps, { metadata: { name, namespace }, data: { name } }));
   const began = performance.now();
   return await clear(ground) - began;
 }
 
-async function failover(ground: Ground, replicas: number): Promise<number> {
+async function failover(ground: StepContext, replicas: number): Promise<number> {
   await scale(ground, replicas);
   const { name, pid } = await leader(ground.cluster);
   const began = performance.now();
@@ -77,7 +77,7 @@ async function failover(ground: Ground, replicas: number): Promise<number> {
   return ended - began;
 }
 
-async function idle(ground: Ground, replicas: number): Promise<number> {
+async function idle(ground: StepContext, replicas: number): Promise<number> {
   const { timers } = ground.cluster.platform;
   await scale(ground, replicas);
   await timers.sleep(settleMs);
@@ -89,7 +89,7 @@ async function idle(ground: Ground, replicas: number): Promise<number> {
 }
 
 /** Deletes the namespace if it exists, and returns the time at which it was gone. */
-export async function clear(ground: Ground): Promise<number> {
+export async function clear(ground: StepContext): Promise<number> {
   const { cluster: { direct }, namespace } = ground;
   const isGone = async () =>
     (await direct.list(namespaces, { fieldSelector: `metadata.name=${namespace}` })).items.length === 0;
@@ -107,7 +107,7 @@ async function leader(cluster: LiveCluster): Promise<{ name: string; pid: number
   return { name, pid: must((await cluster.pids()).get(name), `no process holds the Lease as "${name}"`) };
 }
 
-function deploy({ cluster, namespace }: Ground, name: string, replicas: number): Promise<Deployment> {
+function deploy({ cluster, namespace }: StepContext, name: string, replicas: number): Promise<Deployment> {
   const labels = { app: name };
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "pause" }] } };
   return cluster.direct.create(deployments, {
@@ -116,13 +116,13 @@ function deploy({ cluster, namespace }: Ground, name: string, replicas: number):
   });
 }
 
-function resize({ cluster, namespace }: Ground, replicas: number): Promise<unknown> {
+function resize({ cluster, namespace }: StepContext, replicas: number): Promise<unknown> {
   return cluster.direct.patch(deployments, { name: "web", namespace, subresource: "scale" }, "merge", {
     spec: { replicas },
   });
 }
 
-function available(ground: Ground, pods: number): Promise<number> {
+function waitForAvailable(ground: StepContext, pods: number): Promise<number> {
   return waitFor(
     ground,
     () => ground.watched.list().reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0) === pods,
@@ -134,7 +134,7 @@ function write(count: number, one: (name: string) => Promise<unknown>): Promise<
 }
 
 /** Polls until `holds` is true, and returns the time at which it first was. */
-async function waitFor({ cluster, namespace }: Ground, holds: () => boolean | Promise<boolean>): Promise<number> {
+async function waitFor({ cluster, namespace }: StepContext, holds: () => boolean | Promise<boolean>): Promise<number> {
   await pollUntil(cluster.platform, { timeoutMs: 300_000, intervalMs: 20, description: `${namespace} to end` }, holds);
   return performance.now();
 }

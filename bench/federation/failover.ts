@@ -13,7 +13,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { type Clusters, secondsSince } from "./clusters.ts";
 
 const victim = "member2";
-const waiting = { timeoutMs: 120_000, intervalMs: 100 };
+const pollOptions = { timeoutMs: 120_000, intervalMs: 100 };
 const requestPeriodMs = 50;
 const requestTimeoutMs = 1_000;
 
@@ -25,22 +25,26 @@ export async function measureFailovers({ hub, members, platform, log }: Clusters
   /** Waits until each named member has `each` Ready pods. Returns the lowest total that it observed. */
   async function untilReady(names: readonly string[], each: number): Promise<number> {
     let [fewest, counts] = [Infinity, [0]];
-    await pollUntil(platform, { ...waiting, description: () => `${each} pods in each, not ${counts}` }, async () => {
-      const lists = await Promise.all(
-        names.map((name) => members.get(name)?.list<Pod>(pods, { namespace: "default" })),
-      );
-      counts = lists.map((list) =>
-        list?.items.filter((pod) => isReady(pod) && !pod.metadata?.deletionTimestamp).length ?? 0
-      );
-      fewest = Math.min(fewest, counts.reduce((sum, count) => sum + count));
-      return counts.every((count) => count === each);
-    });
+    await pollUntil(
+      platform,
+      { ...pollOptions, description: () => `${each} pods in each, not ${counts}` },
+      async () => {
+        const lists = await Promise.all(
+          names.map((name) => members.get(name)?.list<Pod>(pods, { namespace: "default" })),
+        );
+        counts = lists.map((list) =>
+          list?.items.filter((pod) => isReady(pod) && !pod.metadata?.deletionTimestamp).length ?? 0
+        );
+        fewest = Math.min(fewest, counts.reduce((sum, count) => sum + count));
+        return counts.every((count) => count === each);
+      },
+    );
     return fewest;
   }
   await untilReady(all, 2);
   const { status } = await adminClient(hub, platform).get<Service>(services, "hello", "default");
   const url = `http://${status?.loadBalancer?.ingress?.[0]?.ip}:8080/healthz`;
-  await pollUntil(platform, { ...waiting, description: url }, () => succeeds(url));
+  await pollUntil(platform, { ...pollOptions, description: url }, () => succeeds(url));
 
   const results = [];
   for (let round = 0; round < rounds; round++) {
@@ -48,7 +52,7 @@ export async function measureFailovers({ hub, members, platform, log }: Clusters
     const pids = await processesOf(victim, platform);
     const frozenAt = performance.now();
     const requests: Promise<number>[] = [];
-    const sending = setInterval(() => {
+    const requestTimer = setInterval(() => {
       const sentAt = performance.now();
       requests.push(succeeds(url).then((isOk) => isOk ? frozenAt : sentAt));
     }, requestPeriodMs);
@@ -56,15 +60,15 @@ export async function measureFailovers({ hub, members, platform, log }: Clusters
     let failoverSeconds: number;
     let lastFailureSeconds: number;
     try {
-      await untilReady(all.filter((name) => name !== victim), 3).finally(() => clearInterval(sending));
+      await untilReady(all.filter((name) => name !== victim), 3).finally(() => clearInterval(requestTimer));
       failoverSeconds = secondsSince(frozenAt);
       lastFailureSeconds = secondsSince(frozenAt, Math.max(frozenAt, ...await Promise.all(requests)));
     } finally {
       for (const pid of pids) signalProcess(pid, "SIGCONT");
     }
-    const backAt = performance.now();
+    const resumedAt = performance.now();
     const fewestReady = await untilReady(all, 2);
-    const result = { lastFailureSeconds, failoverSeconds, failbackSeconds: secondsSince(backAt), fewestReady };
+    const result = { lastFailureSeconds, failoverSeconds, failbackSeconds: secondsSince(resumedAt), fewestReady };
     log(JSON.stringify(result));
     results.push(result);
   }

@@ -16,7 +16,7 @@ const [warmUps, samples] = [50, 200];
 /** The pause between single objects, so that the hub is idle when each is created. */
 const pauseMs = 100;
 const creationsAtOnce = 32;
-const patienceMs = 1_200_000;
+const propagationTimeoutMs = 1_200_000;
 
 /** Measures the time from creating ConfigMaps on the hub until the members' watches report them. */
 export async function measurePropagation({ hub: spec, members, platform, log }: Clusters, sizes: readonly number[]) {
@@ -51,7 +51,7 @@ export async function measurePropagation({ hub: spec, members, platform, log }: 
     const description = () => `${count} objects in each member: ${arrivals.length} have arrived in all`;
     await pollUntil(
       platform,
-      { description, timeoutMs: patienceMs, intervalMs: 20 },
+      { description, timeoutMs: propagationTimeoutMs, intervalMs: 20 },
       () => arrivals.length >= count * members.size,
     );
     return { startedAt, arrivals };

@@ -38,14 +38,14 @@ export async function benchIngress(options: IngressOptions, log: (line: string) 
     stack.defer(() => Deno.removeSignalListener(signal, interrupt));
   }
   const servers = Object.entries(await startServers(options.hosts, stack));
-  const turns = (["http", "https"] as const).flatMap((scheme) =>
+  const cases = (["http", "https"] as const).flatMap((scheme) =>
     servers.map(([through, server]): [Row, Server] => {
       return [{ scheme, through, perSecond: [], perCpuSecond: [], p50Micros: [], p99Micros: [], failed: 0 }, server];
     })
   );
   for (let round = 0; round < options.rounds; round++) {
     log(`round ${round + 1} of ${options.rounds}`);
-    for (const [row, { pid, ports }] of round % 2 === 0 ? turns : turns.toReversed()) {
+    for (const [row, { pid, ports }] of round % 2 === 0 ? cases : cases.toReversed()) {
       const url = `${row.scheme}://127.0.0.1:${ports[row.scheme]}/`;
       const load = (connections: number) => wrk(url, { ...options, connections }, interruption.signal);
       // Warm up V8's JIT compiler.
@@ -60,7 +60,7 @@ export async function benchIngress(options: IngressOptions, log: (line: string) 
       row.failed += full.failed + single.failed;
     }
   }
-  return { benchmark: "ingress", ...options, machine, rows: turns.map(([row]) => row) };
+  return { benchmark: "ingress", ...options, machine, rows: cases.map(([row]) => row) };
 }
 
 async function wrk(url: string, { connections, seconds }: IngressOptions, signal: AbortSignal) {
@@ -68,13 +68,13 @@ async function wrk(url: string, { connections, seconds }: IngressOptions, signal
   const { success, stdout, stderr } = await new Deno.Command("wrk", { args, signal }).output();
   signal.throwIfAborted();
   if (!success) throw new CliError(exitCode.failed, `wrk failed: ${fromUtf8(stderr)}`);
-  const said = (line: RegExp) => line.exec(fromUtf8(stdout))?.[1] ?? "";
-  const failures = `${said(/Socket errors:(.*)/)} ${said(/3xx responses:(.*)/)}`.match(/\d+/g) ?? [];
+  const matchOutput = (line: RegExp) => line.exec(fromUtf8(stdout))?.[1] ?? "";
+  const failures = `${matchOutput(/Socket errors:(.*)/)} ${matchOutput(/3xx responses:(.*)/)}`.match(/\d+/g) ?? [];
   return {
-    requests: Number(said(/(\d+) requests in/)),
-    perSecond: Number(said(/Requests\/sec:\s+(\d+)/)),
-    p50Micros: Math.round(goDurationMs(said(/ 50% +(\S+)/)) * 1000),
-    p99Micros: Math.round(goDurationMs(said(/ 99% +(\S+)/)) * 1000),
+    requests: Number(matchOutput(/(\d+) requests in/)),
+    perSecond: Number(matchOutput(/Requests\/sec:\s+(\d+)/)),
+    p50Micros: Math.round(goDurationMs(matchOutput(/ 50% +(\S+)/)) * 1000),
+    p99Micros: Math.round(goDurationMs(matchOutput(/ 99% +(\S+)/)) * 1000),
     failed: failures.map(Number).reduce((sum, count) => sum + count, 0),
   };
 }

@@ -7,9 +7,9 @@ export class Figures {
   }
 
   async time<T>(what: string, work: () => Promise<T>): Promise<T> {
-    const begun = performance.now();
+    const startedAt = performance.now();
     const result = await work();
-    this.add(what, "ms", performance.now() - begun);
+    this.add(what, "ms", performance.now() - startedAt);
     return result;
   }
 

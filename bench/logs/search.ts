@@ -66,11 +66,11 @@ export async function benchSearch(
     for (const { bulk, plain, count } of batches(lines)) {
       signal.throwIfAborted();
       if (name === "ours") await Deno.writeTextFile(file, plain, { append: true });
-      const begun = performance.now();
+      const startedAt = performance.now();
       if ((await ask("POST /_bulk", bulk)).errors !== false) {
         throw new CliError(exitCode.violated, `${name} refuses lines`);
       }
-      ms += performance.now() - begun;
+      ms += performance.now() - startedAt;
       if ((written += count) < lines / 10) continue;
       figures.add(`lines stored, ${name}`, "a second", 1000 * written / ms);
       [ms, written] = [0, 0];

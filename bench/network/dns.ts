@@ -6,7 +6,7 @@ import { findOnPath } from "../../cluster/system/find_program.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
 import { percentile } from "../store/compare.ts";
-import type { NetworkInput, Note } from "./types.ts";
+import type { NetworkInput, RecordFigure } from "./types.ts";
 
 const names = Array.from({ length: 200 }, (_, i) => `web-${i}`);
 const host = "127.0.0.1";
@@ -15,12 +15,14 @@ const pacedPerSecond = 2_000;
 /** Runs dnsperf alternately against Sauropod's DNS server and CoreDNS, which both watch the same cluster. */
 export async function benchDns(
   { runs, seconds }: NetworkInput,
-  note: Note,
+  note: RecordFigure,
   log: (line: string) => void,
 ): Promise<void> {
   if (await findOnPath("dnsperf") === null) return log("DNS is left out: apt-get install dnsperf");
-  await using ends = new AsyncDisposableStack();
-  const { client, platform, spec, tls } = ends.use(await startLiveCluster({ controlPlanes: 1, hollowNodes: 0, log }));
+  await using cleanups = new AsyncDisposableStack();
+  const { client, platform, spec, tls } = cleanups.use(
+    await startLiveCluster({ controlPlanes: 1, hollowNodes: 0, log }),
+  );
   const file = async (name: string, text: string) => {
     const path = `${Deno.env.get("SAUROPOD_HOME")}/${name}`; // Removed together with the cluster.
     await Deno.writeTextFile(path, text);
@@ -30,22 +32,22 @@ export async function benchDns(
     await client.create(services, { metadata: { name, namespace: "default" }, spec: { ports: [{ port: 80 }] } });
   }
   // To resolve `web.default`, a pod queries A and AAAA, first with a search domain that does not match.
-  const asked = names.flatMap((name) => [`${name}.default.default`, `${name}.default`]);
+  const queryNames = names.flatMap((name) => [`${name}.default.default`, `${name}.default`]);
   const questions = await file(
     "questions",
-    asked.flatMap((name) => ["A", "AAAA"].map((type) => `${name}.svc.cluster.local ${type}\n`)).join(""),
+    queryNames.flatMap((name) => ["A", "AAAA"].map((type) => `${name}.svc.cluster.local ${type}\n`)).join(""),
   );
 
   const corefile = await file("ours", corefileOf(53, ""));
-  const ours = startDns({ host, port: 53, ownAddress: host, corefile }, { ...platform, client });
-  await ends.adopt(ours, (each) => each.stop()).ready;
+  const dnsServer = startDns({ host, port: 53, ownAddress: host, corefile }, { ...platform, client });
+  await cleanups.adopt(dnsServer, (each) => each.stop()).ready;
   const servers = [{ name: "DNS", port: 53, pid: Deno.pid }];
   if (await findOnPath("coredns") === null) log("CoreDNS is left out: no coredns on the PATH");
   else {
     const identity = [await file("cert", tls.cert), await file("key", tls.key), await file("ca", tls.ca)];
     const access = `endpoint ${balancerUrl(spec)}\n tls ${identity.join(" ")}`;
     const args = ["-quiet", "-conf", await file("theirs", corefileOf(54, access))];
-    const { pid } = ends.use(new Deno.Command("coredns", { args, stdout: "null" }).spawn());
+    const { pid } = cleanups.use(new Deno.Command("coredns", { args, stdout: "null" }).spawn());
     servers.push({ name: (await output("coredns", ["-version"])).split("\n")[0] ?? "", port: 54, pid });
   }
 

@@ -3,11 +3,16 @@ import type { Host } from "../../proxy/testing/hosts.ts";
 import { type Plane, World } from "../../proxy/testing/world.ts";
 import { cpuSeconds } from "../machine.ts";
 import { percentile } from "../store/compare.ts";
-import type { NetworkInput, Note } from "./types.ts";
+import type { NetworkInput, RecordFigure } from "./types.ts";
 
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
-export async function benchServices(plane: Plane, slice: number, input: NetworkInput, note: Note): Promise<void> {
+export async function benchServices(
+  plane: Plane,
+  slice: number,
+  input: NetworkInput,
+  note: RecordFigure,
+): Promise<void> {
   await using world = await World.make(plane, slice);
   const [a, b, c, client] = await Promise.all([
     world.addPod(1, 2),
@@ -49,7 +54,11 @@ export async function benchServices(plane: Plane, slice: number, input: NetworkI
 }
 
 /** Measures NetworkPolicies that each let one pod reach one other. Only the last policy has real pods. */
-export async function benchPolicies(slice: number, { policies, samples }: NetworkInput, note: Note): Promise<void> {
+export async function benchPolicies(
+  slice: number,
+  { policies, samples }: NetworkInput,
+  note: RecordFigure,
+): Promise<void> {
   await using world = await World.make("nft", slice);
   const [server, client] = await Promise.all([world.addPod(1, 2), world.addPod(2, 2)]);
   const metadata = (name: string) => ({ name, namespace: "x", labels: { name } });
@@ -67,9 +76,9 @@ export async function benchPolicies(slice: number, { policies, samples }: Networ
     for (let i = 0; i < 10 * samples; i++) all.push(1000 * await connectMs(client, server.ip, 8080));
     return percentile(all, 0.5) ?? NaN;
   };
-  const without = await connectUs();
+  const baselineUs = await connectUs();
   note("policies: cold sync", "ms", await timed(() => world.startProxy(1)));
-  note("policies: connect, p50 more", "us", await connectUs() - without);
+  note("policies: connect, p50 more", "us", await connectUs() - baselineUs);
   const changes: number[] = [];
   for (let i = 0; i < Math.min(samples, 10); i++) {
     const next = await world.addPod(2, 3 + i);
@@ -92,7 +101,7 @@ function until(client: Host, ip: string, anyOf: readonly Host[]): Promise<void> 
 }
 
 async function poll(condition: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + timeoutMs;
   while (!await condition()) if (performance.now() > deadline) throw new Error("A change never came into force");
 }
 

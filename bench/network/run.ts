@@ -3,7 +3,7 @@ import { describeMachine, type Machine } from "../machine.ts";
 import { percentile, round } from "../store/compare.ts";
 import { benchDns } from "./dns.ts";
 import { benchPolicies, benchServices } from "./proxies.ts";
-import type { NetworkInput, Note } from "./types.ts";
+import type { NetworkInput, RecordFigure } from "./types.ts";
 
 export interface NetworkResult {
   readonly benchmark: "network";
@@ -16,17 +16,17 @@ export interface NetworkResult {
 export async function benchNetwork(input: NetworkInput, log: (line: string) => void): Promise<NetworkResult> {
   const machine = await describeMachine();
   const figures = new Map<string, NetworkResult["figures"][number]>();
-  const note: Note = (what, unit, value) => {
+  const recordFigure: RecordFigure = (what, unit, value) => {
     if (value !== null) figures.getOrInsert(what, { what, unit, runs: [] }).runs.push(value);
   };
   // DNS runs first, because its server is in this process and must not pay for the other steps' garbage.
-  if (input.steps.includes("dns")) await benchDns(input, note, log);
+  if (input.steps.includes("dns")) await benchDns(input, recordFigure, log);
   let slice = 64;
   for (let run = 0; run < input.runs; run++) {
     if (input.steps.includes("services")) {
-      for (const plane of ["nft", "userspace"] as const) await benchServices(plane, slice++, input, note);
+      for (const plane of ["nft", "userspace"] as const) await benchServices(plane, slice++, input, recordFigure);
     }
-    if (input.steps.includes("policies")) await benchPolicies(slice++, input, note);
+    if (input.steps.includes("policies")) await benchPolicies(slice++, input, recordFigure);
   }
   return { benchmark: "network", input, machine, figures: [...figures.values()] };
 }

@@ -8,4 +8,4 @@ export interface NetworkInput {
 }
 
 /** Records one run's value of a figure. A null value means that the run had no samples. */
-export type Note = (what: string, unit: string, value: number | null) => void;
+export type RecordFigure = (what: string, unit: string, value: number | null) => void;

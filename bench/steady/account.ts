@@ -9,7 +9,7 @@ import type { accountSteps } from "../step_names.ts";
 import { inParallel } from "../workers.ts";
 import { countDuring, counterNames, type Counts } from "./counters.ts";
 import { countFloor } from "./floor.ts";
-import { createNodes, loadPods, openLoop, post, requireRoom, watchBound } from "./pod_load.ts";
+import { createNodes, loadPods, openLoop, post, requireCapacity, watchBound } from "./pod_load.ts";
 import { measureWakeUp, type WakeUpCost } from "./wake_up.ts";
 
 type Step = typeof accountSteps[number];
@@ -48,7 +48,7 @@ const concurrency = 32;
 
 export async function benchAccount(options: AccountOptions): Promise<AccountResult> {
   const { only, rate, seconds, nodes, warmUp, controlPlanes } = options;
-  if (only.includes("pod")) requireRoom(warmUp + rate * seconds, nodes);
+  if (only.includes("pod")) requireCapacity(warmUp + rate * seconds, nodes);
   const machine = await describeMachine();
   const accounts = only.every((step) => step.startsWith("floor")) ? [] : await onCluster(options);
   for (const unit of ["write", "pod"] as const) {

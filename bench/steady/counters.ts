@@ -59,11 +59,11 @@ export async function countDuring(
       wakeUps: switches(pid),
       handOvers: [...last.switches.keys()].reduce((sum, tid) => tid === pid ? sum : sum + switches(tid), 0),
     };
-    const own = calls?.filter(({ tid }) => first.switches.has(tid));
-    const byKind = own === undefined
+    const processCalls = calls?.filter(({ tid }) => first.switches.has(tid));
+    const byKind = processCalls === undefined
       ? []
       : Object.entries<readonly string[]>(tracepoints).map(([kind, events]) =>
-        [kind, own.reduce((sum, { event, count }) => events.includes(event) ? sum + count : sum, 0)] as const
+        [kind, processCalls.reduce((sum, { event, count }) => events.includes(event) ? sum + count : sum, 0)] as const
       );
     const each = [...Object.entries(counts), ...byKind];
     return [name, Object.fromEntries(each.map(([kind, count]) => [kind, Math.round(count / units * 1_000) / 1_000]))];

@@ -21,7 +21,7 @@ export const podsPerNode = 40;
 const timeoutMs = 300_000;
 
 /** @throws CliError if the pods do not fit on the nodes */
-export function requireRoom(pods: number, nodes: number): void {
+export function requireCapacity(pods: number, nodes: number): void {
   if (pods <= nodes * podsPerNode) return;
   throw new CliError(exitCode.usage, `${pods} pods do not fit on ${nodes} nodes: each holds ${podsPerNode}`);
 }
@@ -65,7 +65,7 @@ export interface BoundWatch {
  */
 export async function watchBound(cluster: Target): Promise<BoundWatch> {
   const boundAt = new Map<string, number>();
-  let wanted = { count: Infinity, resolve: () => {} };
+  let waiter = { count: Infinity, resolve: () => {} };
   const informer = createInformer<Pod>(
     cluster.direct,
     podsInfo,
@@ -75,7 +75,7 @@ export async function watchBound(cluster: Target): Promise<BoundWatch> {
   informer.subscribe({
     added({ metadata }) {
       boundAt.set(metadata?.name ?? "", performance.now());
-      if (boundAt.size >= wanted.count) wanted.resolve();
+      if (boundAt.size >= waiter.count) waiter.resolve();
     },
   });
   informer.start();
@@ -84,7 +84,7 @@ export async function watchBound(cluster: Target): Promise<BoundWatch> {
     boundAt,
     reached(count) {
       const { promise, resolve } = Promise.withResolvers<void>();
-      wanted = { count, resolve };
+      waiter = { count, resolve };
       if (boundAt.size >= count) resolve();
       return promise;
     },

@@ -6,7 +6,7 @@ import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { cpuPerPod, round } from "./figures.ts";
 import { startKubernetes } from "./kubernetes.ts";
-import { createNodes, loadPods, podsPerNode, requireRoom, type Target, watchBound } from "./pod_load.ts";
+import { createNodes, loadPods, podsPerNode, requireCapacity, type Target, watchBound } from "./pod_load.ts";
 import { drainTimings, emptyLatencies } from "./stage_times.ts";
 
 /** Options for measuring latency against offered load, optionally next to Kubernetes. See METHOD.md. */
@@ -55,7 +55,7 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
   const { log, ...input } = options;
   const { rates, nodes, initPods, controlPlanes, against } = input;
   const planned = rates === "sweep" ? sweptRates.slice(0, 1) : rates;
-  requireRoom(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
+  requireCapacity(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
   const missing = against === undefined ? null : upstreamMissing();
   if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
   const machine = await describeMachine();
@@ -65,10 +65,12 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
     ? ["Sauropod"]
     : ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"];
   for (const subject of order) {
-    await using ours = subject === "Sauropod" ? await startLiveCluster({ controlPlanes, hollowNodes: 0, log }) : null;
-    await using theirs = ours === null ? await startKubernetes() : null;
-    const cluster = ours ?? theirs;
-    for await (const point of cluster === null ? [] : measureRates(subject, cluster, ours, options)) {
+    await using sauropodCluster = subject === "Sauropod"
+      ? await startLiveCluster({ controlPlanes, hollowNodes: 0, log })
+      : null;
+    await using kubernetesCluster = sauropodCluster === null ? await startKubernetes() : null;
+    const cluster = sauropodCluster ?? kubernetesCluster;
+    for await (const point of cluster === null ? [] : measureRates(subject, cluster, sauropodCluster, options)) {
       if ("createToBoundMs" in point) points.push(point);
       else overloaded.push(point);
       const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";

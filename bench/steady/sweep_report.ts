@@ -56,7 +56,7 @@ export function sweepPage(result: SweepResult): string {
   });
   const section = (title: string, lines: ReturnType<typeof line>[]) =>
     `<h2>${title}</h2>${logPlot({ title, lines, ticks, marked: true })}`;
-  const ours = points.filter(({ subject }) => subject === "Sauropod");
+  const sauropodPoints = points.filter(({ subject }) => subject === "Sauropod");
   const parts = [
     section(
       "Created to bound, by offered load",
@@ -65,7 +65,7 @@ export function sweepPage(result: SweepResult): string {
     htmlTable(head, rowsOf(result)),
     section(
       "Sauropod's stages, p50",
-      stages.map((stage) => line(stage, ours, ({ stagesMs }) => stagesMs[stage]?.p50 ?? 0)),
+      stages.map((stage) => line(stage, sauropodPoints, ({ stagesMs }) => stagesMs[stage]?.p50 ?? 0)),
     ),
     section("CPU a pod", subjects.map(([name, runs]) => line(name, runs, cpu))),
     `<h2>Result</h2><pre>${escapeHtml(JSON.stringify(result, null, 2))}</pre>`,

@@ -6,7 +6,7 @@ import { etcd } from "./etcd.ts";
 import { sauropod } from "./ours.ts";
 import type { StoreStep } from "../step_names.ts";
 import { runStep, type StepOptions, type StepResult, warmUp } from "./steps.ts";
-import { type Running, type Target } from "./target.ts";
+import { type RunningStore, type Target } from "./target.ts";
 
 /** bench/METHOD.md describes what is measured, the order of the runs and each row. */
 export interface CompareOptions extends StepOptions {
@@ -76,7 +76,7 @@ async function targetsOf({ against }: CompareOptions) {
 async function runTarget(target: Target, steps: readonly StoreStep[], options: CompareOptions): Promise<Run[]> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-store-" });
   const runs: Run[] = [];
-  let running: Running | null = null;
+  let running: RunningStore | null = null;
   // Ctrl-C must not leave six processes and a directory behind.
   const interrupted = () => {
     void (running?.stop() ?? Promise.resolve())
@@ -115,7 +115,7 @@ function record(target: Target, step: StoreStep, result: StepResult): Run {
 }
 
 /** Measures the time to the first write. Each attempt uses a new client, as a starting member refuses connections. */
-async function untilFirstWrite(running: Running, began: number): Promise<number> {
+async function untilFirstWrite(running: RunningStore, began: number): Promise<number> {
   const client = await eventually("a member that listens", async () => {
     const client = await running.open(0);
     const write = client.put(utf8("/first"), utf8("write"));

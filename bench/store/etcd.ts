@@ -2,7 +2,7 @@ import { eventually } from "../workers.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import { etcdMembers } from "../../store/etcd/test_etcd.ts";
 import { Http2Client } from "./http2_client.ts";
-import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
+import { type Client, memberCount, MemberProcess, type RunningStore, type Target } from "./target.ts";
 
 /** The gRPC methods of etcd's rpc.proto that the benchmark uses. */
 const paths = {
@@ -22,7 +22,7 @@ export function etcd(name: string, version: string, flags: readonly string[]): T
       const members = etcdMembers(memberCount, directory, flags);
       const ports = members.map(({ url }) => Number(new URL(url).port));
       const processes = members.map(({ spawn }) => new MemberProcess(spawn));
-      const running: Running = {
+      const running: RunningStore = {
         get pids() {
           return processes.map((each) => each.pid);
         },
@@ -53,29 +53,29 @@ export function etcd(name: string, version: string, flags: readonly string[]): T
 /** Opens a client that uses member `first` while it is up, then the others in turn. Failed calls are not retried. */
 async function openClient(ports: readonly number[], first: number): Promise<Client> {
   const order = [...ports.slice(first), ...ports.slice(0, first)];
-  const links: (Http2Client | null)[] = await Promise.all(
+  const connections: (Http2Client | null)[] = await Promise.all(
     order.map((port) => Http2Client.connect(port).catch(() => null)),
   );
-  let turn = 0;
-  const link = (): Http2Client => {
-    if (links[0]?.open) return links[0];
-    for (let i = 0; i < links.length; i++) {
-      const other = links[turn++ % links.length];
+  let roundRobinIndex = 0;
+  const nextConnection = (): Http2Client => {
+    if (connections[0]?.open) return connections[0];
+    for (let i = 0; i < connections.length; i++) {
+      const other = connections[roundRobinIndex++ % connections.length];
       if (other?.open) return other;
     }
     throw new Error("no member is there");
   };
   return {
     async put(key, value) {
-      await link().unary(paths.put, concatBytes([bytesField(1, key), bytesField(2, value)]));
+      await nextConnection().unary(paths.put, concatBytes([bytesField(1, key), bytesField(2, value)]));
     },
     async get(key) {
-      const answer = fieldsOf(await link().unary(paths.range, bytesField(1, key)));
+      const answer = fieldsOf(await nextConnection().unary(paths.range, bytesField(1, key)));
       if (!answer.some(({ number }) => number === 2)) throw new Error("The key is not there");
     },
     watch(key, onEvent) {
       return new Promise((resolve) => {
-        link().stream(paths.watch, bytesField(1, bytesField(1, key)), (message) => {
+        nextConnection().stream(paths.watch, bytesField(1, bytesField(1, key)), (message) => {
           for (const { number } of fieldsOf(message)) {
             if (number === 3) resolve(); // WatchResponse.created
             if (number === 11) onEvent();
@@ -84,7 +84,7 @@ async function openClient(ports: readonly number[], first: number): Promise<Clie
       });
     },
     close() {
-      for (const each of links) each?.close();
+      for (const each of connections) each?.close();
     },
   };
 }

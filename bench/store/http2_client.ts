@@ -29,7 +29,7 @@ export class Http2Client {
   readonly #conn: Deno.TcpConn;
   readonly #authority: string;
   readonly #streams = new Map<number, Stream>();
-  readonly #heads = new Map<string, Uint8Array>();
+  readonly #headerBlocks = new Map<string, Uint8Array>();
   #nextId = 1;
   #sendWindow = initialWindow;
   #received = 0;
@@ -49,7 +49,7 @@ export class Http2Client {
     view.setUint32(8, 0);
     this.#write(preface);
     this.#writeFrame(frame.settings, 0, 0, settings);
-    this.#giveWindow(maxWindow - initialWindow);
+    this.#sendWindowUpdate(maxWindow - initialWindow);
     void this.#read();
   }
 
@@ -91,7 +91,7 @@ export class Http2Client {
     const id = this.#nextId;
     this.#nextId += 2;
     this.#streams.set(id, { ...handlers, pending: new Uint8Array(), messages: 0 });
-    this.#writeFrame(frame.headers, endHeaders, id, this.#head(path));
+    this.#writeFrame(frame.headers, endHeaders, id, this.#headerBlock(path));
     const body = new Uint8Array(5 + message.length); // gRPC: uncompressed, length
     new DataView(body.buffer).setUint32(1, message.length);
     body.set(message, 5);
@@ -100,8 +100,8 @@ export class Http2Client {
   }
 
   /** Literals without indexing (RFC 7541 section 6.2.2), so both tables stay empty. */
-  #head(path: string): Uint8Array {
-    let head = this.#heads.get(path);
+  #headerBlock(path: string): Uint8Array {
+    let head = this.#headerBlocks.get(path);
     if (head === undefined) {
       const text = (value: string) => [value.length, ...utf8(value)];
       head = new Uint8Array([
@@ -112,7 +112,7 @@ export class Http2Client {
         ...[0x0f, 0x10, ...text("application/grpc")],
         ...[0x00, ...text("te"), ...text("trailers")],
       ]);
-      this.#heads.set(path, head);
+      this.#headerBlocks.set(path, head);
     }
     return head;
   }
@@ -126,7 +126,7 @@ export class Http2Client {
     }
   }
 
-  #giveWindow(bytes: number): void {
+  #sendWindowUpdate(bytes: number): void {
     const body = new Uint8Array(4);
     new DataView(body.buffer).setUint32(0, bytes);
     this.#writeFrame(frame.windowUpdate, 0, 0, body);
@@ -195,7 +195,7 @@ export class Http2Client {
       case frame.data:
         this.#received += body.length;
         if (this.#received > windowReturnBytes) {
-          this.#giveWindow(this.#received);
+          this.#sendWindowUpdate(this.#received);
           this.#received = 0;
         }
         if (stream !== undefined) takeMessages(stream, body);

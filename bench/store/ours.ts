@@ -3,7 +3,7 @@ import { engineFlags } from "../../cluster/model/engine_flags.ts";
 import { storeEnvironment } from "../../cluster/host/store/store_environment.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
-import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
+import { type Client, memberCount, MemberProcess, type RunningStore, type Target } from "./target.ts";
 
 export function addressesIn(directory: string) {
   return Array.from({ length: memberCount }, (_, i) => ({
@@ -54,7 +54,7 @@ export const sauropod: Target = {
         return index;
       });
     const ids = members.map((member) => member.id);
-    const running: Running = {
+    const running: RunningStore = {
       get pids() {
         return processes.map((each) => each.pid);
       },
@@ -77,11 +77,11 @@ export const sauropod: Target = {
       },
       async restart(member) {
         await processes[member]?.again();
-        const alone = connectStore({ endpoints: [members[member]?.clientAddress ?? ""] }, platform);
+        const memberClient = connectStore({ endpoints: [members[member]?.clientAddress ?? ""] }, platform);
         try {
-          await leaderFrom(alone, ids);
+          await leaderFrom(memberClient, ids);
         } finally {
-          alone.close();
+          memberClient.close();
         }
       },
       async stop() {

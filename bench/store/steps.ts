@@ -6,7 +6,7 @@ import type { OperationResult } from "../../experiments/registers.ts";
 import { gapAfter, injectFaultsUnderLoad, isAckedWrite } from "../../experiments/strikes.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
-import { type Client, type Running } from "./target.ts";
+import { type Client, type RunningStore } from "./target.ts";
 
 export interface StepOptions {
   /** The duration of each steady step, excluding a warm-up of a quarter of that time. */
@@ -27,8 +27,8 @@ const valueBytes = 2_000;
 const liveKeys = 10_000;
 const memoryPuts = 90_000;
 const warmUpPuts = 5_000;
-const width = 64;
-const restMs = 400;
+const concurrency = 64;
+const pauseMs = 400;
 const probeEveryMs = 2;
 const gapTimeoutMs = 30_000;
 const platform = toolPlatform();
@@ -46,7 +46,7 @@ function loadOf(seed: number): Load {
   };
 }
 
-export async function runStep(step: Exclude<StoreStep, "start">, running: Running, options: StepOptions) {
+export async function runStep(step: Exclude<StoreStep, "start">, running: RunningStore, options: StepOptions) {
   const load = loadOf(options.seed);
   const leader = await running.leader();
   const client = await running.open(leader);
@@ -55,7 +55,7 @@ export async function runStep(step: Exclude<StoreStep, "start">, running: Runnin
       case "put":
         return await steady(running, 1, options.seconds, () => client.put(load.key(), load.value));
       case "put64":
-        return await steady(running, width, options.seconds, () => client.put(load.key(), load.value));
+        return await steady(running, concurrency, options.seconds, () => client.put(load.key(), load.value));
       case "get": {
         const key = utf8("/registry/pods/default/read");
         await client.put(key, load.value);
@@ -75,11 +75,11 @@ export async function runStep(step: Exclude<StoreStep, "start">, running: Runnin
 }
 
 /** Warms up compilers and caches with the same number of puts for every target. */
-export async function warmUp(running: Running, options: StepOptions): Promise<void> {
+export async function warmUp(running: RunningStore, options: StepOptions): Promise<void> {
   const load = loadOf(options.seed + 2);
   const client = await running.open(await running.leader());
   let left = warmUpPuts;
-  await Promise.all(Array.from({ length: width }, async () => {
+  await Promise.all(Array.from({ length: concurrency }, async () => {
     while (left-- > 0) await client.put(load.key(), load.value);
   }));
   client.close();
@@ -87,7 +87,7 @@ export async function warmUp(running: Running, options: StepOptions): Promise<vo
 
 /** Keeps `concurrent` calls in flight. */
 async function steady(
-  running: Running,
+  running: RunningStore,
   concurrent: number,
   seconds: number,
   call: () => Promise<void>,
@@ -122,28 +122,28 @@ async function steady(
   };
 }
 
-function cpuOf(running: Running): number {
+function cpuOf(running: RunningStore): number {
   return running.pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
 }
 
 /** Measures the time from calling a put until the watch receives its event. */
-async function watchStep(running: Running, client: Client, load: Load, seconds: number): Promise<StepResult> {
+async function watchStep(running: RunningStore, client: Client, load: Load, seconds: number): Promise<StepResult> {
   const key = utf8("/registry/pods/default/watched");
-  let arrived = () => {};
-  await client.watch(key, () => arrived());
+  let onEvent = () => {};
+  await client.watch(key, () => onEvent());
   return await steady(running, 1, seconds, async () => {
     const event = Promise.withResolvers<void>();
-    arrived = event.resolve;
+    onEvent = event.resolve;
     const put = client.put(key, load.value);
     await event.promise;
     await put;
   });
 }
 
-async function memoryStep(running: Running, client: Client, load: Load): Promise<StepResult> {
+async function memoryStep(running: RunningStore, client: Client, load: Load): Promise<StepResult> {
   let left = memoryPuts;
   const began = performance.now();
-  await Promise.all(Array.from({ length: width }, async () => {
+  await Promise.all(Array.from({ length: concurrency }, async () => {
     while (left-- > 0) await client.put(load.key(), load.value);
   }));
   const residentMb = await Promise.all(running.pids.map(residentMegabytes));
@@ -166,7 +166,7 @@ async function residentMegabytes(pid: number): Promise<number> {
  * Repeatedly kills the leader, or stops it until writes resume. A client on another member starts a put every 2 ms.
  * Each sample is the time from the signal to the first acknowledgement of a put that began after it.
  */
-async function gapsStep(running: Running, step: "kill" | "stop", options: StepOptions): Promise<StepResult> {
+async function gapsStep(running: RunningStore, step: "kill" | "stop", options: StepOptions): Promise<StepResult> {
   const load = loadOf(options.seed + 1);
   const { clock, timers } = platform;
   let leader = 0;
@@ -180,7 +180,7 @@ async function gapsStep(running: Running, step: "kill" | "stop", options: StepOp
     before?.close();
   };
   await connectToFollower();
-  const struck = {
+  const faultSubject = {
     clients: [{
       async perform(): Promise<OperationResult> {
         // Send no writes before the fault.
@@ -216,13 +216,13 @@ async function gapsStep(running: Running, step: "kill" | "stop", options: StepOp
       await connectToFollower();
     },
   };
-  const { faults, operations } = await injectFaultsUnderLoad(struck, {
+  const { faults, operations } = await injectFaultsUnderLoad(faultSubject, {
     scenario: step === "kill" ? "leader-kill" : "pause-leader",
     repeat: step === "kill" ? options.kills : options.stops,
     pace: { perSecond: 1_000 / probeEveryMs, everyMs: probeEveryMs },
     writesOnly: true,
     seed: options.seed,
-    settleMs: restMs,
+    settleMs: pauseMs,
     signal: new AbortController().signal,
   }, platform).finally(() => client?.close());
   const samplesMs = faults.map(({ at }) => {

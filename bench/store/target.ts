@@ -4,10 +4,10 @@ export interface Target {
   /** A description for the report: version, flags, transport and client overhead. */
   readonly about: string;
   /** Spawns three new members under `directory`; does not wait for them. */
-  start(directory: string): Running;
+  start(directory: string): RunningStore;
 }
 
-export interface Running {
+export interface RunningStore {
   readonly pids: readonly number[];
   /** Opens a client that sends member `first` every request that any member can serve. */
   open(first: number): Promise<Client>;

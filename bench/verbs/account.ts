@@ -1,9 +1,9 @@
 import { verb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/system/errors.ts";
 import { accountSteps } from "../step_names.ts";
-import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
+import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, subsetParser } from "./emit.ts";
 
-const steps = someOf(accountSteps);
+const steps = subsetParser(accountSteps);
 
 export const account = verb({
   name: "account",

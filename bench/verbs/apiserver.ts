@@ -1,8 +1,8 @@
 import { verb } from "../../cli/verb.ts";
 import { apiSteps } from "../step_names.ts";
-import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
+import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, subsetParser } from "./emit.ts";
 
-const steps = someOf(apiSteps);
+const steps = subsetParser(apiSteps);
 
 export const apiserver = verb({
   name: "apiserver",

@@ -3,9 +3,9 @@ import { verb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/system/errors.ts";
 import type { Machine } from "../machine.ts";
 import { clusterSteps } from "../step_names.ts";
-import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
+import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, subsetParser } from "./emit.ts";
 
-const steps = someOf(clusterSteps);
+const steps = subsetParser(clusterSteps);
 
 export const cluster = verb({
   name: "cluster",
@@ -26,7 +26,7 @@ export const cluster = verb({
   async run({ output, out, ...given }) {
     const { benchCluster, tableOf } = await import("../cluster/run.ts");
     const result = await benchCluster(given, log);
-    await emit({ output, out }, result, () => signed(tableOf(result), result.machine));
+    await emit({ output, out }, result, () => withMachineInfo(tableOf(result), result.machine));
   },
 });
 
@@ -42,7 +42,7 @@ export const scale = verb({
   async run({ output, out, ...given }) {
     const { benchScale, tableOf } = await import("../cluster/scale.ts");
     const result = await benchScale({ ...given, pods: Math.min(given.pods, 20 * given.nodes) }, log);
-    await emit({ output, out }, result, () => signed(tableOf(result.sizes), result.machine));
+    await emit({ output, out }, result, () => withMachineInfo(tableOf(result.sizes), result.machine));
   },
 });
 
@@ -61,11 +61,11 @@ export const endurance = verb({
     const { benchEndurance } = await import("../cluster/endurance.ts");
     const result = await benchEndurance(given, log);
     const verdict = `${result.pods} pods in ${given.seconds} s: ${result.violations.join("; ") || "ok"}`;
-    await emit({ output, out }, result, () => signed(verdict, result.machine));
+    await emit({ output, out }, result, () => withMachineInfo(verdict, result.machine));
     return result.violations.length === 0 ? exitCode.ok : exitCode.violated;
   },
 });
 
-function signed(text: string, { loadAverage, commit }: Machine): string {
+function withMachineInfo(text: string, { loadAverage, commit }: Machine): string {
   return `${text}\nload average before: ${loadAverage.join(" ")}, commit ${commit}`;
 }

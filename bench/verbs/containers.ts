@@ -1,8 +1,8 @@
 import { verb } from "../../cli/verb.ts";
 import { containerSteps } from "../step_names.ts";
-import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
+import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, subsetParser } from "./emit.ts";
 
-const steps = someOf(containerSteps);
+const steps = subsetParser(containerSteps);
 
 export const containers = verb({
   name: "containers",
@@ -20,8 +20,8 @@ export const containers = verb({
   },
   async run({ only, profile, output, out, ...given }) {
     const { onOwnMachine } = await import("../containers/own_machine.ts");
-    const elsewhere = await onOwnMachine(Deno.args);
-    if (elsewhere !== null) return elsewhere;
+    const childExitCode = await onOwnMachine(Deno.args);
+    if (childExitCode !== null) return childExitCode;
     const { benchContainers, tableOf } = await import("../containers/run.ts");
     const profiled = profile === undefined ? {} : { profile };
     const result = await benchContainers({ ...given, ...profiled, steps: only ?? containerSteps, log });

@@ -1,9 +1,9 @@
 import { verb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/system/errors.ts";
 import { controllerSteps } from "../controllers/names.ts";
-import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
+import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, subsetParser } from "./emit.ts";
 
-const steps = someOf(controllerSteps);
+const steps = subsetParser(controllerSteps);
 
 export const controllers = verb({
   name: "controllers",

@@ -49,7 +49,7 @@ export function count(low: number, high: number): (text: string) => number {
 }
 
 /** Returns a parser for a comma-separated subset of `names`. */
-export function someOf<N extends string>(names: readonly N[]): (text: string) => readonly N[] {
+export function subsetParser<N extends string>(names: readonly N[]): (text: string) => readonly N[] {
   return (text) =>
     nameList(text).map((name) => {
       const known = names.find((each) => each === name);

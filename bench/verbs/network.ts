@@ -1,8 +1,8 @@
 import { verb } from "../../cli/verb.ts";
-import { count, emit, log, outputFlags, someOf } from "./emit.ts";
+import { count, emit, log, outputFlags, subsetParser } from "./emit.ts";
 
 const steps = ["services", "policies", "dns"] as const;
-const someSteps = someOf(steps);
+const someSteps = subsetParser(steps);
 
 export const network = verb({
   name: "network",
@@ -22,8 +22,8 @@ export const network = verb({
     ...outputFlags,
   },
   async run({ only, output, out, ...input }) {
-    const elsewhere = await (await import("../containers/own_machine.ts")).onOwnMachine(Deno.args);
-    if (elsewhere !== null) return elsewhere;
+    const childExitCode = await (await import("../containers/own_machine.ts")).onOwnMachine(Deno.args);
+    if (childExitCode !== null) return childExitCode;
     const { benchNetwork, tableOf } = await import("../network/run.ts");
     const result = await benchNetwork({ ...input, steps: only ?? steps }, log);
     return await emit({ output, out }, result, () => tableOf(result));

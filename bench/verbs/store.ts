@@ -1,8 +1,8 @@
 import { verb } from "../../cli/verb.ts";
 import { defaultStoreSteps, storeSteps } from "../step_names.ts";
-import { count, emit, log, outputFlags, someOf } from "./emit.ts";
+import { count, emit, log, outputFlags, subsetParser } from "./emit.ts";
 
-const steps = someOf(storeSteps);
+const steps = subsetParser(storeSteps);
 
 export const store = verb({
   name: "store",

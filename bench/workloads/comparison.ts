@@ -6,7 +6,7 @@ import { escapeHtml } from "../../experiments/report_plots.ts";
 import { type Curve, htmlTable, page, plot } from "../report.ts";
 
 /** The result of one run of a workload on a scheduler. */
-export interface Measured {
+export interface WorkloadResult {
   readonly name: string;
   /** The name of the scheduler that was measured. */
   readonly subject: string;
@@ -18,10 +18,10 @@ export interface Measured {
 const head = ["WORKLOAD", "SCHEDULER", "PODS/S", "RUNS", "OF THE FIRST", "P50 MS", "P99 MS"];
 
 /** Returns one row per workload and scheduler, with the means of its runs. */
-function rowsOf(all: readonly Measured[]): string[][] {
-  const mean = (runs: readonly Measured[], of: (run: Measured) => number) =>
+function rowsOf(all: readonly WorkloadResult[]): string[][] {
+  const mean = (runs: readonly WorkloadResult[], of: (run: WorkloadResult) => number) =>
     runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
-  const rate = (runs: readonly Measured[] = []) => mean(runs, ({ podsPerSecond }) => podsPerSecond);
+  const rate = (runs: readonly WorkloadResult[] = []) => mean(runs, ({ podsPerSecond }) => podsPerSecond);
   return [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, alike]) =>
     [...Map.groupBy(alike, ({ subject }) => subject)].map(([subject, runs], _, [first]) => [
       name,
@@ -34,11 +34,11 @@ function rowsOf(all: readonly Measured[]): string[][] {
   );
 }
 
-export function comparisonText(all: readonly Measured[]): string {
+export function comparisonText(all: readonly WorkloadResult[]): string {
   return table(head, rowsOf(all));
 }
 
-export function comparisonPage(all: readonly Measured[]): string {
+export function comparisonPage(all: readonly WorkloadResult[]): string {
   const plots = [...Map.groupBy(all, ({ name }) => name)].map(([name, runs]) =>
     `<h2>${escapeHtml(name)}: created to bound</h2>${
       plot(runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
@@ -48,17 +48,17 @@ export function comparisonPage(all: readonly Measured[]): string {
 }
 
 /** Reads the runs that `--out DIRECTORY` saved, and prefixes their subjects with the directory's name. */
-export async function readRuns(directory: string): Promise<Measured[]> {
+export async function readRuns(directory: string): Promise<WorkloadResult[]> {
   const file = `${directory}/workloads.json`;
-  const unusable = (): never => {
+  const throwUnusable = (): never => {
     throw new CliError(exitCode.usage, `Cannot use ${file}: it is not what --out writes for workloads`);
   };
   const number = (value: unknown, ...path: string[]) => {
     const found = dig(value, ...path);
-    return typeof found === "number" ? found : unusable();
+    return typeof found === "number" ? found : throwUnusable();
   };
-  const kept: unknown = await new Response(await readUserFile(file)).json().catch(unusable);
-  const runs = items(dig(kept, "workloads")).map((run) => ({
+  const savedReport: unknown = await new Response(await readUserFile(file)).json().catch(throwUnusable);
+  const runs = items(dig(savedReport, "workloads")).map((run) => ({
     name: text(dig(run, "name")),
     subject: `${directory.split("/").findLast(Boolean)}: ${text(dig(run, "subject"))}`,
     podsPerSecond: number(run, "podsPerSecond"),
@@ -68,5 +68,5 @@ export async function readRuns(directory: string): Promise<Measured[]> {
       ms: number(point, "ms"),
     })),
   }));
-  return runs.length > 0 ? runs : unusable();
+  return runs.length > 0 ? runs : throwUnusable();
 }

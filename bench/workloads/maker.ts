@@ -14,12 +14,12 @@ import { isAlreadyExists, isNotFound, type RestClient } from "../../client/mod.t
 import { inParallel } from "../workers.ts";
 
 /** Creates a run's objects from templates and labels them, so that cleanup in an external cluster removes only them. */
-export class Maker {
+export class ObjectFactory {
   readonly selector: string;
   readonly #client: RestClient;
   readonly #id = `bench-${crypto.randomUUID().slice(0, 8)}`;
   readonly #prerequisites = new Map<string, Promise<void>>();
-  #made = 0;
+  #createdCount = 0;
 
   constructor(client: RestClient) {
     this.#client = client;
@@ -31,7 +31,7 @@ export class Maker {
     template: T,
     more: { readonly namespace?: string; readonly labels?: Labels | undefined } = {},
   ): T {
-    const { name = `${this.#id}-${this.#made++}`, labels } = template.metadata ?? {};
+    const { name = `${this.#id}-${this.#createdCount++}`, labels } = template.metadata ?? {};
     const host = template.kind === "Node" ? { "kubernetes.io/hostname": name } : {};
     const all = { ...host, ...labels, ...more.labels, "sauropod.dev/bench": this.#id };
     return { ...template, metadata: { ...template.metadata, ...more, name, labels: all } };
@@ -39,8 +39,8 @@ export class Maker {
 
   /** Creates the namespace if needed, and its default service account, which a bare apiserver does not create. */
   async namespace(name: string, labels?: Labels): Promise<void> {
-    await this.#once(namespaces, this.named({ metadata: { name } }, { labels }));
-    await this.#once(serviceAccounts, { metadata: { name: "default", namespace: name } });
+    await this.#createOnce(namespaces, this.named({ metadata: { name } }, { labels }));
+    await this.#createOnce(serviceAccounts, { metadata: { name: "default", namespace: name } });
   }
 
   /**
@@ -49,7 +49,10 @@ export class Maker {
   async admissible(pod: Pod): Promise<Pod> {
     if (!pod.spec?.priority || pod.spec.priorityClassName) return pod;
     const name = `${this.#id}-priority${pod.spec.priority}`;
-    await this.#once(priorityClasses, this.named<PriorityClass>({ metadata: { name }, value: pod.spec.priority }));
+    await this.#createOnce(
+      priorityClasses,
+      this.named<PriorityClass>({ metadata: { name }, value: pod.spec.priority }),
+    );
     return { ...pod, spec: { ...pod.spec, priorityClassName: name } };
   }
 
@@ -80,12 +83,12 @@ export class Maker {
     return found;
   }
 
-  #once(info: ResourceInfo, object: KubeObject): Promise<void> {
+  #createOnce(info: ResourceInfo, object: KubeObject): Promise<void> {
     const key = `${info.kind} ${object.metadata?.namespace}/${object.metadata?.name}`;
-    const made = this.#prerequisites.get(key) ?? this.#client.create(info, object).then(() => {}, (error) => {
+    const creation = this.#prerequisites.get(key) ?? this.#client.create(info, object).then(() => {}, (error) => {
       if (!isAlreadyExists(error)) throw error;
     });
-    this.#prerequisites.set(key, made);
-    return made;
+    this.#prerequisites.set(key, creation);
+    return creation;
   }
 }

@@ -12,7 +12,7 @@ import type { Latency } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
-import { Maker } from "./maker.ts";
+import { ObjectFactory } from "./maker.ts";
 import { readPerfConfig } from "./perf_config.ts";
 import { Run, type WorkloadMeasurement } from "./run.ts";
 import { suiteOf } from "./suite.ts";
@@ -48,19 +48,19 @@ export async function benchWorkloads(options: WorkloadOptions) {
     );
   }
   const names: string[] = [];
-  const isWanted = (name: string) => {
+  const isSelected = (name: string) => {
     names.push(name);
     return only?.some((each) => `/${name}/`.includes(`/${each}/`)) ?? true;
   };
   const workloads = options.workload === undefined
-    ? suiteOf(options.nodes).filter(({ name }) => isWanted(name))
-    : await readPerfConfig(options.workload, isWanted);
+    ? suiteOf(options.nodes).filter(({ name }) => isSelected(name))
+    : await readPerfConfig(options.workload, isSelected);
   if (workloads.length === 0) {
     throw new CliError(exitCode.usage, `No such workload: there are ${names.join(", ") || "none"}`);
   }
   const missing = options.against === undefined ? null : upstreamMissing();
   if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
-  const earlier = (await Promise.all(options.compare?.map(readRuns) ?? [])).flat();
+  const previousRuns = (await Promise.all(options.compare?.map(readRuns) ?? [])).flat();
   const machine = await describeMachine();
   const latencies: Record<string, Latency> = {};
   const rows = [];
@@ -95,7 +95,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
       );
     }),
   );
-  const all = [...earlier, ...rows];
+  const all = [...previousRuns, ...rows];
   const text = all.length === workloads.length ? verdicts : `${verdicts}\n\n${comparisonText(all)}`;
   const input = {
     ...options.workload === undefined ? { nodes: options.nodes } : {},
@@ -117,7 +117,7 @@ async function onOwnCluster(
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
   const { direct: client, platform } = cluster;
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
-  return await new Run({ client, maker: new Maker(client), platform, concurrency, halfway }).perform(workload);
+  return await new Run({ client, maker: new ObjectFactory(client), platform, concurrency, halfway }).perform(workload);
 }
 
 /** Runs a workload on one kube-apiserver and one kube-scheduler, with `controlPlanes` etcd members. */
@@ -131,7 +131,9 @@ async function onKubernetes(
   });
   await upstream.startScheduler();
   const { client } = upstream;
-  return await new Run({ client, maker: new Maker(client), platform: toolPlatform(), concurrency }).perform(workload);
+  return await new Run({ client, maker: new ObjectFactory(client), platform: toolPlatform(), concurrency }).perform(
+    workload,
+  );
 }
 
 async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
@@ -157,12 +159,12 @@ async function onAnyCluster(
   using _closing = { [Symbol.dispose]: transport.close };
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
   await client.list(nodes, { limit: 1 }).catch(unusable);
-  const maker = new Maker(client);
-  log(`all that is made has the label ${maker.selector}`);
+  const factory = new ObjectFactory(client);
+  log(`all that is made has the label ${factory.selector}`);
   try {
-    return await new Run({ client, maker, platform, concurrency }).perform(workload);
+    return await new Run({ client, maker: factory, platform, concurrency }).perform(workload);
   } finally {
-    for (let pass = 0; pass < cleanUpPassesMax && await maker.removeAll(concurrency) > 0; pass++) {
+    for (let pass = 0; pass < cleanUpPassesMax && await factory.removeAll(concurrency) > 0; pass++) {
       await platform.timers.sleep(1_000);
     }
   }

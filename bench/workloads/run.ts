@@ -7,14 +7,14 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { Latency } from "../histograms.ts";
 import { inParallel } from "../workers.ts";
-import { Ledger } from "./ledger.ts";
-import type { Maker } from "./maker.ts";
+import { CapacityTracker } from "./ledger.ts";
+import type { ObjectFactory } from "./maker.ts";
 import type { Operation, Workload } from "./workload.ts";
 
 /** Any Kubernetes API with a scheduler behind it. */
 export interface Subject {
   readonly client: RestClient;
-  readonly maker: Maker;
+  readonly maker: ObjectFactory;
   readonly platform: Platform;
   readonly concurrency: number;
   /** Called when half of an operation's measured pods are created. */
@@ -39,12 +39,12 @@ type Step<Code> = Operation & { opcode: Code };
 /** One run of a workload on a subject. */
 export class Run {
   readonly #subject: Subject;
-  readonly #ledger = new Ledger();
+  readonly #capacityTracker = new CapacityTracker();
   readonly #createToBound = new Latency();
   /** Pods without a node, by name. */
-  readonly #waiting = new Map<string, { readonly since: number; readonly step: Step<"createPods"> }>();
+  readonly #pendingPods = new Map<string, { readonly since: number; readonly step: Step<"createPods"> }>();
   readonly #backgroundTasks: Promise<void>[] = [];
-  readonly #ended = new AbortController();
+  readonly #shutdown = new AbortController();
   #collecting: { readonly since: number; readonly counts: (step: Step<"createPods">) => boolean } | null = null;
   #measured = 0;
   #elapsedMs = 0;
@@ -64,17 +64,17 @@ export class Run {
     }, platform);
     informer.subscribe({
       added: (pod) => this.#onBound(pod),
-      updated: (_old, pod) => this.#ledger.bound(pod),
-      deleted: (pod) => this.#ledger.deleted(pod),
+      updated: (_old, pod) => this.#capacityTracker.bound(pod),
+      deleted: (pod) => this.#capacityTracker.deleted(pod),
     });
     informer.start();
     try {
       await informer.synced;
-      for (const operation of operations) await this.#carryOut(operation);
-      this.#ended.signal.throwIfAborted();
+      for (const operation of operations) await this.#execute(operation);
+      this.#shutdown.signal.throwIfAborted();
     } finally {
       this.#stopCollecting();
-      this.#ended.abort();
+      this.#shutdown.abort();
       await Promise.all(this.#backgroundTasks);
       informer.stop();
     }
@@ -83,13 +83,13 @@ export class Run {
       elapsedMs: this.#elapsedMs,
       createToBound: this.#createToBound,
       longestPauseMs: this.#longestPauseMs,
-      violations: this.#ledger.violations,
+      violations: this.#capacityTracker.violations,
     };
   }
 
-  async #carryOut(step: Operation): Promise<void> {
+  async #execute(step: Operation): Promise<void> {
     const { maker, concurrency } = this.#subject;
-    const among = (namespaces: readonly string[]) => ({ namespace }: Step<"createPods">) =>
+    const inNamespaces = (namespaces: readonly string[]) => ({ namespace }: Step<"createPods">) =>
       namespaces.length === 0 || namespaces.includes(namespace);
     switch (step.opcode) {
       case "createNodes":
@@ -108,18 +108,18 @@ export class Run {
       case "deletePods":
         return step.skipWaitToCompletion ? this.#runInBackground(this.#deletePods(step)) : await this.#deletePods(step);
       case "barrier":
-        return await this.#allBound(among(step.namespaces));
+        return await this.#waitAllBound(inNamespaces(step.namespaces));
       case "sleep":
         return await this.#sleep(step.ms);
       case "startCollectingMetrics":
-        return void (this.#collecting = { since: performance.now(), counts: among(step.namespaces) });
+        return void (this.#collecting = { since: performance.now(), counts: inNamespaces(step.namespaces) });
       case "stopCollectingMetrics":
         return this.#stopCollecting();
     }
   }
 
   async #createNode(node: Node): Promise<Node> {
-    this.#ledger.addNode(node);
+    this.#capacityTracker.addNode(node);
     await this.#subject.maker.node(node);
     return node;
   }
@@ -134,10 +134,10 @@ export class Run {
     await inParallel(count, concurrency, async (i) => {
       if (i === count >> 1 && this.#collecting?.counts(step)) await halfway?.();
       const pod = maker.named(template, { namespace });
-      this.#waiting.set(pod.metadata?.name ?? "", { since: performance.now(), step });
+      this.#pendingPods.set(pod.metadata?.name ?? "", { since: performance.now(), step });
       await client.create(pods, pod);
     });
-    if (!step.skipWaitToCompletion) await this.#allBound(isOwn);
+    if (!step.skipWaitToCompletion) await this.#waitAllBound(isOwn);
     if (collectMetrics) this.#stopCollecting();
   }
 
@@ -152,11 +152,11 @@ export class Run {
       return [info, await client.create(info, maker.named(await maker.admissible(template), { namespace }))];
     };
     await maker.namespace(namespace);
-    const present = new Map<number, [ResourceInfo, KubeObject][]>();
+    const churnObjects = new Map<number, [ResourceInfo, KubeObject][]>();
     for (let turn = 0; mode === "recreate" || number === 0 || turn < number; turn++) {
-      const place = mode === "recreate" ? turn % Math.max(number, 1) : turn;
-      for (const [info, object] of present.get(place) ?? []) await maker.remove(info, object);
-      if (!present.delete(place)) present.set(place, await Promise.all(templates.map(make)));
+      const slot = mode === "recreate" ? turn % Math.max(number, 1) : turn;
+      for (const [info, object] of churnObjects.get(slot) ?? []) await maker.remove(info, object);
+      if (!churnObjects.delete(slot)) churnObjects.set(slot, await Promise.all(templates.map(make)));
       await this.#sleep(intervalMs);
     }
   }
@@ -169,34 +169,34 @@ export class Run {
     const since = performance.now();
     await inParallel(items.length, concurrency, async (i) => {
       if (perSecond > 0) await this.#sleep(Math.max(0, since + i * 1_000 / perSecond - performance.now()));
-      this.#waiting.delete(items[i]?.metadata?.name ?? "");
+      this.#pendingPods.delete(items[i]?.metadata?.name ?? "");
       await maker.remove(pods, items[i] ?? {});
     });
   }
 
   #onBound(pod: Readonly<Pod>): void {
-    this.#ledger.bound(pod);
+    this.#capacityTracker.bound(pod);
     const before = this.#lastBoundAt;
     this.#lastBoundAt = performance.now();
-    const waited = this.#waiting.get(pod.metadata?.name ?? "");
-    this.#waiting.delete(pod.metadata?.name ?? "");
-    if (waited === undefined || !this.#collecting?.counts(waited.step)) return;
+    const pendingPod = this.#pendingPods.get(pod.metadata?.name ?? "");
+    this.#pendingPods.delete(pod.metadata?.name ?? "");
+    if (pendingPod === undefined || !this.#collecting?.counts(pendingPod.step)) return;
     this.#measured++;
     if (before > this.#collecting.since) {
       this.#longestPauseMs = Math.max(this.#longestPauseMs, this.#lastBoundAt - before);
     }
-    this.#createToBound.record(this.#lastBoundAt - waited.since);
+    this.#createToBound.record(this.#lastBoundAt - pendingPod.since);
   }
 
-  async #allBound(counts: (step: Step<"createPods">) => boolean): Promise<void> {
+  async #waitAllBound(counts: (step: Step<"createPods">) => boolean): Promise<void> {
     const since = performance.now();
     for (;;) {
-      const [name] = this.#waiting.entries().find(([, { step }]) => counts(step)) ?? [];
+      const [name] = this.#pendingPods.entries().find(([, { step }]) => counts(step)) ?? [];
       if (name === undefined) return;
       if (performance.now() - Math.max(since, this.#lastBoundAt) > stalledMs) {
         throw new CliError(
           exitCode.failed,
-          `No pod got a node for ${stalledMs / 1_000} s, and ${this.#waiting.size} wait, such as ${name}`,
+          `No pod got a node for ${stalledMs / 1_000} s, and ${this.#pendingPods.size} wait, such as ${name}`,
         );
       }
       await this.#sleep(pollMs);
@@ -210,10 +210,10 @@ export class Run {
 
   /** Lets work continue in the background. If it fails, the run fails. */
   #runInBackground(work: Promise<void>): void {
-    this.#backgroundTasks.push(work.catch((error) => this.#ended.abort(error)));
+    this.#backgroundTasks.push(work.catch((error) => this.#shutdown.abort(error)));
   }
 
   #sleep(ms: number): Promise<void> {
-    return this.#subject.platform.timers.sleep(ms, this.#ended.signal);
+    return this.#subject.platform.timers.sleep(ms, this.#shutdown.signal);
   }
 }

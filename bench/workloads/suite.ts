@@ -54,23 +54,25 @@ export function suiteOf(nodes: number): Workload[] {
     ],
   });
   const plain = podOf();
-  const together = podWithAffinity("podAffinity", "must", { topologyKey: zone });
-  const apart = podWithAffinity("podAntiAffinity", "must", { topologyKey: host });
-  const ratherTogether = podWithAffinity("podAffinity", "rather", { topologyKey: host });
-  const ratherApart = podWithAffinity("podAntiAffinity", "rather", { topologyKey: host });
+  const requiredAffinity = podWithAffinity("podAffinity", "must", { topologyKey: zone });
+  const requiredAntiAffinity = podWithAffinity("podAntiAffinity", "must", { topologyKey: host });
+  const preferredAffinity = podWithAffinity("podAffinity", "rather", { topologyKey: host });
+  const preferredAntiAffinity = podWithAffinity("podAntiAffinity", "rather", { topologyKey: host });
   const labels = { team: "bench" };
   const apartInTeam = podWithAffinity("podAntiAffinity", "must", {
     topologyKey: host,
     namespaceSelector: { matchLabels: labels },
   });
   const tooLarge = pod("large", { priority: 10 }, "9");
-  const room = { cpu: "10000", memory: "100Ti", pods: "90000" };
-  const vast = {
+  const hugeCapacity = { cpu: "10000", memory: "100Ti", pods: "90000" };
+  const hugeNode = {
     ...defaultNode,
     metadata: { name: "bench-vast" },
-    status: { ...defaultNode.status, capacity: room, allocatable: room },
+    status: { ...defaultNode.status, capacity: hugeCapacity, allocatable: hugeCapacity },
   };
-  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [vast.metadata.name] }] }];
+  const nodeSelectorTerms = [{
+    matchFields: [{ key: "metadata.name", operator: "In", values: [hugeNode.metadata.name] }],
+  }];
   const service: Service = {
     apiVersion: "v1",
     kind: "Service",
@@ -78,8 +80,14 @@ export function suiteOf(nodes: number): Workload[] {
   };
   return [
     workload("SchedulingBasic", 680, before(1, plain), measured(2, plain)),
-    workload("SchedulingPodAffinity", 35, before(1, together), measured(1, together)),
-    workload("SchedulingPodAntiAffinity", 60, before(1, plain), before(0.2, apart), measured(0.8, apart)),
+    workload("SchedulingPodAffinity", 35, before(1, requiredAffinity), measured(1, requiredAffinity)),
+    workload(
+      "SchedulingPodAntiAffinity",
+      60,
+      before(1, plain),
+      before(0.2, requiredAntiAffinity),
+      measured(0.8, requiredAntiAffinity),
+    ),
     workload(
       "SchedulingRequiredPodAntiAffinityWithNSSelector",
       24,
@@ -88,12 +96,19 @@ export function suiteOf(nodes: number): Workload[] {
       before(0.2, apartInTeam, { namespace: "bench-1" }),
       measured(0.8, apartInTeam),
     ),
-    workload("SchedulingPreferredPodAffinity", 90, before(1, ratherTogether), measured(1, ratherTogether)),
-    workload("SchedulingPreferredPodAntiAffinity", 90, before(1, ratherApart), measured(1, ratherApart)),
+    workload("SchedulingPreferredPodAffinity", 90, before(1, preferredAffinity), measured(1, preferredAffinity)),
+    workload(
+      "SchedulingPreferredPodAntiAffinity",
+      90,
+      before(1, preferredAntiAffinity),
+      measured(1, preferredAntiAffinity),
+    ),
     workload(
       "MixedSchedulingBasePod",
       140,
-      ...[plain, together, apart, ratherTogether, ratherApart].map((each) => before(0.4, each)),
+      ...[plain, requiredAffinity, requiredAntiAffinity, preferredAffinity, preferredAntiAffinity].map((each) =>
+        before(0.4, each)
+      ),
       measured(1, plain),
     ),
     workload("TopologySpreading", 460, before(1, plain), measured(1, spread("DoNotSchedule"))),
@@ -103,7 +118,7 @@ export function suiteOf(nodes: number): Workload[] {
       1_100,
       before(1, plain),
       { opcode: "createNodes", count: 2 * nodes, template: defaultNode },
-      { opcode: "createNodes", count: 1, template: vast },
+      { opcode: "createNodes", count: 1, template: hugeNode },
       measured(
         2,
         pod("daemon", {

@@ -57,15 +57,15 @@ export type Operation =
   | { readonly opcode: "startCollectingMetrics"; readonly namespaces: readonly string[] }
   | { readonly opcode: "stopCollectingMetrics" };
 
-const room = { cpu: "4", memory: "32Gi", pods: "110" };
+const nodeCapacity = { cpu: "4", memory: "32Gi", pods: "110" };
 
 /** scheduler_perf's default node, with a Ready condition. */
 export const defaultNode: Node = {
   apiVersion: "v1",
   kind: "Node",
   status: {
-    capacity: room,
-    allocatable: room,
+    capacity: nodeCapacity,
+    allocatable: nodeCapacity,
     conditions: [{ type: "Ready", status: "True", reason: "KubeletReady", message: "posted by the benchmark" }],
     phase: "Running",
   },

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { node, pod } from "../../scheduler/testing.ts";
 import { comparisonPage, comparisonText } from "./comparison.ts";
-import { Ledger } from "./ledger.ts";
+import { CapacityTracker } from "./ledger.ts";
 import { readPerfConfig } from "./perf_config.ts";
 
 Deno.test("Ledger finds a node that was too full for a moment, and a pod that moved", () => {
-  const ledger = new Ledger();
+  const ledger = new CapacityTracker();
   const on = (name: string, nodeName = "n") => pod(name, { requests: { cpu: "3" }, spec: { nodeName } });
   ledger.addNode(node("n"));
   ledger.bound(on("a"));

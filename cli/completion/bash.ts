@@ -16,7 +16,7 @@ export function bashCompletion(name: string, commands: readonly CommandNode[]): 
   elif [[ $before == "=" ]]; then before=\${COMP_WORDS[COMP_CWORD-2]}; fi
   local words=("\${COMP_WORDS[@]:1:COMP_CWORD-1}")
 ${findCommand(commands)}
-${flagValues(commands, offer)}
+${flagValues(commands, completionFor)}
   case "$at" in
 ${cases.join("\n")}
   esac
@@ -24,7 +24,7 @@ ${cases.join("\n")}
 complete -o filenames -F _${name} ${name}`;
 }
 
-function offer(values: Values): string {
+function completionFor(values: Values): string {
   if (values === "files") return 'COMPREPLY=($(compgen -f -- "$current"))';
   if (values === "clusters") return `COMPREPLY=($(compgen -W "${clusterNames}" -- "$current"))`;
   return values === "anything"

@@ -1,25 +1,25 @@
 import type { CommandNode, Values } from "./table.ts";
 
 export function fishCompletion(name: string, commands: readonly CommandNode[]): string {
-  const valued = new Set(
+  const flagsWithValue = new Set(
     commands.flatMap(({ flags }) =>
       flags.flatMap(({ word, short, value }) => value === null ? [] : [word, short ?? word])
     ),
   );
   const lines = commands.flatMap(({ at, verbs, flags, argument }) => {
-    const here = `complete -c ${name} -n ${quoted(`test (__${name}_at) = ${at === "" ? '""' : at}`)}`;
-    const given = offer(argument);
+    const commandPrefix = `complete -c ${name} -n ${quoted(`test (__${name}_at) = ${at === "" ? '""' : at}`)}`;
+    const given = completionFor(argument);
     return [
-      ...verbs.map(({ word, help }) => `${here} -f -a ${word} -d ${quoted(help)}`),
+      ...verbs.map(({ word, help }) => `${commandPrefix} -f -a ${word} -d ${quoted(help)}`),
       ...flags.map(({ word, short, help, value }) =>
         [
-          `${here} -l ${word.slice(2)}`,
+          `${commandPrefix} -l ${word.slice(2)}`,
           ...(short === undefined ? [] : [`-s ${short.slice(1)}`]),
-          ...(value === null ? [] : [value === "files" ? "-r -F" : `-x ${offer(value)}`.trimEnd()]),
+          ...(value === null ? [] : [value === "files" ? "-r -F" : `-x ${completionFor(value)}`.trimEnd()]),
           `-d ${quoted(help)}`,
         ].join(" ")
       ),
-      ...(argument === "files" ? [`${here} -F`] : given === "" ? [] : [`${here} -f ${given}`]),
+      ...(argument === "files" ? [`${commandPrefix} -F`] : given === "" ? [] : [`${commandPrefix} -f ${given}`]),
     ];
   });
   return `function __${name}_at
@@ -31,7 +31,7 @@ export function fishCompletion(name: string, commands: readonly CommandNode[]): 
       continue
     end
     switch $word
-      case ${[...valued].join(" ")}
+      case ${[...flagsWithValue].join(" ")}
         set skip 1
       case '-*'
       case '*'
@@ -51,7 +51,7 @@ function quoted(text: string): string {
   return `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
 }
 
-function offer(values: Values): string {
+function completionFor(values: Values): string {
   if (values === "clusters") {
     return "-a '(path dirname (path filter (set -q SAUROPOD_HOME; and echo $SAUROPOD_HOME; or echo ~/.sauropod)/*/cluster.json) | path basename)'";
   }

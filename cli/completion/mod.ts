@@ -8,7 +8,7 @@ import { zshCompletion } from "./zsh.ts";
 
 export type Shell = "bash" | "zsh" | "fish" | "powershell";
 
-interface ShellWords {
+interface ShellSyntax {
   /** Returns the shell code that completes the command `name`. */
   readonly complete: (name: string, commands: readonly CommandNode[]) => string;
   readonly quoted: (word: string) => string;
@@ -16,12 +16,12 @@ interface ShellWords {
   readonly define: (name: string, call: string) => string;
 }
 
-const posix: Omit<ShellWords, "complete"> = {
+const posix: Omit<ShellSyntax, "complete"> = {
   quoted: shellWord,
   define: (name, call) => `command -v ${name} >/dev/null || ${name}() { ${call} "$@"; }`,
 };
 
-const words: Readonly<Record<Shell, ShellWords>> = {
+const syntaxByShell: Readonly<Record<Shell, ShellSyntax>> = {
   bash: { ...posix, complete: bashCompletion },
   zsh: { ...posix, complete: zshCompletion },
   fish: {
@@ -43,6 +43,6 @@ export function completionScript(
   verbs: readonly (Verb | VerbGroup)[],
   { name, command }: { readonly name: string; readonly command: readonly string[] },
 ): string {
-  const { complete, quoted, define } = words[shell];
+  const { complete, quoted, define } = syntaxByShell[shell];
   return `${define(name, command.map(quoted).join(" "))}\n${complete(name, completionTable(verbs))}`;
 }

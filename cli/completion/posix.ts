@@ -5,13 +5,13 @@ import type { CommandNode, Values } from "./table.ts";
 
 /** The generated code sets `at` to the subcommand path found in `words`, skipping flags and their values. */
 export function findCommand(commands: readonly CommandNode[]): string {
-  const valued = [...new Set(commands.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
+  const flagsWithValue = [...new Set(commands.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
     .flatMap(({ word, short }) => short === undefined ? [word] : [word, short]);
   return `  local at="" skip="" word
   for word in "\${words[@]}"; do
     if [[ -n $skip ]]; then skip=""; continue; fi
     case "$word" in
-      ${[...new Set(valued)].join("|")}) skip=1; continue ;;
+      ${[...new Set(flagsWithValue)].join("|")}) skip=1; continue ;;
       -*) continue ;;
     esac
     case "$at/$word" in

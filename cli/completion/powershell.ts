@@ -3,13 +3,13 @@ import type { CommandNode, Values, Word } from "./table.ts";
 /** Returns the completion script for PowerShell 5.1 and later, on any operating system. */
 export function powershellCompletion(name: string, commands: readonly CommandNode[]): string {
   const entries = commands.map(({ at, verbs, flags, argument }) => {
-    const valued = flags.flatMap(({ word, short, value }) =>
+    const flagsWithValue = flags.flatMap(({ word, short, value }) =>
       value === null ? [] : [word, short ?? word].map((each) => [each, value] as const)
     );
     return `    ${quoted(at)} = @{
       words = ${hash([...verbs, ...flags].map(({ word, help }: Word) => [word, quoted(help)]))}
-      follow = ${hash([...new Map(valued)].map(([word, value]) => [word, offer(value)]))}
-      argument = ${offer(argument)}
+      follow = ${hash([...new Map(flagsWithValue)].map(([word, value]) => [word, completionFor(value)]))}
+      argument = ${completionFor(argument)}
     }`;
   });
   return `Register-ArgumentCompleter -Native -CommandName ${name} -ScriptBlock {
@@ -50,7 +50,7 @@ function hash(entries: readonly (readonly [key: string, value: string])[]): stri
 }
 
 /** Returns a PowerShell script block that yields the completion candidates. */
-function offer(values: Values): string {
+function completionFor(values: Values): string {
   if (values === "files" || values === "clusters") return `$${values}`;
   return values === "anything" || values.length === 0 ? "$nothing" : `{ ${values.map(quoted).join(", ")} }`;
 }

@@ -1,4 +1,4 @@
-import { dashed } from "../../base/values/mod.ts";
+import { kebabCase } from "../../base/values/mod.ts";
 import type { Flag } from "../../cluster/model/mod.ts";
 import type { Argument, Verb, VerbGroup } from "../verb.ts";
 
@@ -50,7 +50,7 @@ function commandOf(at: string, { name, flags, takes }: Verb): CommandNode {
     at: `${at}/${name}`,
     verbs: [],
     flags: Object.entries(flags).map(([flag, definition]) => ({
-      word: `--${dashed(flag)}`,
+      word: `--${kebabCase(flag)}`,
       help: definition.help,
       short: definition.short,
       value: definition.value === undefined ? null : valuesOf(flag, definition),

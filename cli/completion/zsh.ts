@@ -4,19 +4,19 @@ import type { CommandNode, Values, Word } from "./table.ts";
 
 export function zshCompletion(name: string, commands: readonly CommandNode[]): string {
   const cases = commands.map(({ at, verbs, flags, argument }) => {
-    const offers = [
+    const completions = [
       ...(verbs.length > 0 ? [`_describe verb "(${describeEntries(verbs)})"`] : []),
       ...(flags.length > 0 ? [`_describe -o flag "(${describeEntries(flags)})"`] : []),
-      ...(argument === "anything" || argument.length === 0 ? [] : [offer(argument)]),
+      ...(argument === "anything" || argument.length === 0 ? [] : [completionFor(argument)]),
     ];
-    return `    ${shellWord(at)}) ${offers.join("; ")} ;;`;
+    return `    ${shellWord(at)}) ${completions.join("; ")} ;;`;
   });
   return `_${name}() {
   local before=\${words[CURRENT-1]} line=("\${words[@]}")
   if [[ $PREFIX == --*=* ]]; then before=\${PREFIX%%=*}; compset -P '*='; fi
   local words=("\${(@)line[2,CURRENT-1]}")
 ${findCommand(commands)}
-${flagValues(commands, offer)}
+${flagValues(commands, completionFor)}
   case "$at" in
 ${cases.join("\n")}
   esac
@@ -31,7 +31,7 @@ function describeEntries(words: readonly Word[]): string {
     .replaceAll(/["$`\\]/g, "\\$&");
 }
 
-function offer(values: Values): string {
+function completionFor(values: Values): string {
   if (values === "files") return "_files";
   if (values === "clusters") return `compadd -- ${clusterNames}`;
   return values === "anything" ? ":" : `compadd -- ${values.map(shellWord).join(" ")}`;

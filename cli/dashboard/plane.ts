@@ -10,7 +10,7 @@ import { adminClient, adminTls } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isStopped } from "../../cluster/host/supervisor/mod.ts";
 import { describeFaults, type FaultTable } from "../../cluster/host/faults/mod.ts";
 import { type ClusterSpec, definitionOf, electionLeases, isRootless } from "../../cluster/model/mod.ts";
-import { askFaults } from "../../cluster/operations/control/mod.ts";
+import { requestFaults } from "../../cluster/operations/control/mod.ts";
 import { signalProcess } from "../../cluster/system/mod.ts";
 import { requireSpec } from "../../cluster/directory/mod.ts";
 import { chaosHeal } from "../chaos_faults.ts";
@@ -27,10 +27,10 @@ export class LocalPlane implements Plane, AsyncDisposable {
   readonly #client: RestClient;
   readonly #http: HttpClient;
   /** Each fault has its own Breaker, because the membership can change between faults. */
-  readonly #breakers: Breaker[] = [];
+  readonly #faultInjectors: Breaker[] = [];
   readonly #watches = new Map<string, number>();
   /** The holder of the leader Lease, by kind of component. */
-  readonly #holders = new Map<string, string | undefined>();
+  readonly #leaseHolders = new Map<string, string | undefined>();
   #nextPollAt = 0;
   #trial: RunningTrial | null = null;
 
@@ -43,7 +43,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
 
   async view(): Promise<PlaneView> {
     const all = await new Breaker(this.#spec, this.#platform).components();
-    const { table } = await askFaults(this.#spec.name, null, this.#platform);
+    const { table } = await requestFaults(this.#spec.name, null, this.#platform);
     void this.#pollApi(all);
     // Members report once a second, so the highest commit index of any member is shown as the leader's.
     const committed = Math.max(0, ...all.map((each) => raftOf(each)?.commit ?? 0));
@@ -51,15 +51,15 @@ export class LocalPlane implements Plane, AsyncDisposable {
       const { name, kind, role, restarts } = each;
       const raft = raftOf(each);
       const state = stateOf(each, all, table);
-      const leads = state === "ready" &&
-        (definitionOf(each).isRaftMember ? role === "leader" : this.#holders.get(kind) === name);
+      const isLeader = state === "ready" &&
+        (definitionOf(each).isRaftMember ? role === "leader" : this.#leaseHolders.get(kind) === name);
       return {
         name,
         kind,
         state,
         restarts,
-        leads,
-        raft: raft !== null && leads ? { ...raft, commit: committed } : raft,
+        leads: isLeader,
+        raft: raft !== null && isLeader ? { ...raft, commit: committed } : raft,
         watches: this.#watches.get(name) ?? null,
       };
     });
@@ -69,12 +69,12 @@ export class LocalPlane implements Plane, AsyncDisposable {
 
   async inject({ action, target }: Fault, user: string): Promise<void> {
     const spec = await requireSpec(this.#spec.name);
-    const breaker = new Breaker(spec, this.#platform);
-    const all = await breaker.components();
+    const faultInjector = new Breaker(spec, this.#platform);
+    const all = await faultInjector.components();
     if (action === "heal") {
       for (const { pid } of all) if (pid !== null) signalProcess(pid, "SIGCONT");
       await chaosHeal(spec);
-      this.#breakers.length = 0;
+      this.#faultInjectors.length = 0;
     } else if (action === "trial") {
       const scenario = scenariosOf(all).find((each) => each === target);
       if (scenario === undefined) throw badRequest(`This cluster has no scenario "${target}"`);
@@ -84,17 +84,17 @@ export class LocalPlane implements Plane, AsyncDisposable {
     } else {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);
-      if (action !== "isolate") breaker[action]({ ...component, pid: component.pid });
-      else if (definitionOf(component).isRaftMember) await breaker.isolate([target], { oneWay: false });
+      if (action !== "isolate") faultInjector[action]({ ...component, pid: component.pid });
+      else if (definitionOf(component).isRaftMember) await faultInjector.isolate([target], { oneWay: false });
       else throw badRequest("Only members of the store can be isolated");
-      if (action !== "kill") this.#breakers.push(breaker);
+      if (action !== "kill") this.#faultInjectors.push(faultInjector);
     }
     note(`${JSON.stringify(user)}: ${action} ${action === "heal" ? "all" : target}`);
   }
 
   /** Undoes the faults that were injected from the dashboard. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const breaker of this.#breakers) await breaker.healAll();
+    for (const breaker of this.#faultInjectors) await breaker.healAll();
     await this.#trial?.stop();
     this.#http.close();
   }
@@ -107,7 +107,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
     const servers = isRootless(this.#spec) ? [] : all.filter(({ kind }) => kind === "apiserver");
     await Promise.allSettled([
       ...electionLeases.map(async ([kind, name]) => {
-        this.#holders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
+        this.#leaseHolders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
       }),
       ...servers.map(async ({ name, address }) => {
         const response = await this.#http.fetch(`${address}/metrics`, { signal: AbortSignal.timeout(pollIntervalMs) });
@@ -132,8 +132,9 @@ function stateOf(
   if (pid === null) return "down";
   if (Deno.build.os === "linux" && isStopped(pid)) return "paused";
   const peers = all.filter((each) => each.kind === kind && each.name !== name);
-  const isCut = (peer: ComponentStatus) => links.some(({ from, to, cut }) => cut && from === name && to === peer.name);
-  if (peers.length > 0 && peers.every(isCut)) return "isolated";
+  const isPartitioned = (peer: ComponentStatus) =>
+    links.some(({ from, to, cut }) => cut && from === name && to === peer.name);
+  if (peers.length > 0 && peers.every(isPartitioned)) return "isolated";
   return ready ? "ready" : "starting";
 }
 

@@ -1,7 +1,7 @@
 import { type ClusterSpec, isWorkerOnly } from "../../cluster/model/mod.ts";
 import { type DashboardOptions, startDashboard, Upstream } from "../../addons/dashboard/mod.ts";
 import { notReadyError, onSignals, usageError } from "../../cluster/system/mod.ts";
-import { forgetStart } from "../../platform/deno/mod.ts";
+import { releaseStartupMemory } from "../../platform/deno/mod.ts";
 import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { buildPage } from "../../cluster/host/addons/mod.ts";
 import { dataDirectory, layout, requireSpec } from "../../cluster/directory/mod.ts";
@@ -41,7 +41,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   note(`${cluster.name} as ${user}, until Ctrl-C`);
   // The link is single-use, because other local users can read the browser's command line.
   if (!url) startBrowser(await dashboard.link("once"));
-  forgetStart(platform.timers);
+  releaseStartupMemory(platform.timers);
   await ended;
   await dashboard.stop();
 }

@@ -22,10 +22,10 @@ const exitDetectionMs = 300;
 /** Starts the equivalent of `cluster chaos run SCENARIO --repeat 1` and exposes its live progress. */
 export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
   const { clock, random } = platform;
-  const began = clock.monotonic();
+  const startedAt = clock.monotonic();
   const requests: Trial["requests"][number][] = [];
   const marks = new Map<TrialMark["what"], TrialMark>();
-  const mark = (what: TrialMark["what"], at: number, who = "") => marks.set(what, { what, atMs: at - began, who });
+  const mark = (what: TrialMark["what"], at: number, who = "") => marks.set(what, { what, atMs: at - startedAt, who });
   const stopped = new AbortController();
   let faultAt = Infinity;
   let elapsedMs = 0;
@@ -55,8 +55,12 @@ export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: P
       signal: stopped.signal,
       onRecord(record) {
         const now = clock.monotonic();
-        elapsedMs = now - began;
-        requests.push([Math.round(record.dueAt - began), Math.round((now - record.dueAt) * 10) / 10, !record.error]);
+        elapsedMs = now - startedAt;
+        requests.push([
+          Math.round(record.dueAt - startedAt),
+          Math.round((now - record.dueAt) * 10) / 10,
+          !record.error,
+        ]);
         if (!marks.has("write") && isAckedWrite(record) && record.operation.calledAt >= faultAt) mark("write", now);
       },
       onRun(_, { at, target, newLeader }) {
@@ -69,8 +73,8 @@ export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: P
     if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
     if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
     // The new leader's log has an earlier, more accurate election time than the supervisor.
-    const won = timeline?.notes.find(({ what }) => what.startsWith("leads"));
-    if (won !== undefined) mark("leader", faultAt + won.atMs, won.member);
+    const electionNote = timeline?.notes.find(({ what }) => what.startsWith("leads"));
+    if (electionNote !== undefined) mark("leader", faultAt + electionNote.atMs, electionNote.member);
     return {
       conclusion: report.conclusion,
       gapMs: report.gapMs.max,

@@ -56,10 +56,10 @@ export function readLogLine(line: string): TimelineEvent | null {
   const { time, level: _, component, msg, repeats, ...rest } = fields;
   const at = Date.parse(String(time));
   if (Number.isNaN(at)) return null;
-  const says = format === undefined ? `${msg}${formatFields(rest)}` : format.tell(fields);
-  if (says === null) return null;
+  const description = format === undefined ? `${msg}${formatFields(rest)}` : format.tell(fields);
+  if (description === null) return null;
   const times = repeats === undefined ? "" : ` (repeats: ${repeats})`;
-  return { at, kind: format?.kind ?? "warning", source: String(component), says: says + times };
+  return { at, kind: format?.kind ?? "warning", source: String(component), says: description + times };
 }
 
 function formatFields(fields: Fields): string {

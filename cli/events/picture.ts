@@ -23,16 +23,16 @@ export function drawTimeLine(happenings: readonly TimelineEvent[], columns: numb
     const lane = lanes.get(source) ?? [];
     lanes.set(source, lane);
     const column = columnOf(at);
-    const there = lane[column];
-    if (there === undefined || timelineEventKinds.indexOf(kind) > timelineEventKinds.indexOf(there)) {
+    const existingKind = lane[column];
+    if (existingKind === undefined || timelineEventKinds.indexOf(kind) > timelineEventKinds.indexOf(existingKind)) {
       lane[column] = kind;
     }
   }
   const width = Math.max(0, ...[...lanes.keys()].map((source) => source.length)) + 2;
-  const begins = new Date(first).toISOString().slice(11, 23);
-  const ends = `+${((last - first) / 1000).toFixed(3)} s`;
+  const startLabel = new Date(first).toISOString().slice(11, 23);
+  const endLabel = `+${((last - first) / 1000).toFixed(3)} s`;
   return [
-    "".padEnd(width) + begins + ends.padStart(Math.max(ends.length + 1, columns - begins.length)),
+    "".padEnd(width) + startLabel + endLabel.padStart(Math.max(endLabel.length + 1, columns - startLabel.length)),
     ...[...lanes].map(([source, lane]) =>
       source.padEnd(width) + Array.from({ length: columns }, (_, i) => lane[i] === undefined ? " " : marks[lane[i]])
         .join("").trimEnd()

@@ -6,12 +6,12 @@ import { toolPlatform } from "../../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { print, progress, table } from "../output.ts";
 import {
-  type Answer,
-  askMembers,
   checkSelector,
   findResource,
   getJson,
+  type MemberResult,
   pathOf,
+  queryMembers,
   type Resource,
   splitReference,
   withQuery,
@@ -34,7 +34,7 @@ interface Listing {
   readonly items?: readonly KubeObject[] | null;
 }
 
-type Found = Listing & { readonly resource: Resource };
+type MemberListing = Listing & { readonly resource: Resource };
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
@@ -47,7 +47,7 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
   const name = inReference ?? flags.object;
   checkSelector(flags.selector);
   const isTable = flags.output === "text" || flags.output === "wide";
-  async function list(transport: Transport): Promise<Found | null> {
+  async function list(transport: Transport): Promise<MemberListing | null> {
     const resource = await findResource(transport, word);
     if (resource === null) return null;
     const path = withQuery(pathOf(resource, flags.allNamespaces ? undefined : flags.namespace), {
@@ -56,9 +56,9 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
     });
     return { ...await getJson<Listing>(transport, path, isTable ? asTable : undefined), resource };
   }
-  using asked = await askMembers({ hub, member: flags.member }, toolPlatform(), list);
-  const found = asked.answers.filter((each): each is Answer<Found> => each.value !== null);
-  if (found.length === 0 && asked.answers.length > 0) throw usageError(`No member has a resource "${word}"`);
+  using memberResults = await queryMembers({ hub, member: flags.member }, toolPlatform(), list);
+  const found = memberResults.answers.filter((each): each is MemberResult<MemberListing> => each.value !== null);
+  if (found.length === 0 && memberResults.answers.length > 0) throw usageError(`No member has a resource "${word}"`);
   const isEmpty = found.every(({ value }) => !(value.rows ?? value.items)?.length);
   if (isEmpty && name !== undefined) throw notReadyError(`No member that answered has ${word}/${name}`);
   if (flags.output === "json") print(JSON.stringify(found.flatMap(objectsOf), null, 2));
@@ -66,22 +66,24 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
     print(stringify(found.flatMap(objectsOf), { lineWidth: 0, version: "1.1" }).trimEnd());
   } else if (isEmpty) progress("No resources found");
   else print(mergedTable(found, flags));
-  return asked.isComplete ? exitCode.ok : exitCode.notReady;
+  return memberResults.isComplete ? exitCode.ok : exitCode.notReady;
 }
 
-function objectsOf({ member, value: { resource, items } }: Answer<Found>): { cluster: string; object: KubeObject }[] {
+function objectsOf(
+  { member, value: { resource, items } }: MemberResult<MemberListing>,
+): { cluster: string; object: KubeObject }[] {
   const { apiVersion, kind } = resource;
   return (items ?? []).map((item) => ({ cluster: member, object: { apiVersion, kind, ...item } }));
 }
 
 /** Merges the members' tables by column name, because their columns can differ between versions. */
 export function mergedTable(
-  found: readonly Pick<Answer<Found>, "member" | "value">[],
+  found: readonly Pick<MemberResult<MemberListing>, "member" | "value">[],
   { allNamespaces, output }: Pick<GetFlags, "allNamespaces" | "output">,
 ): string {
-  const shown = found.flatMap(({ value }) => value.columnDefinitions ?? [])
+  const visibleColumns = found.flatMap(({ value }) => value.columnDefinitions ?? [])
     .filter(({ priority }) => output === "wide" || !priority);
-  const columns = [...new Set(shown.map(({ name }) => name))];
+  const columns = [...new Set(visibleColumns.map(({ name }) => name))];
   const hasNamespace = allNamespaces && found.some(({ value }) => value.resource.namespaced);
   const rows = found.flatMap(({ member, value }) => {
     const positions = columns.map((name) => value.columnDefinitions?.findIndex((each) => each.name === name) ?? -1);

@@ -54,8 +54,10 @@ export async function leave(hub: ClusterSpec, member: string, waitMs: number): P
   const problem = await leaveMember(hub, member, waitMs, toolPlatform());
   ok(`${member} has left; the objects in it stay`);
   if (problem !== null) note(problem);
-  const own = ownMembersOf(hub).includes(member) ? await memberSpecOf(hub.name, member) : null;
-  if (own !== null) note(`deno task cluster down --name ${own.name} deletes the cluster, and so does federation down`);
+  const localSpec = ownMembersOf(hub).includes(member) ? await memberSpecOf(hub.name, member) : null;
+  if (localSpec !== null) {
+    note(`deno task cluster down --name ${localSpec.name} deletes the cluster, and so does federation down`);
+  }
 }
 
 /** Implements `cluster federation kubeconfig`. */

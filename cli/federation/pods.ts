@@ -11,8 +11,8 @@ import { toolPlatform } from "../../cluster/host/access/mod.ts";
 import { type ClusterSpec, isReady } from "../../cluster/model/mod.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import { kubectl } from "../kubectl.ts";
-import { bad, note, print } from "../output.ts";
-import { askMembers, checkSelector, findResource, getJson, pathOf, splitReference, withQuery } from "./resources.ts";
+import { note, print, printFailure } from "../output.ts";
+import { checkSelector, findResource, getJson, pathOf, queryMembers, splitReference, withQuery } from "./resources.ts";
 
 interface PodFlags {
   /** A pod's name, or KIND/NAME. */
@@ -51,23 +51,25 @@ async function findPods(
     const object = resource && await getJson<Pod>(transport, pathOf(resource, namespace, name)).catch(nullIfNotFound);
     if (object === null) return [];
     if (object.kind === "Pod") return [object];
-    const own = podSelectorOf(object);
-    return own === "" ? [] : await select(own);
+    const podSelector = podSelectorOf(object);
+    return podSelector === "" ? [] : await select(podSelector);
   }
-  const asked = await askMembers({ hub, member }, toolPlatform(), podsIn);
-  const found = asked.answers.flatMap(({ value, ...place }) =>
+  const memberResults = await queryMembers({ hub, member }, toolPlatform(), podsIn);
+  const found = memberResults.answers.flatMap(({ value, ...place }) =>
     value.map((pod) => ({ ...place, pod, name: pod.metadata?.name ?? "" }))
   );
-  if (found.length > 0) return { ...asked, found };
-  asked[Symbol.dispose]();
+  if (found.length > 0) return { ...memberResults, found };
+  memberResults[Symbol.dispose]();
   throw notReadyError(`No member that answered has a pod for ${reference ?? selector} in namespace ${namespace}`);
 }
 
 /** A Service and a ReplicationController have plain labels, and other workloads a LabelSelector. */
 function podSelectorOf({ kind, spec }: { readonly kind?: string; readonly spec?: object }): string {
-  const given = spec !== undefined && "selector" in spec ? spec.selector : undefined;
+  const rawSelector = spec !== undefined && "selector" in spec ? spec.selector : undefined;
   const isPlain = kind === "Service" || kind === "ReplicationController";
-  const selector = isPlain ? selectorFromLabels(given as Labels) : selectorFromObject(given as LabelSelector);
+  const selector = isPlain
+    ? selectorFromLabels(rawSelector as Labels)
+    : selectorFromObject(rawSelector as LabelSelector);
   return formatSelector(selector ?? []);
 }
 
@@ -94,7 +96,7 @@ export async function logs(
       await printLines(response, found.length === 1 ? "" : `[${member}/${name}] `);
       return true;
     } catch (error) {
-      bad(`${member}/${name}: ${errorMessage(error)}`);
+      printFailure(`${member}/${name}: ${errorMessage(error)}`);
       return false;
     }
   });

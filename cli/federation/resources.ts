@@ -4,7 +4,7 @@ import { parseSelector, SelectorError } from "../../api/labels.ts";
 import { errorFromBody } from "../../api/status.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { Transport } from "../../client/mod.ts";
-import { stretched, usageError } from "../../cluster/system/mod.ts";
+import { scaledTimeout, usageError } from "../../cluster/system/mod.ts";
 import {
   connect,
   listMembers,
@@ -16,7 +16,7 @@ import {
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { bad } from "../output.ts";
+import { printFailure } from "../output.ts";
 
 export interface Resource {
   readonly apiVersion: string;
@@ -89,25 +89,25 @@ export function withQuery(path: string, query: Record<string, string | number | 
   return `${path}?${new URLSearchParams(pairs)}`;
 }
 
-export interface Answer<T> {
+export interface MemberResult<T> {
   readonly member: string;
   readonly transport: Transport;
   readonly value: T;
 }
 
-export interface Answers<T> extends Disposable {
+export interface MemberResults<T> extends Disposable {
   /** The results, sorted by member name. */
-  readonly answers: readonly Answer<T>[];
+  readonly answers: readonly MemberResult<T>[];
   /** False if a member failed. Its error has been printed to stderr. */
   readonly isComplete: boolean;
 }
 
 /** Queries all members concurrently, or only the given one. Connections stay open until the result is disposed. */
-export function askMembers<T>(
+export function queryMembers<T>(
   { hub, member: only }: { readonly hub: ClusterSpec; readonly member: string | undefined },
   platform: Platform,
   ask: (transport: Transport) => Promise<T>,
-): Promise<Answers<T>> {
+): Promise<MemberResults<T>> {
   return withHub(hub, platform, async (client) => {
     const all = await listMembers(client);
     const connections = new DisposableStack();
@@ -115,13 +115,13 @@ export function askMembers<T>(
       const member = nameOf(cluster);
       try {
         const { transport } = connections.use(connect(await readCredentials(client, cluster), platform));
-        const waitMs = stretched(firstResponseMs);
+        const waitMs = scaledTimeout(firstResponseMs);
         await raceTimeout(platform.timers, waitMs, getJson(transport, "/version"), () => {
           throw new Error(`no response within ${waitMs / 1000} s`);
         });
         return { member, transport, value: await ask(transport) };
       } catch (error) {
-        bad(`${member} is left out: ${errorMessage(error)}`);
+        printFailure(`${member} is left out: ${errorMessage(error)}`);
         return null;
       }
     }));

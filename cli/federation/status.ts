@@ -1,7 +1,7 @@
 import { dig } from "../../api/json_value.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { nullIfNotFound, type RestClient } from "../../client/mod.ts";
-import { CliError, exitCode, stretched } from "../../cluster/system/mod.ts";
+import { CliError, exitCode, scaledTimeout } from "../../cluster/system/mod.ts";
 import {
   connect,
   listMembers,
@@ -136,20 +136,20 @@ async function findUnaccounted(
   using connection = connect(await readCredentials(hub, member), platform);
   const inventory = new Inventory(connection.client, await clusterIdOf(hub) ?? "");
   const search = inventory.unaccounted(hub, nameOf(member)).catch(() => null);
-  return await raceTimeout(platform.timers, stretched(searchLimitMs), search, () => null);
+  return await raceTimeout(platform.timers, scaledTimeout(searchLimitMs), search, () => null);
 }
 
 async function memberRow(hub: ClusterSpec, member: Cluster): Promise<Omit<MemberRow, "unaccounted">> {
   const { metadata, spec, status } = member;
   const name = nameOf(member);
   const condition = readyCondition(member);
-  const own = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
+  const localSpec = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
   const isReady = condition?.status === "True";
   return {
     name,
     state: metadata?.deletionTimestamp ? "Leaving" : isReady ? "Ready" : "NotReady",
     message: isReady ? "" : condition?.message ?? "not probed yet",
-    cluster: own?.name ?? null,
+    cluster: localSpec?.name ?? null,
     apiServer: spec.apiEndpoint,
     version: status?.kubernetesVersion ?? "",
     zones: spec.zones ?? (spec.zone ? [spec.zone] : []),
@@ -163,18 +163,23 @@ function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySe
   const { resource: { namespace = "", kind, name }, replicas = null, clusters = [], requiredBy = [] } = spec;
   // A dependency is placed in every cluster that runs a workload requiring it.
   const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
-  const placed = new Map([...required, ...clusters.map(({ name, replicas = null }) => [name, replicas] as const)]);
-  const members = [...placed].map(([name, replicas]) => {
+  const replicasByMember = new Map([
+    ...required,
+    ...clusters.map(({ name, replicas = null }) => [name, replicas] as const),
+  ]);
+  const members = [...replicasByMember].map(([name, replicas]) => {
     const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name);
     // Jobs and many custom resources lack `readyReplicas`, so their health is used instead.
     const count = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? replicas : 0));
     const ready = replicas !== null && readyMembers.has(name) ? count : null;
     return { name, replicas, ready };
   });
-  const moves = spec.gracefulEvictionTasks?.map(({ fromCluster, reason }) => `leaving ${fromCluster} (${reason})`) ??
+  const evictions =
+    spec.gracefulEvictionTasks?.map(({ fromCluster, reason }) => `leaving ${fromCluster} (${reason})`) ??
+      [];
+  const unmetConditions = status?.conditions?.filter((each) => each.status === "False").map((each) => each.message) ??
     [];
-  const unmet = status?.conditions?.filter((each) => each.status === "False").map((each) => each.message) ?? [];
-  return { namespace, kind, name, replicas, members, detail: [...moves, ...unmet].join("; ") };
+  return { namespace, kind, name, replicas, members, detail: [...evictions, ...unmetConditions].join("; ") };
 }
 
 export function statusText({ members, placements }: Pick<FederationStatus, "members" | "placements">): string {
@@ -197,10 +202,10 @@ function placementTable(placements: readonly Placement[]): string {
   if (placements.length === 0) return "";
   // Placements that need attention come first, then workloads.
   const rank = ({ detail, replicas }: Placement) => detail !== "" ? 0 : replicas !== null ? 1 : 2;
-  const shown = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownRowsMax);
+  const visiblePlacements = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownRowsMax);
   const text = table(
     ["NAMESPACE", "OBJECT", "MEMBERS", "DETAIL"],
-    shown.map(({ namespace, kind, name, members, detail }) => [
+    visiblePlacements.map(({ namespace, kind, name, members, detail }) => [
       namespace,
       `${kind.toLowerCase()}/${name}`,
       members.map(({ name, replicas, ready }) => replicas === null ? name : `${name} ${ready ?? "?"}/${replicas}`).join(
@@ -209,7 +214,7 @@ function placementTable(placements: readonly Placement[]): string {
       detail,
     ]),
   );
-  return text + more(placements.length - shown.length);
+  return text + more(placements.length - visiblePlacements.length);
 }
 
 function unaccountedTable(members: readonly MemberRow[]): string {

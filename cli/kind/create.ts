@@ -1,13 +1,13 @@
 /** Implements `kind create cluster`, which is `up` with kind's defaults, names and messages. */
 import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
-import { alignNodes, byDefault, type ConfigurationRecord, hasOwnPodNetwork } from "../../cluster/model/mod.ts";
+import { alignNodes, type ConfigurationRecord, defaultOrigin, hasOwnPodNetwork } from "../../cluster/model/mod.ts";
 import { CliError, failedError } from "../../cluster/system/mod.ts";
 import { checkKindName, findKindCluster, nodeNamesOf, ownNameOf } from "../../cluster/compat/kind/mod.ts";
 import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
 import { toolPlatform } from "../../cluster/host/access/mod.ts";
 import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
-import { configured, keepRecord } from "../config.ts";
+import { resolveConfiguration, saveRecord } from "../config.ts";
 import { defaultsOf } from "../frame.ts";
 import { note, ok, progress } from "../output.ts";
 import { fetchImages, show, undoOnInterrupt } from "../up.ts";
@@ -60,7 +60,7 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
       retain: flags.retain,
       bootstrap: { nodes, objects },
       mergeKubeconfig: true,
-      seed: () => keepRecord(given.name, record),
+      seed: () => saveRecord(given.name, record),
       onProgress: (event) => event.kind === "ready" ? undefined : show(event),
       onClaimed: interrupt.onClaimed,
     },
@@ -77,8 +77,13 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
   const { given, sources } = defaultsOf(configurable);
   // SAUROPOD_NAME does not apply to kind commands.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
-  const { values, origins, extras } = await configured(configurable, given, others, flags.config || undefined);
-  const isUnset = (name: string) => origins[name] === byDefault;
+  const { values, origins, extras } = await resolveConfiguration(
+    configurable,
+    given,
+    others,
+    flags.config || undefined,
+  );
+  const isUnset = (name: string) => origins[name] === defaultOrigin;
   const kindName = checkKindName(flags.name ?? (isUnset("name") ? "kind" : String(values.name)));
   // Never fall back to the process runtime, which cannot run a test suite's images.
   const runtime = values.runtime === "auto" ? "container" : (values as UpFlags).runtime;
@@ -93,8 +98,13 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
     isolateNodes: isIsolable,
     timers: "upstream",
   };
-  const open = Object.entries(defaults).filter(([name]) => isUnset(name));
-  const all: Record<string, unknown> = { ...values, ...Object.fromEntries(open), runtime, name: ownNameOf(kindName) };
+  const unsetDefaults = Object.entries(defaults).filter(([name]) => isUnset(name));
+  const all: Record<string, unknown> = {
+    ...values,
+    ...Object.fromEntries(unsetDefaults),
+    runtime,
+    name: ownNameOf(kindName),
+  };
   const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
   const nodes = alignNodes(extras.nodes.length > 0 ? extras.nodes : single, all as UpFlags);
   return { kindName, record: { values: all, origins, extras: { ...extras, nodes } } };

@@ -13,8 +13,8 @@ interface Target {
 }
 
 async function requireTarget({ name, nodes = [] }: Target): Promise<void> {
-  const known = nodesOf(await requireKindCluster(name));
-  const unknown = nodes.find((node) => !known.includes(node));
+  const nodeNames = nodesOf(await requireKindCluster(name));
+  const unknown = nodes.find((node) => !nodeNames.includes(node));
   if (unknown !== undefined) throw failedError(`unknown node: "${unknown}"`);
 }
 
@@ -54,8 +54,8 @@ async function findEngines(): Promise<string[]> {
 
 async function loadImage(image: string, engines: readonly string[], archive: string): Promise<void> {
   // This also rejects an invalid image name before an engine could parse it as a flag.
-  const present = await withImages((store) => store.find(image));
-  const refusals: string[] = [];
+  const localImage = await withImages((store) => store.find(image));
+  const engineErrors: string[] = [];
   for (const engine of engines) {
     const call = (...args: string[]) => outputWithin(engine, downloadMs, engine, { args, stdin: "null" });
     const inspected = await call("image", "inspect", "-f", "{{ .Id }}", image);
@@ -65,11 +65,11 @@ async function loadImage(image: string, engines: readonly string[], archive: str
       if (!noSuchImage.test(reason)) {
         throw failedError(`${engine} cannot say whether it has ${image}: ${reason}`, { hint: providerHint });
       }
-      refusals.push(`${engine}: ${reason}`);
+      engineErrors.push(`${engine}: ${reason}`);
       continue;
     }
     const id = `sha256:${fromUtf8(inspected.stdout).trim().replace(/^sha256:/, "")}`;
-    if (present?.id === id) {
+    if (localImage?.id === id) {
       return progress(`Image: "${image}" with ID "${id}" found to be already present on all nodes.`);
     }
     progress(`Image: "${image}" with ID "${id}" not yet present, loading...`);
@@ -86,12 +86,12 @@ async function loadImage(image: string, engines: readonly string[], archive: str
       }
     });
   }
-  if (present === null) {
+  if (localImage === null) {
     throw failedError(`image: "${image}" not present locally`, {
-      hint: refusals.join("\n   ") ||
+      hint: engineErrors.join("\n   ") ||
         "no docker, podman or nerdctl is on the PATH; deno task cluster image build needs none",
     });
   }
-  for (const refusal of refusals) note(refusal);
-  progress(`Image: "${image}" with ID "${present.id}" is in no engine; the one in Sauropod's image store is used.`);
+  for (const refusal of engineErrors) note(refusal);
+  progress(`Image: "${image}" with ID "${localImage.id}" is in no engine; the one in Sauropod's image store is used.`);
 }

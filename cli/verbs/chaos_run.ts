@@ -70,8 +70,8 @@ export const chaosRun = verb({
     if (scenario === "nemesis") {
       return (await import("../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
     }
-    const alone = given.bug !== undefined || given.against !== undefined || scenario === "power-loss";
-    const on = given.on ?? (alone ? "store" : "api");
+    const isStoreOnly = given.bug !== undefined || given.against !== undefined || scenario === "power-loss";
+    const on = given.on ?? (isStoreOnly ? "store" : "api");
     return (await import("../chaos_run.ts")).chaosRun({ ...given, on, scenario, rate: load });
   },
 });

@@ -13,13 +13,15 @@ export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
       "deno task --quiet cluster completion powershell | Out-String | Invoke-Expression      # in $PROFILE",
     ],
     async run({ shell }) {
-      const [{ completionScript }, { ownProgram }, { ownWord }] = await Promise.all([
+      const [{ completionScript }, { ownProgram }, { programName }] = await Promise.all([
         import("../completion/mod.ts"),
         import("../../cluster/directory/mod.ts"),
         import("../own_name.ts"),
       ]);
       const { deno, file } = ownProgram;
       const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${file("deno.json")}`];
-      print(completionScript(shell, verbs(), { name: ownWord, command: [deno, ...flags, file("cluster/main.ts")] }));
+      print(
+        completionScript(shell, verbs(), { name: programName, command: [deno, ...flags, file("cluster/main.ts")] }),
+      );
     },
   });

@@ -12,13 +12,13 @@ const configView = verb({
     "deno task cluster config view -f kind.yaml > cluster.yaml    # kind's, k3d's or kwok's in our own format",
   ],
   async run({ name, file, output }, named) {
-    const [{ configured, view }, { defaultsOf }] = await Promise.all([
+    const [{ resolveConfiguration, view }, { defaultsOf }] = await Promise.all([
       import("../config.ts"),
       import("../frame.ts"),
     ]);
     if (file === undefined) return await view(configurable, { name: await chosenCluster(name, named) }, output);
     const { given, sources } = defaultsOf(configurable);
-    await view(configurable, { record: await configured(configurable, given, sources, file) }, output);
+    await view(configurable, { record: await resolveConfiguration(configurable, given, sources, file) }, output);
   },
 });
 

@@ -10,5 +10,5 @@ export const dns = clusterVerb({
     type: { value: "<type>", help: "record type: A (the default), AAAA, SRV, PTR, CNAME or TXT" },
   },
   examples: ["deno task cluster dns _http._tcp.web --type SRV -n shop"],
-  run: async (cluster, given) => (await import("../dns.ts")).askDns(cluster, given),
+  run: async (cluster, given) => (await import("../dns.ts")).queryDns(cluster, given),
 });

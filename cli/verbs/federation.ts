@@ -5,7 +5,7 @@ import type { ClusterSpec, Flag, Flags } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { names, namespaceFlag, objectName, outputFlag, path, stretchFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { configurable } from "../up_flags.ts";
-import { type Arguments, type ExitStatus, type Given, type Verb, verb, type VerbGroup } from "../verb.ts";
+import { type Arguments, type ExitStatus, type ParsedInput, type Verb, verb, type VerbGroup } from "../verb.ts";
 
 const hubFlag = {
   value: "<name>",
@@ -63,7 +63,7 @@ function hubVerb<const F extends Flags, const A extends Arguments = Record<never
     readonly notes?: string;
     /** Marks a destructive verb, which never guesses the federation. */
     readonly destroys?: true;
-    run(hub: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
+    run(hub: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
   return {
@@ -73,7 +73,7 @@ function hubVerb<const F extends Flags, const A extends Arguments = Record<never
       const [only, ...others] = sources.has("name") || destroys ? [] : await hubNames();
       const hub = await requireHub(only !== undefined && others.length === 0 ? only : String(given.name));
       // The cast is safe, because `frame.ts` parsed each value with its flag's or argument's definition.
-      return await run(hub, given as Given<F, A>);
+      return await run(hub, given as ParsedInput<F, A>);
     },
   };
 }

@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../base/objects.ts";
-import { dashed } from "../../base/values/mod.ts";
+import { kebabCase } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { runtimes, workerRuntimes } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
@@ -59,7 +59,7 @@ const snapshotRestore = verb({
     const unused = [...sources].find(([name, source]) => source === "flag" && !withReplace.includes(name))?.[0];
     if (replace && unused !== undefined) {
       const message = `--${
-        dashed(unused)
+        kebabCase(unused)
       } describes a new cluster, and does not go with --replace: nothing was changed`;
       throw usageError(message);
     }

@@ -13,8 +13,11 @@ export const up = verb({
   notes:
     "Flags override environment variables (SAUROPOD_WORKERS), which override the file. cluster config view shows the result.",
   async run({ file, ...flags }, sources) {
-    const [{ configured, keepRecord }, { up }] = await Promise.all([import("../config.ts"), import("../up.ts")]);
-    const record = await configured(configurable, flags, sources, file);
+    const [{ resolveConfiguration, saveRecord }, { up }] = await Promise.all([
+      import("../config.ts"),
+      import("../up.ts"),
+    ]);
+    const record = await resolveConfiguration(configurable, flags, sources, file);
     // The cast is safe, because each value came from its flag's parser.
     const given = record.values as typeof flags;
     await up({
@@ -28,7 +31,7 @@ export const up = verb({
       // The JSON lists every component, and scripts expect them to be ready.
       defersStandbys: given.output === "text",
       extras: record.extras,
-      seed: () => keepRecord(given.name, record),
+      seed: () => saveRecord(given.name, record),
     });
   },
 });

@@ -78,7 +78,7 @@ export async function openContext(
 }
 
 /** `expiresAt` is in milliseconds since the epoch, or NaN. */
-type Expiring = Credentials & { readonly expiresAt: number };
+type ExpiringCredentials = Credentials & { readonly expiresAt: number };
 
 async function namedFile(host: KubeconfigHost, { fields, file }: Entry, field: string): Promise<string> {
   if (!fields[field]) return "";
@@ -92,7 +92,7 @@ async function pem(host: KubeconfigHost, entry: Entry, field: string): Promise<s
   return inlinePem(entry, field) || await namedFile(host, entry, field);
 }
 
-async function readFiles(host: KubeconfigHost, user: Entry, token: string): Promise<Expiring> {
+async function readFiles(host: KubeconfigHost, user: Entry, token: string): Promise<ExpiringCredentials> {
   return {
     cert: await pem(host, user, "client-certificate"),
     key: await pem(host, user, "client-key"),
@@ -106,7 +106,7 @@ async function runPlugin(
   host: KubeconfigHost,
   { fields, file }: Entry,
   { server, ca }: { server: string; ca: string },
-): Promise<Expiring> {
+): Promise<ExpiringCredentials> {
   const { command, args, env, apiVersion, provideClusterInfo, installHint } = record(fields.exec);
   const cluster = provideClusterInfo ? { server, "certificate-authority-data": btoa(ca) } : undefined;
   const info = { apiVersion, kind: "ExecCredential", spec: { interactive: false, cluster } };

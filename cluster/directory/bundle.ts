@@ -7,7 +7,7 @@ import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { isCompiled, packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { downloadMs, exists, outputWithin } from "../system/mod.ts";
-import { holdBundle, ownBundle } from "./own_bundle.ts";
+import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "../model/mod.ts";
 
@@ -51,10 +51,12 @@ export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 /** Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if the sources must be run instead. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const isMade = await makeNamedBundle(program, "-envtest", [(program, into) => bundle(program, envtestEntries, into)]);
-  const directory = isMade ? bundleOf(program, "-envtest") : null;
+  const isBuilt = await makeNamedBundle(program, "-envtest", [
+    (program, into) => bundle(program, envtestEntries, into),
+  ]);
+  const directory = isBuilt ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
-  const handle = holdBundle(directory);
+  const handle = lockBundle(directory);
   return { directory, [Symbol.dispose]: () => handle.close() };
 }
 
@@ -64,16 +66,16 @@ async function makeNamedBundle(program: Program, suffix: string, wanted: readonl
   if (exists(target)) return true;
   // Skip bundling under sudo, because root-owned files would block the checkout's owner.
   if (Deno.statSync(program.file("")).uid !== Deno.uid()) return false;
-  const unfinished = program.file(`${cache}/${crypto.randomUUID()}.entry`);
+  const tempDirectory = program.file(`${cache}/${crypto.randomUUID()}.entry`);
   try {
-    await Deno.mkdir(unfinished, { recursive: true });
+    await Deno.mkdir(tempDirectory, { recursive: true });
     removeUnused(program.file(cache));
-    const made = await Promise.all(wanted.map((make) => make(program, unfinished)));
-    if (made.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(unfinished, target);
+    const buildResults = await Promise.all(wanted.map((make) => make(program, tempDirectory)));
+    if (buildResults.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(tempDirectory, target);
   } catch {
     // The checkout is read-only, or a concurrent `up` finished first.
   }
-  await Deno.remove(unfinished, { recursive: true }).catch(() => {});
+  await Deno.remove(tempDirectory, { recursive: true }).catch(() => {});
   return exists(target);
 }
 
@@ -92,7 +94,7 @@ async function runBundler(program: Program, flags: readonly string[], entries: r
 /** Resolves an entry name to its bundled or source file, and locks every bundle it returns until disposal. */
 export class EntryFiles implements Disposable {
   readonly #program: Program;
-  readonly #held = new Map<string, Deno.FsFile>();
+  readonly #lockedBundles = new Map<string, Deno.FsFile>();
   #bundle: string | null = null;
   #scannedAt = -Infinity;
 
@@ -107,12 +109,12 @@ export class EntryFiles implements Disposable {
     }
     const bundle = this.#bundle;
     if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(`cluster/entry/${name}.ts`);
-    this.#held.getOrInsertComputed(bundle, holdBundle);
+    this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
     return `${bundle}/${name}.js`;
   }
 
   [Symbol.dispose](): void {
-    for (const directory of this.#held.values()) directory.close();
+    for (const directory of this.#lockedBundles.values()) directory.close();
   }
 }
 

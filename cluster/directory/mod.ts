@@ -20,7 +20,7 @@ export {
   buildFile,
   copyDirectory,
   denoRun,
-  keepProgram,
+  installProgram,
   linkOrCopy,
   ownProgram,
   type Program,

@@ -9,16 +9,16 @@ export function bundleDirectoryOf(file: string): string | null {
 export const ownBundle: string | null = bundleDirectoryOf(import.meta.filename ?? "");
 
 /** Takes a shared lock that protects the bundle from deletion until the returned file is closed. */
-export function holdBundle(directory: string): Deno.FsFile {
+export function lockBundle(directory: string): Deno.FsFile {
   const handle = Deno.openSync(directory);
   handle.lockSync(false);
   return handle;
 }
 
 // deno-lint-ignore sauropod/no-module-state -- Deno closes a file, and so drops its lock, when nothing refers to it
-let held: Deno.FsFile | undefined;
+let bundleLock: Deno.FsFile | undefined;
 
 /** Locks this process's bundle until exit, because the process loads modules lazily and may outlive its supervisor. */
 export function holdOwnBundle(): void {
-  if (ownBundle !== null) held ??= holdBundle(ownBundle);
+  if (ownBundle !== null) bundleLock ??= lockBundle(ownBundle);
 }

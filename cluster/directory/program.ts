@@ -26,16 +26,16 @@ export const ownProgram: Program = { deno: Deno.execPath(), file: (name) => prog
  * at any time, so the package and Deno are copied into the cluster's directory until {@linkcode removeProgram} deletes
  * them.
  */
-export async function keepProgram(name: string): Promise<Program> {
+export async function installProgram(name: string): Promise<Program> {
   if (!isCompiled()) return ownProgram;
   const build = await readTextIfPresent(ownProgram.file(buildFile));
   const directory = `${dataDirectory(name)}/${layout.program}/${build?.trim() ?? "unknown"}`;
   const deno = `${directory}/${Deno.build.os === "windows" ? "deno.exe" : "deno"}`;
   if (!exists(directory)) {
-    const unfinished = `${directory}.${crypto.randomUUID().slice(0, 8)}`;
-    await copyDirectory(programFile(""), unfinished);
-    await linkOrCopy(Deno.execPath(), `${unfinished}/${deno.slice(directory.length + 1)}`);
-    await Deno.rename(unfinished, directory);
+    const tempDirectory = `${directory}.${crypto.randomUUID().slice(0, 8)}`;
+    await copyDirectory(programFile(""), tempDirectory);
+    await linkOrCopy(Deno.execPath(), `${tempDirectory}/${deno.slice(directory.length + 1)}`);
+    await Deno.rename(tempDirectory, directory);
   }
   return { deno, file: (file) => `${directory}/${file.replace(/\.ts$/, ".js")}` };
 }

@@ -1,5 +1,5 @@
 import { record } from "../../api/json_value.ts";
-import { labelLike } from "../../base/values/mod.ts";
+import { toDnsLabel } from "../../base/values/mod.ts";
 import {
   entriesOf,
   failedError,
@@ -27,10 +27,10 @@ export function isClusterName(name: string): boolean {
 
 export function checkName(name: string): string {
   if (!isClusterName(name)) {
-    const likeIt = labelLike(name, 40);
+    const suggestion = toDnsLabel(name, 40);
     throw usageError(
       `Invalid cluster name "${name}": use up to 40 lower-case letters, digits and dashes, beginning and ending with a letter or digit`,
-      likeIt === "" ? {} : { hint: `such as ${likeIt}` },
+      suggestion === "" ? {} : { hint: `such as ${suggestion}` },
     );
   }
   return name;

@@ -3,7 +3,7 @@ import { poll } from "../../platform/async/mod.ts";
 import { namesIfDirectory, textIfPresent } from "../../platform/files.ts";
 import { type Disk, DiskError, type Platform } from "../../platform/mod.ts";
 import type { ManifestObject, NodeSettings } from "../model/mod.ts";
-import { type CliError, DeadlineError, defaultWaitMs, failedError, stretched } from "../system/mod.ts";
+import { type CliError, DeadlineError, defaultWaitMs, failedError, scaledTimeout } from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
 
@@ -74,7 +74,7 @@ export interface LifecycleLock extends Disposable {
 /** @throws DeadlineError when another command holds it for longer than `waitMs` */
 export async function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<LifecycleLock> {
   const path = `${dataDirectory(name)}/${layout.lifecycleLock}`;
-  const timeoutMs = stretched(waitMs);
+  const timeoutMs = scaledTimeout(waitMs);
   // The holder may remove the directory. A waiter then gets a stale lock, and must not create the file again.
   const retry = () =>
     platform.disk.tryLock(path, { shared: false, create: false }).catch((error) => {

@@ -3,8 +3,8 @@ import {
   collectAtRest,
   collectProcess,
   createDisturbablePlatform,
-  forgetStart,
   keepWritingCounts,
+  releaseStartupMemory,
 } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../system/files.ts";
@@ -40,18 +40,18 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   const instance = processesOf(spec).find((each) => each.name === name);
   if (instance === undefined) throw new Error(`No component "${name}" in ${layout.spec}`);
   const definition = components[instance.kind];
-  const disturbable = createDisturbablePlatform({
+  const faultPlatform = createDisturbablePlatform({
     component: name,
     nameOf: listenerLookup(spec),
     isDiskDirect: definition.isDiskDirect === true,
   });
-  const { platform } = disturbable;
-  showProcess(platform.metrics);
+  const { platform } = faultPlatform;
+  registerProcessMetrics(platform.metrics);
   keepWritingCounts(platform);
   collectAtRest(platform.timers);
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
-  applyTable(name, decodeTable(tryRead(layout.faults)), disturbable);
-  listenForFaults(name, disturbable, platform);
+  applyTable(name, decodeTable(tryRead(layout.faults)), faultPlatform);
+  listenForFaults(name, faultPlatform, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };
@@ -87,12 +87,15 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   // Raft members skip the post-start garbage collection, whose pause could trigger an election.
   if (!definition.isRaftMember) {
     const othersStartMs = definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0;
-    forgetStart(platform.timers, { othersStartMs, ...definition.per === "host" && { busyShare: hostBusyShare } });
+    releaseStartupMemory(platform.timers, {
+      othersStartMs,
+      ...definition.per === "host" && { busyShare: hostBusyShare },
+    });
   }
 }
 
 /** Registers the process metrics that every component exposes. */
-export function showProcess(metrics: Metrics): void {
+export function registerProcessMetrics(metrics: Metrics): void {
   collectProcess(metrics);
   metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);
 }

@@ -27,14 +27,14 @@ export function listenForFaults(
   targets: FaultTargets,
   deps: Pick<Platform, "clock" | "network" | "timers">,
 ): void {
-  const again = () => void deps.timers.schedule(redialMs, () => void dial());
+  const scheduleRedial = () => void deps.timers.schedule(redialMs, () => void dial());
 
   async function dial(): Promise<void> {
     let connection: FrameConnection;
     try {
       connection = await deps.network.frames.dial(`unix:${layout.control}`, {});
     } catch {
-      return again();
+      return scheduleRedial();
     }
     connection.onFrame = (frame) => {
       const table = asFaultTable(fieldsOf(frame).table);
@@ -45,14 +45,14 @@ export function listenForFaults(
     let timer: Timer | undefined;
     connection.onClose = () => {
       timer?.cancel();
-      again();
+      scheduleRedial();
     };
     connection.send(encodeControl({ op: "listen", name, pid: Deno.pid }));
-    const beat = () => {
+    const sendHeartbeat = () => {
       connection.send(encodeControl({ op: "heartbeat" }));
-      timer = deps.timers.schedule(alignedDelayMs(deps.clock.now(), heartbeatMs), beat);
+      timer = deps.timers.schedule(alignedDelayMs(deps.clock.now(), heartbeatMs), sendHeartbeat);
     };
-    beat();
+    sendHeartbeat();
   }
   void dial();
 }

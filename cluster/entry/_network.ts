@@ -20,18 +20,18 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   const worker = must(instance.worker, "it runs on a worker");
   const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return null;
-  for (const lacking of (await network.setUp()).lacking) log.warn(lacking);
+  for (const warning of (await network.setUp()).lacking) log.warn(warning);
   // Only one worker checks, because all share the machine's firewall.
   if ((instance.number === 1 || spec.joined !== undefined) && spec.cni === undefined) void lookForFirewall(entry);
   let timer: Timer;
   let stopped = false;
-  const renewLater = () => {
+  const scheduleReconcile = () => {
     timer = timers.schedule(reconcileIntervalMs, () => {
       network.setUp().catch((error) => log.warn("cannot reconcile the pod network", { error: String(error) }))
-        .finally(() => stopped || renewLater());
+        .finally(() => stopped || scheduleReconcile());
     });
   };
-  renewLater();
+  scheduleReconcile();
   return {
     network,
     stop() {

@@ -8,14 +8,14 @@ import {
   collectAtRest,
   collectProcess,
   createDenoPlatform,
-  forgetStart,
   keepWritingCounts,
+  releaseStartupMemory,
 } from "../../platform/deno/mod.ts";
 import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { refuse, type Settings } from "./_settings.ts";
 
 /** An add-on's access to its cluster, from the pod's service account or from a kubeconfig. */
-export interface InPod {
+export interface PodContext {
   readonly platform: Platform;
   readonly client: RestClient;
   readonly transport: Transport;
@@ -30,9 +30,9 @@ export interface InPod {
   read(path: string): string;
 }
 
-const account = "/var/run/secrets/kubernetes.io/serviceaccount";
+const serviceAccountPath = "/var/run/secrets/kubernetes.io/serviceaccount";
 /** How often the token is reread. Tokens last an hour and are rotated well before they expire. */
-const tokenMs = 60_000;
+const tokenRefreshMs = 60_000;
 /** The offset added to a Service's privileged port when the proxies cannot bind it. */
 const lowPortOffset = 20_000;
 
@@ -46,17 +46,20 @@ export const extensionFlags = { ...outsideFlags, "secure-port": portNumber, "cer
 /** Runs an add-on until SIGTERM or SIGINT. */
 export async function runInPod(
   name: string,
-  start: (pod: InPod) => Component | Promise<Component>,
+  start: (pod: PodContext) => Component | Promise<Component>,
   given: Settings<typeof outsideFlags> = {},
 ): Promise<void> {
   const platform = createDenoPlatform({ component: name });
   collectProcess(platform.metrics);
   const { endpoints, tls = {}, token, host } = given.kubeconfig === undefined
-    ? ofAccount(platform)
-    : await ofKubeconfig(given.kubeconfig);
-  const plain = createTransport({ endpoints, tls }, platform);
+    ? serviceAccountAccess(platform)
+    : await kubeconfigAccess(given.kubeconfig);
+  const baseTransport = createTransport({ endpoints, tls }, platform);
   const transport: Transport = (path, init) =>
-    plain(path, token() === "" ? init : { ...init, headers: { ...init.headers, authorization: `Bearer ${token()}` } });
+    baseTransport(
+      path,
+      token() === "" ? init : { ...init, headers: { ...init.headers, authorization: `Bearer ${token()}` } },
+    );
   const client = createRestClient(transport, { encoding: "json", userAgent: `sauropod-${name}` });
   const component = await start({
     servers: endpoints,
@@ -72,7 +75,7 @@ export async function runInPod(
     Deno.addSignalListener(signal, () => void component.stop().finally(() => Deno.exit(0)));
   }
   await component.ready;
-  forgetStart(platform.timers);
+  releaseStartupMemory(platform.timers);
   keepWritingCounts(platform);
   collectAtRest(platform.timers);
 }
@@ -82,14 +85,14 @@ export function inContainer(path: string): string {
   return root + path;
 }
 
-export function listenAddress({ host }: InPod, port: number): Address {
+export function listenAddress({ host }: PodContext, port: number): Address {
   return `tcp:${joinHostPort(host, port)}`;
 }
 
 export function extensionOptions(
   usual: { readonly port: number; readonly certificateDirectory: string },
   given: Settings<typeof extensionFlags>,
-  pod: InPod,
+  pod: PodContext,
 ): ExtensionOptions {
   const directory = given["cert-dir"] ?? usual.certificateDirectory;
   try {
@@ -104,21 +107,21 @@ function read(path: string): string {
   return Deno.readTextFileSync(inContainer(path));
 }
 
-function ofAccount({ clock }: Platform) {
+function serviceAccountAccess({ clock }: Platform) {
   if (!Deno.env.has("KUBERNETES_SERVICE_HOST")) {
     refuse("KUBERNETES_SERVICE_HOST is not set: outside a pod, give --kubeconfig");
   }
   let last = { token: "", readAt: -Infinity };
   function token(): string {
     const now = clock.monotonic();
-    if (now - last.readAt > tokenMs) last = { token: read(`${account}/token`).trim(), readAt: now };
+    if (now - last.readAt > tokenRefreshMs) last = { token: read(`${serviceAccountPath}/token`).trim(), readAt: now };
     return last.token;
   }
   const host = root === "" ? "0.0.0.0" : Deno.env.get("POD_IP") ?? "127.0.0.1";
-  return { endpoints: apiUrls(root !== ""), tls: { ca: read(`${account}/ca.crt`) }, token, host };
+  return { endpoints: apiUrls(root !== ""), tls: { ca: read(`${serviceAccountPath}/ca.crt`) }, token, host };
 }
 
-async function ofKubeconfig(path: string) {
+async function kubeconfigAccess(path: string) {
   try {
     const { token = "", ...rest } = await loadKubeconfig(read(path));
     return { ...rest, token: () => token, host: "127.0.0.1" };

@@ -1,11 +1,11 @@
 import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { createMetrics, gatherEntropy } from "../../platform/deno/mod.ts";
+import { createMetrics, warmUpEntropy } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { ComponentKind } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
 import { InstancePool } from "../host/supervisor/pool.ts";
-import { type Entry, runEntry, showProcess } from "./_entry.ts";
+import { type Entry, registerProcessMetrics, runEntry } from "./_entry.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";
 import { controllerManager } from "./controller_manager.ts";
@@ -15,9 +15,9 @@ import { proxy } from "./proxy.ts";
 import { scheduler } from "./scheduler.ts";
 import { store } from "./store.ts";
 
-type Enter = (entry: Entry) => Promise<Component> | Component;
+type StartComponent = (entry: Entry) => Promise<Component> | Component;
 
-const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
+const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, StartComponent>> = {
   store,
   apiserver,
   balancer,
@@ -40,16 +40,16 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
  * components, and none can be killed individually.
  */
 export function allInOne(entry: Entry): Component {
-  gatherEntropy();
+  warmUpEntropy();
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();
   const ready = Promise.withResolvers<void>();
   // Components start one at a time, because the workers' components all configure the host's network.
-  const starts = new Mutex();
+  const startMutex = new Mutex();
   const pool = new InstancePool({
     spawn(instance) {
       const { name } = instance;
-      const starting = starts.run(() => enter(entry, instance));
+      const starting = startMutex.run(() => startInstance(entry, instance));
       started.set(name, starting);
       starting.then((component) => component.ready).then(() => {
         pool.report({ name, pid: Deno.pid, ready: true, role: "", detail: "" });
@@ -66,11 +66,11 @@ export function allInOne(entry: Entry): Component {
   return { ready: ready.promise, stop: () => pool.stopAll() };
 }
 
-async function enter(entry: Entry, instance: Instance): Promise<Component> {
+async function startInstance(entry: Entry, instance: Instance): Promise<Component> {
   invariant(instance.kind !== "all-in-one", "a host is no instance of its own");
   // Each component has its own registry and endpoint, with its own copy of the process metrics.
   const metrics = createMetrics();
-  showProcess(metrics);
+  registerProcessMetrics(metrics);
   // Roles are reported per process, so `reportRole` is a no-op here.
   const platform = { ...entry.platform, metrics };
   return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });

@@ -1,10 +1,10 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { Component } from "../../platform/mod.ts";
-import { callHttps, certificates, gatherEntropy, loadCiphers, upgradeHttps } from "../../platform/deno/mod.ts";
+import { callHttps, certificates, loadCiphers, upgradeHttps, warmUpEntropy } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { clusterInfoPath } from "../operations/machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../host/apiserver/api_server_options.ts";
-import { askWhy } from "../wiring/scheduling.ts";
+import { explainScheduling } from "../wiring/scheduling.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
 import { apiServerConfig } from "../wiring/apiserver.ts";
 import { outboundClients } from "./_egress.ts";
@@ -14,7 +14,7 @@ import { openTracer } from "./_tracing.ts";
 
 export async function apiserver(entry: Entry): Promise<Component> {
   const { spec, instance, platform } = entry;
-  gatherEntropy();
+  warmUpEntropy();
   const store = await openStore(entry);
   const { encryption, auditPolicy, authentication } = loadApiServerOptions(spec.apiServer ?? {});
   const ciphers = encryption === undefined ? {} : { ciphers: await loadCiphers() };
@@ -28,7 +28,7 @@ export async function apiserver(entry: Entry): Promise<Component> {
       ...frontProxy(),
       declarationOf,
       // Reread the spec, because control planes can be added or removed at runtime.
-      askWhy: (pod) => askWhy(readOwnSpec(), pod),
+      askWhy: (pod) => explainScheduling(readOwnSpec(), pod),
       ...omitUndefined({ encryption }),
       ...(auditPolicy === undefined || auditFile === null ? {} : { audit: { policy: auditPolicy, log: auditFile } }),
     },

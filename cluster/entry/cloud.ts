@@ -2,7 +2,7 @@ import { must } from "../../base/assert.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import { type ScalingTimers, startCloudManager } from "../../controllers/cloud/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { startTrials } from "../../scheduler/mod.ts";
+import { startSimulator } from "../../scheduler/mod.ts";
 import { localCloud } from "../operations/reshape/local_cloud.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
 import type { TimerProfile } from "../model/timers.ts";
@@ -27,7 +27,7 @@ export async function cloud(entry: Entry): Promise<Component> {
     client,
     platform,
   });
-  const trials = provider.pool && startTrials(deps);
+  const trials = provider.pool && startSimulator(deps);
   const scaling = trials &&
     {
       timers: scalingTimers[spec.timers],

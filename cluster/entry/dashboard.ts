@@ -5,11 +5,11 @@ import { runInPod } from "./_pod.ts";
 
 await runInPod("dashboard", async ({ platform, tls, servers, host, read }) => {
   const client = platform.network.http.client({ tls });
-  const answering = servers.map(async (url) => {
+  const probes = servers.map(async (url) => {
     await (await client.fetch(`${url}/livez`)).body?.cancel();
     return url;
   });
-  const server = await Promise.any(answering).finally(() => client.close());
+  const server = await Promise.any(probes).finally(() => client.close());
   return startDashboard({
     address: `tcp:${host}:${dashboardPod.port}`,
     cluster: { name: "sauropod", server, ca: tls.ca },

@@ -2,7 +2,7 @@
  * Runs envtest's `kube-apiserver` (docs/testing.md). As `standalone` it backs `Cluster.envtest()` instead: it generates
  * its own keys and kubeconfig, and exits when stdin closes.
  */
-import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
+import { createDenoPlatform, releaseStartupMemory } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { startKubeApiServer } from "../compat/envtest/kube_apiserver.ts";
 import { envtestModes, modeVariable } from "../model/envtest_modes.ts";
@@ -14,7 +14,7 @@ async function start({ program, args, report, ...given }: StandIn): Promise<Comp
   const mode = envtestModes.find((each) => each === given.mode);
   if (mode === undefined) throw new Error(`The mode (${modeVariable}) must be one of ${envtestModes.join(", ")}`);
   const platform = createDenoPlatform({ component: "envtest", logLevel: "warn" });
-  forgetStart(platform.timers);
+  releaseStartupMemory(platform.timers);
   if (program !== "standalone") return await startKubeApiServer(args, { mode, warn: report }, platform);
   const keys = await (await import("../compat/envtest/standalone.ts")).createTestKeys("admin");
   const server = await startTestServer({ ...keys, mode, host: "127.0.0.1", port: 0 }, platform);

@@ -15,7 +15,7 @@ export async function etcd(entry: Entry): Promise<Component> {
   const { spec, instance, platform } = entry;
   const member = numberedInstance(spec, "store", instance.number);
   const store = connectMembers(entry);
-  const own = connectStore({ endpoints: [member.address], only: true }, platform);
+  const localStore = connectStore({ endpoints: [member.address], only: true }, platform);
   const gateway = createGateway(
     {
       clusterId: storeIdOf(spec),
@@ -24,7 +24,7 @@ export async function etcd(entry: Entry): Promise<Component> {
       // A member that has never started has no client address or gateway yet.
       clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : gatewayUrl(readOwnSpec(), id),
     },
-    { store, own },
+    { store, own: localStore },
     { ...platform, sha256 },
   );
   const listener = await http2.serve({
@@ -38,7 +38,7 @@ export async function etcd(entry: Entry): Promise<Component> {
       await listener.close();
       gateway.close();
       store.close();
-      own.close();
+      localStore.close();
     },
   });
 }

@@ -2,7 +2,7 @@ import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
 import { hollowPodCidr } from "../model/addresses.ts";
-import { hollowSlowness } from "../model/timers.ts";
+import { hollowSlowdownFactor } from "../model/timers.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
@@ -22,7 +22,7 @@ export function hollowNodes(entry: Entry): Component {
   // Use JSON, because at this scale converting objects to msgpack costs a fifth of an apiserver's CPU.
   const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init));
   const { host, port } = tcpEndpoint(entry.instance);
-  const slowness = hollowSlowness(spec);
+  const slowdownFactor = hollowSlowdownFactor(spec);
   return startHollowNodes({
     count: spec.hollowNodes,
     prefix: "hollow",
@@ -32,8 +32,8 @@ export function hollowNodes(entry: Entry): Component {
     podCidrOf: hollowPodCidr,
     timers: {
       ...timers.node,
-      heartbeatMs: timers.node.heartbeatMs * slowness,
-      monitorGraceMs: timers.node.monitorGraceMs * slowness,
+      heartbeatMs: timers.node.heartbeatMs * slowdownFactor,
+      monitorGraceMs: timers.node.monitorGraceMs * slowdownFactor,
     },
   }, { client, ...platform });
 }

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { ingressHome, startIngress } from "../../addons/ingress/mod.ts";
+import { controllerLocation, startIngress } from "../../addons/ingress/mod.ts";
 import { loadTlsStreams } from "../../platform/deno/mod.ts";
 import { runInPod } from "./_pod.ts";
 
@@ -13,7 +13,7 @@ const tls = await loadTlsStreams();
 await runInPod("ingress", ({ platform, client, host }) =>
   startIngress({
     host,
-    home: ingressHome,
+    home: controllerLocation,
     identity: Deno.env.get("POD_NAME") ?? Deno.hostname(),
     skipsSimulated: values["skip-simulated"],
   }, { ...platform, client, tls, compile: (expression) => new RegExp(expression, linearTimeFlag) }));

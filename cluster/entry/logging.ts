@@ -6,9 +6,9 @@ import {
   extensionFlags,
   extensionOptions,
   inContainer,
-  type InPod,
   listenAddress,
   outsideFlags,
+  type PodContext,
   runInPod,
 } from "./_pod.ts";
 import { atLeast, readSettings, refuse, type Settings } from "./_settings.ts";
@@ -73,20 +73,20 @@ async function collector(given: Settings<typeof collectorFlags>): Promise<void> 
     }, { ...pod.platform, client: pod.client, transport: pod.transport, gunzip }), given);
 }
 
-function outputOf(given: Settings<typeof collectorFlags>, pod: InPod): logging.Output {
+function outputOf(given: Settings<typeof collectorFlags>, pod: PodContext): logging.Output {
   const { elasticsearch, loki, "output-ca": ca, "output-authorization": authorization, "loki-tenant": tenant } = given;
   const protocol = logging.protocols[loki ? "loki" : "elasticsearch"];
   const url = (loki ?? elasticsearch)?.href.replace(/\/$/, "").replace(protocol.path, "");
   if (url === undefined) return { protocol, transport: (path, init) => pod.transport(logging.logsPath + path, init) };
   const http = pod.platform.network.http.client({ http2: false, ...ca && { tls: { ca: pod.read(ca) } } });
-  const own = { ...authorization && { authorization }, ...tenant && { "x-scope-orgid": tenant } };
+  const extraHeaders = { ...authorization && { authorization }, ...tenant && { "x-scope-orgid": tenant } };
   return {
     protocol,
     transport: (path, { body, ...init }) =>
       http.fetch(url + path, {
         ...init,
         body: body?.slice() ?? null,
-        headers: { ...init.headers, ...own },
+        headers: { ...init.headers, ...extraHeaders },
         redirect: "manual",
       }),
   };

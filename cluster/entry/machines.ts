@@ -8,7 +8,7 @@ import { followRoster } from "../operations/machines/follower.ts";
 import type { VirtualIp } from "../operations/machines/virtual_ip.ts";
 import { topologyOf, workersOf } from "../model/topology.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../host/network/pod_network.ts";
-import { linkWith } from "../host/network/virtual_ip.ts";
+import { interfaceWith } from "../host/network/virtual_ip.ts";
 import { forwardPort } from "../host/rootless/port_forward.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { type Entry, runEntry } from "./_entry.ts";
@@ -34,14 +34,14 @@ function virtualIpOf({ spec, instance, platform, dataDirectory }: Entry): Virtua
   const launcher = createNetworkLauncher(`${dataDirectory}/data/${instance.name}/virtual-ip`, platform);
   const deps = async () => ({ launcher: await launcher, disk: platform.disk });
   const onLink = () => {
-    const link = linkWith(listen);
+    const link = interfaceWith(listen);
     if (link === undefined) throw new Error(`this machine does not have the address ${listen}`);
     return { address, link };
   };
   // The local balancer also reaches other machines, so the virtual IP works as long as its Lease can be renewed.
   const ends = { from: `tcp:${address}:${topologyOf(spec).local.apiPort}`, to: `tcp:127.0.0.1:${spec.port}` };
   return {
-    hold: async (seconds) => (await import("../../containers/mod.ts")).holdAddress(onLink(), seconds, await deps()),
+    hold: async (seconds) => (await import("../../containers/mod.ts")).acquireAddress(onLink(), seconds, await deps()),
     release: async () => (await import("../../containers/mod.ts")).releaseAddress(onLink(), await deps()),
     listen: () => forwardPort(ends, platform.network),
   };

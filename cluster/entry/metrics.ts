@@ -6,7 +6,7 @@ import { atLeast, readSettings, refuse } from "./_settings.ts";
 
 /** The entry point of the `sauropod.dev/metrics` image. docs/addons.md lists its flags. */
 
-const given = readSettings(Deno.args, "METRICS", {
+const settings = readSettings(Deno.args, "METRICS", {
   ...extensionFlags,
   "metric-resolution": atLeast(duration, "1s"),
   "kubelet-certificate-authority": String,
@@ -23,13 +23,13 @@ async function loadUsage(path: string): Promise<UsageFunction> {
     : refuse(`${path} has no function as its default export`);
 }
 
-const { "kubelet-certificate-authority": kubeletCa, "heapster-port": heapsterPort, "simulated-usage": file } = given;
+const { "kubelet-certificate-authority": kubeletCa, "heapster-port": heapsterPort, "simulated-usage": file } = settings;
 const simulatedUsage = file === undefined ? undefined : await loadUsage(file);
 await runInPod("metrics", (pod) =>
   startMetrics({
-    ...extensionOptions(metricsServer, given, pod),
+    ...extensionOptions(metricsServer, settings, pod),
     kubelets: { ...pod.tls, ...kubeletCa && { ca: pod.read(kubeletCa) }, token: pod.token },
-    resolutionMs: given["metric-resolution"],
+    resolutionMs: settings["metric-resolution"],
     heapsterAddress: heapsterPort === undefined ? undefined : listenAddress(pod, heapsterPort),
     simulatedUsage,
-  }, { ...pod.platform, client: pod.client }), given);
+  }, { ...pod.platform, client: pod.client }), settings);

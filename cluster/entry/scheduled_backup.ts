@@ -1,7 +1,7 @@
 /** Saves one scheduled backup, and then removes the oldest. argv: the cluster's name. */
 import { errorMessage } from "../../base/errors.ts";
 import { saveCluster } from "../operations/backup/save.ts";
-import { backupDirectory, prune, removeDrafts, scheduledPath } from "../operations/control/backup_schedule.ts";
+import { backupDirectory, prune, removeTempFiles, scheduledPath } from "../operations/control/backup_schedule.ts";
 import { toolPlatform } from "../host/access/tool_platform.ts";
 import { requireSpec } from "../directory/spec_file.ts";
 
@@ -10,7 +10,7 @@ async function save(name: string): Promise<void> {
   const spec = await requireSpec(name);
   const path = scheduledPath(spec, platform.clock.now());
   await Deno.mkdir(backupDirectory(spec), { recursive: true, mode: 0o700 });
-  await removeDrafts(spec);
+  await removeTempFiles(spec);
   await saveCluster({ name, path, withImages: false }, platform);
   if (spec.backupSchedule) await prune(spec, path, spec.backupSchedule.keep);
 }

@@ -14,7 +14,7 @@ export async function store(entry: Entry): Promise<Component> {
   const { spec, instance, platform } = entry;
   const { tracer, closing } = openTracer(instance.name, platform);
   const member = await startStoreInstance(entry, { tracer }).catch(async (error) => {
-    if (wasRemoved(error)) await endRemoved(spec, instance.name);
+    if (wasRemoved(error)) await stopRemovedMember(spec, instance.name);
     await refuseIfDamaged(entry, error);
     throw error;
   });
@@ -22,7 +22,7 @@ export async function store(entry: Entry): Promise<Component> {
   // After a disk failure the member stops itself. Exit, so that a new process recovers from the durable state.
   member.failed.then(async (error) => {
     platform.log.error("the member has stopped itself", { error: error.message });
-    if (wasRemoved(error)) await endRemoved(spec, instance.name);
+    if (wasRemoved(error)) await stopRemovedMember(spec, instance.name);
     await refuseIfDamaged(entry, error);
     Deno.exit(1);
   });
@@ -41,7 +41,7 @@ async function refuseIfDamaged({ spec, instance, platform }: Entry, error: unkno
 }
 
 /** Exits after the member was removed. An all-in-one process drops the member from the spec and is restarted. */
-async function endRemoved(spec: ClusterSpec, name: string): Promise<void> {
+async function stopRemovedMember(spec: ClusterSpec, name: string): Promise<void> {
   if (spec.allInOne !== true) Deno.exit(removedExitCode);
   const { withoutMember } = await import("../operations/reshape/members.ts");
   await changeSpec(Deno.cwd(), withoutMember(name));

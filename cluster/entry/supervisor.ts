@@ -1,5 +1,5 @@
 import { poll } from "../../platform/async/mod.ts";
-import { collectAtRest, createDenoPlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
+import { collectAtRest, createDenoPlatform, keepWritingCounts, releaseStartupMemory } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../directory/bundle.ts";
 import { superviseRelay } from "../host/rootless/relay.ts";
 import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
@@ -89,7 +89,7 @@ const certificates = startCertificateRenewal(
     const { renewInKubeconfigs } = await import("../host/kubeconfig/kubeconfig_file.ts");
     await renewInKubeconfigs(Deno.cwd(), certificates)
       .catch((error) => platform.log.error("cannot renew the kubeconfig", { error: String(error) }));
-    await using _turn = wasTooLate ? null : await awaitTurn();
+    await using _restartLock = wasTooLate ? null : await acquireRestartLock();
     await supervisor.restart(wasTooLate ? "together" : "rolling");
   },
   platform,
@@ -100,7 +100,7 @@ const certificates = startCertificateRenewal(
  * Waits for the cluster-wide restart lock, because machines that joined together renew together. The old certificates
  * stay valid for months, so waiting up to a day is safe.
  */
-async function awaitTurn(): Promise<AsyncDisposable | null> {
+async function acquireRestartLock(): Promise<AsyncDisposable | null> {
   if (readOwnSpec().machineId === undefined) return null;
   const [{ lockRestarts }, { liveControl }] = await Promise.all([
     import("../operations/machines/restart_lock.ts"),
@@ -129,13 +129,13 @@ void (await import("../operations/control/backup_schedule.ts")).runBackupSchedul
   platform,
 );
 
-forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
+releaseStartupMemory(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
 keepWritingCounts(platform);
 collectAtRest(platform.timers);
-let ending = false;
+let isShuttingDown = false;
 onSignals(() => {
-  if (ending) return;
-  ending = true;
+  if (isShuttingDown) return;
+  isShuttingDown = true;
   platform.log.warn("stopping on a signal: a logout, a shutdown or a stopped systemd unit sends one");
   void certificates.stop();
   supervisor.stop();

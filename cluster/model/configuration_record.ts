@@ -1,8 +1,8 @@
-import type { Resolved } from "./resolve_flags.ts";
+import type { ResolvedSettings } from "./resolve_flags.ts";
 import { type ClusterExtras, noExtras } from "./extras.ts";
 
 /** The configuration that a cluster was created from. Its directory keeps it for `config view`. */
-export interface ConfigurationRecord extends Resolved {
+export interface ConfigurationRecord extends ResolvedSettings {
   readonly extras: ClusterExtras;
 }
 
@@ -17,6 +17,8 @@ export function encodeRecord({ extras, ...resolved }: ConfigurationRecord): stri
 }
 
 export function decodeRecord(text: string): ConfigurationRecord {
-  const { [storedExtras]: extras, ...resolved } = JSON.parse(text) as Resolved & { [storedExtras]: ClusterExtras };
+  const { [storedExtras]: extras, ...resolved } = JSON.parse(text) as ResolvedSettings & {
+    [storedExtras]: ClusterExtras;
+  };
   return { ...resolved, extras };
 }

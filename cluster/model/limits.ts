@@ -4,8 +4,8 @@ export const maxHollowNodes = 5_000;
 export const maxWorkers = 224;
 
 /** The validity period of the cluster's CA certificates, in days. */
-export const authorityDays = 3650;
+export const caValidityDays = 3650;
 /** The validity period of component and user certificates, in days. */
-export const leafDays = 365;
+export const leafValidityDays = 365;
 /** A certificate is renewed when this fraction of its lifetime remains, as kubelets and cert-manager do. */
-export const renewalPart = 1 / 3;
+export const renewalFraction = 1 / 3;

@@ -43,10 +43,10 @@ export class MemoryHistory {
   record(bytes: number, dataBytes: number | null): MemoryGrowth | undefined {
     if (dataBytes !== null) this.#mostDataBytes = Math.max(this.#mostDataBytes ?? 0, dataBytes);
     this.#recent = [...this.#recent, bytes].slice(-memoryChecks);
-    const explainedBytes = baseBytes + this.#factor * bytesPerDataByte * (this.#mostDataBytes ?? assumedDataBytes);
-    const least = Math.min(...this.#recent);
-    return this.#recent.length === memoryChecks && least > explainedBytes
-      ? { bytes: least, explainedBytes }
+    const expectedBytes = baseBytes + this.#factor * bytesPerDataByte * (this.#mostDataBytes ?? assumedDataBytes);
+    const minRecentBytes = Math.min(...this.#recent);
+    return this.#recent.length === memoryChecks && minRecentBytes > expectedBytes
+      ? { bytes: minRecentBytes, explainedBytes: expectedBytes }
       : undefined;
   }
 }

@@ -59,10 +59,17 @@ export {
 export type { Flag, Flags, Parsed, Sources } from "./flag_types.ts";
 export { hubControllers } from "./hub.ts";
 export { type JoinedMachine, leavingAnnotation } from "./joined.ts";
-export { authorityDays, leafDays, maxControlPlanes, maxHollowNodes, maxWorkers, renewalPart } from "./limits.ts";
+export {
+  caValidityDays,
+  leafValidityDays,
+  maxControlPlanes,
+  maxHollowNodes,
+  maxWorkers,
+  renewalFraction,
+} from "./limits.ts";
 export { memoryCheckMs, type MemoryGrowth, MemoryHistory } from "./memory_growth.ts";
 export { isReady } from "./ready.ts";
-export { alignNodes, byDefault, resolve, type Resolved, settingsByName } from "./resolve_flags.ts";
+export { alignNodes, defaultOrigin, resolve, type ResolvedSettings, settingsByName } from "./resolve_flags.ts";
 export {
   firstMemberPort,
   isNewer,
@@ -115,7 +122,6 @@ export {
   type InstanceState,
   isStandby,
   needsRestart,
-  type Pace,
   reconcile,
   recordExit,
   recordInherited,
@@ -123,12 +129,13 @@ export {
   recordStart,
   removedExitCode,
   type Report,
+  type RestartMode,
   standbyDelayMs,
   standbyPatienceMs,
   stopBatches,
   stopGraceMs,
 } from "./supervision.ts";
-export { alignsRequests, type ClusterTimers, hollowSlowness, type TimerProfile, timersOf } from "./timers.ts";
+export { alignsRequests, type ClusterTimers, hollowSlowdownFactor, type TimerProfile, timersOf } from "./timers.ts";
 export {
   apiServerUrls,
   gatewayUrl,

@@ -1,4 +1,4 @@
-import { dashed } from "../../base/values/mod.ts";
+import { kebabCase } from "../../base/values/mod.ts";
 import type { Flags } from "./flag_types.ts";
 import { workerName } from "./addresses.ts";
 import type { ClusterSpec } from "./spec.ts";
@@ -7,12 +7,12 @@ import type { Configuration, NodeSettings } from "./extras.ts";
 /**
  * The value of each flag of `up`, and its origin: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7` or `default`.
  */
-export interface Resolved {
+export interface ResolvedSettings {
   readonly values: Readonly<Record<string, unknown>>;
   readonly origins: Readonly<Record<string, string>>;
 }
 
-export const byDefault = "default";
+export const defaultOrigin = "default";
 
 /** Resolves settings by precedence: flag, environment, file, default. @param given flags and their defaults */
 export function resolve(
@@ -20,7 +20,7 @@ export function resolve(
   given: Readonly<Record<string, unknown>>,
   sources: ReadonlyMap<string, "flag" | "environment">,
   read: { readonly file: string; readonly configuration: Configuration } | null,
-): Resolved {
+): ResolvedSettings {
   const values: Record<string, unknown> = { ...given };
   const origins: Record<string, string> = {};
   const { nodes = [], values: said } = read?.configuration ?? {};
@@ -30,13 +30,13 @@ export function resolve(
   };
   for (const [name, { variable }] of Object.entries(fields)) {
     const [source, here, count] = [sources.get(name), said?.get(name), counts[name]];
-    if (source !== undefined) origins[name] = source === "flag" ? `--${dashed(name)}` : variable ?? source;
+    if (source !== undefined) origins[name] = source === "flag" ? `--${kebabCase(name)}` : variable ?? source;
     else if (count !== undefined) [values[name], origins[name]] = [count, `${read?.file}, nodes`];
     else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];
-    else origins[name] = byDefault;
+    else origins[name] = defaultOrigin;
   }
   // An autoscaled cluster starts at its minimum size, but with at least one worker for its add-ons.
-  if (values.maxWorkers !== undefined && origins.workers === byDefault) values.workers = values.minWorkers || 1;
+  if (values.maxWorkers !== undefined && origins.workers === defaultOrigin) values.workers = values.minWorkers || 1;
   return { values, origins };
 }
 
@@ -47,8 +47,8 @@ export function alignNodes(
 ): readonly NodeSettings[] {
   if (nodes.length === 0) return nodes;
   const resized = (isHollow: boolean, length: number) => {
-    const said = nodes.filter((node) => node.isHollow === isHollow);
-    return Array.from({ length }, (_, i) => said[i] ?? { isHollow, labels: {}, taints: [] });
+    const configuredNodes = nodes.filter((node) => node.isHollow === isHollow);
+    return Array.from({ length }, (_, i) => configuredNodes[i] ?? { isHollow, labels: {}, taints: [] });
   };
   return [...resized(false, workers), ...resized(true, hollowNodes)];
 }

@@ -181,23 +181,23 @@ export function reconcile(
   wanted: readonly Instance[],
 ): { readonly start: Instance[]; readonly stop: InstanceState[] } {
   const presentNames = new Set(all.map(({ instance }) => instance.name));
-  const wantedNames = new Set(wanted.map(({ name }) => name));
+  const desiredNames = new Set(wanted.map(({ name }) => name));
   return {
     start: wanted.filter(({ name }) => !presentNames.has(name)),
-    stop: all.filter(({ instance }) => !wantedNames.has(instance.name)),
+    stop: all.filter(({ instance }) => !desiredNames.has(instance.name)),
   };
 }
 
 /** Use `rolling` if the cluster must keep serving during the change. */
-export type Pace = "rolling" | "together";
+export type RestartMode = "rolling" | "together";
 
 /** The batches in which instances are stopped, clients before servers. Each batch waits for the one before it. */
-export function stopBatches(stopping: readonly InstanceState[], pace: Pace): InstanceState[][] {
+export function stopBatches(stopping: readonly InstanceState[], pace: RestartMode): InstanceState[][] {
   const shutdownOf = ({ instance }: InstanceState) => components[instance.kind].shutdown;
   const clients = stopping.filter((each) => shutdownOf(each) === undefined);
-  const singly = stopping.filter((each) => pace === "rolling" && shutdownOf(each) === "rolling");
-  const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !singly.includes(each));
-  return [clients, ...singly.map((each) => [each]), servers].filter((batch) => batch.length > 0);
+  const rollingInstances = stopping.filter((each) => pace === "rolling" && shutdownOf(each) === "rolling");
+  const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !rollingInstances.includes(each));
+  return [clients, ...rollingInstances.map((each) => [each]), servers].filter((batch) => batch.length > 0);
 }
 
 /** Estimates how long the clients' wave takes. Servers and the supervisor postpone their post-start GC until then. */

@@ -130,7 +130,7 @@ const hollowBeatsPerSecond = 200;
  * Returns the factor that stretches simulated nodes' heartbeat and grace periods. Without it, 5,000 nodes on fast
  * timers would saturate the cluster with heartbeats.
  */
-export function hollowSlowness({ timers, hollowNodes }: { timers: TimerProfile; hollowNodes: number }): number {
+export function hollowSlowdownFactor({ timers, hollowNodes }: { timers: TimerProfile; hollowNodes: number }): number {
   if (timers === "upstream") return 1;
   return Math.max(1, hollowNodes / hollowBeatsPerSecond * 1_000 / profiles[timers].node.heartbeatMs);
 }

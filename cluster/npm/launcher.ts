@@ -5,7 +5,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { engineFlags } from "../model/mod.ts";
 import { findDeno } from "./find_deno.ts";
-import { startedAs } from "./started_as.ts";
+import { invocationCommand } from "./started_as.ts";
 
 /** The npm package's `sauropod` executable, which runs the CLI on the Deno that npm installed. */
 
@@ -25,7 +25,7 @@ const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"
   env: {
     DENO_NO_UPDATE_CHECK: "1",
     ...process.env,
-    SAUROPOD_COMMAND: startedAs(dirname(file("deno.json")), process.env),
+    SAUROPOD_COMMAND: invocationCommand(dirname(file("deno.json")), process.env),
   },
 });
 // The terminal sends Ctrl-C to the child too, which picks the exit code. Other signals must be forwarded.

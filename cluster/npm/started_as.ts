@@ -6,7 +6,7 @@ import { delimiter, join } from "node:path";
  * its original package argument, which may be a file or a repository.
  * @param directory this package's directory
  */
-export function startedAs(directory: string, env: Readonly<Record<string, string | undefined>>): string {
+export function invocationCommand(directory: string, env: Readonly<Record<string, string | undefined>>): string {
   if (env["SAUROPOD_COMMAND"]) return env["SAUROPOD_COMMAND"];
   const [project, inside] = directory.split(/[\\/]node_modules[\\/]/);
   const asked = project === undefined || inside === undefined ? undefined : npxPackageArgument(project);

@@ -52,8 +52,10 @@ export function hostNames(text: string): string[] {
   const names = values.nameList(text.toLowerCase());
   const isName = (name: string) =>
     /^[\d.]+$/.test(name) ? isIpv4(name) : /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/.test(name);
-  const wrong = names.find((name) => !isName(name));
-  if (wrong !== undefined) throw new values.ValueError(`"${wrong}" is neither a DNS name nor an IPv4 address`);
+  const invalidName = names.find((name) => !isName(name));
+  if (invalidName !== undefined) {
+    throw new values.ValueError(`"${invalidName}" is neither a DNS name nor an IPv4 address`);
+  }
   return names;
 }
 
@@ -114,11 +116,11 @@ export function countUpTo(max: number, text: string): number {
 
 /** Matches one of the choices, ignoring case. @throws {ValueError} suggesting the closest one */
 export function choiceOf<T extends string>(choices: readonly T[], text: string): T {
-  const wanted = values.normalizeToAscii(text);
-  const found = choices.find((each) => each === wanted) ??
-    choices.find((each) => each.toLowerCase() === wanted.toLowerCase());
+  const normalized = values.normalizeToAscii(text);
+  const found = choices.find((each) => each === normalized) ??
+    choices.find((each) => each.toLowerCase() === normalized.toLowerCase());
   if (found !== undefined) return found;
-  const near = values.nearest(wanted, choices);
-  const hint = near === null ? "" : ` Did you mean ${near}?`;
+  const suggestion = values.nearest(normalized, choices);
+  const hint = suggestion === null ? "" : ` Did you mean ${suggestion}?`;
   throw new values.ValueError(`Allowed choices are ${choices.join(", ")}.${hint}`);
 }

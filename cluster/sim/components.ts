@@ -20,7 +20,7 @@ import {
 } from "../wiring/mod.ts";
 
 /** A component that was started. */
-export interface Running {
+export interface RunningComponent {
   readonly component: Component;
   /** The store member, if the component is one. */
   readonly member?: Member;
@@ -37,7 +37,7 @@ export interface SimSettings {
   readonly snapshotEntries?: number | undefined;
 }
 
-type Start = (context: InstanceContext, settings: SimSettings) => Promise<Running> | Running;
+type Start = (context: InstanceContext, settings: SimSettings) => Promise<RunningComponent> | RunningComponent;
 
 /** Segments are small, because the simulated disk keeps two copies of every byte in memory. */
 const segmentBytes = 256 * 1024;

@@ -4,7 +4,7 @@ import { createSimAuthority, type SimHost, type World } from "../../platform/sim
 import type { Member } from "../../store/mod.ts";
 import { applySpec, componentsReady } from "../operations/control/mod.ts";
 import {
-  awaitRange,
+  awaitPodCidr,
   joinedSpec,
   joinObjects,
   makeNode,
@@ -12,7 +12,7 @@ import {
   workerNumberOf,
 } from "../operations/machines/mod.ts";
 import { apiServerPort, type ClusterSpec } from "../model/mod.ts";
-import { applySpecChange, replaceComponents, type Reshaping } from "../operations/reshape/mod.ts";
+import { applySpecChange, replaceComponents, type ReshapeContext } from "../operations/reshape/mod.ts";
 import { callLimitMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
 import { type SimSite, SimSupervisor } from "./supervisor.ts";
@@ -38,7 +38,7 @@ export class Fleet {
   readonly #site: SimSite;
   readonly #joined: SimSupervisor[] = [];
   /** The counterpart of a live cluster's reshape lock. */
-  readonly #changes = new Mutex();
+  readonly #reshapeMutex = new Mutex();
 
   constructor(world: World, { capacity, tokenKeys, snapshotEntries, among, ...shape }: FleetOptions) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
@@ -95,13 +95,13 @@ export class Fleet {
   }
 
   /** Runs one of the live cluster's changes, such as `scaleWorkers`. */
-  reshape(change: (reshaping: Reshaping) => Promise<void>, machine = this.first): Promise<void> {
-    return this.#changes.run(async () => {
+  reshape(change: (reshaping: ReshapeContext) => Promise<void>, machine = this.first): Promise<void> {
+    return this.#reshapeMutex.run(async () => {
       const { control } = machine;
       await applySpec(control, callLimitMs);
       const client = machine.client(machine.spec.joined?.node ?? "admin");
-      const tell = (line: string) => control.platform.log.info(line);
-      await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, tell });
+      const logLine = (line: string) => control.platform.log.info(line);
+      await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, tell: logLine });
       // Simulated joined machines have no balancer, so they need the current control-plane count.
       for (const each of this.#joined) each.spec = { ...each.spec, controlPlanes: this.first.spec.controlPlanes };
     });
@@ -131,7 +131,7 @@ export class Fleet {
       }
       const client = this.first.client(node);
       await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform.timers);
-      const number = workerNumberOf(await awaitRange(client, node, platform));
+      const number = workerNumberOf(await awaitPodCidr(client, node, platform));
       const { name, port } = reshaping.spec;
       const joined = { node, number, server: `${listen}:${port}` };
       const machine = new SimSupervisor(this.#site, joinedSpec(sharedSpec(reshaping.spec), { name, port, joined }));

@@ -3,7 +3,7 @@ import type { SimHost } from "../../platform/sim/mod.ts";
 import { type Instance, removedExitCode, stopGraceMs } from "../model/mod.ts";
 import { InstancePool } from "../host/supervisor/mod.ts";
 import { type InstanceContext, wasRemoved } from "../wiring/mod.ts";
-import type { Running } from "./components.ts";
+import type { RunningComponent } from "./components.ts";
 
 /** A worker is a kubelet whose containers are only records. `machines` exists once a machine has joined. */
 export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker" | "machines" | "federation";
@@ -22,7 +22,7 @@ export interface SimMachine {
 
 /** The interface that a simulated process needs from its machine. */
 export interface ProcessOwner {
-  start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<Running>;
+  start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<RunningComponent>;
   readonly pool: Pick<InstancePool, "report" | "exited">;
 }
 
@@ -31,7 +31,7 @@ export class SimProcess implements SimMachine {
   readonly kind: SimKind;
   starts = 0;
   ready = false;
-  current: Running | null = null;
+  current: RunningComponent | null = null;
   readonly #instance: Instance;
   readonly #host: SimHost;
   readonly #owner: ProcessOwner;
@@ -70,9 +70,9 @@ export class SimProcess implements SimMachine {
   powerOn(): void {
     if (this.running) return;
     const platform = this.#host.running ? this.#host.platform : this.#host.restart();
-    const life = ++this.starts;
-    const isCurrent = () => this.starts === life && this.#host.running;
-    const failed = (error: unknown) => {
+    const generation = ++this.starts;
+    const isCurrent = () => this.starts === generation && this.#host.running;
+    const onFailure = (error: unknown) => {
       if (!isCurrent()) return;
       if (!wasRemoved(error)) platform.log.error("ended by itself", { error: String(error) });
       this.exit(wasRemoved(error) ? removedExitCode : 1);
@@ -85,11 +85,11 @@ export class SimProcess implements SimMachine {
       );
       if (!isCurrent()) return;
       this.current = running;
-      void running.member?.failed.then(failed);
+      void running.member?.failed.then(onFailure);
       await running.component.ready;
       if (isCurrent()) this.#report(true, this.#role);
     };
-    launch().catch(failed);
+    launch().catch(onFailure);
   }
 
   /** Kills the process without reporting an exit, so that the supervisor does not restart it. */

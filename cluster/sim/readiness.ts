@@ -12,22 +12,22 @@ export interface ReadyTarget {
 
 function replicasReady(object: Deployment | ReplicaSet): boolean {
   const { metadata, spec, status } = object;
-  const wanted = spec?.replicas ?? 1;
+  const desiredReplicas = spec?.replicas ?? 1;
   return (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0) &&
-    (status?.replicas ?? 0) === wanted && (status?.readyReplicas ?? 0) === wanted;
+    (status?.replicas ?? 0) === desiredReplicas && (status?.readyReplicas ?? 0) === desiredReplicas;
 }
 
 function rolledOut(object: Deployment): boolean {
   return replicasReady(object) && (object.status?.updatedReplicas ?? 0) === (object.spec?.replicas ?? 1);
 }
 
-function daemonsRun({ metadata, status }: DaemonSet): boolean {
+function daemonSetReady({ metadata, status }: DaemonSet): boolean {
   const wanted = status?.desiredNumberScheduled ?? 0;
   return (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0) &&
     (status?.updatedNumberScheduled ?? 0) === wanted && (status?.numberAvailable ?? 0) === wanted;
 }
 
-function membersAvailable({ metadata, spec, status }: StatefulSet): boolean {
+function statefulSetReady({ metadata, spec, status }: StatefulSet): boolean {
   const counts = [status?.replicas, status?.availableReplicas, status?.updatedReplicas];
   return (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0) &&
     counts.every((count = 0) => count === (spec?.replicas ?? 1));
@@ -35,9 +35,9 @@ function membersAvailable({ metadata, spec, status }: StatefulSet): boolean {
 
 /** The readiness check of each resource. The casts are safe, because the request path determines the kind. */
 const checks: Readonly<Record<string, (object: KubeObject) => boolean>> = {
-  daemonsets: (object) => daemonsRun(object as DaemonSet),
+  daemonsets: (object) => daemonSetReady(object as DaemonSet),
   deployments: (object) => rolledOut(object as Deployment),
-  statefulsets: (object) => membersAvailable(object as StatefulSet),
+  statefulsets: (object) => statefulSetReady(object as StatefulSet),
   replicasets: (object) => replicasReady(object as ReplicaSet),
   pods: (object) => isReady(object as Pod),
   nodes: (object) => isReady(object as Node),
@@ -47,10 +47,10 @@ const checks: Readonly<Record<string, (object: KubeObject) => boolean>> = {
 export function parseTarget(target: string): ReadyTarget {
   const parts = target.split("/");
   const [word = "", ...path] = parts;
-  const isMeant = (info: ResourceInfo) =>
+  const matchesKind = (info: ResourceInfo) =>
     info.resource === word || info.singular === word || info.shortNames.includes(word) ||
     (word === "deploy" && info.resource === "deployments");
-  const info = resources.find((each) => isMeant(each) && checks[each.resource] !== undefined);
+  const info = resources.find((each) => matchesKind(each) && checks[each.resource] !== undefined);
   const check = checks[info?.resource ?? ""];
   const name = path.at(-1) ?? "";
   if (info === undefined || check === undefined || name === "" || path.length > (info.namespaced ? 2 : 1)) {

@@ -206,8 +206,8 @@ export class Simulation implements SimCluster {
 
   async ready(target: string, options: Within = {}): Promise<void> {
     const { info, name, namespace, isReady } = parseTarget(target);
-    const look = async () => isReady(await this.#client.get(info, name, namespace));
-    await this.#pollUntil(`${target} is ready`, look, options);
+    const checkReady = async () => isReady(await this.#client.get(info, name, namespace));
+    await this.#pollUntil(`${target} is ready`, checkReady, options);
   }
 
   async until(check: () => boolean | Promise<boolean>, options: Within = {}): Promise<void> {

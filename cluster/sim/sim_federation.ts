@@ -88,10 +88,10 @@ export async function startSimFederation(options: SimFederationOptions): Promise
     members: byName,
     cutOff: (names) => world.network.partition(hostsOf(hub), names.flatMap(hostsOfMember)),
     slowDown(member, delayMs) {
-      for (const here of hostsOf(hub)) {
-        for (const there of hostsOfMember(member)) {
-          world.network.setLink(here, there, { delayMs });
-          world.network.setLink(there, here, { delayMs });
+      for (const hubHost of hostsOf(hub)) {
+        for (const memberHost of hostsOfMember(member)) {
+          world.network.setLink(hubHost, memberHost, { delayMs });
+          world.network.setLink(memberHost, hubHost, { delayMs });
         }
       }
     },

@@ -9,7 +9,7 @@ import { certificatesOf, type ClusterSpec, type Instance, instancesOf, timersOf,
 import { withoutMember } from "../operations/reshape/mod.ts";
 import { type ComponentStatus, InstancePool, ownVersions, releaseLeaseOf } from "../host/supervisor/mod.ts";
 import { apiTransport, type InstanceContext } from "../wiring/mod.ts";
-import { type Running, type SimSettings, simulatedKinds } from "./components.ts";
+import { type RunningComponent, type SimSettings, simulatedKinds } from "./components.ts";
 import { SimProcess } from "./process.ts";
 
 /** The state that all machines of a simulated cluster share. */
@@ -34,7 +34,7 @@ export class SimSupervisor {
     this.#site = site;
     this.spec = spec;
     this.pool = this.#newPool();
-    const changes = new Mutex();
+    const changeMutex = new Mutex();
     this.control = {
       platform: withOwnSockets(site.platform, site.prefix),
       directory: "/cluster",
@@ -43,8 +43,8 @@ export class SimSupervisor {
       issueCertificates: async () => {}, // `identity` issues them on demand.
       processesOf: simulatedInstances,
       status: async () => ({ components: this.pool.statuses(), versions: ownVersions }),
-      reload: () => changes.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
-      replace: (name) => changes.run(() => this.pool.replace(name)),
+      reload: () => changeMutex.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
+      replace: (name) => changeMutex.run(() => this.pool.replace(name)),
       inDirectory: (work) => work(),
     };
   }
@@ -83,7 +83,11 @@ export class SimSupervisor {
     return createRestClient(transport, { encoding: "json", userAgent: "sauropod-sim" });
   }
 
-  async start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<Running> {
+  async start(
+    instance: Instance,
+    platform: Platform,
+    reportRole: InstanceContext["reportRole"],
+  ): Promise<RunningComponent> {
     return await must(simulatedKinds[instance.kind], "only those are wanted")({
       spec: this.spec,
       currentSpec: () => this.spec,

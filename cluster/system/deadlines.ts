@@ -6,16 +6,16 @@ export const defaultWaitMs = 60_000;
 const maxDeadlineMs = 2 ** 31 - 1;
 
 // deno-lint-ignore sauropod/no-module-state -- how slow the machine is holds for the whole process
-let stretch = 1;
+let deadlineScale = 1;
 
 /** Lengthens every deadline of this process in proportion to `--wait`. It never shortens one. */
-export function stretchDeadlines(waitMs: number): void {
-  stretch = Math.max(stretch, waitMs / defaultWaitMs);
+export function scaleDeadlines(waitMs: number): void {
+  deadlineScale = Math.max(deadlineScale, waitMs / defaultWaitMs);
 }
 
 /** Scales a deadline by the `--wait` factor. */
-export function stretched(ms: number): number {
-  return Math.min(Math.round(ms * stretch), maxDeadlineMs);
+export function scaledTimeout(ms: number): number {
+  return Math.min(Math.round(ms * deadlineScale), maxDeadlineMs);
 }
 
 /** A wait that reached its deadline. */
@@ -32,7 +32,7 @@ export class DeadlineError extends CliError {
  */
 export async function withDeadline<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
   const expired = Promise.withResolvers<never>();
-  const timer = setTimeout(() => expired.reject(new DeadlineError(what, stretched(ms))), stretched(ms));
+  const timer = setTimeout(() => expired.reject(new DeadlineError(what, scaledTimeout(ms))), scaledTimeout(ms));
   try {
     return await Promise.race([work, expired.promise]);
   } finally {

@@ -1,7 +1,7 @@
 import type { Platform } from "../../platform/mod.ts";
 
 /** Tests creating a cgroup from this process. @return a message, with the fix, for each unenforceable limit */
-export async function tryCgroup(platform: Platform): Promise<readonly string[]> {
+export async function probeCgroup(platform: Platform): Promise<readonly string[]> {
   const { openCgroups } = await import("../../containers/mod.ts");
   const name = `sauropod-trial-${crypto.randomUUID().slice(0, 8)}`;
   const cgroups = await openCgroups({ ...platform, signal: () => Promise.resolve() }, name);
@@ -10,7 +10,7 @@ export async function tryCgroup(platform: Platform): Promise<readonly string[]> 
 }
 
 /** Returns the unenforceable limits for a cgroup that systemd delegated with these controllers. */
-export async function judgeDelegated(controllers: readonly string[]): Promise<readonly string[]> {
+export async function delegationProblems(controllers: readonly string[]): Promise<readonly string[]> {
   const { missingControllers } = await import("../../containers/mod.ts");
   return missingControllers([...controllers, "cpuacct"], await controllersOf("/sys/fs/cgroup"));
 }

@@ -1,4 +1,4 @@
-import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
+import { DeadlineError, defaultWaitMs, scaledTimeout } from "./deadlines.ts";
 
 const lockPollMs = 20;
 
@@ -8,10 +8,10 @@ const lockPollMs = 20;
  */
 export async function lockFile(path: string, holder: string, waitMs = defaultWaitMs): Promise<Deno.FsFile> {
   const file = await Deno.open(path, { create: true, write: true, mode: 0o600 });
-  const deadline = performance.now() + stretched(waitMs);
+  const deadline = performance.now() + scaledTimeout(waitMs);
   try {
     while (!await file.tryLock(true)) {
-      if (performance.now() > deadline) throw new DeadlineError(holder, stretched(waitMs));
+      if (performance.now() > deadline) throw new DeadlineError(holder, scaledTimeout(waitMs));
       await new Promise((resolve) => setTimeout(resolve, lockPollMs));
     }
     return file;

@@ -5,8 +5,8 @@ export {
   defaultWaitMs,
   downloadMs,
   outputWithin,
-  stretchDeadlines,
-  stretched,
+  scaleDeadlines,
+  scaledTimeout,
   withDeadline,
 } from "./deadlines.ts";
 export {
@@ -22,15 +22,14 @@ export {
 export { entriesOf, exists, mayExist, readTextIfPresent, tryRead, writeAll, writeTextAtomic } from "./files.ts";
 export { findOnPath } from "./find_program.ts";
 export { fieldsOf } from "./json.ts";
-export { controllersOf, judgeDelegated, tryCgroup } from "./limits.ts";
+export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
 export { lockFile, withLock } from "./locks.ts";
 export {
-  allGone,
   asProcess,
   endProcesses,
   identify,
   isAlive,
-  killAlone,
+  killProcessOnly,
   onSignals,
   parseProcess,
   recordProcess,
@@ -39,6 +38,7 @@ export {
   runningProcess,
   signalProcess,
   spawnDetached,
+  waitForExit,
 } from "./processes.ts";
 export { type Account, accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "./sudo.ts";
 export {

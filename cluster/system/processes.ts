@@ -65,9 +65,9 @@ export async function runningProcess(path: string): Promise<ProcessId | null> {
 }
 
 /** Sends SIGKILL to this process only, leaving its children running. */
-export async function killAlone(process: ProcessId, withinMs: number): Promise<void> {
+export async function killProcessOnly(process: ProcessId, withinMs: number): Promise<void> {
   if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
-  await allGone([process], withinMs);
+  await waitForExit([process], withinMs);
 }
 
 export function isAlive(process: ProcessId): boolean {
@@ -95,12 +95,12 @@ export async function endProcesses(processes: readonly ProcessId[], graceMs: num
   };
   signalAll("SIGTERM");
   signalAll("SIGCONT"); // A paused process could not handle SIGTERM.
-  if (await allGone(processes, graceMs)) return;
+  if (await waitForExit(processes, graceMs)) return;
   signalAll("SIGKILL");
-  await allGone(processes, graceMs);
+  await waitForExit(processes, graceMs);
 }
 
-export async function allGone(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
+export async function waitForExit(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     if (!processes.some(isAlive)) return true;

@@ -1,4 +1,4 @@
-import { alignsRequests, bareNodesCidr, hollowSlowness, loadBalancerCidr } from "../model/mod.ts";
+import { alignsRequests, bareNodesCidr, hollowSlowdownFactor, loadBalancerCidr } from "../model/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
@@ -32,7 +32,7 @@ export function startControllerManagerInstance(
       alignsRenewals: alignsRequests(spec),
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
-      hollowSlowness: () => hollowSlowness(currentSpec()),
+      hollowSlowness: () => hollowSlowdownFactor(currentSpec()),
       podEvictionMs: timers.node.podEvictionMs,
       ...omitUndefined({ isKubeletRunning, autoscalerPeriodMs: spec.timers === "fast" ? 5_000 : undefined }),
     },

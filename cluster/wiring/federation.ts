@@ -12,7 +12,7 @@ export function startFederationInstance(context: InstanceContext): Component & {
   const { instance, timers, platform, reportRole } = context;
   const tls = context.identity("federation");
   const hub = createBatchingTransport(apiTransport(context, { tls }), Infinity);
-  const led = Promise.withResolvers<void>();
+  const firstLeadership = Promise.withResolvers<void>();
   let term: Promise<void> = Promise.resolve();
 
   async function lead(leadership: AbortSignal): Promise<void> {
@@ -23,7 +23,7 @@ export function startFederationInstance(context: InstanceContext): Component & {
       hub,
       connect: (credentials) => createTransport(credentials, platform),
     });
-    running.ready.then(led.resolve, led.reject);
+    running.ready.then(firstLeadership.resolve, firstLeadership.reject);
     await ended;
     await running.stop();
   }
@@ -41,11 +41,11 @@ export function startFederationInstance(context: InstanceContext): Component & {
     },
     onStoppedLeading: () => reportRole("standby"),
     onNewLeader(identity) {
-      if (identity !== instance.name) led.resolve();
+      if (identity !== instance.name) firstLeadership.resolve();
     },
   }, { ...platform, client: componentClient("federation", electionTransport(context, tls)) });
   return {
-    ready: led.promise,
+    ready: firstLeadership.promise,
     client: componentClient("federation", hub),
     async stop() {
       await election.stop();

@@ -39,13 +39,13 @@ export function startMachinesInstance(
     reportRole("", Object.values(details).filter(Boolean).join("; "));
   };
   const stopped = new AbortController();
-  let holding = Promise.resolve();
-  function hold(leadership: AbortSignal): void {
+  let virtualIpTask = Promise.resolve();
+  function holdOnLeadership(leadership: AbortSignal): void {
     if (virtualIp === undefined) return;
-    holding = holding.then(() => holdVirtualIp(virtualIp, leadership, reporter("virtualIp"), platform));
+    virtualIpTask = virtualIpTask.then(() => holdVirtualIp(virtualIp, leadership, reporter("virtualIp"), platform));
   }
   // A sole control-plane machine needs no Lease.
-  if (own === undefined && joinedAs === null) hold(stopped.signal);
+  if (own === undefined && joinedAs === null) holdOnLeadership(stopped.signal);
   const election: LeaderElection | undefined = own && runLeaderElection({
     namespace: "kube-system",
     name: "sauropod-machines",
@@ -53,7 +53,7 @@ export function startMachinesInstance(
     ...timers.leaderElection,
     onStartedLeading(leadership) {
       controller.wake();
-      hold(AbortSignal.any([leadership, stopped.signal]));
+      holdOnLeadership(AbortSignal.any([leadership, stopped.signal]));
       void runMembershipController(
         { currentSpec, access: storeAccess(currentSpec(), identity), client, platform },
         leadership,
@@ -78,7 +78,7 @@ export function startMachinesInstance(
     async stop() {
       // Release the virtual IP before the Lease.
       stopped.abort();
-      await holding;
+      await virtualIpTask;
       await election?.stop();
       await controller.stop();
     },

@@ -7,5 +7,5 @@ export { startFederationInstance } from "./federation.ts";
 export { kubeletConfig } from "./kubelet.ts";
 export { startMachinesInstance } from "./machines.ts";
 export { startSchedulerInstance } from "./scheduler.ts";
-export { askWhy, schedulingOf } from "./scheduling.ts";
+export { explainScheduling, schedulingOf } from "./scheduling.ts";
 export { connectMembers, startStoreInstance, wasRemoved } from "./store.ts";

@@ -1,5 +1,5 @@
-import type { Why } from "../../scheduler/mod.ts";
-import { askComponent } from "../host/supervisor/mod.ts";
+import type { SchedulingExplanation } from "../../scheduler/mod.ts";
+import { queryComponent } from "../host/supervisor/mod.ts";
 import { type ClusterSpec, instancesOfKind } from "../model/mod.ts";
 
 /**
@@ -15,10 +15,10 @@ export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSp
 }
 
 /** Asks the schedulers to explain a pod, given as `namespace/name`. Returns null if none of them knows it. */
-export async function askWhy(spec: ClusterSpec, pod: string): Promise<Why | null> {
-  const answers: Why[] = [];
+export async function explainScheduling(spec: ClusterSpec, pod: string): Promise<SchedulingExplanation | null> {
+  const answers: SchedulingExplanation[] = [];
   for (const { name } of instancesOfKind(spec, "scheduler")) {
-    const text = await askComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
+    const text = await queryComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
     if (text !== null) answers.push(JSON.parse(text));
   }
   // Prefer the latest decision, which only the scheduler that was leader at the time has.

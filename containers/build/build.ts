@@ -11,7 +11,7 @@ import { copyStep } from "./copy_step.ts";
 import { parseDockerfile, parseTrigger } from "./dockerfile/parse.ts";
 import type { Argument, Dockerfile, Instruction, Stage } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
-import { Ignored, without } from "./files/ignore.ts";
+import { IgnoreRules, withoutIgnored } from "./files/ignore.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 import { ownedByRoot } from "./layers/copy.ts";
@@ -38,7 +38,7 @@ export interface BuildRequest {
   readonly signal?: AbortSignal;
 }
 
-export interface BuildParts {
+export interface BuildDeps {
   readonly disk: Disk;
   readonly archives: Archives;
   readonly images: ImageStore & ImageMaker;
@@ -60,7 +60,7 @@ export interface BuildReport {
 }
 
 /** Builds an image from a Dockerfile. @throws {BuildError | ImageError} */
-export async function buildImage(parts: BuildParts, request: BuildRequest): Promise<StoredImage> {
+export async function buildImage(parts: BuildDeps, request: BuildRequest): Promise<StoredImage> {
   const dockerfile = parseDockerfile(request.dockerfile);
   const names = request.names.map((name) => {
     const parsed = parseImage(name);
@@ -69,7 +69,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
     }
     return fullName(parsed);
   });
-  const ignored = new Ignored(request.ignore);
+  const ignored = new IgnoreRules(request.ignore);
   for (const note of dockerfile.notes) parts.report.note(note);
   const trees = new Map<string, FileTree>();
   const openLayer = (directory: string) => {
@@ -90,7 +90,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
         latest: sourceDateEpochOf(request.args),
         openLayer,
       };
-      const context = without(ignored, ownedByRoot(openLayer(request.directory)));
+      const context = withoutIgnored(ignored, ownedByRoot(openLayer(request.directory)));
       return await new Build(parts, request, dockerfile, buildContext, context).run(names);
     });
   } finally {
@@ -99,20 +99,20 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
 }
 
 class Build {
-  readonly #parts: BuildParts;
+  readonly #parts: BuildDeps;
   readonly #request: BuildRequest;
   readonly #dockerfile: Dockerfile;
   readonly #buildContext: BuildContext;
   readonly #context: SourceFiles;
-  readonly #done = new Map<Stage, StageState>();
+  readonly #builtStages = new Map<Stage, StageState>();
   /** The names of all build arguments declared so far, in any stage. */
   readonly #declaredArgs: Set<string>;
   /** Numbers the steps for the progress report. */
-  #number = 0;
-  #total = 0;
+  #stepNumber = 0;
+  #totalSteps = 0;
 
   constructor(
-    parts: BuildParts,
+    parts: BuildDeps,
     request: BuildRequest,
     dockerfile: Dockerfile,
     buildContext: BuildContext,
@@ -131,8 +131,8 @@ class Build {
   async run(names: readonly string[]): Promise<StoredImage> {
     this.#checkPlatform(this.#request.platform ?? "", 0);
     const target = this.#target();
-    const needed = this.#neededFor(target);
-    for (const { instructions } of needed) this.#total += 1 + instructions.length;
+    const needed = this.#requiredStages(target);
+    for (const { instructions } of needed) this.#totalSteps += 1 + instructions.length;
     for (const stage of this.#dockerfile.stages) if (needed.has(stage)) await this.#planOfStage(stage, target);
     for (const name of this.#request.args.keys()) {
       if (this.#declaredArgs.has(name)) continue;
@@ -143,9 +143,9 @@ class Build {
 
   /** Builds a stage once and returns its plan. @param target the stage whose image the caller creates and tags */
   async #planOfStage(stage: Stage, target: Stage | null): Promise<ImagePlan> {
-    const done = this.#done.get(stage);
+    const done = this.#builtStages.get(stage);
     if (done !== undefined) return done.plan;
-    const { state, triggers } = await this.#begin(stage);
+    const { state, triggers } = await this.#beginStage(stage);
     let isComplete = false;
     try {
       for (const instruction of [...triggers, ...stage.instructions]) {
@@ -160,12 +160,12 @@ class Build {
         await this.#buildContext.parts.finish(state.plan, []);
       }
     }
-    this.#done.set(stage, state);
+    this.#builtStages.set(stage, state);
     return state.plan;
   }
 
   #step(text: string): void {
-    this.#parts.report.step({ number: ++this.#number, total: this.#total, text });
+    this.#parts.report.step({ number: ++this.#stepNumber, total: this.#totalSteps, text });
   }
 
   #target(): Stage {
@@ -184,10 +184,10 @@ class Build {
       (/^\d{1,5}$/.test(name) ? stages[Number(name)] : undefined);
   }
 
-  #neededFor(target: Stage): Set<Stage> {
+  #requiredStages(target: Stage): Set<Stage> {
     const needed = new Set<Stage>();
-    const left = [target];
-    for (let stage = left.pop(); stage !== undefined; stage = left.pop()) {
+    const pendingStages = [target];
+    for (let stage = pendingStages.pop(); stage !== undefined; stage = pendingStages.pop()) {
       if (needed.has(stage)) continue;
       needed.add(stage);
       const index = this.#dockerfile.stages.indexOf(stage);
@@ -200,7 +200,7 @@ class Build {
       );
       for (const name of [this.#globalValue(stage.from, stage.line), ...copied]) {
         const found = name === "" ? undefined : this.#stageNamed(name, index);
-        if (found !== undefined) left.push(found);
+        if (found !== undefined) pendingStages.push(found);
       }
     }
     return needed;
@@ -212,7 +212,7 @@ class Build {
     return expandAt(word, escape, (name) => globalArgs.get(name) ?? isKnown(name), line);
   }
 
-  async #begin(stage: Stage): Promise<{ readonly state: StageState; readonly triggers: readonly Instruction[] }> {
+  async #beginStage(stage: Stage): Promise<{ readonly state: StageState; readonly triggers: readonly Instruction[] }> {
     const { line } = stage;
     const from = this.#globalValue(stage.from, line);
     const name = stage.name === "" ? "" : ` AS ${stage.name}`;
@@ -224,10 +224,10 @@ class Build {
     const { OnBuild, ...config } = isRecord(document.config) ? document.config : emptyConfig;
     // ONBUILD triggers run in this stage and are not inherited by later ones.
     const triggers = texts(OnBuild).map((trigger) => parseTrigger(trigger, line));
-    this.#total += triggers.length;
+    this.#totalSteps += triggers.length;
     for (const { name } of triggers.flatMap(argsIn)) this.#declaredArgs.add(name);
     const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));
-    const args = base === undefined ? undefined : this.#done.get(base)?.args;
+    const args = base === undefined ? undefined : this.#builtStages.get(base)?.args;
     return { state: new StageState(this.#buildContext, { document: { ...document, config }, layers }, args), triggers };
   }
 
@@ -240,8 +240,8 @@ class Build {
   #checkPlatform(platform: string, line: number): void {
     const { os, architecture } = this.#parts.platform;
     const spellings = [architecture, architecture === "arm64" ? "aarch64" : "x86_64"];
-    const own = ["", "local", os, ...spellings.flatMap((name) => [name, `${os}/${name}`])];
-    if (own.includes(platform.toLowerCase().replace(/\/v\d+$/, ""))) return;
+    const hostPlatforms = ["", "local", os, ...spellings.flatMap((name) => [name, `${os}/${name}`])];
+    if (hostPlatforms.includes(platform.toLowerCase().replace(/\/v\d+$/, ""))) return;
     throw new BuildError(line, `--platform=${platform}: this machine builds for ${os}/${architecture} alone`);
   }
 
@@ -253,7 +253,8 @@ class Build {
     }
     const { images } = this.#parts;
     try {
-      const { id } = await images.find(image) ?? await images.pull(image, optional({ signal: this.#request.signal }));
+      const { id } = await images.find(image) ??
+        await images.pull(image, signalOption({ signal: this.#request.signal }));
       const { document, layers } = await this.#buildContext.parts.planOf(id);
       return { document: { ...document, created }, layers };
     } catch (error) {
@@ -300,6 +301,6 @@ function argsIn(instruction: Instruction): readonly Argument[] {
   return instruction.kind === "arg" ? instruction.args : [];
 }
 
-function optional({ signal }: { readonly signal: AbortSignal | undefined }): { readonly signal?: AbortSignal } {
+function signalOption({ signal }: { readonly signal: AbortSignal | undefined }): { readonly signal?: AbortSignal } {
   return signal === undefined ? {} : { signal };
 }

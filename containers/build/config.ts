@@ -1,6 +1,6 @@
 import { isRecord, text as textOf, texts } from "../../base/json.ts";
 import { BuildError } from "./errors.ts";
-import { cleaned } from "./files/source.ts";
+import { normalizedParts } from "./files/source.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
 
 /** The `config` section of an image's configuration, including unknown fields. */
@@ -12,7 +12,7 @@ export const emptyConfig: RunConfig = {
   WorkingDir: "/",
 };
 
-const usualShell = ["/bin/sh", "-c"];
+const defaultShell = ["/bin/sh", "-c"];
 
 export function environmentOf(config: RunConfig): Map<string, string> {
   return new Map(
@@ -30,12 +30,12 @@ export function workingDirectoryOf(config: RunConfig): string {
 export function argvOf(config: RunConfig, command: Command): string[] {
   if (command.kind === "exec") return [...command.argv];
   const shell = texts(config.Shell);
-  return [...(shell.length === 0 ? usualShell : shell), command.text];
+  return [...(shell.length === 0 ? defaultShell : shell), command.text];
 }
 
 /** Resolves `path` against the working directory `from`. */
-export function absolute(path: string, from: string): string {
-  return `/${cleaned(path.startsWith("/") ? path : `${from}/${path}`).join("/")}`;
+export function absolutePath(path: string, from: string): string {
+  return `/${normalizedParts(path.startsWith("/") ? path : `${from}/${path}`).join("/")}`;
 }
 
 interface Context {
@@ -59,7 +59,7 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
     case "label":
       return { ...config, Labels: mergeSorted(config.Labels, instruction.pairs.map((pair) => pair.map(expand))) };
     case "workdir":
-      return { ...config, WorkingDir: absolute(expand(instruction.value), workingDirectoryOf(config)) };
+      return { ...config, WorkingDir: absolutePath(expand(instruction.value), workingDirectoryOf(config)) };
     case "user":
       return { ...config, User: expand(instruction.value) };
     case "stopsignal":
@@ -68,8 +68,8 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
       return { ...config, Cmd: argvOf(config, instruction.command) };
     case "entrypoint": {
       const { Cmd, ...rest } = config;
-      const kept = context.hasOwnCommand && Cmd !== undefined ? { Cmd } : {};
-      return { ...rest, ...kept, Entrypoint: argvOf(config, instruction.command) };
+      const keptCommand = context.hasOwnCommand && Cmd !== undefined ? { Cmd } : {};
+      return { ...rest, ...keptCommand, Entrypoint: argvOf(config, instruction.command) };
     }
     case "shell":
       return { ...config, Shell: instruction.argv };

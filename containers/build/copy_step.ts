@@ -4,13 +4,13 @@ import { digestOf } from "../images/digest.ts";
 import { ImageError } from "../images/types.ts";
 import { TarError } from "../images/tar/types.ts";
 import { tarEnd, tarText } from "../images/tar/writer.ts";
-import { absolute, workingDirectoryOf } from "./config.ts";
+import { absolutePath, workingDirectoryOf } from "./config.ts";
 import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
 import type { CopyInstruction, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
-import { Ignored } from "./files/ignore.ts";
-import { cleaned, resolve, type SourceFiles } from "./files/source.ts";
-import { isArchive, unpackedInto } from "./layers/archive.ts";
+import { IgnoreRules } from "./files/ignore.ts";
+import { normalizedParts, resolve, type SourceFiles } from "./files/source.ts";
+import { extractArchive, isArchive } from "./layers/archive.ts";
 import { CopyError, copyItems, type CopyPlan, type CopySource, sourcesOf } from "./layers/copy.ts";
 import { encodeItems, hashItems } from "./layers/item.ts";
 import { type ModeChange, parseMode } from "./layers/mode.ts";
@@ -61,14 +61,14 @@ export async function copyStep(
         unpack ?? false,
       );
       const target = resolve(plan.below, plan.target)?.path ?? "";
-      const pieces = async function* () {
+      const chunks = async function* () {
         for (const { files, path } of [...local.packed, ...added.packed]) {
-          yield* unpackedInto(archives, files, path, { target, below: plan.below, owner: plan.owner, latest });
+          yield* extractArchive(archives, files, path, { target, below: plan.below, owner: plan.owner, latest });
         }
         yield* encodeItems(copyItems([...local.plain, ...added.plain], plan), latest);
         yield tarEnd;
       };
-      return await parts.addLayer(pieces(), stage.plan.layers);
+      return await parts.addLayer(chunks(), stage.plan.layers);
     });
   } catch (error) {
     if (error instanceof CopyError || error instanceof TarError || error instanceof ImageError) {
@@ -87,9 +87,9 @@ async function partitionSources(
   const [packed, plain]: [Archive[], CopySource[]] = [[], []];
   for (const source of sources) {
     const at = "text" in source || !unpack ? null : resolve(source.files, source.path);
-    const isPacked = "files" in source && at?.entry?.kind === "file" &&
+    const isTarArchive = "files" in source && at?.entry?.kind === "file" &&
       await isArchive(archives, source.files, at.path);
-    if (isPacked) packed.push({ files: source.files, path: at.path });
+    if (isTarArchive) packed.push({ files: source.files, path: at.path });
     else plain.push(source);
   }
   return { packed, plain };
@@ -97,9 +97,9 @@ async function partitionSources(
 
 function planOf(stage: StageState, { line, target, chown, chmod, exclude, parents }: Copy): CopyPlan {
   const path = stage.expand(target, line);
-  const full = absolute(path, workingDirectoryOf(stage.config));
+  const full = absolutePath(path, workingDirectoryOf(stage.config));
   const isDirectory = (parents || /(^|\/)\.?$/.test(path)) && full !== "/";
-  const ignored = new Ignored(
+  const ignored = new IgnoreRules(
     exclude.map((pattern) => pattern.includes("$") ? stage.expand(pattern, line) : pattern).join("\n"),
     "--exclude",
   );
@@ -142,7 +142,9 @@ function sourcesIn(
     const paths = sourcesOf(files, tarText(pattern), { deep: parents });
     if (!parents) return paths.map((path) => ({ files, path }));
     // The part of the path before a `/./` is not kept.
-    const dropped = pattern.includes("/./") ? cleaned(pattern.slice(0, pattern.indexOf("/./"))).length : 0;
-    return paths.map((path) => ({ files, path, kept: pathParts(path).length - dropped }));
+    const strippedPrefix = pattern.includes("/./")
+      ? normalizedParts(pattern.slice(0, pattern.indexOf("/./"))).length
+      : 0;
+    return paths.map((path) => ({ files, path, kept: pathParts(path).length - strippedPrefix }));
   });
 }

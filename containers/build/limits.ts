@@ -17,13 +17,13 @@ export const maxNesting = 50;
 export const maxInstructions = 10_000;
 
 /** The maximum number of symlinks followed in one path, the same as the kernel's limit. */
-export const maxLinks = 40;
+export const maxSymlinks = 40;
 
 /** The capacity of the LRU cache of step results. */
 export const maxCachedSteps = 2_000;
 
 /** The chunk size for reading, hashing and writing files. */
-export const pieceBytes = 1024 * 1024;
+export const chunkBytes = 1024 * 1024;
 
 /** The interval at which a RUN command's output is polled. */
 export const outputDelayMs = 40;

@@ -2,8 +2,8 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { FileTree } from "../../platform/archives.ts";
 import type { Disk, Timers } from "../../platform/mod.ts";
 import {
+  boundingCapabilities,
   containerCapabilities,
-  heldCapabilities,
   openCgroups,
   resolveUser,
   seccompFilter,
@@ -13,9 +13,9 @@ import { readHostInfo } from "../launch/host.ts";
 import { type Launcher, LaunchError, type MountSpec } from "../launch/types.ts";
 import { BuildError } from "./errors.ts";
 import { resolveMountPoints } from "./files/mount_points.ts";
-import { outputDelayMs, pieceBytes } from "./limits.ts";
+import { chunkBytes, outputDelayMs } from "./limits.ts";
 
-export interface CommandParts {
+export interface CommandDeps {
   readonly disk: Disk;
   readonly timers: Timers;
   readonly launcher: Launcher;
@@ -49,12 +49,12 @@ export interface CommandSpec {
 const hostname = "build";
 
 /** Returns mounts for /etc/hostname, /etc/hosts and /etc/resolv.conf. They are copies, so writes are harmless. */
-async function hostFiles({ disk }: CommandParts, directory: string): Promise<MountSpec[]> {
-  const texts = { "hostname": `${hostname}\n`, "hosts": await textAt(disk, "/etc/hosts"), "resolv.conf": "" };
+async function hostFiles({ disk }: CommandDeps, directory: string): Promise<MountSpec[]> {
+  const texts = { "hostname": `${hostname}\n`, "hosts": await readTextOrEmpty(disk, "/etc/hosts"), "resolv.conf": "" };
   texts.hosts = `${texts.hosts || "127.0.0.1 localhost\n"}${
     texts.hosts.endsWith("\n") ? "" : "\n"
   }127.0.0.1 ${hostname}\n`;
-  texts["resolv.conf"] = await textAt(disk, "/etc/resolv.conf");
+  texts["resolv.conf"] = await readTextOrEmpty(disk, "/etc/resolv.conf");
   return await Promise.all(
     Object.entries(texts).map(async ([name, text]) => {
       const source = `${directory}/etc-${name}`;
@@ -65,7 +65,7 @@ async function hostFiles({ disk }: CommandParts, directory: string): Promise<Mou
   );
 }
 
-async function textAt(disk: Disk, path: string): Promise<string> {
+async function readTextOrEmpty(disk: Disk, path: string): Promise<string> {
   return await disk.stat(path) === null ? "" : fromUtf8(await disk.readFile(path));
 }
 
@@ -77,14 +77,14 @@ function mountOf(mount: CommandSpec["mounts"][number]): MountSpec {
  * Runs a command in a new container like Docker's, except that it uses the host network. Its changes end up in `upper/`
  * under `spec.directory`. @return the exit code
  */
-export async function runCommand(parts: CommandParts, spec: CommandSpec): Promise<number> {
+export async function runCommand(parts: CommandDeps, spec: CommandSpec): Promise<number> {
   const { disk, launcher, processor } = parts;
   const { directory, line, signal } = spec;
   signal?.throwIfAborted();
   await disk.mkdir(directory);
   const user = userOf(spec);
-  const held = heldCapabilities(fromUtf8(await disk.readFile("/proc/self/status")));
-  const capabilities = containerCapabilities({ privileged: false, add: [], drop: [] }, held);
+  const boundingSet = boundingCapabilities(fromUtf8(await disk.readFile("/proc/self/status")));
+  const capabilities = containerCapabilities({ privileged: false, add: [], drop: [] }, boundingSet);
   const sandbox = await launcher.runSandbox({
     directory: `${directory}/sandbox`,
     hostname,
@@ -153,7 +153,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
 }
 
 /** Creates a cgroup for the device allow-list. Returns null when rootless, where mknod is impossible anyway. */
-async function cgroupFor({ disk, timers, launcher }: CommandParts, sandboxPid: number) {
+async function cgroupFor({ disk, timers, launcher }: CommandDeps, sandboxPid: number) {
   if (!(await readHostInfo(disk)).isHostRoot) return null;
   const cgroups = await openCgroups({ disk, timers, signal: (pids, name) => launcher.signal(pids, name) });
   const path = `sauropod/build.${sandboxPid}`;
@@ -170,13 +170,13 @@ function userOf({ user, layers, line }: CommandSpec) {
 }
 
 /** Tails the stdout and stderr files that the container's shim writes, until the command exits. */
-async function forwardOutput({ disk, timers, onOutput }: CommandParts, directory: string, ended: Promise<void>) {
+async function forwardOutput({ disk, timers, onOutput }: CommandDeps, directory: string, ended: Promise<void>) {
   const streams = await Promise.all(["stdout", "stderr"].map((name) => disk.open(`${directory}/${name}`, {})));
   const read = [0, 0];
-  const passAll = async () => {
+  const forwardAll = async () => {
     for (const [index, stream] of streams.entries()) {
       for (;;) {
-        const bytes = await stream.readAt(read[index] ?? 0, pieceBytes);
+        const bytes = await stream.readAt(read[index] ?? 0, chunkBytes);
         if (bytes.length === 0) break;
         read[index] = (read[index] ?? 0) + bytes.length;
         onOutput(bytes);
@@ -191,11 +191,11 @@ async function forwardOutput({ disk, timers, onOutput }: CommandParts, directory
   });
   try {
     while (isRunning) {
-      await passAll();
+      await forwardAll();
       await timers.sleep(outputDelayMs, end.signal).catch(() => {});
     }
     await whenEnded;
-    await passAll();
+    await forwardAll();
   } finally {
     for (const stream of streams) stream.close();
   }

@@ -4,11 +4,11 @@ import { digestOf } from "../images/digest.ts";
 import { LayerWriter } from "../images/layer_writer.ts";
 import { TarReader } from "../images/tar/reader.ts";
 import { tarEnd, tarText } from "../images/tar/writer.ts";
-import { absolute, workingDirectoryOf } from "./config.ts";
+import { absolutePath, workingDirectoryOf } from "./config.ts";
 import type { RunMount } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { LayeredFiles } from "./files/layers.ts";
-import { cleaned, resolve, type SourceFiles } from "./files/source.ts";
+import { normalizedParts, resolve, type SourceFiles } from "./files/source.ts";
 import { CopyError, copyItems } from "./layers/copy.ts";
 import { encodeItems, hashItems, itemOf, type LayerItem } from "./layers/item.ts";
 import type { CommandSpec } from "./run.ts";
@@ -66,7 +66,7 @@ function bindMount(
   { buildContext: { archives }, disk, line }: MountContext,
 ): PreparedMount {
   const named = values.text("source");
-  const { path = "", entry = null } = resolve(files, cleaned(tarText(named)).join("/")) ?? {};
+  const { path = "", entry = null } = resolve(files, normalizedParts(tarText(named)).join("/")) ?? {};
   if (entry === null && path !== "") throw new BuildError(line, `RUN --mount: there is no ${named}`);
   const isFile = entry !== null && entry.kind !== "directory";
   function* items(): Generator<LayerItem> {
@@ -76,8 +76,8 @@ function bindMount(
     } catch (error) {
       throw error instanceof CopyError ? new BuildError(line, `RUN --mount: ${error.message}`) : error;
     }
-    const itself = entry === null || isFile ? null : itemOf(files, path, entry, "source");
-    if (itself !== null) yield itself;
+    const directoryItem = entry === null || isFile ? null : itemOf(files, path, entry, "source");
+    if (directoryItem !== null) yield directoryItem;
   }
   const hash = archives.sha256();
   hashItems(items(), hash);
@@ -189,7 +189,7 @@ class Options {
 
   /** Returns the absolute mount target. A relative one is resolved against the working directory. */
   target(): string {
-    const target = absolute(this.text("target"), workingDirectoryOf(this.#context.stage.config));
+    const target = absolutePath(this.text("target"), workingDirectoryOf(this.#context.stage.config));
     return target === "/" ? this.#refuse("target", "a path below /") : target;
   }
 

@@ -5,10 +5,10 @@ import { workingDirectoryOf } from "./config.ts";
 import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
-import { placeOf } from "./files/source.ts";
+import { resolvedPathOf } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems } from "./layers/item.ts";
-import { type CommandParts, type CommandSpec, runCommand } from "./run.ts";
+import { type CommandDeps, type CommandSpec, runCommand } from "./run.ts";
 import { type MountContext, type PreparedMount, prepareMount } from "./run_mounts.ts";
 import type { BuildContext, StageState } from "./stage.ts";
 import { systemPaths } from "./written.ts";
@@ -16,7 +16,7 @@ import { systemPaths } from "./written.ts";
 type Run = Instruction & { readonly kind: "run" };
 
 /** The parts of the host that a RUN step needs for its container. */
-export interface BuildHost extends CommandParts {
+export interface BuildHost extends CommandDeps {
   /** The directory that holds the `RUN --mount=type=cache` directories. */
   readonly directory: string;
 }
@@ -73,7 +73,9 @@ export async function runStep(
       signal,
     );
     if (code !== 0) throw new BuildError(line, `${text.split("\n")[0]}: exited with ${code}`);
-    const mounted = new Set([...systemPaths, ...extra.map(({ target }) => target)].map((path) => placeOf(files, path)));
+    const mounted = new Set(
+      [...systemPaths, ...extra.map(({ target }) => target)].map((path) => resolvedPathOf(files, path)),
+    );
     const upper = buildContext.archives.openTree(`${directory}/upper`);
     try {
       const changes = changesOf(upper, files, mounted);

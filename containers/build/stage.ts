@@ -3,7 +3,7 @@ import { isRecord } from "../../base/json.ts";
 import type { Archives, FileTree } from "../../platform/archives.ts";
 import { resolveUser, UserError } from "../confinement/mod.ts";
 import { digestOf } from "../images/digest.ts";
-import type { ImageParts, ImagePlan, MadeLayer } from "../images/maker.ts";
+import type { BuiltLayer, ImageParts, ImagePlan } from "../images/maker.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { argvOf, changeConfig, emptyConfig, environmentOf, type RunConfig, workingDirectoryOf } from "./config.ts";
 import { expand, WordError } from "./dockerfile/words.ts";
@@ -43,7 +43,7 @@ export class StageState {
   readonly #buildContext: BuildContext;
   readonly #args: Map<string, string>;
   #document: Readonly<Record<string, unknown>>;
-  #layers: readonly MadeLayer[];
+  #layers: readonly BuiltLayer[];
   #hasOwnCommand = false;
 
   /** @param args the build arguments inherited from the base stage */
@@ -154,7 +154,7 @@ export class StageState {
   }
 
   /** Runs a step or reuses its cached layer. @param key all of its inputs except the layers below */
-  async step(text: string, key: unknown, make: () => Promise<MadeLayer | null>): Promise<"cached" | "made"> {
+  async step(text: string, key: unknown, make: () => Promise<BuiltLayer | null>): Promise<"cached" | "made"> {
     const { cache, noCache, archives, latest } = this.#buildContext;
     const hash = archives.sha256();
     hash.update(utf8(JSON.stringify([this.#layers.map(({ diffId }) => diffId), latest, key])));

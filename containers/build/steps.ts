@@ -2,13 +2,13 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../base/json.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { isDigest } from "../images/digest.ts";
-import type { ImageParts, MadeLayer } from "../images/maker.ts";
+import type { BuiltLayer, ImageParts } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
 /** Maps a digest of a step's inputs to the layer it produced, or to null if it changed no file. */
 export interface StepCache {
-  find(key: string): Promise<MadeLayer | null | undefined>;
-  keep(key: string, layer: MadeLayer | null): Promise<void>;
+  find(key: string): Promise<BuiltLayer | null | undefined>;
+  keep(key: string, layer: BuiltLayer | null): Promise<void>;
 }
 
 /** Opens the cache file. It is rewritten under a lock, so concurrent builds do not lose each other's entries. */
@@ -17,12 +17,12 @@ export function openStepCache(
   path: string,
   { has, exclusive }: Pick<ImageParts, "has" | "exclusive">,
 ): StepCache {
-  async function read(): Promise<Map<string, MadeLayer | null>> {
+  async function read(): Promise<Map<string, BuiltLayer | null>> {
     if (await disk.stat(path) === null) return new Map();
     try {
       const value: unknown = JSON.parse(fromUtf8(await disk.readFile(path)));
       const steps = isRecord(value) ? Object.entries(value) : [];
-      return new Map(steps.flatMap(([key, step]): [string, MadeLayer | null][] => {
+      return new Map(steps.flatMap(([key, step]): [string, BuiltLayer | null][] => {
         if (step === null) return [[key, null]];
         if (!isRecord(step) || !isDigest(step.diffId) || !isDigest(step.blob)) return [];
         return [[key, { diffId: step.diffId, blob: step.blob, blobBytes: Number(step.blobBytes) }]];
@@ -42,8 +42,8 @@ export function openStepCache(
         const steps = await read();
         steps.delete(key);
         steps.set(key, layer);
-        const kept = [...steps].slice(-maxCachedSteps);
-        await disk.writeFileAtomic(path, utf8(JSON.stringify(Object.fromEntries(kept))));
+        const recentSteps = [...steps].slice(-maxCachedSteps);
+        await disk.writeFileAtomic(path, utf8(JSON.stringify(Object.fromEntries(recentSteps))));
       }),
   };
 }

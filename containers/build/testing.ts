@@ -10,7 +10,7 @@ import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 
 /** The image and the output of a build. */
-export interface Built {
+export interface BuildResult {
   readonly image: StoredImage;
   /** One line per step, such as `COPY . /app: made`. */
   readonly steps: readonly string[];
@@ -30,12 +30,12 @@ type Files = Readonly<Record<string, string | Uint8Array>>;
 export class TestBuilds {
   readonly images: ImageStore & ImageMaker;
   readonly directory: string;
-  readonly #own: string;
-  #built = 0;
+  readonly #workDirectory: string;
+  #buildCount = 0;
 
   constructor(images: ImageStore & ImageMaker, own: string) {
     this.images = images;
-    this.#own = own;
+    this.#workDirectory = own;
     this.directory = `${own}/context`;
   }
 
@@ -48,19 +48,19 @@ export class TestBuilds {
     }
   }
 
-  async build(dockerfile: string, change: Partial<BuildRequest> & TestBuildOptions = {}): Promise<Built> {
+  async build(dockerfile: string, change: Partial<BuildRequest> & TestBuildOptions = {}): Promise<BuildResult> {
     const [steps, notes, output]: [string[], string[], string[]] = [[], [], []];
     const decoder = new TextDecoder();
     const disk = createDisk();
-    const launcher = openLauncher(`${this.#own}/machine`);
-    await disk.mkdir(`${this.#own}/build`);
+    const launcher = openLauncher(`${this.#workDirectory}/machine`);
+    await disk.mkdir(`${this.#workDirectory}/build`);
     await disk.mkdir(this.directory);
     const image = await buildImage({
       disk,
       archives: await loadArchives(),
       images: this.images,
       platform,
-      directory: `${this.#own}/build`,
+      directory: `${this.#workDirectory}/build`,
       machine: change.run ? { timers: createTimers(), launcher, processor: Deno.build.arch } : null,
       report: {
         step: ({ text }) => void steps.push(text),
@@ -75,7 +75,7 @@ export class TestBuilds {
       directory: this.directory,
       dockerfile,
       ignore: "",
-      names: [`test:${++this.#built}`],
+      names: [`test:${++this.#buildCount}`],
       args: new Map(),
       target: "",
       noCache: false,

@@ -4,12 +4,12 @@ import { tarEnd, textOfTar } from "../images/tar/writer.ts";
 import { ImageError, type StoredImage } from "../images/types.ts";
 import { BuildError } from "./errors.ts";
 import { LayeredFiles } from "./files/layers.ts";
-import { placeOf, type SourceFiles } from "./files/source.ts";
+import { resolvedPathOf, type SourceFiles } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems, type LayerItem, opaqueName, whiteoutPrefix } from "./layers/item.ts";
 
 /** Identifies a container's writable layer and its image. */
-export interface Written {
+export interface WritableLayer {
   /** The ID of the container's image. */
   readonly imageId: string;
   /** The absolute path of the overlay's upper directory. */
@@ -27,13 +27,13 @@ export interface Change {
 /** The runtime mounts these paths over the image's, so changes there are not the container's. */
 export const systemPaths = ["/proc", "/sys", "/dev", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];
 
-interface Parts {
+interface Deps {
   readonly images: ImageMaker;
   readonly archives: Archives;
 }
 
 /** Returns the files that a container has changed, sorted by path. */
-export async function writtenChanges(written: Written, { images, archives }: Parts): Promise<Change[]> {
+export async function writtenChanges(written: WritableLayer, { images, archives }: Deps): Promise<Change[]> {
   return await images.make(async ({ planOf, directoriesOf }) => {
     const { layers } = await planOf(written.imageId);
     return withChanges(written, directoriesOf(layers), archives, (items, below) => {
@@ -43,10 +43,10 @@ export async function writtenChanges(written: Written, { images, archives }: Par
 }
 
 /** Creates an image from a container's image plus its writable layer. @param name a fully qualified name */
-export async function commitWritten(
-  written: Written,
+export async function commitContainer(
+  written: WritableLayer,
   { name, createdBy, now }: { readonly name: string; readonly createdBy: string; readonly now: number },
-  { images, archives }: Parts,
+  { images, archives }: Deps,
 ): Promise<StoredImage> {
   return await images.make(async ({ planOf, directoriesOf, addLayer, finish }) => {
     const { layers, document } = await planOf(written.imageId);
@@ -67,7 +67,7 @@ export async function commitWritten(
 
 /** Calls `work` with the container's changes, keeping the layer trees open until it finishes. */
 async function withChanges<T>(
-  { upper, mounted }: Written,
+  { upper, mounted }: WritableLayer,
   directories: readonly string[],
   archives: Archives,
   work: (items: Generator<LayerItem>, below: SourceFiles) => T | Promise<T>,
@@ -76,8 +76,8 @@ async function withChanges<T>(
   const tree = archives.openTree(upper);
   try {
     const below = new LayeredFiles(layers);
-    const places = new Set([...systemPaths, ...mounted].map((path) => placeOf(below, path)));
-    return await work(changesOf(tree, below, places), below);
+    const excludedPaths = new Set([...systemPaths, ...mounted].map((path) => resolvedPathOf(below, path)));
+    return await work(changesOf(tree, below, excludedPaths), below);
   } finally {
     tree.close();
     for (const layer of layers) layer.close();
@@ -88,10 +88,12 @@ function changeOf({ entry, isWhiteout }: LayerItem, below: SourceFiles): Change 
   const path = entry.path.replace(/\/$/, "");
   const slash = path.lastIndexOf("/");
   const name = path.slice(slash + 1);
-  const shown = (text: string) => `/${textOfTar(text)}`;
-  if (isWhiteout && name === opaqueName) return { kind: "D", path: `${shown(path.slice(0, Math.max(0, slash)))}/*` };
-  if (isWhiteout) {
-    return { kind: "D", path: shown(path.slice(0, slash + 1) + name.slice(whiteoutPrefix.length)) };
+  const displayPath = (text: string) => `/${textOfTar(text)}`;
+  if (isWhiteout && name === opaqueName) {
+    return { kind: "D", path: `${displayPath(path.slice(0, Math.max(0, slash)))}/*` };
   }
-  return { kind: below.stat(path) === null ? "A" : "C", path: shown(path) };
+  if (isWhiteout) {
+    return { kind: "D", path: displayPath(path.slice(0, slash + 1) + name.slice(whiteoutPrefix.length)) };
+  }
+  return { kind: below.stat(path) === null ? "A" : "C", path: displayPath(path) };
 }

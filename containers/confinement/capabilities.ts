@@ -33,10 +33,10 @@ export interface CapabilityRequest {
 export function containerCapabilities({ privileged, add, drop }: CapabilityRequest, held: readonly string[]): string[] {
   if (privileged) return [...held];
   const [added, dropped] = [add.map(checkedName), drop.map(checkedName)];
-  const kept = new Set(dropped.includes("ALL") ? [] : added.includes("ALL") ? capabilityNames : defaultCapabilities);
-  for (const name of added) kept.add(name);
-  for (const name of dropped) kept.delete(name);
-  return capabilityNames.filter((name) => kept.has(name) && held.includes(name));
+  const granted = new Set(dropped.includes("ALL") ? [] : added.includes("ALL") ? capabilityNames : defaultCapabilities);
+  for (const name of added) granted.add(name);
+  for (const name of dropped) granted.delete(name);
+  return capabilityNames.filter((name) => granted.has(name) && held.includes(name));
 }
 
 function checkedName(name: string): string {
@@ -46,7 +46,7 @@ function checkedName(name: string): string {
 }
 
 /** Parses the bounding set from the text of /proc/PID/status. */
-export function heldCapabilities(status: string): string[] {
+export function boundingCapabilities(status: string): string[] {
   const bits = BigInt(`0x${/^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? "0"}`);
   return capabilityNames.filter((_, number) => (bits >> BigInt(number) & 1n) === 1n);
 }

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
-import { containerCapabilities, defaultCapabilities, heldCapabilities } from "./capabilities.ts";
+import { boundingCapabilities, containerCapabilities, defaultCapabilities } from "./capabilities.ts";
 
-const all = heldCapabilities("CapBnd:\t000001ffffffffff\n");
+const all = boundingCapabilities("CapBnd:\t000001ffffffffff\n");
 const of = (add: string[], drop: string[], held = all) => {
   return containerCapabilities({ privileged: false, add, drop }, held);
 };
@@ -17,7 +17,7 @@ Deno.test("containerCapabilities() adds to and drops from the usual ones, ALL be
 });
 
 Deno.test("containerCapabilities() gives only what the machine has, and refuses unknown names", () => {
-  const held = heldCapabilities("Name:\tx\nCapBnd:\t000001fffeffffff\nCapAmb:\t0\n");
+  const held = boundingCapabilities("Name:\tx\nCapBnd:\t000001fffeffffff\nCapAmb:\t0\n");
   deepEqual(all.filter((name) => !held.includes(name)), ["SYS_RESOURCE"]);
   deepEqual(of(["SYS_RESOURCE"], ["ALL"], held), []);
   throws(() => of(["NET_ADMINN"], []), /There is no capability "NET_ADMINN": names are like NET_ADMIN, or ALL/);

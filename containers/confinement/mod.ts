@@ -1,8 +1,8 @@
 export {
+  boundingCapabilities,
   type CapabilityRequest,
   containerCapabilities,
   defaultCapabilities,
-  heldCapabilities,
 } from "./capabilities.ts";
 export * from "./cgroups/mod.ts";
 export * from "./seccomp/mod.ts";

@@ -3,7 +3,7 @@ import type { Catalog, Hold, ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
 import type { Locks } from "./locks.ts";
 import { type ImageStorage, storedImage } from "./storage.ts";
-import type { Collected, CollectOptions } from "./types.ts";
+import type { CollectOptions, CollectResult } from "./types.ts";
 
 /** Returns the disk space that images take, counting shared parts once. */
 export function diskBytes(images: readonly ImageRecord[]): number {
@@ -21,28 +21,28 @@ export async function collectImages(
   storage: ImageStorage,
   { disk, locks }: { readonly disk: Disk; readonly locks: Locks },
   { maxBytes, minAgeMs, inUse }: CollectOptions,
-): Promise<Collected> {
+): Promise<CollectResult> {
   const now = storage.clock.now();
   const activeHolds = [
     ...await activeCatalogHolds(disk, await storage.catalog.read()),
     ...await storage.holds.living(),
   ];
-  const held = new Set(activeHolds.map(({ image }) => image));
+  const heldImages = new Set(activeHolds.map(({ image }) => image));
   const removed: ImageRecord[] = [];
   let freedBytes = 0;
   await storage.catalog.update(({ images, holds }) => {
-    const isUsed = ({ id }: ImageRecord) => inUse.has(id) || held.has(id);
-    let left = images.map((image) => isUsed(image) ? { ...image, lastUsedAtMs: now } : image);
-    const before = diskBytes(left);
-    const idle = left.filter((image) => !isUsed(image) && now - image.lastUsedAtMs >= minAgeMs)
+    const isUsed = ({ id }: ImageRecord) => inUse.has(id) || heldImages.has(id);
+    let remainingImages = images.map((image) => isUsed(image) ? { ...image, lastUsedAtMs: now } : image);
+    const before = diskBytes(remainingImages);
+    const idle = remainingImages.filter((image) => !isUsed(image) && now - image.lastUsedAtMs >= minAgeMs)
       .sort((a, b) => a.lastUsedAtMs - b.lastUsedAtMs);
     for (const image of idle) {
-      if (diskBytes(left) <= maxBytes) break;
-      left = left.filter((each) => each !== image);
+      if (diskBytes(remainingImages) <= maxBytes) break;
+      remainingImages = remainingImages.filter((each) => each !== image);
       removed.push(image);
     }
-    freedBytes = before - diskBytes(left);
-    return { images: left, holds };
+    freedBytes = before - diskBytes(remainingImages);
+    return { images: remainingImages, holds };
   });
   await sweep(storage, { disk, locks });
   return { removed: removed.map((record) => storedImage(storage.content, record)), freedBytes };
@@ -56,9 +56,9 @@ export async function sweep(
   await locks.ifFree("content", async () => {
     const before = await catalog.read();
     const activeHolds = new Set(await activeCatalogHolds(disk, before));
-    const gone = new Set(before.holds.filter((hold) => !activeHolds.has(hold)).map(({ path }) => path));
+    const releasedHolds = new Set(before.holds.filter((hold) => !activeHolds.has(hold)).map(({ path }) => path));
     const { images, holds } = await catalog.update((now) =>
-      gone.size === 0 ? null : { ...now, holds: now.holds.filter(({ path }) => !gone.has(path)) }
+      releasedHolds.size === 0 ? null : { ...now, holds: now.holds.filter(({ path }) => !releasedHolds.has(path)) }
     );
     const held = [...holds, ...await holders.living()]; // Must follow the catalog read; see Holds.
     const blobs = images.flatMap(({ id, manifest, layers }) => [id, manifest, ...layers.map(({ blob }) => blob)]);

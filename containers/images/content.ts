@@ -7,10 +7,10 @@ import { inheritDirectories } from "./inherit.ts";
 import { maxDocumentBytes } from "./limits.ts";
 import type { Locks } from "./locks.ts";
 import { ImageError } from "./types.ts";
-import { compressionOf, readPieces, type UnpackedLayer } from "./unpack.ts";
+import { compressionOf, readChunks, type UnpackedLayer } from "./unpack.ts";
 import { type UnpackerProgram, Unpackers } from "./unpacker.ts";
 
-export interface ContentParts extends Pick<Platform, "disk" | "processes" | "random"> {
+export interface ContentDeps extends Pick<Platform, "disk" | "processes" | "random"> {
   readonly archives: Archives;
   readonly locks: Locks;
   readonly unpacker: UnpackerProgram;
@@ -19,24 +19,24 @@ export interface ContentParts extends Pick<Platform, "disk" | "processes" | "ran
 }
 
 /** The default directory of unpacked layers, for the ID mapping with which the store was first used. */
-export const usualLayers = "layers";
+export const defaultLayersDirectory = "layers";
 
 /**
  * The content-addressed store: `blobs/` as transferred, and `layers/` unpacked. Entries are renamed into place once
  * complete. Writers hold the shared `content` lock, which blocks garbage collection.
  */
 export class Content {
-  readonly #parts: ContentParts;
+  readonly #deps: ContentDeps;
   readonly #directory: string;
 
-  constructor(parts: ContentParts, directory: string) {
-    this.#parts = parts;
+  constructor(parts: ContentDeps, directory: string) {
+    this.#deps = parts;
     this.#directory = directory;
   }
 
   async prepare(): Promise<void> {
-    for (const name of ["blobs", this.#parts.layers, "scratch"]) {
-      await this.#parts.disk.mkdir(`${this.#directory}/${name}`);
+    for (const name of ["blobs", this.#deps.layers, "scratch"]) {
+      await this.#deps.disk.mkdir(`${this.#directory}/${name}`);
     }
   }
 
@@ -46,12 +46,12 @@ export class Content {
 
   /** Returns a layer's directory. Overlay options are limited to 4,095 bytes, so 24-digit names allow 127 layers. */
   layerPath(diffId: Digest): string {
-    return `${this.#directory}/${this.#parts.layers}/${hexOf(diffId).slice(0, 24)}`;
+    return `${this.#directory}/${this.#deps.layers}/${hexOf(diffId).slice(0, 24)}`;
   }
 
   /** Returns a blob's size, or null if it is not stored. */
   async blobSize(digest: Digest): Promise<number | null> {
-    return (await this.#parts.disk.stat(this.blobPath(digest)))?.size ?? null;
+    return (await this.#deps.disk.stat(this.blobPath(digest)))?.size ?? null;
   }
 
   /** Reads a manifest or configuration blob. @throws {ImageError} */
@@ -63,23 +63,23 @@ export class Content {
     if (size > maxDocumentBytes) {
       throw new ImageError("invalid", `${digest} is ${size} bytes long, too much for a manifest`);
     }
-    return await this.#parts.disk.readFile(this.blobPath(digest));
+    return await this.#deps.disk.readFile(this.blobPath(digest));
   }
 
   /** Detects the compression of a layer's blob from its first bytes. */
   async compressionOf(digest: Digest): Promise<Compression> {
-    return compressionOf(await withFile(this.#parts.disk, this.blobPath(digest), {}, (file) => file.readAt(0, 4)));
+    return compressionOf(await withFile(this.#deps.disk, this.blobPath(digest), {}, (file) => file.readAt(0, 4)));
   }
 
   async hasLayer(diffId: Digest): Promise<boolean> {
-    return await this.#parts.disk.stat(`${this.layerPath(diffId)}.json`) !== null;
+    return await this.#deps.disk.stat(`${this.layerPath(diffId)}.json`) !== null;
   }
 
   /** Returns whether any layer is unpacked, under any ID mapping: all mappings share one catalog. */
   async hasLayers(): Promise<boolean> {
-    const { disk, layers } = this.#parts;
+    const { disk, layers } = this.#deps;
     for (const name of await disk.directories(this.#directory)) {
-      const holdsLayers = name === layers || name.startsWith(usualLayers);
+      const holdsLayers = name === layers || name.startsWith(defaultLayersDirectory);
       if (holdsLayers && (await disk.list(`${this.#directory}/${name}`)).length > 0) return true;
     }
     return false;
@@ -87,8 +87,8 @@ export class Content {
 
   /** Yields a blob's bytes. @throws {ImageError} after the last of them, if they do not match the digest */
   async *readVerified(digest: Digest): AsyncGenerator<Uint8Array> {
-    const hash = this.#parts.archives.sha256();
-    for await (const piece of readPieces(this.#parts.disk, this.blobPath(digest))) {
+    const hash = this.#deps.archives.sha256();
+    for await (const piece of readChunks(this.#deps.disk, this.blobPath(digest))) {
       hash.update(piece);
       yield piece;
     }
@@ -110,7 +110,7 @@ export class Content {
   /** Runs `add` under a lock unless the blob already exists. Returns whether `add` ran. */
   async addOnce(digest: Digest, add: () => Promise<void>, signal?: AbortSignal): Promise<boolean> {
     if (await this.blobSize(digest) !== null) return false;
-    return await this.#parts.locks.exclusive(`blob-${hexOf(digest).slice(0, 2)}`, async () => {
+    return await this.#deps.locks.exclusive(`blob-${hexOf(digest).slice(0, 2)}`, async () => {
       if (await this.blobSize(digest) !== null) return false;
       await add();
       return true;
@@ -119,7 +119,7 @@ export class Content {
 
   /** Starts writing a blob whose digest is known only once it is finished. */
   async newBlob(): Promise<NewBlob> {
-    const { disk, archives } = this.#parts;
+    const { disk, archives } = this.#deps;
     const path = this.#scratchPath();
     const file = await disk.open(path, { create: true });
     const hash = archives.sha256();
@@ -147,12 +147,12 @@ export class Content {
 
   /** Creates an unpacker pool for the layers of one image. The caller must close it. */
   newUnpackers(): Unpackers {
-    return new Unpackers(this.#parts.processes, this.#parts.unpacker);
+    return new Unpackers(this.#deps.processes, this.#deps.unpacker);
   }
 
   /** Unpacks a layer exactly once, even with concurrent callers. @throws {ImageError} */
   async unpack(blob: Digest, diffId: Digest, unpackers: Unpackers, signal?: AbortSignal): Promise<UnpackedLayer> {
-    const { disk, locks } = this.#parts;
+    const { disk, locks } = this.#deps;
     const directory = this.layerPath(diffId);
     return await locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
       if (await disk.stat(directory) !== null) {
@@ -183,23 +183,23 @@ export class Content {
 
   /** Reads the unpacker's report on a layer, which is written beside it before the layer appears. */
   async #readReport(diffId: Digest): Promise<UnpackedLayer> {
-    return JSON.parse(fromUtf8(await this.#parts.disk.readFile(`${this.layerPath(diffId)}.json`))) as UnpackedLayer;
+    return JSON.parse(fromUtf8(await this.#deps.disk.readFile(`${this.layerPath(diffId)}.json`))) as UnpackedLayer;
   }
 
   async #writeReport(layer: UnpackedLayer): Promise<void> {
-    await this.#parts.disk.writeFileAtomic(`${this.layerPath(layer.diffId)}.json`, utf8(JSON.stringify(layer)));
+    await this.#deps.disk.writeFileAtomic(`${this.layerPath(layer.diffId)}.json`, utf8(JSON.stringify(layer)));
   }
 
   /** Sets the attributes of a layer's implied directories, once, from the first image that uses the layer. */
   async settle({ diffId }: UnpackedLayer, lower: readonly Digest[]): Promise<void> {
-    await this.#parts.locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
+    await this.#deps.locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
       const layer = await this.#readReport(diffId);
       if (layer.implied.length === 0) return;
-      await inheritDirectories(this.#parts.archives, {
+      await inheritDirectories(this.#deps.archives, {
         layer: this.layerPath(diffId),
         implied: layer.implied,
         lower: lower.map((each) => this.layerPath(each)),
-      }, () => this.#parts.disk.stat(this.#directory));
+      }, () => this.#deps.disk.stat(this.#directory));
       await this.#writeReport({ ...layer, implied: [] });
     });
   }
@@ -209,12 +209,12 @@ export class Content {
    * with writers, and can be repeated after an interruption.
    */
   async sweep(blobs: ReadonlySet<Digest>, diffIds: ReadonlySet<Digest>): Promise<void> {
-    const { disk, layers } = this.#parts;
-    const kept = new Set([...diffIds].map((diffId) => hexOf(diffId).slice(0, 24)));
-    for (const directory of new Set([layers, usualLayers])) {
+    const { disk, layers } = this.#deps;
+    const keptNames = new Set([...diffIds].map((diffId) => hexOf(diffId).slice(0, 24)));
+    for (const directory of new Set([layers, defaultLayersDirectory])) {
       for (const name of await disk.list(`${this.#directory}/${directory}`).catch(() => [])) {
         const path = `${this.#directory}/${directory}/${name}`;
-        if (name.endsWith(".json") || kept.has(name)) continue;
+        if (name.endsWith(".json") || keptNames.has(name)) continue;
         await disk.rename(path, this.#scratchPath()); // Renamed so that no half-deleted layer is ever visible.
         await disk.remove(`${path}.json`);
       }
@@ -228,7 +228,7 @@ export class Content {
   }
 
   #scratchPath(): string {
-    return `${this.#directory}/scratch/${this.#parts.random.uuid()}`;
+    return `${this.#directory}/scratch/${this.#deps.random.uuid()}`;
   }
 }
 

@@ -16,27 +16,29 @@ export function chooseManifest(
   what: string,
 ): Descriptor {
   const described = manifests.filter(({ platform }) => platform === null || platform.os !== "unknown");
-  const fitting = described.filter(({ platform }) => platform !== null && fits(platform, machine));
+  const compatible = described.filter(({ platform }) => platform !== null && matchesPlatform(platform, machine));
   const baseline = machine.architecture === "arm64" ? "v8" : "v1";
-  const chosen = fitting.find(({ platform }) => platform?.variant === "" || platform?.variant === baseline) ??
-    fitting[0] ?? (described.length === 1 && described[0]?.platform === null ? described[0] : undefined);
+  const chosen = compatible.find(({ platform }) => platform?.variant === "" || platform?.variant === baseline) ??
+    compatible[0] ?? (described.length === 1 && described[0]?.platform === null ? described[0] : undefined);
   if (chosen !== undefined) return chosen;
-  const offered = described.map(({ platform }) => platform === null ? "any" : platformText(platform));
+  const availablePlatforms = described.map(({ platform }) => platform === null ? "any" : platformText(platform));
   throw new ImageError(
     "noMatch",
-    `no match for platform in manifest: ${what} is there for ${offered.join(", ") || "no platform"}, not for ` +
+    `no match for platform in manifest: ${what} is there for ${
+      availablePlatforms.join(", ") || "no platform"
+    }, not for ` +
       platformText({ ...machine, variant: "" }),
   );
 }
 
 /** Whether an image can run on the host. An image that names no platform is accepted. */
-export function fits({ os, architecture }: DescribedPlatform, machine: HostPlatform): boolean {
+export function matchesPlatform({ os, architecture }: DescribedPlatform, machine: HostPlatform): boolean {
   return (os === "" || os === machine.os) && (architecture === "" || architecture === machine.architecture);
 }
 
 /** @throws {ImageError} */
-export function requireFit(platform: DescribedPlatform, machine: HostPlatform, what: string): void {
-  if (fits(platform, machine)) return;
+export function requirePlatformMatch(platform: DescribedPlatform, machine: HostPlatform, what: string): void {
+  if (matchesPlatform(platform, machine)) return;
   const [theirs, ours] = [platformText(platform), platformText({ ...machine, variant: "" })];
   throw new ImageError("noMatch", `no match for platform in manifest: ${what} is for ${theirs}, not for ${ours}`);
 }

@@ -12,7 +12,7 @@ import { type TarEntry, TarError } from "./tar/types.ts";
 const whiteoutPrefix = ".wh.";
 const opaqueName = ".wh..wh..opq";
 const metadataPrefix = ".wh..wh.";
-const yes = new Uint8Array(["y".charCodeAt(0)]);
+const opaqueValue = new Uint8Array(["y".charCodeAt(0)]);
 
 /** The record of a path that has been created. */
 interface CreatedNode {
@@ -55,16 +55,16 @@ export class LayerWriter implements TarSink {
     const parts = partsOf(entry.path);
     const name = parts.pop();
     if (name === undefined) {
-      if (entry.kind !== "directory") throw refused("its root is not a directory");
+      if (entry.kind !== "directory") throw invalidLayerError("its root is not a directory");
       this.#root.entry = entry;
       return;
     }
     const place = this.#locate(parts, name);
     if (name === opaqueName) return this.#makeOpaque(place.parentPath);
     if (name.startsWith(metadataPrefix)) return; // Obsolete AUFS metadata.
-    if (name.startsWith(whiteoutPrefix)) return this.#hide(place, name.slice(whiteoutPrefix.length));
+    if (name.startsWith(whiteoutPrefix)) return this.#addWhiteout(place, name.slice(whiteoutPrefix.length));
     if (entry.kind === "directory") this.#directoryAt(place).entry = entry;
-    else this.#make(place, entry);
+    else this.#createEntry(place, entry);
   }
 
   data(offset: number, bytes: Uint8Array): void {
@@ -89,20 +89,20 @@ export class LayerWriter implements TarSink {
 
   /** Applies directory attributes after the last entry, because writing into a directory changes its mtime. */
   finish(): void {
-    const describe = (path: string, { entry, children }: CreatedNode) => {
+    const applyDirectoryAttributes = (path: string, { entry, children }: CreatedNode) => {
       for (const [name, child] of children) {
-        if (child.kind === "directory") describe(path === "" ? name : `${path}/${name}`, child);
+        if (child.kind === "directory") applyDirectoryAttributes(path === "" ? name : `${path}/${name}`, child);
       }
       if (entry !== null) this.#applyAttributes(path, entry);
     };
-    const imply = (path: string, { entry, isNew, children }: CreatedNode) => {
+    const collectImplied = (path: string, { entry, isNew, children }: CreatedNode) => {
       if (entry === null && !isNew && path !== "") this.implied.push(path);
       for (const [name, child] of children) {
-        if (child.kind === "directory") imply(path === "" ? name : `${path}/${name}`, child);
+        if (child.kind === "directory") collectImplied(path === "" ? name : `${path}/${name}`, child);
       }
     };
-    imply("", this.#root);
-    describe("", this.#root);
+    collectImplied("", this.#root);
+    applyDirectoryAttributes("", this.#root);
   }
 
   /** Closes the open file after extraction has failed. */
@@ -133,7 +133,7 @@ export class LayerWriter implements TarSink {
     return made;
   }
 
-  #make({ path, name, parent }: EntryLocation, entry: TarEntry): void {
+  #createEntry({ path, name, parent }: EntryLocation, entry: TarEntry): void {
     const existing = entry.kind === "name" ? this.#hardLinkTarget(entry) : "";
     if (existing === path) return;
     if (parent.children.delete(name)) this.#tree.remove(path);
@@ -156,7 +156,7 @@ export class LayerWriter implements TarSink {
     let made: CreatedNode | undefined = this.#root;
     for (const part of parts) made = made?.children.get(part);
     if (made?.kind !== "other") {
-      throw refused(
+      throw invalidLayerError(
         `${quotePath(entry.path)} is a hard link to ${quotePath(entry.link)}, which is not a file in the layer`,
       );
     }
@@ -164,8 +164,8 @@ export class LayerWriter implements TarSink {
   }
 
   /** Applies a whiteout to the lower layers only. This layer's own file at the same path is kept. */
-  #hide({ parent, parentPath }: EntryLocation, name: string): void {
-    if (name === "" || name === "." || name === "..") throw refused(`it hides ${JSON.stringify(name)}`);
+  #addWhiteout({ parent, parentPath }: EntryLocation, name: string): void {
+    if (name === "" || name === "." || name === "..") throw invalidLayerError(`it hides ${JSON.stringify(name)}`);
     const path = parentPath === "" ? name : `${parentPath}/${name}`;
     const kind = parent.children.get(name)?.kind;
     if (kind === "directory") return this.#makeOpaque(path);
@@ -176,8 +176,8 @@ export class LayerWriter implements TarSink {
 
   /** Sets both opaque xattrs: overlayfs reads `trusted` when mounted by root, and `user` in a user namespace. */
   #makeOpaque(path: string): void {
-    this.#tree.setExtended(path, "user.overlay.opaque", yes);
-    tryIfPermitted(() => this.#tree.setExtended(path, "trusted.overlay.opaque", yes));
+    this.#tree.setExtended(path, "user.overlay.opaque", opaqueValue);
+    tryIfPermitted(() => this.#tree.setExtended(path, "trusted.overlay.opaque", opaqueValue));
   }
 
   #applyAttributes(path: string, entry: TarEntry): void {
@@ -206,7 +206,7 @@ function tryIfPermitted(work: () => void): boolean {
 /** Splits a path: `./usr//bin/` gives `usr`, `bin`. @throws {TarError} if it contains `..` */
 function partsOf(path: string): string[] {
   const parts = pathParts(path);
-  if (parts.includes("..")) throw refused(`${quotePath(path)} leads out of it`);
+  if (parts.includes("..")) throw invalidLayerError(`${quotePath(path)} leads out of it`);
   return parts;
 }
 
@@ -214,6 +214,6 @@ function quotePath(path: string): string {
   return JSON.stringify(fromUtf8(fromLatin1(path)));
 }
 
-function refused(why: string): TarError {
+function invalidLayerError(why: string): TarError {
   return new TarError(`The layer is refused: ${why}`);
 }

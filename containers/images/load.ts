@@ -6,13 +6,13 @@ import type { Disk } from "../../platform/mod.ts";
 import type { Content, NewBlob } from "./content.ts";
 import type { Digest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseJsonRecord, parseManifest } from "./documents.ts";
-import { chooseManifest, fits } from "./host_platform.ts";
+import { chooseManifest, matchesPlatform } from "./host_platform.ts";
 import { maxDocumentBytes } from "./limits.ts";
-import { admit, type ImageStorage } from "./storage.ts";
+import { type ImageStorage, registerImage } from "./storage.ts";
 import { TarReader } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";
 import { ImageError, type StoredImage } from "./types.ts";
-import { decompressed, readPieces } from "./unpack.ts";
+import { decompressed, readChunks } from "./unpack.ts";
 
 /** An archive's files by name: its index documents in memory, and everything else stored as blobs. */
 interface Archive {
@@ -143,7 +143,7 @@ async function readDirectory(content: Content, disk: Disk, directory: string): P
     if (await content.blobSize(`sha256:${name}`) !== null) continue;
     const blob = await content.newBlob();
     try {
-      for await (const piece of readPieces(disk, `${directory}/blobs/sha256/${name}`)) await blob.write(piece);
+      for await (const piece of readChunks(disk, `${directory}/blobs/sha256/${name}`)) await blob.write(piece);
     } catch (error) {
       await blob.abandon();
       throw error;
@@ -173,14 +173,20 @@ async function loadLayout(storage: ImageStorage, archive: Archive, only?: string
     throw new ImageError("invalid", "the OCI layout holds no image: its index.json names none");
   }
   const tags = tagsByConfig(archive);
-  const ours = index.manifests.filter(({ platform }) => platform === null || fits(platform, storage.machine));
-  const chosen = ours.length === 0 ? [chooseManifest(index.manifests, storage.machine, "the archive")] : ours;
+  const hostManifests = index.manifests.filter(({ platform }) =>
+    platform === null || matchesPlatform(platform, storage.machine)
+  );
+  const chosen = hostManifests.length === 0
+    ? [chooseManifest(index.manifests, storage.machine, "the archive")]
+    : hostManifests;
   const loaded: StoredImage[] = [];
   for (const descriptor of chosen) {
     const manifest = await imageManifest(storage, descriptor);
     const { config } = manifest;
     const names = only ?? namesOf(descriptor) ?? tags.get(config) ?? [];
-    loaded.push(await admit(storage, { manifest: manifest.digest, names, what: names[0] ?? "the archive's image" }));
+    loaded.push(
+      await registerImage(storage, { manifest: manifest.digest, names, what: names[0] ?? "the archive's image" }),
+    );
   }
   return loaded;
 }
@@ -204,9 +210,9 @@ async function imageManifest(
  * which is ignored.
  */
 function namesOf({ annotations }: Descriptor): string[] | null {
-  const whole = annotations["io.containerd.image.name"];
+  const fullImageName = annotations["io.containerd.image.name"];
   const reference = annotations["org.opencontainers.image.ref.name"] ?? "";
-  const name = parseImage(whole ?? (/[:/@]/.test(reference) ? reference : ""));
+  const name = parseImage(fullImageName ?? (/[:/@]/.test(reference) ? reference : ""));
   return name === null ? null : [fullName(name)];
 }
 
@@ -245,7 +251,7 @@ async function loadDockerArchive(
       layers: layers.map((path) => ({ mediaType: mediaTypes.ociLayer, ...partOf(path) })),
     };
     const digest = await storage.content.putDocument(utf8(JSON.stringify(manifest)));
-    loaded.push(await admit(storage, { manifest: digest, names: only ?? names, what: names[0] ?? config }));
+    loaded.push(await registerImage(storage, { manifest: digest, names: only ?? names, what: names[0] ?? config }));
   }
   if (loaded.length === 0) throw new ImageError("invalid", "the archive holds no image: its manifest.json names none");
   return loaded;

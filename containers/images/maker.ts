@@ -1,17 +1,17 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Disk, Random } from "../../platform/mod.ts";
-import { fetchFile, type FetchParts } from "./remote/file.ts";
+import { type FetchDeps, fetchFile } from "./remote/file.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { Content } from "./content.ts";
 import type { Digest } from "./digest.ts";
 import { mediaTypes, parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
-import { admit, type ImageStorage, readImage } from "./storage.ts";
+import { type ImageStorage, readImage, registerImage } from "./storage.ts";
 import type { StoredImage } from "./types.ts";
 import type { Unpackers } from "./unpacker.ts";
 
 /** A layer that is stored locally, both as a blob and unpacked. */
-export interface MadeLayer {
+export interface BuiltLayer {
   readonly diffId: Digest;
   readonly blob: Digest;
   readonly blobBytes: number;
@@ -20,7 +20,7 @@ export interface MadeLayer {
 /** An image's raw configuration and its layers, lowest first. */
 export interface ImagePlan {
   readonly document: Readonly<Record<string, unknown>>;
-  readonly layers: readonly MadeLayer[];
+  readonly layers: readonly BuiltLayer[];
 }
 
 /** Assembles images from layers. */
@@ -34,8 +34,8 @@ export interface ImageParts {
   readonly scratch: string;
   planOf(nameOrId: string): Promise<ImagePlan>;
   /** Stores and unpacks a tar stream as a layer. @param below its parent layers, lowest first */
-  addLayer(tar: Iterable<Uint8Array> | AsyncIterable<Uint8Array>, below: readonly MadeLayer[]): Promise<MadeLayer>;
-  has(layer: MadeLayer): Promise<boolean>;
+  addLayer(tar: Iterable<Uint8Array> | AsyncIterable<Uint8Array>, below: readonly BuiltLayer[]): Promise<BuiltLayer>;
+  has(layer: BuiltLayer): Promise<boolean>;
   /** Runs `work` while no other build, in any process, holds the lock of that name. */
   exclusive<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
   /**
@@ -44,12 +44,12 @@ export interface ImageParts {
    */
   fetch(url: string, signal?: AbortSignal): Promise<{ readonly directory: string; readonly digest: Digest }>;
   /** Returns the layers' absolute directories, lowest first and without duplicates. */
-  directoriesOf(layers: readonly MadeLayer[]): string[];
+  directoriesOf(layers: readonly BuiltLayer[]): string[];
   /** Stores the image, adding its layers to the configuration. @param names full names, moved from other images */
   finish(plan: ImagePlan, names: readonly string[]): Promise<StoredImage>;
 }
 
-interface MakerParts extends Omit<FetchParts, "roots"> {
+interface MakerDeps extends Omit<FetchDeps, "roots"> {
   readonly disk: Disk;
   readonly random: Random;
   readonly locks: Locks;
@@ -60,7 +60,7 @@ interface MakerParts extends Omit<FetchParts, "roots"> {
   readonly roots: () => Promise<string>;
 }
 
-export function createImageMaker(storage: ImageStorage, parts: MakerParts): ImageMaker {
+export function createImageMaker(storage: ImageStorage, parts: MakerDeps): ImageMaker {
   const { content } = storage;
   const { disk, random, locks, directory } = parts;
   return {
@@ -83,7 +83,7 @@ function partsOf(
   storage: ImageStorage,
   unpackers: Unpackers,
   scratch: string,
-  { existing, roots, disk, random, locks, ...fetching }: MakerParts,
+  { existing, roots, disk, random, locks, ...fetching }: MakerDeps,
 ): Omit<ImageParts, "scratch"> {
   const { content } = storage;
   return {
@@ -133,7 +133,7 @@ function partsOf(
         }))),
       };
       const digest = await content.putDocument(utf8(JSON.stringify(manifest)));
-      return await admit(storage, { manifest: digest, names, what: names[0] ?? "the image" });
+      return await registerImage(storage, { manifest: digest, names, what: names[0] ?? "the image" });
     },
   };
 }

@@ -1,5 +1,5 @@
 export * from "./types.ts";
-export type { ImageMaker, ImageParts, ImagePlan, MadeLayer } from "./maker.ts";
+export type { BuiltLayer, ImageMaker, ImageParts, ImagePlan } from "./maker.ts";
 export type { HostPlatform } from "./host_platform.ts";
 export type { RegistrySettings } from "./remote/open.ts";
 export { createImageStore, type ImageStoreOptions, type ImageStoreParts } from "./store.ts";

@@ -5,27 +5,32 @@ import { DiskError, type Platform } from "../../platform/mod.ts";
 import { asImageError } from "./content.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./documents.ts";
-import { chooseManifest, requireFit } from "./host_platform.ts";
+import { chooseManifest, requirePlatformMatch } from "./host_platform.ts";
 import { maxDocumentBytes, maxDownloads } from "./limits.ts";
 import { download } from "./remote/download.ts";
 import { readText } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { RemoteRequest, Repository } from "./remote/repository.ts";
-import { admit, type ImageStorage } from "./storage.ts";
+import { type ImageStorage, registerImage } from "./storage.ts";
 import { ImageError, type PullOptions, type StoredImage } from "./types.ts";
 
-export interface PullParts extends Pick<Platform, "disk" | "processes" | "network" | "timers"> {
+export interface PullDeps extends Pick<Platform, "disk" | "processes" | "network" | "timers"> {
   readonly archives: Archives;
 }
 
-const accepted = [mediaTypes.ociIndex, mediaTypes.dockerList, mediaTypes.ociManifest, mediaTypes.dockerManifest].join(
+const acceptedMediaTypes = [
+  mediaTypes.ociIndex,
+  mediaTypes.dockerList,
+  mediaTypes.ociManifest,
+  mediaTypes.dockerManifest,
+].join(
   ", ",
 );
 
 /** Pulls an image. @throws {ImageError} with the same wording as containerd */
 export async function pullImage(
   storage: ImageStorage,
-  parts: PullParts,
+  parts: PullDeps,
   settings: RegistrySettings,
   asked: string,
   options: PullOptions,
@@ -52,23 +57,23 @@ export async function pullImage(
 
 class Pull {
   readonly #storage: ImageStorage;
-  readonly #parts: PullParts;
+  readonly #deps: PullDeps;
   readonly #name: ImageName;
   readonly #options: PullOptions;
   /** The servers that have not failed so far. */
   #servers: readonly Repository[] = [];
   #opened: readonly Repository[] = [];
 
-  constructor(storage: ImageStorage, parts: PullParts, name: ImageName, options: PullOptions) {
+  constructor(storage: ImageStorage, parts: PullDeps, name: ImageName, options: PullOptions) {
     this.#storage = storage;
-    this.#parts = parts;
+    this.#deps = parts;
     this.#name = name;
     this.#options = options;
   }
 
   async open(settings: RegistrySettings): Promise<void> {
     const { credentials = [] } = this.#options;
-    this.#opened = await openRepositories(this.#parts, settings, this.#name, { actions: "pull", credentials });
+    this.#opened = await openRepositories(this.#deps, settings, this.#name, { actions: "pull", credentials });
     this.#servers = this.#opened;
   }
 
@@ -94,7 +99,7 @@ class Pull {
       await content.readDocument(config.digest),
       `the configuration of ${what}`,
     );
-    requireFit(platform, machine, what); // Fail before downloading the layers.
+    requirePlatformMatch(platform, machine, what); // Fail before downloading the layers.
     const unpackers = content.newUnpackers();
     await mapLimit(layers, maxDownloads, async (layer, index) => {
       await this.#fetch(layer, progress);
@@ -102,7 +107,7 @@ class Pull {
       if (diffId !== undefined) await content.unpack(layer.digest, diffId, unpackers, this.#options.signal);
     }).finally(() => unpackers.close());
     const names = [...new Set([what, `${fullRepository(this.#name)}@${target}`])];
-    return await admit(this.#storage, { manifest, names, what, signal: this.#options.signal });
+    return await registerImage(this.#storage, { manifest, names, what, signal: this.#options.signal });
   }
 
   /** Tries each server in turn. If all fail, throws the last one's error with the mirrors' messages appended. */
@@ -131,11 +136,17 @@ class Pull {
   async #resolve(): Promise<Digest> {
     const path = `manifests/${this.#name.tag}`;
     const servers = this.#servers.filter(({ endpoint }) => endpoint.resolves);
-    const response = await this.#requestFromAny({ method: "HEAD", path, headers: { accept: accepted } }, servers);
+    const response = await this.#requestFromAny(
+      { method: "HEAD", path, headers: { accept: acceptedMediaTypes } },
+      servers,
+    );
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
-    const whole = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } }, servers);
-    return await this.#storage.content.putDocument(await readText(whole, maxDocumentBytes));
+    const getResponse = await this.#requestFromAny(
+      { method: "GET", path, headers: { accept: acceptedMediaTypes } },
+      servers,
+    );
+    return await this.#storage.content.putDocument(await readText(getResponse, maxDocumentBytes));
   }
 
   /** Returns a manifest, downloading it unless it is already stored. */
@@ -144,7 +155,7 @@ class Pull {
     if (!isDigest(digest)) throw new ImageError("invalid", `unsupported digest ${digest}: only sha256 is in use`);
     await content.addOnce(digest, async () => {
       const path = `manifests/${digest}`;
-      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } });
+      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: acceptedMediaTypes } });
       const found = await content.putDocument(await readText(response, maxDocumentBytes));
       if (found !== digest) throw new ImageError("damaged", `the registry sent the manifest ${found} for ${digest}`);
     }, this.#options.signal);
@@ -155,9 +166,9 @@ class Pull {
     const { content } = this.#storage;
     const { digest, size } = descriptor;
     const partial = content.partialPath(digest);
-    let counted = 0;
+    let reportedBytes = 0;
     await content.addOnce(digest, async () => {
-      await download(this.#parts, {
+      await download(this.#deps, {
         descriptor,
         partial,
         open: (fromByte, signal) => {
@@ -165,14 +176,14 @@ class Pull {
           return this.#requestFromAny({ method: "GET", path: `blobs/${digest}`, headers, signal });
         },
         onBytes(count) {
-          counted += count;
+          reportedBytes += count;
           progress(count);
         },
         signal: this.#options.signal,
       });
-      await this.#parts.disk.rename(partial, content.blobPath(digest));
+      await this.#deps.disk.rename(partial, content.blobPath(digest));
     }, this.#options.signal);
-    progress(size - counted);
+    progress(size - reportedBytes);
   }
 
   #progressOf(parts: readonly Descriptor[]): (bytes: number) => void {

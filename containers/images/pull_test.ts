@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
-import { plainHttp, push, simRegistry, simStore, simulated } from "./test_registry.ts";
+import { plainHttp, push, simRegistry, simStore, simTest } from "./test_registry.ts";
 import { digestOfBytes, tarOf } from "./testing.ts";
 
 const layers = [tarOf([{ path: "a", text: "a".repeat(300_000) }]), tarOf([{ path: "b", text: "b" }])];
 
-simulated("ImageStore.pull asks as the registry wants to be asked, with what it is given in turn", async (world) => {
+simTest("ImageStore.pull asks as the registry wants to be asked, with what it is given in turn", async (world) => {
   const asked: string[] = [];
   const registry = await simRegistry(world, "hub", async (request, answer) => {
     const url = new URL(request.url);
@@ -33,7 +33,7 @@ simulated("ImageStore.pull asks as the registry wants to be asked, with what it 
   await assert.rejects(store.pull("hub:5000/team/app:1"), { name: "ImageError", kind: "unauthorized" });
 });
 
-simulated(
+simTest(
   "ImageStore.pull follows a blob to where it is kept, without the password for the registry",
   async (world) => {
     const seen: (string | null)[] = [];
@@ -57,7 +57,7 @@ simulated(
   },
 );
 
-simulated(
+simTest(
   "ImageStore.pull goes on where a download broke off, and asks again when the registry is busy",
   async (world) => {
     const ranges: (string | null)[] = [];
@@ -84,7 +84,7 @@ simulated(
   },
 );
 
-simulated(
+simTest(
   "ImageStore.pull ends with the signal's reason, and leaves nothing that the next one waits for",
   async (world) => {
     let isStuck = true;
@@ -103,7 +103,7 @@ simulated(
   },
 );
 
-simulated("two processes that pull one image at once fetch each of its parts once", async (world) => {
+simTest("two processes that pull one image at once fetch each of its parts once", async (world) => {
   const fetched: string[] = [];
   const registry = await simRegistry(world, "hub", async (request, answer) => {
     if (request.url.includes("/blobs/")) fetched.push(request.url.slice(-64));
@@ -118,7 +118,7 @@ simulated("two processes that pull one image at once fetch each of its parts onc
   assert.equal(new Set(fetched).size, 3);
 });
 
-simulated(
+simTest(
   "a machine that dies in the middle of a pull has no image then, and a whole one after the next pull",
   async (world) => {
     let wait = true;
@@ -139,7 +139,7 @@ simulated(
   },
 );
 
-simulated("ImageStore.pull takes what a mirror has, and the rest from the registry", async (world) => {
+simTest("ImageStore.pull takes what a mirror has, and the rest from the registry", async (world) => {
   const mirror = await simRegistry(world, "mirror");
   const registry = await simRegistry(world, "hub");
   await push(mirror, { name: "library/old", layers });
@@ -155,7 +155,7 @@ simulated("ImageStore.pull takes what a mirror has, and the rest from the regist
   });
 });
 
-simulated("ImageStore.pull says why it will not take an image", async (world) => {
+simTest("ImageStore.pull says why it will not take an image", async (world) => {
   let damage = false;
   const registry = await simRegistry(world, "hub", async (request, answer) => {
     if (request.url.endsWith("/manifests/first")) {

@@ -6,12 +6,12 @@ import type { ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
 import { mediaTypes, parseJsonRecord, parseManifest } from "./documents.ts";
 import { attemptsPerRequest, maxDownloads } from "./limits.ts";
-import type { PullParts } from "./pull.ts";
+import type { PullDeps } from "./pull.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { Repository } from "./remote/repository.ts";
 import type { ImageStorage } from "./storage.ts";
 import { ImageError, type PushOptions } from "./types.ts";
-import { readPieces } from "./unpack.ts";
+import { readChunks } from "./unpack.ts";
 
 /**
  * Pushes the blobs that the registry lacks, and then the manifest.
@@ -19,7 +19,7 @@ import { readPieces } from "./unpack.ts";
  */
 export async function pushImage(
   { content }: Pick<ImageStorage, "content">,
-  parts: PullParts,
+  parts: PullDeps,
   settings: RegistrySettings,
   { record, name, options }: {
     readonly record: ImageRecord;
@@ -46,8 +46,14 @@ export async function pushImage(
     });
     const type = text(parseJsonRecord(bytes, "the manifest").mediaType) || mediaTypes.ociManifest;
     const path = `manifests/${name.tag}`;
-    const answer = await registry.ask({ method: "PUT", path, headers: { "content-type": type }, body: bytes, signal });
-    await answer.body?.cancel();
+    const response = await registry.ask({
+      method: "PUT",
+      path,
+      headers: { "content-type": type },
+      body: bytes,
+      signal,
+    });
+    await response.body?.cancel();
     return record.manifest;
   } catch (error) {
     options.signal?.throwIfAborted();
@@ -86,14 +92,14 @@ async function upload(
     return place;
   };
   const headers = { "content-type": "application/octet-stream" };
-  const [body, empty] = [() => readPieces(disk, path), new Uint8Array(0)];
+  const [body, empty] = [() => readChunks(disk, path), new Uint8Array(0)];
   for (let attempt = 1;; attempt++) {
     try {
-      const begun = await locationOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));
-      const sent = await locationOf(
-        await registry.ask({ method: "PATCH", path: uploads, at: begun, headers, body, signal }),
+      const uploadUrl = await locationOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));
+      const commitUrl = await locationOf(
+        await registry.ask({ method: "PATCH", path: uploads, at: uploadUrl, headers, body, signal }),
       );
-      const at = `${sent}${sent.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`;
+      const at = `${commitUrl}${commitUrl.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`;
       return void await (await registry.ask({ method: "PUT", path: uploads, at, body: empty, signal })).body?.cancel();
     } catch (error) {
       // An interrupted upload restarts from the beginning, because the registry's offset is unknown.

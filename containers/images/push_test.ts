@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { plainHttp, simRegistry, simStore, simulated } from "./test_registry.ts";
+import { plainHttp, simRegistry, simStore, simTest } from "./test_registry.ts";
 import { dockerArchive, streamOf, tarOf } from "./testing.ts";
 
 const layers = [tarOf([{ path: "a", text: "a".repeat(300_000) }]), tarOf([{ path: "b", text: "b" }])];
 const archive = dockerArchive({ name: "hub:5000/team/app:1", layers, architecture: "amd64" });
 
-simulated("ImageStore.push sends what the registry lacks, by the name that the image has", async (world) => {
+simTest("ImageStore.push sends what the registry lacks, by the name that the image has", async (world) => {
   const sent: string[] = [];
   let failures = 1;
   await simRegistry(world, "hub", async (request, answer) => {

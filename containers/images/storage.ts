@@ -5,7 +5,7 @@ import type { Content } from "./content.ts";
 import { type Digest, hexOf } from "./digest.ts";
 import { type ConfigDocument, type Manifest, parseConfig, parseManifest } from "./documents.ts";
 import type { Holds } from "./holds.ts";
-import { type HostPlatform, requireFit } from "./host_platform.ts";
+import { type HostPlatform, requirePlatformMatch } from "./host_platform.ts";
 import { maxLayers, maxUnpackers } from "./limits.ts";
 import { ImageError, type StoredImage } from "./types.ts";
 
@@ -56,7 +56,7 @@ export async function readImage(
  * Unpacks an image whose blobs are stored, and tags it. The tags move from any other image.
  * @throws {ImageError}
  */
-export async function admit(
+export async function registerImage(
   { content, catalog, clock, machine }: ImageStorage,
   { manifest, names, what, signal }: {
     readonly manifest: Digest;
@@ -66,7 +66,7 @@ export async function admit(
   },
 ): Promise<StoredImage> {
   const { config, layers, document } = await readImage(content, manifest, what);
-  requireFit(document.platform, machine, what);
+  requirePlatformMatch(document.platform, machine, what);
   const { diffIds } = document;
   if (diffIds.length !== layers.length || layers.length > maxLayers) {
     const why = layers.length > maxLayers

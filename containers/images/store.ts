@@ -4,7 +4,7 @@ import type { Archives } from "../../platform/archives.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { type Catalog, CatalogFile, type ImageRecord } from "./catalog.ts";
 import { collectImages, sweep } from "./collect.ts";
-import { Content, usualLayers } from "./content.ts";
+import { Content, defaultLayersDirectory } from "./content.ts";
 import { historyOf } from "./history.ts";
 import { Holds } from "./holds.ts";
 import type { HostPlatform } from "./host_platform.ts";
@@ -16,7 +16,7 @@ import { pullImage } from "./pull.ts";
 import { pushImage } from "./push.ts";
 import type { RegistrySettings } from "./remote/open.ts";
 import { archiveOf, type SavedImage } from "./save.ts";
-import { admit, findRecord, type ImageStorage, storedImage } from "./storage.ts";
+import { findRecord, type ImageStorage, registerImage, storedImage } from "./storage.ts";
 import { ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
@@ -47,7 +47,10 @@ export async function createImageStore(
   const { directory, machine, unpacker, registries } = options;
   await disk.mkdir(`${directory}/locks`);
   const locks = new Locks(disk, timers, `${directory}/locks`);
-  const content = new Content({ ...parts, locks, unpacker, layers: options.layers ?? usualLayers }, directory);
+  const content = new Content(
+    { ...parts, locks, unpacker, layers: options.layers ?? defaultLayersDirectory },
+    directory,
+  );
   await content.prepare();
   const catalog = new CatalogFile(disk, locks, directory, () => content.hasLayers());
   await catalog.prepare();
@@ -57,8 +60,8 @@ export async function createImageStore(
   /** The last-used updates in flight, by image ID. */
   const pendingUseUpdates = new Map<string, Promise<void>>();
 
-  async function existing(name: string): Promise<ImageRecord> {
-    return await ensureUnpacked(lookUp(await catalog.read(), name) ?? missing(name));
+  async function requireImage(name: string): Promise<ImageRecord> {
+    return await ensureUnpacked(lookUp(await catalog.read(), name) ?? throwNotFound(name));
   }
 
   async function ensureUnpacked(record: ImageRecord): Promise<ImageRecord> {
@@ -66,7 +69,7 @@ export async function createImageStore(
     for (const { diffId } of record.layers) {
       if (await content.hasLayer(diffId)) continue;
       const image = { manifest: record.manifest, names: [], what: record.names[0] ?? record.id };
-      await locks.shared("content", () => admit(storage, image));
+      await locks.shared("content", () => registerImage(storage, image));
       break;
     }
     return record;
@@ -77,14 +80,17 @@ export async function createImageStore(
   }
 
   /** Updates or deletes an image's record. Names that it gains are removed from other images. */
-  async function change(asked: string, to: (image: ImageRecord) => ImageRecord | null): Promise<StoredImage | null> {
+  async function updateImage(
+    asked: string,
+    to: (image: ImageRecord) => ImageRecord | null,
+  ): Promise<StoredImage | null> {
     let changed: ImageRecord | null = null;
     await catalog.update((now) => {
-      const image = lookUp(now, asked) ?? missing(asked);
+      const image = lookUp(now, asked) ?? throwNotFound(asked);
       changed = to(image);
-      const taken = new Set(changed?.names);
+      const movedNames = new Set(changed?.names);
       const others = now.images.filter((each) => each !== image)
-        .map((each) => ({ ...each, names: each.names.filter((name) => !taken.has(name)) }));
+        .map((each) => ({ ...each, names: each.names.filter((name) => !movedNames.has(name)) }));
       return { ...now, images: changed === null ? others : [...others, changed] };
     });
     return changed === null ? null : storedImage(content, changed);
@@ -109,7 +115,7 @@ export async function createImageStore(
     const lock = await locks.take("content", { shared: true });
     try {
       const now = await catalog.read();
-      const images = names.map((name) => savedImage(lookUp(now, name) ?? missing(name), nameInFull(name)));
+      const images = names.map((name) => savedImage(lookUp(now, name) ?? throwNotFound(name), nameInFull(name)));
       yield* archiveOf(images, content);
     } finally {
       lock.release();
@@ -117,7 +123,14 @@ export async function createImageStore(
   }
 
   return {
-    ...createImageMaker(storage, { ...parts, http: parts.network.http, locks, directory, existing, roots }),
+    ...createImageMaker(storage, {
+      ...parts,
+      http: parts.network.http,
+      locks,
+      directory,
+      existing: requireImage,
+      roots,
+    }),
     async find(name) {
       const record = lookUp(await catalog.read(), name);
       return record === null ? null : storedImage(content, await ensureUnpacked(record));
@@ -130,38 +143,38 @@ export async function createImageStore(
     async push(asked, options = {}) {
       const name = parseImage(asked);
       if (name === null || name.digest !== "") invalidName(asked);
-      const record = await existing(asked);
+      const record = await requireImage(asked);
       return await locks.shared("content", () => pushImage(storage, parts, registries, { record, name, options }));
     },
     async remove(...namesOrIds) {
       const known = await catalog.read();
-      for (const each of namesOrIds) if (lookUp(known, each) === null) missing(each);
-      for (const each of new Set(namesOrIds)) await change(each, (image) => withoutName(image, nameInFull(each)));
+      for (const each of namesOrIds) if (lookUp(known, each) === null) throwNotFound(each);
+      for (const each of new Set(namesOrIds)) await updateImage(each, (image) => withoutName(image, nameInFull(each)));
       await sweep(storage, { disk, locks });
     },
     async tag(nameOrId, name) {
       const added = nameInFull(name) ?? invalidName(name);
-      const tagged = await change(
+      const tagged = await updateImage(
         nameOrId,
         (image) => ({ ...image, names: [...new Set([...image.names, added])].sort() }),
       );
-      return tagged ?? missing(nameOrId);
+      return tagged ?? throwNotFound(nameOrId);
     },
     async save(names) {
-      for (const name of names) await existing(name); // Fail before streaming starts.
+      for (const name of names) await requireImage(name); // Fail before streaming starts.
       return ReadableStream.from(streamArchive(names));
     },
-    history: async (name) => await historyOf(content, await existing(name)),
+    history: async (name) => await historyOf(content, await requireImage(name)),
     async hold(id, path) {
-      const { id: image, layers } = await existing(id);
+      const { id: image, layers } = await requireImage(id);
       const hold = { path, image, diffIds: layers.map(({ diffId }) => diffId) };
       await holds.add(hold);
-      const held = lookUp(await catalog.read(), image);
-      if (held === null) {
+      const heldImage = lookUp(await catalog.read(), image);
+      if (heldImage === null) {
         await holds.drop(hold);
-        missing(id);
+        throwNotFound(id);
       }
-      if (clock.now() - held.lastUsedAtMs > useNoteMs) await recordUse(image);
+      if (clock.now() - heldImage.lastUsedAtMs > useNoteMs) await recordUse(image);
     },
     collect: async (collectOptions) => await collectImages(storage, { disk, locks }, collectOptions),
   };
@@ -176,7 +189,7 @@ function lookUp(catalog: Catalog, name: string): ImageRecord | null {
   return findRecord(catalog, nameInFull(name), name);
 }
 
-function missing(name: string): never {
+function throwNotFound(name: string): never {
   throw new ImageError("notFound", `there is no image ${JSON.stringify(name)} here: pull it, or load it from a file`);
 }
 

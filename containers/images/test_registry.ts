@@ -15,7 +15,7 @@ const context = { peer: null, remoteAddress: "" } as unknown as RequestContext;
 export const plainHttp = (host: string) => ({ [`${host}:5000`]: `server = "http://${host}:5000"` });
 
 /** Registers a test that runs in virtual time, so sleeps and timeouts are instantaneous. */
-export function simulated(name: string, body: (world: World) => Promise<void>): void {
+export function simTest(name: string, body: (world: World) => Promise<void>): void {
   Deno.test(name, async () => {
     using _tripwires = installTripwires();
     const world = createWorld({ seed: 3 });

@@ -71,7 +71,7 @@ export interface CollectOptions {
   readonly inUse: ReadonlySet<string>;
 }
 
-export interface Collected {
+export interface CollectResult {
   readonly removed: readonly StoredImage[];
   readonly freedBytes: number;
 }
@@ -106,7 +106,7 @@ export interface ImageStore {
   history(name: string): Promise<HistoryStep[]>;
   /** Protects an image while `path`, such as a container's directory, exists. The hold survives this process. */
   hold(id: string, path: string): Promise<void>;
-  collect(options: CollectOptions): Promise<Collected>;
+  collect(options: CollectOptions): Promise<CollectResult>;
 }
 
 /**

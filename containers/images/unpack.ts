@@ -24,7 +24,7 @@ export function compressionOf(head: Uint8Array): Compression {
 }
 
 /** Reads the bytes of a file from `start` up to `end`, in large chunks. */
-export async function* readPieces(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
+export async function* readChunks(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
   const file = await disk.open(path, {});
   try {
     for (let at = start; at < end;) {
@@ -48,7 +48,7 @@ export async function unpackLayer(
   const reader = new TarReader(writer);
   const hash = archives.sha256();
   try {
-    for await (const piece of decompressed(archives, readPieces(disk, blob))) {
+    for await (const piece of decompressed(archives, readChunks(disk, blob))) {
       hash.update(piece);
       reader.write(piece);
     }
@@ -70,10 +70,10 @@ export async function* decompressed(archives: Archives, pieces: AsyncIterable<Ui
   const source = pieces[Symbol.asyncIterator]();
   const first = await source.next();
   if (first.done) return;
-  yield* archives.decompress(startingWith(first.value, source), compressionOf(first.value));
+  yield* archives.decompress(prependChunk(first.value, source), compressionOf(first.value));
 }
 
-async function* startingWith(
+async function* prependChunk(
   first: Uint8Array,
   rest: AsyncIterator<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {

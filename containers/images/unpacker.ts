@@ -81,7 +81,7 @@ class Unpacker {
     // If the process has exited, that is reported below.
     await this.#requests?.write(utf8(`${JSON.stringify(request)}\n`)).catch(() => {});
     const { value, done } = await this.#responses.next();
-    if (!done) return answerOf(value);
+    if (!done) return parseResponse(value);
     const { code } = await this.#child.exited;
     throw new ImageError("failed", `the layer unpacker exited with ${code}: ${await this.#stderr}`);
   }
@@ -107,7 +107,7 @@ async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<stri
   if (text !== "") yield text;
 }
 
-function answerOf(line: string): UnpackedLayer {
+function parseResponse(line: string): UnpackedLayer {
   const answer: unknown = JSON.parse(line);
   if (!isRecord(answer)) throw new ImageError("failed", `unexpected output from the layer unpacker: ${line}`);
   if (isDigest(answer.diffId)) {

@@ -44,7 +44,7 @@ export interface BindMount {
 const propagations = { private: MS.PRIVATE, slave: MS.SLAVE, shared: MS.SHARED } as const;
 
 const openWithoutLinks = openHow(O.PATH, RESOLVE.NO_SYMLINKS);
-const openBelow = openHow(O.PATH, RESOLVE.BENEATH);
+const openHowBeneath = openHow(O.PATH, RESOLVE.BENEATH);
 
 /**
  * Clones the source and sets its propagation and attributes.
@@ -55,12 +55,12 @@ export function openTree(steps: Steps, bind: BindMount): Call {
   const recursive = submounts === "excluded" ? 0 : AT_RECURSIVE;
   const label = labelOf(bind);
   const tree = treeOf(steps, bind, OPEN_TREE_CLONE | O.CLOEXEC | recursive);
-  const change = (label: string, depth: number, attr: Words) =>
+  const setAttributes = (label: string, depth: number, attr: Words) =>
     steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH | depth, attr, bytesOfMountAttr);
-  change(label, recursive, words(0, 0, propagations[propagation], 0));
-  change(label, submounts === "includedWithAttributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
-  if (submounts === "included") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
-  if (mapped) change(`create an ID-mapped mount of ${source}`, 0, idmapAttr);
+  setAttributes(label, recursive, words(0, 0, propagations[propagation], 0));
+  setAttributes(label, submounts === "includedWithAttributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
+  if (submounts === "included") setAttributes(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
+  if (mapped) setAttributes(`create an ID-mapped mount of ${source}`, 0, idmapAttr);
   return tree;
 }
 
@@ -79,7 +79,7 @@ function treeOf(steps: Steps, bind: BindMount, flags: number): Call {
   const treeBelow = (directory: string) => {
     const top = openFile(steps, directory, O.PATH);
     // The trailing `/.` requires a directory.
-    const pathFd = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow);
+    const pathFd = steps.must(label, "openat2", top, `./${source}/.`, ...openHowBeneath);
     steps.may("close", top);
     return treeAt(pathFd);
   };

@@ -56,8 +56,8 @@ export function containerList(
 
   const pid = steps.inHelper("start the helper", () => {
     for (const { kind, file } of sandbox) steps.must(`join the sandbox's ${kind} namespace`, "setns", file, 0);
-    const own = CLONE.NEWNS | (spec.pidNamespace === "own" ? CLONE.NEWPID : 0);
-    return steps.fork("start the container's process", CLONE.PARENT | own, () => {
+    const cloneFlags = CLONE.NEWNS | (spec.pidNamespace === "own" ? CLONE.NEWPID : 0);
+    return steps.fork("start the container's process", CLONE.PARENT | cloneFlags, () => {
       steps.may("setsid");
       for (const cgroup of cgroups) steps.must("join the cgroup", "write", cgroup, "0", 1);
       steps.must("make a cgroup namespace", "unshare", CLONE.NEWCGROUP);
@@ -132,8 +132,8 @@ function setOomScore(steps: Steps, score: number): void {
  */
 function openNamespaces(steps: Steps, spec: ContainerSpec): { readonly kind: string; readonly file: Call }[] {
   const { pidNamespace, sandboxPid, hasOwnUsers, keepsNetwork = false } = spec;
-  const shared = [...(hasOwnUsers ? ["user"] : []), ...(keepsNetwork ? [] : ["net"]), "ipc", "uts"];
-  const kinds = shared.map((kind) => ({ kind, of: sandboxPid }));
+  const sharedNamespaces = [...(hasOwnUsers ? ["user"] : []), ...(keepsNetwork ? [] : ["net"]), "ipc", "uts"];
+  const kinds = sharedNamespaces.map((kind) => ({ kind, of: sandboxPid }));
   if (pidNamespace === "sandbox") kinds.push({ kind: "pid", of: sandboxPid });
   else if (typeof pidNamespace === "object") kinds.push({ kind: "pid", of: pidNamespace.of });
   return kinds.map(({ kind, of }) => ({ kind, file: openFile(steps, `/proc/${of}/ns/${kind}`, O.RDONLY) }));

@@ -73,14 +73,16 @@ const op = { load32: 0x61, and: 0x57, shiftRight: 0x77, set: 0xb7, ifAnyBit: 0x4
 const register = { result: 0, context: 1, type: 2, access: 3, major: 4, minor: 5 };
 const deviceTypes = { b: 1, c: 2 };
 /** The access bits that each kind of rule denies: 1 is mknod, 2 is read and 4 is write. */
-const refusedBits = { m: 6, rm: 4, rwm: 0 };
+const deniedAccessBits = { m: 6, rm: 4, rwm: 0 };
 
 /**
  * Assembles the eBPF program. It receives a struct bpf_cgroup_dev_ctx (`access << 16
  *  type`, major, minor) and returns 1 if a rule matches.
  */
 function deviceFilter(rules: readonly DeviceRule[]): Uint8Array {
-  const give = (result: number): Instruction[] => [[op.set, register.result, 0, 0, result], [op.exit, 0, 0, 0, 0]];
+  const returnWith = (
+    result: number,
+  ): Instruction[] => [[op.set, register.result, 0, 0, result], [op.exit, 0, 0, 0, 0]];
   const program: Instruction[] = [
     [op.load32, register.type, register.context, 0, 0],
     [op.and, register.type, 0, 0, 0xffff],
@@ -93,16 +95,16 @@ function deviceFilter(rules: readonly DeviceRule[]): Uint8Array {
     const checks: [opcode: number, register: number, value: number][] = [
       [op.ifNotEqual, register.type, deviceTypes[type]],
     ];
-    if (refusedBits[access] !== 0) checks.push([op.ifAnyBit, register.access, refusedBits[access]]);
+    if (deniedAccessBits[access] !== 0) checks.push([op.ifAnyBit, register.access, deniedAccessBits[access]]);
     if (major !== null) checks.push([op.ifNotEqual, register.major, major]);
     if (minor !== null) checks.push([op.ifNotEqual, register.minor, minor]);
     // A mismatch jumps to the next rule.
     checks.forEach(([opcode, which, value], index) =>
       program.push([opcode, which, 0, checks.length - index + 1, value])
     );
-    program.push(...give(1));
+    program.push(...returnWith(1));
   }
-  program.push(...give(0));
+  program.push(...returnWith(0));
   return bytesOf(program.flatMap(([opcode, destination, source, offset, immediate]) => {
     return [opcode | destination << 8 | source << 12 | offset << 16, immediate];
   }));

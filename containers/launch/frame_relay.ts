@@ -7,7 +7,7 @@ import { utf8 } from "../../base/bytes.ts";
 import { AF, AT_FDCWD, SOCK, SOL_SOCKET } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import type { Lists } from "./lists.ts";
+import type { SyscallListRunner } from "./lists.ts";
 import { type RunningServer, startServer } from "./relay.ts";
 import { beginList, recordState } from "./state.ts";
 
@@ -77,6 +77,6 @@ function copyFrames(steps: Steps, from: Call, send: (frame: Uint8Array, length: 
       read;
 }
 
-export function createFrameRelayStarter(lists: Lists): FrameRelayStarter {
+export function createFrameRelayStarter(lists: SyscallListRunner): FrameRelayStarter {
   return { startFrameRelay: (spec) => startServer(lists, frameRelayList(spec), spec) };
 }

@@ -3,7 +3,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { mountPoint, mountsBelow } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { MNT_DETACH, MS } from "../syscalls/constants.ts";
-import type { Lists } from "./lists.ts";
+import type { SyscallListRunner } from "./lists.ts";
 import { beginList } from "./state.ts";
 
 export interface HostMounter {
@@ -22,7 +22,7 @@ export interface HostMounter {
   unmount(...paths: readonly string[]): Promise<void>;
 }
 
-export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
+export function createHostMounter(lists: SyscallListRunner, disk: Disk): HostMounter {
   return {
     async mountMemory(directory, { sizeBytes, mode }) {
       const steps = beginList();
@@ -65,6 +65,8 @@ export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
 
 /** Returns the mountinfo line of the mount that contains `path`. */
 function mountOf(lines: readonly string[], path: string): string {
-  const around = lines.filter((line) => line !== "" && `${path}/`.startsWith(mountPoint(line).replace(/\/?$/, "/")));
-  return around.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";
+  const enclosingMounts = lines.filter((line) =>
+    line !== "" && `${path}/`.startsWith(mountPoint(line).replace(/\/?$/, "/"))
+  );
+  return enclosingMounts.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";
 }

@@ -7,7 +7,7 @@ import { createFrameRelayStarter, type FrameRelayStarter } from "./frame_relay.t
 import { type HostInfo, readHostInfo } from "./host.ts";
 import { createHostMounter, type HostMounter } from "./host_mounts.ts";
 import { type HostRootfs, prepareHostRootfs } from "./host_rootfs.ts";
-import { Lists, type ListsPlatform } from "./lists.ts";
+import { type ListsPlatform, SyscallListRunner } from "./lists.ts";
 import { addNetworkCalls, openSockets } from "./network.ts";
 import { sandboxList } from "./sandbox.ts";
 import { createRelayStarter, type RelayStarter } from "./relay.ts";
@@ -32,10 +32,10 @@ export function createLauncher(
   platform: ListsPlatform,
   { directory, processor }: LauncherOptions,
 ): Launcher & HostMounter & RelayStarter & FrameRelayStarter {
-  const lists = new Lists(platform, directory, processor);
-  let facts: Promise<HostInfo> | null = null;
-  let programs: Promise<HostRootfs> | null = null;
-  const host = () => facts ??= readHostInfo(platform.disk);
+  const lists = new SyscallListRunner(platform, directory, processor);
+  let hostInfo: Promise<HostInfo> | null = null;
+  let hostRootfs: Promise<HostRootfs> | null = null;
+  const host = () => hostInfo ??= readHostInfo(platform.disk);
 
   return {
     ...createHostMounter(lists, platform.disk),
@@ -83,7 +83,7 @@ export function createLauncher(
 
   async function withRoot(spec: ContainerSpec): Promise<ContainerSpec> {
     if (spec.root.kind === "layers") return spec;
-    const { root, mounts } = await (programs ??= prepareHostRootfs(platform.disk, `${directory}/machine`));
+    const { root, mounts } = await (hostRootfs ??= prepareHostRootfs(platform.disk, `${directory}/machine`));
     return { ...spec, root, mounts: [...mounts, ...spec.mounts] };
   }
 
@@ -100,7 +100,7 @@ export function createLauncher(
    * can fail.
    */
   async function waitUntilStarted(child: ChildProcess, directory: string): Promise<ContainerState> {
-    await Promise.all([drained(child.stdout), drained(child.stderr)]);
+    await Promise.all([drain(child.stdout), drain(child.stderr)]);
     await platform.disk.remove(`${directory}/list`); // The list contains the environment, which may hold secrets.
     const state = await lists.state(directory);
     if (state.failure === null && state.pid !== 0) return state;
@@ -109,6 +109,6 @@ export function createLauncher(
   }
 }
 
-async function drained(stream: ReadableStream<Uint8Array>): Promise<void> {
+async function drain(stream: ReadableStream<Uint8Array>): Promise<void> {
   for await (const _ of stream);
 }

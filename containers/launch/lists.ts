@@ -24,12 +24,12 @@ export interface RunOptions {
 const busyFileRetries = 20;
 const busyFileDelayMs = 5;
 
-export class Lists {
+export class SyscallListRunner {
   readonly #platform: ListsPlatform;
   readonly #directory: string;
   readonly #processor: Processor;
   #program: Promise<string> | null = null;
-  #runs = 0;
+  #runCount = 0;
 
   /** @param directory holds the boot program and the working directories of one-off lists */
   constructor(platform: ListsPlatform, directory: string, processor: Processor) {
@@ -41,7 +41,7 @@ export class Lists {
   /** Starts a list in `directory`, where it writes its state file. */
   async start(list: readonly Call[], directory: string, options: RunOptions = {}): Promise<ChildProcess> {
     const { disk } = this.#platform;
-    const program = await this.#readyProgram();
+    const program = await this.#ensureProgram();
     await disk.mkdir(directory);
     const bytes = encode(list, listAddress, this.#processor);
     if (bytes.length > maxListBytes) throw new LaunchError("encode the arguments and environment", errorName(7));
@@ -79,7 +79,7 @@ export class Lists {
   }
 
   newDirectory(): string {
-    return `${this.#directory}/runs/${++this.#runs}`;
+    return `${this.#directory}/runs/${++this.#runCount}`;
   }
 
   /** Returns the final state of a one-off list and removes its directory. */
@@ -107,7 +107,7 @@ export class Lists {
     }
   }
 
-  #readyProgram(): Promise<string> {
+  #ensureProgram(): Promise<string> {
     this.#program ??= this.#writeProgram().catch((error) => {
       this.#program = null;
       throw error;

@@ -39,9 +39,10 @@ export interface Overlay {
 export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): void {
   const { lower, directory, isWritable, flags, label, isRoot } = overlay;
   const { shared, names } = commonParent(lower);
-  const own = escaped(directory);
+  const escapedDirectory = escaped(directory);
   const options = `lowerdir=${names.map(escaped).join(":")}` +
-    (isWritable ? `,upperdir=${own}/upper,workdir=${own}/work` : "") + (isRoot ? "" : ",userxattr");
+    (isWritable ? `,upperdir=${escapedDirectory}/upper,workdir=${escapedDirectory}/work` : "") +
+    (isRoot ? "" : ",userxattr");
   if (options.length > maxOptionBytes) {
     throw new LaunchError(`mount an overlay of ${names.length} layers`, "E2BIG");
   }

@@ -18,7 +18,7 @@ import type { HostInfo } from "./host.ts";
 import { emulateMultipleIds } from "./single_id.ts";
 import type { ProgramSpec } from "./types.ts";
 
-const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 interface ExecOptions {
   readonly host: HostInfo;
@@ -38,9 +38,9 @@ export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec 
   if (host.hasSingleId) emulateMultipleIds(steps, spec, (filter) => loadFilter(steps, filter));
   // Without no_new_privs, loading a filter needs CAP_SYS_ADMIN, which is dropped below.
   if (!spec.noNewPrivileges) loadFilter(steps, spec.seccomp);
-  const kept = new Set(spec.capabilities.map((name) => capabilityNumber(name)));
+  const keptCapabilities = new Set(spec.capabilities.map((name) => capabilityNumber(name)));
   for (const [number, name] of capabilityNames.entries()) {
-    if (kept.has(number)) continue;
+    if (keptCapabilities.has(number)) continue;
     steps.must(`drop CAP_${name}`, "prctl", PR.CAPBSET_DROP, number, 0, 0, 0);
     steps.unless("EINVAL"); // the kernel is too old to know this capability
   }
@@ -48,7 +48,7 @@ export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec 
   steps.must(`become group ${spec.gid}`, "setresgid", spec.gid, spec.gid, spec.gid);
   steps.must(`become user ${spec.uid}`, "setresuid", spec.uid, spec.uid, spec.uid);
   // For any other UID, setresuid has already cleared the permitted and effective sets.
-  if (spec.uid === 0) setCapabilities(steps, kept);
+  if (spec.uid === 0) setCapabilities(steps, keptCapabilities);
   if (spec.noNewPrivileges) {
     steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     loadFilter(steps, spec.seccomp);
@@ -100,7 +100,7 @@ function exec(steps: Steps, { argv, env }: ProgramSpec): void {
   const [program = ""] = argv;
   const candidates = program.includes("/")
     ? [program]
-    : (env.PATH ?? usualPath).split(":").map((directory) => `${directory || "."}/${program}`);
+    : (env.PATH ?? defaultPath).split(":").map((directory) => `${directory || "."}/${program}`);
   const args = words(...argv, 0);
   const environment = words(...Object.entries(env).map(([name, value]) => `${name}=${value}`), 0);
   for (const [index, candidate] of candidates.entries()) {

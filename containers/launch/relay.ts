@@ -16,7 +16,7 @@ import {
 import { type Call, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { utf8 } from "../../base/bytes.ts";
-import type { Lists } from "./lists.ts";
+import type { SyscallListRunner } from "./lists.ts";
 import { beginList, recordState } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
@@ -44,7 +44,7 @@ export interface RunningServer {
   readonly ended: Promise<void>;
 }
 
-const waitingConnections = 1024;
+const listenBacklog = 1024;
 const bytesOfAddress = 16;
 /** How long the response direction may continue after the client has finished sending. */
 const halfCloseSeconds = 24 * 3600;
@@ -56,10 +56,10 @@ function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[]
   steps.may("rt_sigaction", SIGCHLD, words(ignoreSignal, 0, 0, 0), 0, bytesOfSignalSet); // the kernel reaps children
   const label = `listen at port ${port}`;
   const socket = steps.must(label, "socket", AF.INET, SOCK.STREAM | SOCK.CLOEXEC, 0);
-  const everywhere = Uint8Array.of(AF.INET, 0, port >> 8, port & 0xff, ...new Array(12).fill(0));
+  const anyAddress = Uint8Array.of(AF.INET, 0, port >> 8, port & 0xff, ...new Array(12).fill(0));
   steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_REUSEADDR, Uint8Array.of(1, 0, 0, 0), 4);
-  steps.must(label, "bind", socket, everywhere, bytesOfAddress);
-  steps.must(label, "listen", socket, waitingConnections);
+  steps.must(label, "bind", socket, anyAddress, bytesOfAddress);
+  steps.must(label, "listen", socket, listenBacklog);
   recordState(steps, "pid", steps.may("getpid"));
   for (const fd of [0, 1, 2]) steps.may("close", fd);
 
@@ -67,47 +67,47 @@ function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[]
   const process = steps.may("clone", SIGCHLD, 0, 0, 0, 0);
   steps.may("close", socket);
   relayConnection(steps, client, outlet);
-  const done = steps.may("close", client);
-  done.next.failed = done.next.zero = client;
-  process.next.failed = process.next.more = done;
+  const closeClient = steps.may("close", client);
+  closeClient.next.failed = closeClient.next.zero = client;
+  process.next.failed = process.next.more = closeClient;
   // Accept fails when descriptors or memory run out. Pause, so that other connections can finish.
-  const rest = steps.may("ppoll", 0, 0, words(0, 10_000_000), 0, 0);
-  rest.next.failed = rest.next.zero = client;
-  client.next.failed = rest;
+  const pause = steps.may("ppoll", 0, 0, words(0, 10_000_000), 0, 0);
+  pause.next.failed = pause.next.zero = client;
+  client.next.failed = pause;
   return steps.finish();
 }
 
 function relayConnection(steps: Steps, client: Call, outlet: string): void {
-  const receiver = new Uint8Array(bytesOfAddress);
-  const asked = steps.may(
+  const destination = new Uint8Array(bytesOfAddress);
+  const getOriginalDestination = steps.may(
     "getsockopt",
     client,
     SOL_IP,
     SO_ORIGINAL_DST,
-    receiver,
+    destination,
     Uint8Array.of(bytesOfAddress, 0, 0, 0),
   );
-  const outside = steps.may("socket", AF.UNIX, SOCK.STREAM | SOCK.CLOEXEC, 0);
+  const outletSocket = steps.may("socket", AF.UNIX, SOCK.STREAM | SOCK.CLOEXEC, 0);
   const address = Uint8Array.of(AF.UNIX, 0, ...utf8(`${outlet}\0`));
-  const connected = steps.may("connect", outside, address, address.length);
-  steps.may("write", outside, receiver, bytesOfAddress);
-  const answer = steps.may("read", outside, new Uint8Array(8), 1);
-  const back = steps.thread("copy what comes back", () => {
-    steps.relay(outside, client);
+  const connected = steps.may("connect", outletSocket, address, address.length);
+  steps.may("write", outletSocket, destination, bytesOfAddress);
+  const answer = steps.may("read", outletSocket, new Uint8Array(8), 1);
+  const reverseCopy = steps.thread("copy what comes back", () => {
+    steps.relay(outletSocket, client);
     steps.may("shutdown", client, shutdownWrite);
   });
-  steps.relay(client, outside);
-  steps.may("shutdown", outside, shutdownWrite);
-  steps.join(back, halfCloseSeconds);
+  steps.relay(client, outletSocket);
+  steps.may("shutdown", outletSocket, shutdownWrite);
+  steps.join(reverseCopy, halfCloseSeconds);
   steps.may("exit_group", 0);
   // On failure the client's connection is reset at once (SO_LINGER with a timeout of 0).
   const reset = steps.may("setsockopt", client, SOL_SOCKET, SO_LINGER, Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), 8);
   steps.may("exit_group", 0);
-  for (const call of [asked, outside, connected, answer]) call.next.failed = reset;
+  for (const call of [getOriginalDestination, outletSocket, connected, answer]) call.next.failed = reset;
   answer.next.zero = reset;
 }
 
-export function createRelayStarter(lists: Lists): RelayStarter {
+export function createRelayStarter(lists: SyscallListRunner): RelayStarter {
   return {
     startRelay: (spec) => startServer(lists, relayList(spec), spec),
   };
@@ -115,7 +115,7 @@ export function createRelayStarter(lists: Lists): RelayStarter {
 
 /** Starts a server's list and waits until it is ready, which it signals by recording its PID and closing stdout. */
 export async function startServer(
-  lists: Lists,
+  lists: SyscallListRunner,
   list: readonly Call[],
   { directory, marks }: Pick<RelaySpec, "directory" | "marks">,
 ): Promise<RunningServer> {

@@ -39,8 +39,8 @@ export function sandboxList(spec: SandboxSpec, host: HostInfo, processor: Proces
     steps.must("join the node's network", "setns", network, CLONE.NEWNET);
   }
   const users = spec.users === null ? 0 : CLONE.NEWUSER;
-  const shared = CLONE.NEWUTS | (spec.hostIpc ? 0 : CLONE.NEWIPC) | (spec.hostNetwork ? 0 : CLONE.NEWNET);
-  steps.must("make the sandbox's namespaces", "unshare", users | shared);
+  const namespaceFlags = CLONE.NEWUTS | (spec.hostIpc ? 0 : CLONE.NEWIPC) | (spec.hostNetwork ? 0 : CLONE.NEWNET);
+  steps.must("make the sandbox's namespaces", "unshare", users | namespaceFlags);
   notifyPeer(steps, here);
   waitForPeer(steps, here);
   steps.may("wait4", helper, 0, 0, 0);
@@ -90,11 +90,11 @@ function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoo
 
 function configureNetwork(steps: Steps, self: Call, { network }: SandboxSpec): void {
   if (network.length === 0) return;
-  const outside = openSockets(steps, network, "host");
+  const hostSockets = openSockets(steps, network, "host");
   const namespace = openFile(steps, "ns/net", O.RDONLY, self);
   steps.must("open the sandbox's network namespace", "dup3", namespace, sandboxNetworkFd, O.CLOEXEC);
   steps.must("enter the sandbox's network", "setns", sandboxNetworkFd, CLONE.NEWNET);
-  addNetworkCalls(steps, network, new Map([...outside, ...openSockets(steps, network, "sandbox")]));
+  addNetworkCalls(steps, network, new Map([...hostSockets, ...openSockets(steps, network, "sandbox")]));
 }
 
 function sysctlPath(name: string): string {

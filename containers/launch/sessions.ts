@@ -2,7 +2,7 @@
 import { AT_FDCWD, F, O } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { ChildProcess } from "../../platform/mod.ts";
-import type { Lists } from "./lists.ts";
+import type { SyscallListRunner } from "./lists.ts";
 import { signalList } from "./signal.ts";
 import { beginList } from "./state.ts";
 import { resizeTerminal, terminalFd } from "./terminal.ts";
@@ -12,23 +12,27 @@ import type { ExecProcess, ExecSpec } from "./types.ts";
  * Starts an exec session.
  * @param list the result of `execList`
  */
-export async function startCommand(lists: Lists, list: readonly Call[], { stdin }: ExecSpec): Promise<ExecProcess> {
+export async function startCommand(
+  lists: SyscallListRunner,
+  list: readonly Call[],
+  { stdin }: ExecSpec,
+): Promise<ExecProcess> {
   const directory = lists.newDirectory();
   const child = await lists.start(list, directory, { stdin: stdin ? "piped" : "null" });
-  let isOver = false;
+  let hasExited = false;
   return {
     stdin: child.stdin,
     stdout: child.stdout,
     stderr: child.stderr,
     exitCode: child.exited.then(async ({ code }) => {
-      isOver = true;
+      hasExited = true;
       const { failure, exitCode } = await lists.finish(directory);
       if (failure !== null) throw failure;
       return exitCode ?? code;
     }),
     resize: (rows, columns) => resizeCommand(lists, child, { rows, columns }),
     kill() {
-      if (!isOver) killCommand(lists, child, directory).catch(() => {}); // the command has already exited
+      if (!hasExited) killCommand(lists, child, directory).catch(() => {}); // the command has already exited
     },
   };
 }
@@ -37,14 +41,14 @@ export async function startCommand(lists: Lists, list: readonly Call[], { stdin 
  * Kills the command and not the process that waits for it. Otherwise the command would be reparented to the host's
  * init, and a container cannot exit until every process in its PID namespace has been reaped.
  */
-async function killCommand(lists: Lists, child: ChildProcess, directory: string): Promise<void> {
+async function killCommand(lists: SyscallListRunner, child: ChildProcess, directory: string): Promise<void> {
   const { pid } = await lists.state(directory);
   if (pid === 0) child.kill("SIGKILL");
   else await lists.run(signalList([pid], "SIGKILL"));
 }
 
 /** Resizes the command's terminal through the pty master, which is copied from the waiting process with pidfd_getfd. */
-async function resizeCommand(lists: Lists, { pid }: ChildProcess, size: { rows: number; columns: number }) {
+async function resizeCommand(lists: SyscallListRunner, { pid }: ChildProcess, size: { rows: number; columns: number }) {
   const steps = beginList();
   const process = steps.must("find the command", "pidfd_open", pid, 0);
   const terminal = steps.must("find its terminal", "pidfd_getfd", process, terminalFd, 0);
@@ -56,7 +60,7 @@ async function resizeCommand(lists: Lists, { pid }: ChildProcess, size: { rows: 
  * Opens a container's stdin. A small process copies into the FIFO, so a container that does not read blocks only this
  * stream. Closing the stream closes the container's stdin; aborting it leaves stdin open for the next client.
  */
-export function openInput(lists: Lists, directory: string): WritableStream<Uint8Array> {
+export function openInput(lists: SyscallListRunner, directory: string): WritableStream<Uint8Array> {
   let copier: Promise<{ child: ChildProcess; writer: WritableStreamDefaultWriter<Uint8Array> }> | null = null;
   const run = lists.newDirectory();
   async function start() {

@@ -51,9 +51,9 @@ function openInput(steps: Steps, { directory }: ContainerSpec): Input {
     steps.unless("EEXIST");
   }
   const open = (flags: number) => steps.must("open stdin", "openat", AT_FDCWD, "stdin", flags | O.CLOEXEC, 0);
-  const both = open(O.RDWR); // opening only one end of a FIFO would block until the other is opened
+  const readWriteFd = open(O.RDWR); // opening only one end of a FIFO would block until the other is opened
   const [reader, writer] = [open(O.RDONLY), open(O.WRONLY)];
-  steps.may("close", both);
+  steps.may("close", readWriteFd);
   return { directory, reader, writer };
 }
 
@@ -104,10 +104,10 @@ function terminalStreams(steps: Steps, { uid, maxOutputBytes }: ContainerSpec, i
   let copy: Call | null = null;
   return {
     connect(steps) {
-      const inner = openTerminal(steps);
-      steps.may("fchown", inner, uid, -1);
+      const slave = openTerminal(steps);
+      steps.may("fchown", slave, uid, -1);
       sendTerminal(steps, there);
-      setControllingTerminal(steps, inner);
+      setControllingTerminal(steps, slave);
       mountConsole(steps);
     },
     copy(steps) {

@@ -85,11 +85,11 @@ export function mountSharedMemory(steps: Steps, path: string): void {
 export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; shm: Call }): void {
   for (const name of ["pts", "shm", "mqueue"]) steps.may("mkdirat", AT_FDCWD, `/dev/${name}`, 0o755);
   const ttyGroup = oneGroup ? "" : ",gid=5"; // the conventional GID of the group tty
-  const terminals = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
-  steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);
-  const shared = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
+  const devptsOptions = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
+  steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, devptsOptions);
+  const moveShm = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
   mountSharedMemory(steps, "/dev/shm"); // Only reached for a sandbox of an earlier release, which has no /dev/shm.
-  shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", restrictedFlags, 0);
+  moveShm.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", restrictedFlags, 0);
   steps.unless("ENODEV"); // the kernel has no POSIX message queues
   for (const [name, target] of Object.entries(links)) {
     steps.must(`make /dev/${name}`, "symlinkat", target, AT_FDCWD, `/dev/${name}`);

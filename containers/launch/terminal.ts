@@ -18,9 +18,9 @@ export const terminalFd = 100;
  * @return the slave
  */
 export function openTerminal(steps: Steps): Call {
-  const outer = steps.must("open /dev/ptmx", "openat2", AT_FDCWD, "/dev/ptmx", ...openHow(O.RDWR | O.NOCTTY));
-  steps.must("keep the terminal", "dup3", outer, terminalFd, O.CLOEXEC);
-  steps.may("close", outer);
+  const master = steps.must("open /dev/ptmx", "openat2", AT_FDCWD, "/dev/ptmx", ...openHow(O.RDWR | O.NOCTTY));
+  steps.must("keep the terminal", "dup3", master, terminalFd, O.CLOEXEC);
+  steps.may("close", master);
   steps.must("unlock the terminal", "ioctl", terminalFd, TIOC.SPTLCK, bytesOf([0]));
   return steps.must("open the terminal", "ioctl", terminalFd, TIOC.GPTPEER, O.RDWR | O.NOCTTY | O.CLOEXEC);
 }
@@ -50,7 +50,7 @@ export function resizeTerminal(steps: Steps, terminal: Argument, { rows, columns
 
 /** Sends the pty master over a unix socket (SCM_RIGHTS, see unix(7)) and closes it here. */
 export function sendTerminal(steps: Steps, socket: Argument): void {
-  steps.must("send the terminal to the shim", "sendmsg", socket, message(rights(terminalFd)), 0);
+  steps.must("send the terminal to the shim", "sendmsg", socket, message(rightsMessage(terminalFd)), 0);
   steps.may("close", terminalFd);
 }
 
@@ -59,7 +59,7 @@ export function sendTerminal(steps: Steps, socket: Argument): void {
  * @return the recvmsg call, which yields no descriptor if the sender has exited
  */
 export function receiveTerminal(steps: Steps, socket: Argument): Call {
-  const received = rights(0);
+  const received = rightsMessage(0);
   const receive = steps.may("recvmsg", socket, message(received), 0);
   steps.may("dup3", valueAt(received, 16), terminalFd, O.CLOEXEC);
   steps.may("close", valueAt(received, 16));
@@ -67,7 +67,7 @@ export function receiveTerminal(steps: Steps, socket: Argument): Call {
 }
 
 /** Encodes a struct cmsghdr with one descriptor: 20 bytes plus 4 of padding. */
-function rights(fd: number): Uint8Array {
+function rightsMessage(fd: number): Uint8Array {
   return bytesOf([20, 0, SOL_SOCKET, SCM_RIGHTS, fd, 0]);
 }
 

@@ -25,7 +25,7 @@ function address(last: number) {
 
 if (import.meta.main) {
   const [bridge, outside, inside] = [link(50, "bridge0"), link(51, "outside0"), link(52, "eth0")];
-  const cable = [
+  const vethCalls = [
     call("host", "connect eth0", vethMessage(outside, inside, bridge.index)),
     call("host", "switch outside0 on", linkUpMessage(outside.index)),
     call("sandbox", "give eth0 10.64.1.7", addressMessage(inside.index, address(7))),
@@ -38,12 +38,12 @@ if (import.meta.main) {
       call("host", "give bridge0 10.64.1.1", addressMessage(bridge.index, address(1))),
       call("host", "switch bridge0 on", linkUpMessage(bridge.index)),
     ]);
-    const sandbox = await launcher.runSandbox(sandboxSpec(`${directory}/pod`, { network: cable }));
+    const sandbox = await launcher.runSandbox(sandboxSpec(`${directory}/pod`, { network: vethCalls }));
     const ping = ["ping", "-c", "1", "-w", "5", "10.64.1.1"];
     equal((await world.run(ping, { sandboxPid: sandbox.pid })).exitCode, 0);
 
     // The interface index is in use, so the call fails with its label in the error and leaves no process.
-    const second = launcher.runSandbox(sandboxSpec(`${directory}/second`, { network: cable }));
+    const second = launcher.runSandbox(sandboxSpec(`${directory}/second`, { network: vethCalls }));
     await rejects(second, { name: "LaunchError", step: "connect eth0", code: "EEXIST" });
 
     await launcher.changeNetwork([call("host", "remove outside0", deleteLinkMessage(outside.index))]);

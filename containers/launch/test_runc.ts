@@ -9,7 +9,7 @@ export const runc = findTool("runc");
 /** Runs a spec with runc, configured as containerd would. @return the program's stdout and stderr */
 export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<string> {
   const bundle = `${world.directory}/bundle`;
-  const closed = ["nosuid", "noexec", "nodev"];
+  const restrictedOptions = ["nosuid", "noexec", "nodev"];
   const capabilities = spec.capabilities.map((name) => `CAP_${name}`);
   const config = {
     ociVersion: "1.0.2",
@@ -30,7 +30,7 @@ export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<
       noNewPrivileges: spec.noNewPrivileges,
     },
     mounts: [
-      { destination: "/proc", type: "proc", source: "proc", options: closed },
+      { destination: "/proc", type: "proc", source: "proc", options: restrictedOptions },
       {
         destination: "/dev",
         type: "tmpfs",
@@ -43,9 +43,14 @@ export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<
         source: "devpts",
         options: ["nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"],
       },
-      { destination: "/dev/mqueue", type: "mqueue", source: "mqueue", options: closed },
-      { destination: "/dev/shm", type: "tmpfs", source: "shm", options: [...closed, "mode=1777", "size=65536k"] },
-      { destination: "/sys", type: "sysfs", source: "sysfs", options: [...closed, "ro"] },
+      { destination: "/dev/mqueue", type: "mqueue", source: "mqueue", options: restrictedOptions },
+      {
+        destination: "/dev/shm",
+        type: "tmpfs",
+        source: "shm",
+        options: [...restrictedOptions, "mode=1777", "size=65536k"],
+      },
+      { destination: "/sys", type: "sysfs", source: "sysfs", options: [...restrictedOptions, "ro"] },
       ...spec.mounts.map(({ source, target, readOnly }) => ({
         destination: target,
         type: "bind",

@@ -12,20 +12,23 @@ if (import.meta.main) {
     deepEqual(await world.run(script, change), { exitCode: 0, stdout: "0\n0\n0\n1\nto\n", stderr: "" });
     equal(Deno.statSync(`${world.directory}/container-1/upper/x`).uid, uid);
     equal((await world.run("id -u; id -g", { ...change, uid: 7, gid: 8 })).stdout, "7\n8\n");
-    const gives = "touch /y; chown 5:6 /y && su daemon -s /bin/sh -c 'echo done'";
-    equal((await world.run(`echo daemon:x:1:1::/:/bin/sh >/etc/passwd; ${gives}`, change)).stdout, "done\n");
+    const chownScript = "touch /y; chown 5:6 /y && su daemon -s /bin/sh -c 'echo done'";
+    equal((await world.run(`echo daemon:x:1:1::/:/bin/sh >/etc/passwd; ${chownScript}`, change)).stdout, "done\n");
     const again = {
       ...change,
       root: { kind: "layers", lower: [`${world.directory}/gosu`, `${world.directory}/busybox`] },
     } as const;
     Deno.mkdirSync(`${world.directory}/gosu/usr/bin`, { recursive: true });
     Deno.writeTextFileSync(`${world.directory}/gosu/usr/bin/gosu`, "");
-    match((await world.run(`echo daemon:x:1:1::/:/bin/sh >/etc/passwd; ${gives}`, again)).stderr, /su: can't set/);
+    match(
+      (await world.run(`echo daemon:x:1:1::/:/bin/sh >/etc/passwd; ${chownScript}`, again)).stderr,
+      /su: can't set/,
+    );
     await showLayers(world, change);
     await world.run("echo shared >/dev/shm/file", change);
     equal((await world.run("httpd -p 80 && cat /dev/shm/file", { ...change, uid: 7, gid: 8 })).stdout, "shared\n");
-    const ofMachine = { ...change, root: { kind: "host" } } as const;
-    deepEqual(await world.run(["/bin/sh", "-c", "echo ran >/tmp-x; cat /tmp-x; ls /home"], ofMachine), {
+    const hostRootChange = { ...change, root: { kind: "host" } } as const;
+    deepEqual(await world.run(["/bin/sh", "-c", "echo ran >/tmp-x; cat /tmp-x; ls /home"], hostRootChange), {
       exitCode: 2,
       stdout: "ran\n",
       stderr: "ls: cannot access '/home': No such file or directory\n",

@@ -21,7 +21,7 @@ function reason(): string | null {
 }
 const missing = reason();
 
-export interface Ended {
+export interface RunResult {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -93,7 +93,7 @@ export class TestWorld {
   }
 
   /** Runs a container to completion. */
-  async run(command: string | readonly string[], change: Partial<ContainerSpec> = {}): Promise<Ended> {
+  async run(command: string | readonly string[], change: Partial<ContainerSpec> = {}): Promise<RunResult> {
     const spec = this.spec(command, change);
     const { ended } = await this.launcher.start(spec);
     await ended;

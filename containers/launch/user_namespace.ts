@@ -15,7 +15,7 @@ export const identityMapping: IdMapping = { uid: (id) => id, gid: (id) => id };
 /** @param maps the contents of `/proc/PID/uid_map` and `/proc/PID/gid_map` */
 export function parseIdMapping(maps: { readonly uids: string; readonly gids: string }): IdMapping {
   const [uids, gids] = [parseMap(maps.uids), parseMap(maps.gids)];
-  return { uid: (id) => outside(uids, id), gid: (id) => outside(gids, id) };
+  return { uid: (id) => toHostId(uids, id), gid: (id) => toHostId(gids, id) };
 }
 
 type Range = readonly [inside: number, outside: number, count: number];
@@ -27,7 +27,7 @@ function parseMap(text: string): Range[] {
   });
 }
 
-function outside(ranges: readonly Range[], id: number): number | null {
+function toHostId(ranges: readonly Range[], id: number): number | null {
   const range = ranges.find(([inside, , count]) => id >= inside && id < inside + count);
   return range === undefined ? null : range[1] + id - range[0];
 }

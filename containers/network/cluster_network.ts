@@ -1,8 +1,8 @@
 import { type Launcher, LaunchError, type NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, overlaps, parseRange, type Range } from "./addresses.ts";
 import {
-  allowForwarding,
-  endForwarding,
+  disableForwarding,
+  enableForwarding,
   hasDefaultRoute,
   type ProcFiles,
   readGatewayRoutes,
@@ -20,17 +20,17 @@ import { linkPrefix, networkName, ownLinkIndex, tunnelLink, tunnelPort } from ".
 import {
   accept,
   address,
-  beginsConnection,
   byLinks,
-  continuesConnection,
   deleteTableMessage,
   drop,
   flipPort,
   forAnyAddressSocket,
   fromOtherLinks,
+  isEstablished,
+  isNewConnection,
   masquerade,
   redirect,
-  refusals,
+  rejectRules,
   replaceTableMessage,
   type Rule,
   toOtherLinks,
@@ -62,7 +62,7 @@ export interface NetworkDeps {
 }
 
 /** The result of setting up the network on this host. */
-export interface NetworkFacts {
+export interface NetworkCapabilities {
   /** One sentence for each feature that will not work. */
   readonly lacking: readonly string[];
   /**
@@ -82,13 +82,13 @@ export interface ClusterNetwork {
    * bridge is gone. They are added before anything dials such an address, and are removed last.
    */
   addUnreachableRoutes(): Promise<void>;
-  setUp(): Promise<NetworkFacts>;
+  setUp(): Promise<NetworkCapabilities>;
   /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
 }
 
-const netfilter = 12;
+const netlinkNetfilter = 12;
 const loopbackName = "lo\0";
 
 export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, disk }: NetworkDeps): ClusterNetwork {
@@ -114,7 +114,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         ...unreachableRoutes,
         ...served.map((cidr) => routeCall(`add a local route for ${cidr}`, routeMessage(local(cidr)))),
       ]);
-      const isRouter = await allowForwarding(disk).then((found) => found.isRouter, () => null);
+      const isRouter = await enableForwarding(disk).then((found) => found.isRouter, () => null);
       const lacking = isRouter === null
         ? ["Pods cannot reach other networks: /proc/sys/net/ipv4 cannot be written to here"]
         : [];
@@ -122,11 +122,11 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       return { ...made, lacking: [...lacking, ...made.lacking] };
     },
     async tearDown() {
-      const bridges = (await readLinkNames(disk)).filter((name) => name.startsWith(linksOf(range)));
-      const workers = bridges.map((name) => Number(name.slice(linksOf(range).length))).filter(Number.isInteger);
+      const bridges = (await readLinkNames(disk)).filter((name) => name.startsWith(linkPrefixOf(range)));
+      const workers = bridges.map((name) => Number(name.slice(linkPrefixOf(range).length))).filter(Number.isInteger);
       const names = [...Object.values(tables), ...workers.map((worker) => nodeTableOf(range, worker))];
       await launcher.changeNetwork([
-        ...await linkRemovals(linksOf(range), { disk }),
+        ...await linkRemovals(linkPrefixOf(range), { disk }),
         removal("remove the VXLAN device", deleteLinkMessage(tunnelLink(range.address).index)),
         ...served.map((cidr) => removal(`remove the local route for ${cidr}`, deleteRouteMessage(local(cidr)))),
         ...(await readGatewayRoutes(disk)).filter(({ to }) => overlaps(to, range))
@@ -140,7 +140,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
       }
       const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkPrefix));
-      if (!others) await endForwarding(disk).catch(() => {}); // If the sysctl is read-only, it was never enabled.
+      if (!others) await disableForwarding(disk).catch(() => {}); // If the sysctl is read-only, it was never enabled.
     },
     removeUnreachableRoutes: () =>
       launcher.changeNetwork(
@@ -152,7 +152,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
    * Writes the nftables table. If the kernel lacks a feature, it retries with fewer rules, dropping the least important
    * first.
    */
-  async function makeTable(isRouter: boolean): Promise<NetworkFacts> {
+  async function makeTable(isRouter: boolean): Promise<NetworkCapabilities> {
     const linked = (await config.linkedClusters?.() ?? []).map(parseRange);
     const outbound = [
       ...linked.flatMap((other) => linkedClusterRules(range, other)),
@@ -185,9 +185,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         reason = error.message;
       }
     }
-    const sentence =
-      `Pods cannot reach other networks: the kernel has no nftables with address translation (${reason})`;
-    return { lacking: [sentence], listenPort: (port) => port };
+    const warning = `Pods cannot reach other networks: the kernel has no nftables with address translation (${reason})`;
+    return { lacking: [warning], listenPort: (port) => port };
   }
 }
 
@@ -224,7 +223,7 @@ export function nodeTableOf(range: Range, worker: number): string {
 }
 
 /** Returns the prefix of the names of the cluster's links. */
-export function linksOf({ address }: Range): string {
+export function linkPrefixOf({ address }: Range): string {
   return `${linkPrefix}${networkName(address)}-`;
 }
 
@@ -232,8 +231,11 @@ export function linksOf({ address }: Range): string {
 const servicePortBit = 0x8000;
 
 function servicePortRules(services: Range): Rule[] {
-  const toService = address("to", "in", services);
-  return [...flipPort("prerouting", toService, servicePortBit), ...flipPort("output", toService, servicePortBit)];
+  const toServiceRange = address("to", "in", services);
+  return [
+    ...flipPort("prerouting", toServiceRange, servicePortBit),
+    ...flipPort("output", toServiceRange, servicePortBit),
+  ];
 }
 
 /**
@@ -268,7 +270,7 @@ function peerRules(range: Range, peers: readonly Range[]): Rule[] {
  */
 function linkedClusterRules(range: Range, other: Range): Rule[] {
   const outgoing = [...address("from", "in", range), ...address("to", "in", other), ...accept()];
-  const arriving = [...byLinks("from", linksOf(other)), ...address("to", "in", range)];
+  const arriving = [...byLinks("from", linkPrefixOf(other)), ...address("to", "in", range)];
   const incoming = [...arriving, ...address("from", "in", other)];
   return [
     // Exempt this traffic from the egress relay and from masquerading.
@@ -278,7 +280,7 @@ function linkedClusterRules(range: Range, other: Range): Rule[] {
     // A forged source address could be one that this cluster's NetworkPolicies allow.
     { hook: "forward", expressions: [...arriving, ...drop()] },
     // Responses to the proxies and to hostNetwork pods.
-    { hook: "input", expressions: [...incoming, ...continuesConnection(), ...accept()] },
+    { hook: "input", expressions: [...incoming, ...isEstablished(), ...accept()] },
   ];
 }
 
@@ -287,14 +289,14 @@ function linkedClusterRules(range: Range, other: Range): Rule[] {
  * it also drops forwarded connections that do not come from a pod.
  */
 function inboundRules(range: Range, own: readonly Range[], { isRouter }: { readonly isRouter: boolean }): Rule[] {
-  const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
-  const fromElsewhere = [...fromOtherLinks(linksOf(range)), ...fromOtherLinks(loopbackName)];
-  const newFromOtherLinks = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
+  const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...isNewConnection()];
+  const fromExternalLinks = [...fromOtherLinks(linkPrefixOf(range)), ...fromOtherLinks(loopbackName)];
+  const newFromOtherLinks = [...fromOtherLinks(linkPrefix), ...isNewConnection()];
   // Packets for another cluster's pods are left to that cluster's table, which knows its other hosts.
   const destinations = [...own.map((each) => address("to", "in", each)), toOtherLinks(linkPrefix)];
   return [
-    ...refusals("forward", toPods),
-    ...own.flatMap((each) => refusals("input", [...address("to", "in", each), ...fromElsewhere])),
+    ...rejectRules("forward", toPods),
+    ...own.flatMap((each) => rejectRules("input", [...address("to", "in", each), ...fromExternalLinks])),
     ...(isRouter ? [] : destinations).map((to): Rule => {
       return { hook: "forward", expressions: [...newFromOtherLinks, ...to, ...drop()] };
     }),
@@ -306,7 +308,7 @@ function inboundRules(range: Range, own: readonly Range[], { isRouter }: { reado
  * program can still receive replies from a UDP Service.
  */
 function serviceRules(services: Range): Rule[] {
-  return refusals("input", [...address("to", "in", services), ...beginsConnection(), ...forAnyAddressSocket()]);
+  return rejectRules("input", [...address("to", "in", services), ...isNewConnection(), ...forAnyAddressSocket()]);
 }
 
 /** Returns the calls that delete all links whose names start with `prefix`. */
@@ -327,5 +329,5 @@ export function routeCall(label: string, message: Uint8Array, side: NetworkCall[
 }
 
 export function tableCall(label: string, message: Uint8Array): NetworkCall {
-  return { side: "host", label, kind: "netlink", family: netfilter, message };
+  return { side: "host", label, kind: "netlink", family: netlinkNetfilter, message };
 }

@@ -84,6 +84,6 @@ const bareSandbox = {
 
 /** struct sockaddr_in */
 function socketAddress(address: string, port: number): Uint8Array {
-  const internet = 2;
-  return Uint8Array.of(internet, 0, port >> 8, port & 0xff, ...ipv4Bytes(address), 0, 0, 0, 0, 0, 0, 0, 0);
+  const afInet = 2;
+  return Uint8Array.of(afInet, 0, port >> 8, port & 0xff, ...ipv4Bytes(address), 0, 0, 0, 0, 0, 0, 0, 0);
 }

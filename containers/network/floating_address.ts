@@ -16,7 +16,7 @@ export interface FloatingAddress {
  * Adds or renews the address and sends a gratuitous ARP. The kernel removes the address unless it is renewed within
  * `lifetimeSeconds`. @throws {LaunchError}
  */
-export async function holdAddress(
+export async function acquireAddress(
   { address, link }: FloatingAddress,
   lifetimeSeconds: number,
   { launcher, disk }: NetworkDeps,
@@ -24,7 +24,7 @@ export async function holdAddress(
   const index = await readLinkIndex(link.name, disk);
   await launcher.changeNetwork([
     routeCall(`add ${address} to ${link.name}`, expiringAddressMessage(index, ipv4Bytes(address), lifetimeSeconds)),
-    announcement(index, address, Uint8Array.fromHex(link.mac.replaceAll(":", ""))),
+    gratuitousArp(index, address, Uint8Array.fromHex(link.mac.replaceAll(":", ""))),
   ]);
 }
 
@@ -44,7 +44,7 @@ async function readLinkIndex(label: string, disk: NetworkDeps["disk"]): Promise<
 }
 
 /** Builds an ARP Announcement (RFC 5227, section 2.3), which makes neighbours update their ARP caches. */
-function announcement(index: number, address: string, mac: Uint8Array): NetworkCall {
+function gratuitousArp(index: number, address: string, mac: Uint8Array): NetworkCall {
   const ethernetIpv4Request = Uint8Array.of(0, 1, 8, 0, 6, 4, 0, 1);
   const message = concatBytes([ethernetIpv4Request, mac, ipv4Bytes(address), new Uint8Array(6), ipv4Bytes(address)]);
   const arp = 0x0806;

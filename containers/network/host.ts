@@ -77,17 +77,17 @@ export interface Forwarding {
 
 /**
  * Enables forwarding per interface and leaves the global `ip_forward` unchanged. Docker and libvirt read that flag to
- * decide whether to enable forwarding and add their firewall rules, and `endForwarding` reads it to decide whether to
+ * decide whether to enable forwarding and add their firewall rules, and `disableForwarding` reads it to decide whether to
  * revert.
  */
-export async function allowForwarding(disk: ProcFiles): Promise<Forwarding> {
+export async function enableForwarding(disk: ProcFiles): Promise<Forwarding> {
   if (await isRouter(disk)) return { isRouter: true };
   await setForwarding(disk, "1");
   return { isRouter: false };
 }
 
 /** Disables forwarding, unless other software has enabled `ip_forward` in the meantime. */
-export async function endForwarding(disk: ProcFiles): Promise<void> {
+export async function disableForwarding(disk: ProcFiles): Promise<void> {
   if (!await isRouter(disk)) await setForwarding(disk, "0");
 }
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { overlaps, parseRange } from "./addresses.ts";
-import { allowForwarding, endForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./host.ts";
+import { disableForwarding, enableForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./host.ts";
 
 /** As the kernel writes it: a tree whose leaves are addresses, below each the routes that begin there. */
 const trie = `Main:
@@ -81,15 +81,15 @@ function settings(ipForward: "0" | "1"): ProcFiles & { readonly values: Map<stri
   };
 }
 
-Deno.test("allowForwarding() leaves ip_forward alone, and endForwarding() a machine that has become a router", async () => {
+Deno.test("enableForwarding() leaves ip_forward alone, and disableForwarding() a machine that has become a router", async () => {
   const disk = settings("0");
   const shown = () => [...disk.values.values()].join("");
-  assert.deepEqual(await allowForwarding(disk), { isRouter: false });
+  assert.deepEqual(await enableForwarding(disk), { isRouter: false });
   assert.equal(shown(), "0011", "ip_forward, all, default, eth0");
-  await endForwarding(disk);
+  await disableForwarding(disk);
   assert.equal(shown(), "0000");
   const router = settings("1");
-  assert.deepEqual(await allowForwarding(router), { isRouter: true });
-  await endForwarding(router);
+  assert.deepEqual(await enableForwarding(router), { isRouter: true });
+  await disableForwarding(router);
   assert.equal([...router.values.values()].join(""), "1111");
 });

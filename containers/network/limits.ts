@@ -4,4 +4,4 @@
 export const neighbourRetryMs = 100;
 
 /** The timeout of one CNI plug-in call. */
-export const pluginMs = 60_000;
+export const pluginTimeoutMs = 60_000;

@@ -23,7 +23,7 @@ const infoAttribute = { kind: 1, data: 2 } as const;
 const peerInfo = 1;
 const addressAttribute = { address: 1, local: 2, broadcast: 4, lifetimes: 6 } as const;
 const routeAttribute = { destination: 1, device: 4, gateway: 5 } as const;
-const internet = 2;
+const afInet = 2;
 const up = 1;
 
 /** The index of the loopback interface in every network namespace. */
@@ -45,8 +45,8 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
-    head: linkHead(bridge.index),
-    attributes: [...naming(bridge), [linkAttribute.info, [[infoAttribute.kind, "bridge"]]]],
+    head: linkHeader(bridge.index),
+    attributes: [...identityAttributes(bridge), [linkAttribute.info, [[infoAttribute.kind, "bridge"]]]],
   });
 }
 
@@ -70,12 +70,12 @@ function pairMessage(
   inner: Link,
   ofInner: readonly Attribute[],
 ): Uint8Array<ArrayBuffer> {
-  const peer = concatBytes([linkHead(inner.index), encodeAttributes([...naming(inner), ...ofInner])]);
+  const peer = concatBytes([linkHeader(inner.index), encodeAttributes([...identityAttributes(inner), ...ofInner])]);
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
-    head: linkHead(outer.index),
-    attributes: [...naming(outer), ...ofOuter, [linkAttribute.info, [
+    head: linkHeader(outer.index),
+    attributes: [...identityAttributes(outer), ...ofOuter, [linkAttribute.info, [
       [infoAttribute.kind, "veth"],
       [infoAttribute.data, [[peerInfo, peer]]],
     ]]],
@@ -88,8 +88,8 @@ export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: num
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
-    head: linkHead(link.index),
-    attributes: [...naming(link), [linkAttribute.mtu, mtu], [linkAttribute.info, [
+    head: linkHeader(link.index),
+    attributes: [...identityAttributes(link), [linkAttribute.mtu, mtu], [linkAttribute.info, [
       [infoAttribute.kind, "vxlan"],
       [infoAttribute.data, [[vxlan.id, 1], [vxlan.learning, Uint8Array.of(0)], [
         vxlan.port,
@@ -109,7 +109,7 @@ export function neighbourEntryMessage(
 ): Uint8Array<ArrayBuffer> {
   const [bridgeFamily, permanent, ofDevice] = [7, 0x80, 2];
   const head = new Uint8Array(12); // struct ndmsg
-  head[0] = table === "arp" ? internet : bridgeFamily;
+  head[0] = table === "arp" ? afInet : bridgeFamily;
   new DataView(head.buffer).setInt32(4, index, true);
   head[8] = permanent;
   head[10] = table === "arp" ? 0 : ofDevice;
@@ -125,7 +125,7 @@ export function linkUpMessage(index: number): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge,
-    head: linkHead(index, up),
+    head: linkHeader(index, up),
     attributes: [],
   });
 }
@@ -133,13 +133,13 @@ export function linkUpMessage(index: number): Uint8Array<ArrayBuffer> {
 /** Enables forwarding of the packets that arrive on a link, also where /proc/sys is read-only. */
 export function forwardingMessage(index: number): Uint8Array<ArrayBuffer> {
   const [settings, forwarding] = [1, 1];
-  return familyMessage(index, [internet, [[settings, [[forwarding, 1]]]]]);
+  return familyMessage(index, [afInet, [[settings, [[forwarding, 1]]]]]);
 }
 
 /** Enables proxy ARP, so the host replies on this link for addresses that it routes through another. */
 export function proxyArpMessage(index: number): Uint8Array<ArrayBuffer> {
   const [settings, proxyArp] = [1, 3];
-  return familyMessage(index, [internet, [[settings, [[proxyArp, 1]]]]]);
+  return familyMessage(index, [afInet, [[settings, [[proxyArp, 1]]]]]);
 }
 
 /** Disables automatic IPv6 addresses on a link. Fails with EAFNOSUPPORT if the kernel has no IPv6. */
@@ -152,7 +152,7 @@ function familyMessage(index: number, settings: Attribute): Uint8Array<ArrayBuff
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge,
-    head: linkHead(index),
+    head: linkHeader(index),
     attributes: [[linkAttribute.families, [settings]]],
   });
 }
@@ -166,7 +166,7 @@ export function startSendingMessage(index: number): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge,
-    head: linkHead(index),
+    head: linkHeader(index),
     attributes: [[queueLength, 999]],
   });
 }
@@ -176,14 +176,14 @@ export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.deleteLink,
     flags: flags.request | flags.acknowledge,
-    head: linkHead(index),
+    head: linkHeader(index),
     attributes: [],
   });
 }
 
 /** Adds an address and its on-link prefix. @param peer the address at the other end of a veth pair */
 export function addressMessage(index: number, { address, bits }: Range, peer = address): Uint8Array<ArrayBuffer> {
-  const head = addressHead(index, bits);
+  const head = addressHeader(index, bits);
   const broadcast = address.map((byte, i) => byte | 0xff >> Math.min(8, Math.max(0, bits - 8 * i)));
   return encodeMessage({
     type: messageTypes.newAddress,
@@ -203,7 +203,7 @@ export function expiringAddressMessage(index: number, address: Uint8Array, secon
   return encodeMessage({
     type: messageTypes.newAddress,
     flags: flags.request | flags.acknowledge | flags.create | flags.replace,
-    head: addressHead(index, 32),
+    head: addressHeader(index, 32),
     attributes: [[addressAttribute.local, address], [addressAttribute.lifetimes, lifetimes]],
   });
 }
@@ -213,14 +213,14 @@ export function deleteAddressMessage(index: number, address: Uint8Array): Uint8A
   return encodeMessage({
     type: messageTypes.deleteAddress,
     flags: flags.request | flags.acknowledge,
-    head: addressHead(index, 32),
+    head: addressHeader(index, 32),
     attributes: [[addressAttribute.address, address], [addressAttribute.local, address]],
   });
 }
 
 /** struct ifaddrmsg */
-function addressHead(index: number, bits: number): Uint8Array {
-  return Uint8Array.of(internet, bits, 0, 0, ...u32(index));
+function addressHeader(index: number, bits: number): Uint8Array {
+  return Uint8Array.of(afInet, bits, 0, 0, ...u32(index));
 }
 
 /**
@@ -234,7 +234,7 @@ export function neighbourMessage(index: number, retryMs: number): Uint8Array<Arr
   return encodeMessage({
     type: messageTypes.setNeighbours,
     flags: flags.request | flags.acknowledge,
-    head: Uint8Array.of(internet, 0, 0, 0),
+    head: Uint8Array.of(afInet, 0, 0, 0),
     attributes: [[1, "arp_cache"], [6, [[parameter.link, index], [parameter.retryMs, milliseconds], [
       parameter.proxyDelayMs,
       new Uint8Array(8),
@@ -275,7 +275,7 @@ export function deleteRouteMessage(route: Route): Uint8Array<ArrayBuffer> {
 function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] } {
   const mainTable = 254;
   const localTable = 255;
-  const byAdministrator = 4;
+  const protocolStatic = 4;
   const scopes = { gateway: 0, unreachable: 0, link: 253, local: 254 } as const;
   const kinds = { gateway: 1, link: 1, local: 2, unreachable: 7 } as const;
   const isLocal = route.kind === "local";
@@ -283,12 +283,12 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
   const onLinkFlag = 4;
   return {
     head: Uint8Array.of(
-      internet,
+      afInet,
       route.to.bits,
       0,
       0,
       isLocal ? localTable : mainTable,
-      byAdministrator,
+      protocolStatic,
       scopes[route.kind],
       kinds[route.kind],
       onLink === undefined ? 0 : onLinkFlag,
@@ -306,12 +306,12 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
   };
 }
 
-function naming({ name, hardwareAddress }: Link): Attribute[] {
+function identityAttributes({ name, hardwareAddress }: Link): Attribute[] {
   return [[linkAttribute.name, name], [linkAttribute.address, hardwareAddress]];
 }
 
 /** struct ifinfomsg */
-function linkHead(index: number, state = 0): Uint8Array {
+function linkHeader(index: number, state = 0): Uint8Array {
   const head = new Uint8Array(16);
   const view = new DataView(head.buffer);
   view.setInt32(4, index, true);

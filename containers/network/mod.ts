@@ -4,12 +4,12 @@ export {
   type ClusterNetwork,
   type ClusterNetworkConfig,
   createClusterNetwork,
+  type NetworkCapabilities,
   type NetworkDeps,
-  type NetworkFacts,
 } from "./cluster_network.ts";
 export { type ClusterLink, createClusterLink } from "./cluster_link.ts";
 export { findFirewall } from "./firewall.ts";
-export { holdAddress, releaseAddress } from "./floating_address.ts";
+export { acquireAddress, releaseAddress } from "./floating_address.ts";
 export { hasDefaultRoute, type KnownRange, readRoutedRanges } from "./host.ts";
 export { createNodeNetwork, type NodeNetwork, type PortRange } from "./node_network.ts";
 export { createPodNetwork, type PodNetwork, type PodNetworkConfig } from "./pod_network.ts";

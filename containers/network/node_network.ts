@@ -17,7 +17,7 @@ import {
   startSendingMessage,
   vethMessage,
 } from "./links.ts";
-import { inSpan, port } from "./nftables/fields.ts";
+import { inRange, port } from "./nftables/fields.ts";
 import { hardwareAddress, ownLink } from "./own_links.ts";
 import { accept, address, masquerade, ofProtocol, replaceTableMessage, type Rule, translateTo } from "./rules.ts";
 
@@ -45,19 +45,19 @@ const innerIndex = 100;
 
 export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, { launcher }: NetworkDeps): NodeNetwork {
   const range = parseRange(podCidr);
-  const single = (bytes: Uint8Array<ArrayBuffer>) => ({ address: bytes, bits: 32 });
-  const [inner, node] = [single(range.address.with(3, 0)), single(range.address.with(3, 1))];
+  const hostRange = (bytes: Uint8Array<ArrayBuffer>) => ({ address: bytes, bits: 32 });
+  const [inner, node] = [hostRange(range.address.with(3, 0)), hostRange(range.address.with(3, 1))];
   /** The address at which the namespace reaches the node's ports on the host. No pod is given it. */
-  const alias = single(range.address.with(3, 255));
+  const alias = hostRange(range.address.with(3, 255));
   /** The gateway is the cluster's first address, which the host owns. The node address is local on both sides. */
-  const gateway = single(inner.address.with(2, 0));
+  const gateway = hostRange(inner.address.with(2, 0));
   const link = ownLink(inner.address);
   const eth0 = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", inner.address) };
   const protocols = ["TCP", "UDP"] as const;
   const toNode = address("to", "in", node);
   const toPorts = (ranges: readonly PortRange[]) =>
     protocols.flatMap((protocol) =>
-      ranges.map((each) => [...toNode, ...ofProtocol(protocol), ...inSpan(port, "in", each)])
+      ranges.map((each) => [...toNode, ...ofProtocol(protocol), ...inRange(port, "in", each)])
     );
 
   const insideRules: Rule[] = [
@@ -97,23 +97,23 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
     ];
   }
 
-  const inside = (label: string, message: Uint8Array) => routeCall(label, message, "sandbox");
+  const sandboxCall = (label: string, message: Uint8Array) => routeCall(label, message, "sandbox");
   return {
     calls: [
       routeCall(`connect the node's eth0 to ${link.name}`, vethMessage(link, eth0)),
       routeCall(`enable forwarding on ${link.name}`, forwardingMessage(link.index)),
       { ...routeCall(`disable IPv6 on ${link.name}`, noIpv6Message(link.index)), unless: ["EAFNOSUPPORT"] },
-      inside("set lo up", linkUpMessage(loopbackIndex)),
-      inside("set eth0 up", linkUpMessage(innerIndex)),
+      sandboxCall("set lo up", linkUpMessage(loopbackIndex)),
+      sandboxCall("set eth0 up", linkUpMessage(innerIndex)),
       routeCall(`set ${link.name} up`, linkUpMessage(link.index)),
       routeCall("route to the node", addressMessage(link.index, gateway, inner.address)),
-      inside("start the transmit queue of eth0", startSendingMessage(innerIndex)),
+      sandboxCall("start the transmit queue of eth0", startSendingMessage(innerIndex)),
       // The first address added becomes the namespace's source address.
       ...[inner, node].map((each) =>
-        inside(`add address ${each.address.join(".")} to eth0`, addressMessage(innerIndex, each))
+        sandboxCall(`add address ${each.address.join(".")} to eth0`, addressMessage(innerIndex, each))
       ),
-      inside("add a route to the host", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
-      inside(
+      sandboxCall("add a route to the host", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
+      sandboxCall(
         "add the default route",
         routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address }),
       ),

@@ -4,8 +4,8 @@ import {
   type ClusterNetworkConfig,
   createClusterNetwork,
   linkRemovals,
+  type NetworkCapabilities,
   type NetworkDeps,
-  type NetworkFacts,
   nodeTableOf,
   removal,
   routeCall,
@@ -60,7 +60,7 @@ export interface PodNetwork {
    */
   release(address: string): Promise<void>;
   /** Creates whatever is missing, in the cluster's network too, without disturbing running pods. */
-  setUp(): Promise<NetworkFacts>;
+  setUp(): Promise<NetworkCapabilities>;
   /** Removes the bridge and the leftover links of pods. It is idempotent. */
   tearDown(): Promise<void>;
 }
@@ -86,7 +86,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       const address = ipv4Bytes(text);
       const outer = ownLink(address);
       const inner = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", address) };
-      const everywhere = { address: ipv4Bytes("0.0.0.0"), bits: 0 };
+      const anyAddress = { address: ipv4Bytes("0.0.0.0"), bits: 0 };
       return [
         routeCall(`connect eth0 to ${outer.name}`, vethMessage(outer, inner)),
         routeCall(`enable forwarding on ${outer.name}`, forwardingMessage(outer.index)),
@@ -100,7 +100,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
         routeCall(`add address ${text} to eth0`, addressMessage(innerIndex, { address, bits: 32 }), "sandbox"),
         routeCall("set the ARP retry time of eth0", neighbourMessage(innerIndex, neighbourRetryMs), "sandbox"),
         routeCall("add a route to the node", routeMessage({ kind: "link", to: node, index: innerIndex }), "sandbox"),
-        routeCall("add the default route", routeMessage({ kind: "gateway", to: everywhere, gateway }), "sandbox"),
+        routeCall("add the default route", routeMessage({ kind: "gateway", to: anyAddress, gateway }), "sandbox"),
       ];
     },
     async release(text) {

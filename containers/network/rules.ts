@@ -22,7 +22,7 @@ export const messageTypes = {
   deleteElements: 14,
 } as const;
 const batch = { begin: 0x10, end: 0x11 } as const;
-const internet = 2;
+const afInet = 2;
 
 /** The netfilter hooks, with the number, priority and chain type used for each. */
 export const hooks = {
@@ -79,16 +79,16 @@ export function transaction(changes: readonly Change[]): Uint8Array<ArrayBuffer>
 
 /** Wraps encoded changes in the begin and end messages of a batch. */
 export function batchOf(changes: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  const edge = (type: number) =>
+  const batchMarker = (type: number) =>
     encodeMessage({ type, flags: flags.request, head: Uint8Array.of(0, 0, 0, subsystem), attributes: [] });
-  return concatBytes([edge(batch.begin), ...changes, edge(batch.end)]);
+  return concatBytes([batchMarker(batch.begin), ...changes, batchMarker(batch.end)]);
 }
 
 export function encodeChange([type, attributes]: Change, moreFlags = 0): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: subsystem << 8 | type,
     flags: flags.request | flags.create | flags.append | moreFlags,
-    head: Uint8Array.of(internet, 0, 0, 0),
+    head: Uint8Array.of(afInet, 0, 0, 0),
     attributes,
     order: "network",
   });
@@ -103,7 +103,7 @@ export function expression(name: string, data: readonly Attribute[]): Attribute 
 }
 
 export const equal = 0;
-const different = 1;
+const notEqual = 1;
 
 export function compare(operator: number, value: Uint8Array): Attribute {
   return expression("cmp", [[1, register], [2, operator], [3, [[1, value]]]]);
@@ -117,18 +117,18 @@ export function address(side: "from" | "to", is: "in" | "outside", range: Range)
   return [
     expression("payload", [[1, register], [2, networkHeader], [3, offset], [4, 4]]),
     expression("bitwise", [[1, register], [2, register], [3, 4], [4, [[1, mask]]], [5, [[1, new Uint8Array(4)]]]]),
-    compare(is === "in" ? equal : different, range.address.map((byte, i) => byte & (mask[i] ?? 0))),
+    compare(is === "in" ? equal : notEqual, range.address.map((byte, i) => byte & (mask[i] ?? 0))),
   ];
 }
 
 /** Matches packets that start a connection (`ct state new`). */
-export function beginsConnection(): Attribute[] {
+export function isNewConnection(): Attribute[] {
   const [state, isNew] = [0, 8];
   return connectionHas(state, isNew);
 }
 
 /** Matches packets of known connections (`ct state established,related`). */
-export function continuesConnection(): Attribute[] {
+export function isEstablished(): Attribute[] {
   const [state, established, related] = [0, 2, 4];
   return connectionHas(state, established | related);
 }
@@ -149,7 +149,7 @@ function connectionHas(key: number, anyOfBits: number): Attribute[] {
       [4, [[1, u32(anyOfBits)]]],
       [5, [[1, u32(0)]]],
     ]),
-    compare(different, u32(0)),
+    compare(notEqual, u32(0)),
   ];
 }
 
@@ -162,13 +162,13 @@ export function forAnyAddressSocket(): Attribute[] {
 /** Matches packets whose input interface name does not start with `prefix`. A trailing NUL compares the full name. */
 export function fromOtherLinks(prefix: string): Attribute[] {
   const incomingName = 6;
-  return [expression("meta", [[1, register], [2, incomingName]]), compare(different, utf8(prefix))];
+  return [expression("meta", [[1, register], [2, incomingName]]), compare(notEqual, utf8(prefix))];
 }
 
 /** Matches packets whose output interface name does not start with `prefix`. */
 export function toOtherLinks(prefix: string): Attribute[] {
   const outgoingName = 7;
-  return [expression("meta", [[1, register], [2, outgoingName]]), compare(different, utf8(prefix))];
+  return [expression("meta", [[1, register], [2, outgoingName]]), compare(notEqual, utf8(prefix))];
 }
 
 /** Matches packets whose input or output interface name starts with `prefix`. */
@@ -178,10 +178,10 @@ export function byLinks(side: "from" | "to", prefix: string): Attribute[] {
 }
 
 /** Returns rules that reject matching packets. TCP gets a reset, because ICMP is limited to one per second. */
-export function refusals(hook: Rule["hook"], conditions: readonly Attribute[]): Rule[] {
-  const refusal = { byIcmp: 0, byReset: 1, portUnreachable: 3 } as const;
-  const byReset = expression("reject", [[1, refusal.byReset], [2, Uint8Array.of(0)]]);
-  const byIcmp = expression("reject", [[1, refusal.byIcmp], [2, Uint8Array.of(refusal.portUnreachable)]]);
+export function rejectRules(hook: Rule["hook"], conditions: readonly Attribute[]): Rule[] {
+  const rejectCodes = { byIcmp: 0, byReset: 1, portUnreachable: 3 } as const;
+  const byReset = expression("reject", [[1, rejectCodes.byReset], [2, Uint8Array.of(0)]]);
+  const byIcmp = expression("reject", [[1, rejectCodes.byIcmp], [2, Uint8Array.of(rejectCodes.portUnreachable)]]);
   return [
     { hook, expressions: [...conditions, ...ofProtocol("TCP"), byReset] },
     { hook, expressions: [...conditions, byIcmp] },
@@ -239,7 +239,7 @@ export function flipPort(hook: Rule["hook"], conditions: readonly Attribute[], b
       [4, [[1, Uint8Array.of(0xff, 0xff)]]],
       [5, [[1, Uint8Array.of(bit >> 8, bit & 0xff)]]],
     ]),
-    expression("nat", [[1, destinationNat], [2, internet], [5, register]]),
+    expression("nat", [[1, destinationNat], [2, afInet], [5, register]]),
   ];
   return (["TCP", "UDP"] as const).map((protocol) => {
     return { hook, expressions: [...conditions, ...ofProtocol(protocol), ...expressions] };
@@ -251,7 +251,7 @@ export function redirect(hook: Rule["hook"], conditions: readonly Attribute[], t
   const destinationNat = 1;
   const portRegister = 2;
   const load = (into: number, value: Uint8Array) => expression("immediate", [[1, into], [2, [[1, value]]]]);
-  const nat = expression("nat", [[1, destinationNat], [2, internet], [3, register], [5, portRegister]]);
+  const nat = expression("nat", [[1, destinationNat], [2, afInet], [3, register], [5, portRegister]]);
   const target = [load(register, to), load(portRegister, Uint8Array.of(port >> 8, port & 0xff)), nat];
   return { hook, expressions: [...conditions, ...ofProtocol("TCP"), ...target] };
 }
@@ -261,7 +261,7 @@ export function translateTo(to: Uint8Array): Attribute[] {
   const destinationNat = 1;
   return [
     expression("immediate", [[1, register], [2, [[1, to]]]]),
-    expression("nat", [[1, destinationNat], [2, internet], [3, register]]),
+    expression("nat", [[1, destinationNat], [2, afInet], [3, register]]),
   ];
 }
 

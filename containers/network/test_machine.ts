@@ -69,8 +69,8 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
     return createPodNetwork({ ...cluster, podCidr: `10.64.${worker}.0/24` }, { launcher, disk });
   });
   ok(one !== undefined && two !== undefined);
-  const beyond = await runOutside(world);
-  processes.push(beyond);
+  const externalHost = await runOutside(world);
+  processes.push(externalHost);
   const serve = async (sandboxPid: number) => {
     processes.push(await launcher.start(world.spec(server, { sandboxPid })));
   };
@@ -86,7 +86,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   };
   const onceServing = (address: string) =>
     until(() => askFromMachine(address).catch(() => null), { description: `${address} to answer`, intervalMs: 20 });
-  await serve(beyond.pid);
+  await serve(externalHost.pid);
   equal(await onceServing(outside), machine);
 
   // A packet for a non-existent pod leaks out of the host until the unreachable route is added.
@@ -110,7 +110,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(neighbour, "10.64.1.7"), "10.64.1.8", "a pod of the same worker, by its own address");
   equal(await ask(far, "10.64.1.7"), "10.64.2.7", "a pod of another worker, by its own address");
   equal(await ask(first, outside), machine, "the world outside sees the machine");
-  equal(await ask(beyond.pid, "10.64.1.7"), "", "the world outside begins no connection with a pod");
+  equal(await ask(externalHost.pid, "10.64.1.7"), "", "the world outside begins no connection with a pod");
 
   // Simulates a pod that an earlier release attached to the bridge and that has survived an upgrade.
   const [port, eth0] = [link(60, "old0"), link(61, "eth0")];
@@ -128,44 +128,47 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(old.pid, "10.64.1.7"), "10.64.1.9");
 
   // A Service may use the same port as a host program that is bound to the wildcard address.
-  const says = (text: string) => () => new Response(`\n${text}`);
-  const anywhere = Deno.serve({ hostname: "0.0.0.0", port: 8080, onListen() {} }, says("program"));
-  const exact = Deno.serve({ hostname: "10.64.240.9", port: listenPort(8080), onListen() {} }, says("service"));
+  const respondWith = (text: string) => () => new Response(`\n${text}`);
+  const wildcardServer = Deno.serve({ hostname: "0.0.0.0", port: 8080, onListen() {} }, respondWith("program"));
+  const exact = Deno.serve({ hostname: "10.64.240.9", port: listenPort(8080), onListen() {} }, respondWith("service"));
   equal(await ask(far, "10.64.240.9", 8080), "service");
   equal(await askFromMachine("10.64.240.9:8080"), "service");
-  const balancer = Deno.serve({ hostname: "10.64.0.9", port: listenPort(8080), onListen() {} }, says("balancer"));
+  const balancer = Deno.serve(
+    { hostname: "10.64.0.9", port: listenPort(8080), onListen() {} },
+    respondWith("balancer"),
+  );
   equal(await ask(far, "10.64.0.9", 8080), "balancer");
   equal(await askFromMachine("10.64.0.9:8080"), "balancer");
   equal(await ask(far, "10.64.240.10", 8080), "", "only a Service answers at a Service's address");
   equal(await ask(far, "10.64.240.10", listenPort(8080)), "");
   equal(await ask(far, "10.64.1.1", 8080), "program");
-  equal(await ask(beyond.pid, "10.64.1.1", 8080), "", "a node is there for its cluster only");
-  equal(await ask(beyond.pid, machine, 8080), "program");
+  equal(await ask(externalHost.pid, "10.64.1.1", 8080), "", "a node is there for its cluster only");
+  equal(await ask(externalHost.pid, machine, 8080), "program");
   const otherRange = { clusterCidr: "10.65.0.0/16", podCidr: "10.65.1.0/24", serviceCidr: "10.65.240.0/20" };
   const other = createPodNetwork(otherRange, { launcher, disk });
   await other.setUp();
-  const stranger = await launcher.runSandbox(
+  const otherClusterSandbox = await launcher.runSandbox(
     sandboxSpec(`${directory}/stranger`, { network: other.callsFor("10.65.1.7") }),
   );
-  processes.push(stranger);
-  equal(await ask(stranger.pid, "10.64.1.7"), "", "another cluster's pod");
-  equal(await ask(stranger.pid, "10.64.240.9", 8080), "", "another cluster's pod");
-  equal(await ask(stranger.pid, machine, 8080), "program");
+  processes.push(otherClusterSandbox);
+  equal(await ask(otherClusterSandbox.pid, "10.64.1.7"), "", "another cluster's pod");
+  equal(await ask(otherClusterSandbox.pid, "10.64.240.9", 8080), "", "another cluster's pod");
+  equal(await ask(otherClusterSandbox.pid, machine, 8080), "program");
   await rejects(askFromMachine("10.64.240.10"));
-  await Promise.all([exact.shutdown(), balancer.shutdown(), anywhere.shutdown()]);
+  await Promise.all([exact.shutdown(), balancer.shutdown(), wildcardServer.shutdown()]);
 
   // A host of the cluster on the same link: the other cluster's table must let its packets through.
   const withPeers = (...peers: string[]) =>
     createClusterNetwork({ ...cluster, peers: async () => peers }, { launcher, disk }).setUp();
   await withPeers(`${outside}/32`);
-  equal(await ask(beyond.pid, "10.64.1.7"), outside, "a second cluster keeps no host from the first one's pods");
+  equal(await ask(externalHost.pid, "10.64.1.7"), outside, "a second cluster keeps no host from the first one's pods");
   await withPeers();
-  equal(await ask(beyond.pid, "10.64.1.7"), "");
+  equal(await ask(externalHost.pid, "10.64.1.7"), "");
 
   // Simulates a host behind a router, with its tunnel end set up by iproute2 and a reduced MTU.
   const peer = { machine: "198.51.100.7", podCidr: "10.64.9.0/24" };
   await inNetworkOf(
-    beyond.pid,
+    externalHost.pid,
     `ip address add ${peer.machine}/32 dev lo
     ip address add 10.64.9.5/32 dev lo
     ip route del 10.64.1.7; ip route del 10.64.1.1
@@ -180,8 +183,8 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   for (let i = 0; i < 2; i++) await addTunnelRoute(peer, { machine, nodeAddress: "10.64.1.1" }, { launcher });
   equal(await ask(far, "10.64.9.5"), "10.64.2.7", "a pod behind the tunnel sees the pod's own address");
   equal(await askFromMachine("10.64.9.5"), "10.64.1.1");
-  equal(await ask(beyond.pid, "10.64.1.7"), "10.64.9.5");
-  processes.push(await launcher.start(world.spec("nc -l -p 81 -e wc -c", { sandboxPid: beyond.pid })));
+  equal(await ask(externalHost.pid, "10.64.1.7"), "10.64.9.5");
+  processes.push(await launcher.start(world.spec("nc -l -p 81 -e wc -c", { sandboxPid: externalHost.pid })));
   const upload = "head -c 1000000 /dev/zero | nc -w 5 10.64.9.5 81";
   await until(async () => (await world.run(upload, { sandboxPid: far })).stdout.trim() === "1000000");
   await withPeers("198.51.100.8/32", peer.podCidr);
@@ -198,18 +201,18 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await launcher.changeNetwork([tableCall("forget the other firewall", deleteTableMessage("other"))]);
 
   // These addresses have no owner: one in a bridge's range, one of a removed worker, and one of a Service.
-  for (const gone of ["10.64.1.99", "10.64.3.4", "10.64.240.7"]) {
-    await rejects(askFromMachine(gone), gone);
-    equal(await ask(far, gone), "", gone);
+  for (const unusedAddress of ["10.64.1.99", "10.64.3.4", "10.64.240.7"]) {
+    await rejects(askFromMachine(unusedAddress), unusedAddress);
+    equal(await ask(far, unusedAddress), "", unusedAddress);
   }
   await one.release("10.64.1.7");
   await one.release("10.64.1.7");
-  const successor = await launcher.runSandbox(
+  const replacementSandbox = await launcher.runSandbox(
     sandboxSpec(`${directory}/successor`, { network: one.callsFor("10.64.1.7") }),
   );
-  processes.push(successor);
+  processes.push(replacementSandbox);
   equal(await ask(neighbour, "10.64.1.7"), "", "nobody listens there yet");
-  await serve(successor.pid);
+  await serve(replacementSandbox.pid);
   equal(await onceServing("10.64.1.7"), "10.64.1.1");
 
   await createClusterNetwork(otherRange, { launcher, disk }).tearDown();

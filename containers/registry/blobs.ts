@@ -1,11 +1,11 @@
 import type { Archives, Hash } from "../../platform/archives.ts";
 import type { Disk, DiskFile, Random } from "../../platform/mod.ts";
 import { type Digest, digestOf, hexOf } from "../images/digest.ts";
-import { readPieces } from "../images/unpack.ts";
+import { readChunks } from "../images/unpack.ts";
 import { RegistryError } from "./errors.ts";
 import { maxUploads } from "./limits.ts";
 
-export interface BlobParts {
+export interface BlobDeps {
   readonly disk: Disk;
   readonly random: Random;
   readonly archives: Archives;
@@ -22,13 +22,13 @@ interface Upload {
 
 /** The registry's blobs by digest, and the uploads in progress. */
 export class Blobs {
-  readonly #parts: BlobParts;
+  readonly #deps: BlobDeps;
   readonly #directory: string;
   /** The open uploads, least recently used first. */
   readonly #uploads = new Map<string, Upload>();
 
-  constructor(parts: BlobParts, directory: string) {
-    this.#parts = parts;
+  constructor(parts: BlobDeps, directory: string) {
+    this.#deps = parts;
     this.#directory = directory;
   }
 
@@ -37,22 +37,22 @@ export class Blobs {
   }
 
   async sizeOf(digest: Digest): Promise<number | null> {
-    return (await this.#parts.disk.stat(this.#pathOf(digest)))?.size ?? null;
+    return (await this.#deps.disk.stat(this.#pathOf(digest)))?.size ?? null;
   }
 
   /** Streams a blob's bytes from `start` up to `end`. */
   read(digest: Digest, start: number, end: number): AsyncGenerator<Uint8Array> {
-    return readPieces(this.#parts.disk, this.#pathOf(digest), start, end);
+    return readChunks(this.#deps.disk, this.#pathOf(digest), start, end);
   }
 
   async remove(digest: Digest): Promise<void> {
-    await this.#parts.disk.remove(this.#pathOf(digest));
+    await this.#deps.disk.remove(this.#pathOf(digest));
   }
 
   /** Removes all blobs that are not in `kept`, and partial uploads. It must run before requests are served. */
   async sweep(kept: ReadonlySet<Digest>): Promise<void> {
-    for (const name of await this.#parts.disk.list(this.#directory)) {
-      if (!kept.has(`sha256:${name}`)) await this.#parts.disk.remove(`${this.#directory}/${name}`);
+    for (const name of await this.#deps.disk.list(this.#directory)) {
+      if (!kept.has(`sha256:${name}`)) await this.#deps.disk.remove(`${this.#directory}/${name}`);
     }
   }
 
@@ -60,10 +60,10 @@ export class Blobs {
   async begin(): Promise<string> {
     const [oldest] = this.#uploads.size >= maxUploads ? this.#uploads.keys() : [];
     if (oldest !== undefined) await this.abandon(oldest);
-    const id = this.#parts.random.uuid();
+    const id = this.#deps.random.uuid();
     const path = `${this.#directory}/${id}`;
-    const file = await this.#parts.disk.open(path, { create: true });
-    this.#uploads.set(id, { path, file, hash: this.#parts.archives.sha256(), sizeBytes: 0, busy: false });
+    const file = await this.#deps.disk.open(path, { create: true });
+    this.#uploads.set(id, { path, file, hash: this.#deps.archives.sha256(), sizeBytes: 0, busy: false });
     return id;
   }
 
@@ -107,10 +107,10 @@ export class Blobs {
     await upload.file.sync();
     upload.file.close();
     if (expected !== null && found !== expected) {
-      await this.#parts.disk.remove(upload.path);
+      await this.#deps.disk.remove(upload.path);
       throw new RegistryError("DIGEST_INVALID", `the content has the digest ${found}, not ${expected}`);
     }
-    await this.#parts.disk.rename(upload.path, this.#pathOf(found));
+    await this.#deps.disk.rename(upload.path, this.#pathOf(found));
     return found;
   }
 
@@ -118,6 +118,6 @@ export class Blobs {
     const upload = this.#upload(id);
     this.#uploads.delete(id);
     upload.file.close();
-    await this.#parts.disk.remove(upload.path);
+    await this.#deps.disk.remove(upload.path);
   }
 }

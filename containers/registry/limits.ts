@@ -5,7 +5,7 @@ export const maxManifestBytes = 4 * 1024 * 1024;
 export const maxUploads = 100;
 
 /** The default and maximum page size of list responses. */
-export const maxListed = 1000;
+export const maxPageSize = 1000;
 
 /** The longest repository name. It becomes a file name, with up to four more characters. */
 export const maxNameLength = 250;

@@ -4,9 +4,9 @@ import type { HttpHandler } from "../../platform/mod.ts";
 import { type Digest, isDigest } from "../images/digest.ts";
 import { mediaTypes, parseManifest } from "../images/documents.ts";
 import { ImageError } from "../images/types.ts";
-import { type BlobParts, Blobs } from "./blobs.ts";
+import { type BlobDeps, Blobs } from "./blobs.ts";
 import { RegistryError } from "./errors.ts";
-import { maxListed, maxManifestBytes, maxNameLength } from "./limits.ts";
+import { maxManifestBytes, maxNameLength, maxPageSize } from "./limits.ts";
 import { Repositories } from "./repositories.ts";
 
 const component = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
@@ -17,7 +17,7 @@ const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
  * Creates a handler for the OCI distribution API, usable by Docker, Podman, Skopeo, containerd and Sauropod's nodes. It
  * has no authentication, so serve it only on a trusted address.
  */
-export async function createRegistry(parts: BlobParts, { directory }: { directory: string }): Promise<HttpHandler> {
+export async function createRegistry(parts: BlobDeps, { directory }: { directory: string }): Promise<HttpHandler> {
   for (const name of ["blobs", "repositories"]) await parts.disk.mkdir(`${directory}/${name}`);
   const registry = new Registry(
     new Blobs(parts, `${directory}/blobs`),
@@ -47,18 +47,18 @@ class Registry {
 
   /** Removes blobs that no manifest references. */
   async sweep(): Promise<void> {
-    const kept = new Set<Digest>();
+    const referencedBlobs = new Set<Digest>();
     for (const name of await this.#repositories.names()) {
       const manifests = Object.keys((await this.#repositories.read(name))?.manifests ?? {});
       for (const digest of manifests) {
-        kept.add(digest);
+        referencedBlobs.add(digest);
         const manifest = parseManifest(await this.#bytesOf(digest), digest);
         if (manifest.kind === "image") {
-          for (const part of [manifest.config, ...manifest.layers]) kept.add(part.digest);
+          for (const part of [manifest.config, ...manifest.layers]) referencedBlobs.add(part.digest);
         }
       }
     }
-    await this.#blobs.sweep(kept);
+    await this.#blobs.sweep(referencedBlobs);
   }
 
   async answer(request: Request): Promise<Response> {
@@ -116,7 +116,7 @@ class Registry {
   }
 
   async #putManifest(request: Request, name: string, reference: string): Promise<Response> {
-    const bytes = await shortBody(request);
+    const bytes = await readSmallBody(request);
     const manifest = parseManifest(bytes, "the manifest");
     const parts = manifest.kind === "index" ? manifest.manifests : [manifest.config, ...manifest.layers];
     for (const { digest } of parts) {
@@ -166,7 +166,7 @@ class Registry {
 
   async #upload(request: Request, name: string, id: string, query: URLSearchParams): Promise<Response> {
     if (request.method === "POST") return await this.#beginUpload(request, name, query);
-    if (request.method === "GET") return uploading(name, id, this.#blobs.receivedBytes(id), 204);
+    if (request.method === "GET") return uploadResponse(name, id, this.#blobs.receivedBytes(id), 204);
     if (request.method === "DELETE") {
       await this.#blobs.abandon(id);
       return new Response(null, { status: 204 });
@@ -178,15 +178,15 @@ class Registry {
       from === undefined ? null : Number(from),
       request.body ?? toIterable(),
     );
-    return request.method === "PUT" ? await this.#endUpload(name, id, query) : uploading(name, id, received, 202);
+    return request.method === "PUT" ? await this.#endUpload(name, id, query) : uploadResponse(name, id, received, 202);
   }
 
   async #beginUpload(request: Request, name: string, query: URLSearchParams): Promise<Response> {
     const mounted = query.get("mount");
     // Blobs are shared by all repositories, so any stored blob can be mounted without an upload.
-    if (isDigest(mounted) && await this.#blobs.sizeOf(mounted) !== null) return created(name, mounted);
+    if (isDigest(mounted) && await this.#blobs.sizeOf(mounted) !== null) return createdResponse(name, mounted);
     const id = await this.#blobs.begin();
-    if (!query.has("digest")) return uploading(name, id, 0, 202);
+    if (!query.has("digest")) return uploadResponse(name, id, 0, 202);
     await this.#blobs.append(id, null, request.body ?? toIterable());
     return await this.#endUpload(name, id, query);
   }
@@ -195,7 +195,7 @@ class Registry {
     const digest = query.get("digest");
     if (!isDigest(digest)) throw new RegistryError("DIGEST_INVALID", `${digest} is not a sha256 digest`);
     await this.#blobs.finish(id, digest);
-    return created(name, digest);
+    return createdResponse(name, digest);
   }
 }
 
@@ -209,12 +209,12 @@ function withBody(request: Request): boolean {
   throw new RegistryError("UNSUPPORTED", `${request.method} is not allowed here`);
 }
 
-function created(name: string, digest: Digest): Response {
+function createdResponse(name: string, digest: Digest): Response {
   const headers = { location: `/v2/${name}/blobs/${digest}`, "docker-content-digest": digest };
   return new Response(null, { status: 201, headers });
 }
 
-function uploading(name: string, id: string, received: number, status: 202 | 204): Response {
+function uploadResponse(name: string, id: string, received: number, status: 202 | 204): Response {
   const headers = {
     location: `/v2/${name}/blobs/uploads/${id}`,
     "docker-upload-uuid": id,
@@ -233,7 +233,7 @@ function without<T>(
 /** Returns the page of a list selected by the `n` and `last` parameters, with a Link header to the next one. */
 function pagedResponse(url: URL, all: readonly string[], body: (page: readonly string[]) => unknown): Response {
   const last = url.searchParams.get("last") ?? "";
-  const count = Math.min(Number(url.searchParams.get("n") ?? maxListed) || 0, maxListed);
+  const count = Math.min(Number(url.searchParams.get("n") ?? maxPageSize) || 0, maxPageSize);
   const rest = all.filter((each) => each > last);
   const page = rest.slice(0, count);
   const headers = new Headers();
@@ -244,7 +244,7 @@ function pagedResponse(url: URL, all: readonly string[], body: (page: readonly s
   return Response.json(body(page), { headers });
 }
 
-async function shortBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
+async function readSmallBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
   const body = await readUpTo(request.body, maxManifestBytes);
   if (body === null) throw new RegistryError("SIZE_INVALID", `a manifest has at most ${maxManifestBytes} bytes`);
   return body;

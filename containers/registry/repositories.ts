@@ -10,7 +10,7 @@ export interface Repository {
   readonly manifests: Readonly<Record<Digest, string>>;
 }
 
-const nothing: Repository = { tags: {}, manifests: {} };
+const emptyRepository: Repository = { tags: {}, manifests: {} };
 
 /** Stores each repository in one small file, which is replaced atomically. Updates are serialized. */
 export class Repositories {
@@ -43,7 +43,7 @@ export class Repositories {
   /** Updates a repository, and deletes it if no manifest remains. */
   async update(name: string, change: (repository: Repository) => Repository): Promise<void> {
     await this.#mutex.run(async () => {
-      const after = change(await this.read(name) ?? nothing);
+      const after = change(await this.read(name) ?? emptyRepository);
       if (Object.keys(after.manifests).length === 0) return await this.#disk.remove(this.#pathOf(name));
       await this.#disk.writeFileAtomic(this.#pathOf(name), utf8(JSON.stringify(after)));
     });

@@ -66,7 +66,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
   }
 
   /** Returns the address of the 8 bytes that hold an argument's value. */
-  function placeOf(argument: Argument): number {
+  function locationOf(argument: Argument): number {
     if (argument instanceof Call) return results + 8 * indexOf(argument);
     if (typeof argument === "object" && "valueAt" in argument) {
       return memory.bytes(argument.valueAt) + argument.offset;
@@ -79,7 +79,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
     if (argument instanceof Uint8Array) return memory.bytes(argument);
     if ("words" in argument) return memory.words(argument, argument.words, wordOf);
     const { addressOf: place, offset } = argument;
-    return (place instanceof Call ? placeOf(place) : memory.bytes(place)) + offset;
+    return (place instanceof Call ? locationOf(place) : memory.bytes(place)) + offset;
   }
   function wordOf(argument: Argument): number | bigint {
     if (argument instanceof Call || (typeof argument === "object" && "valueAt" in argument)) {
@@ -90,7 +90,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
 
   const target = (to: Target | undefined, following: number): number =>
     to === undefined ? following : typeof to === "number" ? to : rows + indexOf(to) * rowBytes;
-  const nothing = memory.constant(0);
+  const zeroAddress = memory.constant(0);
   // A container takes about a thousand rows, so this loop avoids temporary allocations.
   for (let index = 0, row = rows; index < calls.length; index++, row += rowBytes) {
     const call = calls[index];
@@ -98,7 +98,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
     memory.write(row, numberOf(call.name, processor));
     for (let place = 0; place < 6; place++) {
       const argument = call.args[place];
-      memory.write(row + 8 + 8 * place, argument === undefined ? nothing : placeOf(argument));
+      memory.write(row + 8 + 8 * place, argument === undefined ? zeroAddress : locationOf(argument));
     }
     const { failed, zero, more } = call.next;
     memory.write(row + 56, results + 8 * index);

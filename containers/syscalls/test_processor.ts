@@ -161,7 +161,7 @@ export function run(code: Uint8Array, processor: Processor, memory: Uint8Array, 
     Number(read(register)) + offset - base;
   const decode = processor === "x86_64" ? decodeX86 : decodeArm;
   const calls = callRegisters[processor];
-  let tested = 0n;
+  let lastTested = 0n;
   let at = 0;
   for (let steps = 0; steps < 100_000; steps++) {
     const { length, operation } = decode(code, at);
@@ -170,7 +170,7 @@ export function run(code: Uint8Array, processor: Processor, memory: Uint8Array, 
     else if (operation.kind === "syscall") {
       const result = kernel(Number(read(calls.number)), calls.args.map(read));
       if (result === null) return;
-      for (const lost of calls.lost) registers.set(lost, 0xdeadn);
+      for (const clobbered of calls.lost) registers.set(clobbered, 0xdeadn);
       registers.set(calls.result, result);
     } else apply(operation);
   }
@@ -189,10 +189,10 @@ export function run(code: Uint8Array, processor: Processor, memory: Uint8Array, 
       case "copy":
         return void registers.set(operation.to, read(operation.from));
       case "test":
-        return void (tested = read(operation.register));
+        return void (lastTested = read(operation.register));
       case "when": {
-        const holds = operation.condition === "zero" ? tested === 0n : tested < 0n;
-        const chosen = holds ? operation.then : operation.otherwise;
+        const isConditionMet = operation.condition === "zero" ? lastTested === 0n : lastTested < 0n;
+        const chosen = isConditionMet ? operation.then : operation.otherwise;
         return chosen === undefined ? undefined : apply(chosen);
       }
     }

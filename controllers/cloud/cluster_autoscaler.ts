@@ -8,20 +8,20 @@ import * as limits from "../limits.ts";
 import { catchUp } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";
 import type { Controller, ControllerDeps } from "../runner.ts";
-import { type Fit, type Template, templateOf } from "./core/layout.ts";
+import { type NodeTemplate, type SchedulingSimulator, templateOf } from "./core/layout.ts";
 import { planRound, type Round, type ScalingTimers } from "./core/round.ts";
-import { type Growth, needsScaleUp, type PoolView } from "./core/scale_up.ts";
-import { rememberedTemplate, writeStatus } from "./core/status.ts";
+import { needsScaleUp, type PoolView, type ScaleUpPlan } from "./core/scale_up.ts";
+import { savedTemplate, writeStatus } from "./core/status.ts";
 import type { CloudInformers } from "./informers.ts";
 import type { Pool } from "./provider.ts";
 import type { Rebase } from "../../api/time.ts";
 
-const onlyKey = "pool";
+const singletonKey = "pool";
 
 export interface Scaling {
   readonly timers: ScalingTimers;
   /** Returns a new, empty scheduling simulation. */
-  fit(): Fit;
+  fit(): SchedulingSimulator;
 }
 
 /** Adds machines for Pending pods and removes unneeded machines. */
@@ -34,18 +34,20 @@ export function clusterAutoscaler(
   const { nodes, pods, daemonSets, budgets, status } = informers;
   const addedTotal = metrics.counter("cluster_autoscaler_scaled_up_nodes_total", "Machines that were added.");
   const removedTotal = metrics.counter("cluster_autoscaler_scaled_down_nodes_total", "Machines that were removed.");
-  let template: Template | undefined;
+  let template: NodeTemplate | undefined;
   /** The monotonic time at which each machine was first seen without a Node. */
-  let missedAt = new Map<string, number>();
+  let missingSince = new Map<string, number>();
   /** The last NotTriggerScaleUp message recorded for each pod, by UID. */
   let lastMessages = new Map<string | undefined, string>();
 
   async function viewPool(): Promise<PoolView | undefined> {
     const { instances, vacancies } = await pool.list(nodes.list());
-    const missed = instances.filter(({ name }) => nodes.get(name) === undefined);
-    missedAt = new Map(missed.map(({ name }) => [name, missedAt.get(name) ?? clock.monotonic()]));
-    const model = instances.map(({ name }) => nodes.get(name)).find((node) => node?.status?.allocatable !== undefined);
-    template = model === undefined ? template ?? rememberedTemplate(status.list()[0]) : templateOf(model);
+    const unregistered = instances.filter(({ name }) => nodes.get(name) === undefined);
+    missingSince = new Map(unregistered.map(({ name }) => [name, missingSince.get(name) ?? clock.monotonic()]));
+    const templateNode = instances.map(({ name }) => nodes.get(name)).find((node) =>
+      node?.status?.allocatable !== undefined
+    );
+    template = templateNode === undefined ? template ?? savedTemplate(status.list()[0]) : templateOf(templateNode);
     if (template !== undefined) return { min: pool.min, max: pool.max, instances, vacancies, template };
     // Without a node template, create one machine to learn it from.
     if (instances.length === 0 && (pool.min > 0 || pods.list().some(needsScaleUp))) {
@@ -62,7 +64,7 @@ export function clusterAutoscaler(
       pods: pods.list(),
       daemonSets: daemonSets.list(),
       budgetsOf: (namespace: string) => budgets.byIndex(index.namespace, namespace),
-      missedForMs: (name: string) => clock.monotonic() - (missedAt.get(name) ?? clock.monotonic()),
+      missedForMs: (name: string) => clock.monotonic() - (missingSince.get(name) ?? clock.monotonic()),
     };
     return planRound(cluster, fit(), timers, clock.now());
   }
@@ -71,7 +73,7 @@ export function clusterAutoscaler(
     recorder.event(referenceTo(podsInfo, pod), type, reason, message);
   }
 
-  async function grow({ added, helped, refused }: Growth, size: number): Promise<void> {
+  async function scaleUp({ added, helped, refused }: ScaleUpPlan, size: number): Promise<void> {
     for (const [pod, why] of refused) {
       if (lastMessages.get(pod.metadata?.uid) === why) continue;
       recordPodEvent(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
@@ -110,9 +112,9 @@ export function clusterAutoscaler(
   return {
     name: "cluster-autoscaler",
     serial: true,
-    keys: () => [onlyKey],
+    keys: () => [singletonKey],
     subscribe(enqueue) {
-      for (const { informer } of informers.all) onAnyChange(informer, () => enqueue(onlyKey, timers.scanMs));
+      for (const { informer } of informers.all) onAnyChange(informer, () => enqueue(singletonKey, timers.scanMs));
     },
     async sync(_key, context) {
       const view = await viewPool();
@@ -126,7 +128,7 @@ export function clusterAutoscaler(
       await Promise.all(round.evicted.map(evict));
       if (round.removed.length > 0) await pool.remove(round.removed);
       removedTotal.add(round.removed.length);
-      await grow(round.growth, view.instances.length - round.removed.length);
+      await scaleUp(round.growth, view.instances.length - round.removed.length);
       const actions = [...round.actions, ...writeStatus(status.list()[0], view, round.states)];
       await context.execute(decide(actions, round.isAtRest ? limits.poolLookMs : timers.scanMs));
     },

@@ -26,20 +26,23 @@ export interface CloudInformers {
 /** Creates the informers without starting them. */
 export function createCloudInformers(client: RestClient, deps: InformerDeps): CloudInformers {
   const all: Watched[] = [];
-  function inform<T extends KubeObject>(info: resources.ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
-    const usual = { transform: withoutManagedFields, gatherMs: limits.cloudGatherMs };
-    const informer = createInformer<T>(client, info, { ...usual, ...options }, deps);
+  function addInformer<T extends KubeObject>(
+    info: resources.ResourceInfo,
+    options: InformerOptions<T> = {},
+  ): Informer<T> {
+    const defaults = { transform: withoutManagedFields, gatherMs: limits.cloudGatherMs };
+    const informer = createInformer<T>(client, info, { ...defaults, ...options }, deps);
     all.push({ info, informer });
     return informer;
   }
   return {
-    nodes: inform(resources.nodes),
-    pods: inform(resources.pods),
-    daemonSets: inform(resources.daemonSets),
-    budgets: inform(resources.podDisruptionBudgets, {
+    nodes: addInformer(resources.nodes),
+    pods: addInformer(resources.pods),
+    daemonSets: addInformer(resources.daemonSets),
+    budgets: addInformer(resources.podDisruptionBudgets, {
       indexers: { [index.namespace]: ({ metadata }) => [metadata?.namespace ?? ""] },
     }),
-    status: inform(resources.configMaps, {
+    status: addInformer(resources.configMaps, {
       namespace: statusConfigMap.namespace,
       fieldSelector: `metadata.name=${statusConfigMap.name}`,
     }),

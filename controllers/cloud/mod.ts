@@ -38,8 +38,8 @@ export function startCloudManager(
   const runners = [createRunner(cloudNodeController(informers, provider), depsOf("cloud-node-controller"))];
   let needed = informers.all.filter(({ informer }) => informer === informers.nodes);
   if (provider.pool !== undefined && scaling !== undefined) {
-    const own = depsOf("cluster-autoscaler");
-    runners.push(createRunner(clusterAutoscaler(informers, provider.pool, scaling, own), own));
+    const autoscalerDeps = depsOf("cluster-autoscaler");
+    runners.push(createRunner(clusterAutoscaler(informers, provider.pool, scaling, autoscalerDeps), autoscalerDeps));
     needed = [...informers.all];
   }
   for (const { informer } of needed) informer.start();

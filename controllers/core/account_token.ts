@@ -36,7 +36,7 @@ export function fillSecret(
 /** Removes a deleted token Secret from its account's `secrets` list. */
 export function forgetSecret(secret: Readonly<Secret>, account: Readonly<ServiceAccount> | undefined): Decision {
   if (!belongsTo(secret, account)) return decide([]);
-  const kept = (account.secrets ?? []).filter(({ name }) => name !== secret.metadata?.name);
-  if (kept.length === (account.secrets ?? []).length) return decide([]);
-  return decide([{ kind: "patch", info: serviceAccounts, object: account, patch: { secrets: kept } }]);
+  const remainingSecrets = (account.secrets ?? []).filter(({ name }) => name !== secret.metadata?.name);
+  if (remainingSecrets.length === (account.secrets ?? []).length) return decide([]);
+  return decide([{ kind: "patch", info: serviceAccounts, object: account, patch: { secrets: remainingSecrets } }]);
 }

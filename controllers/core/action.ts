@@ -85,7 +85,7 @@ export function setFinalizer(
 }
 
 /** Returns the shorter of two optional delays. */
-export function sooner(a: number | undefined, b: number | undefined): number | undefined {
+export function minDelay(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;
   return b === undefined ? a : Math.min(a, b);
 }

@@ -52,14 +52,14 @@ export interface Round extends Findings {
 export function planRound(view: AutoscalerView, now: number): Round {
   const { replicas, measured, spec: { minReplicas = 1, maxReplicas } } = view;
   const round: Round = {
-    verdicts: [able("True", "SucceededGetScale", "able to get the target's current scale")],
+    verdicts: [ableToScale("True", "SucceededGetScale", "able to get the target's current scale")],
     events: [],
     figures: { currentReplicas: replicas, currentMetrics: [] },
     history: view.history ?? { recommendations: [{ at: now, replicas }], changes: [] },
   };
   if (replicas === 0) {
     const message = "scaling is disabled since the replica count of the target is zero";
-    return add(round, { verdicts: [inactive("ScalingDisabled", message)], figures: { desiredReplicas: 0 } });
+    return add(round, { verdicts: [scalingInactive("ScalingDisabled", message)], figures: { desiredReplicas: 0 } });
   }
   if (replicas > maxReplicas || replicas < minReplicas) {
     const [to, where] = replicas > maxReplicas
@@ -70,8 +70,8 @@ export function planRound(view: AutoscalerView, now: number): Round {
   if ("problem" in measured) {
     const { reason, problem } = measured;
     const verdict = reason === "SelectorRequired"
-      ? inactive("InvalidSelector", "the HPA target's scale is missing a selector")
-      : inactive(reason, problem);
+      ? scalingInactive("InvalidSelector", "the HPA target's scale is missing a selector")
+      : scalingInactive(reason, problem);
     return add(round, {
       verdicts: [verdict],
       events: [warning(reason, problem), warning("FailedComputeMetricsReplicas", problem)],
@@ -107,7 +107,7 @@ function combineProposals(
     const { reason, problem, summary } = must(failures[0], "an autoscaler has at least one metric");
     const all = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${summary}`;
     return add(round, {
-      verdicts: [inactive(reason, `the HPA was unable to compute the replica count: ${problem}`)],
+      verdicts: [scalingInactive(reason, `the HPA was unable to compute the replica count: ${problem}`)],
       events: [warning("FailedComputeMetricsReplicas", all)],
     });
   }
@@ -132,12 +132,12 @@ export function afterRescale(round: Round, problem: string | null, now: number):
   const message = `New size: ${to}; reason: ${why}`;
   if (problem !== null) {
     return add(round, {
-      verdicts: [able("False", "FailedUpdateScale", `unable to update the target scale: ${problem}`)],
+      verdicts: [ableToScale("False", "FailedUpdateScale", `unable to update the target scale: ${problem}`)],
       events: [warning("FailedRescale", `${message}; error: ${problem}`)],
     });
   }
   return add({ ...round, history: withChange(round.history, to - from, now) }, {
-    verdicts: [able("True", "SucceededRescale", `able to update the target scale to ${to}`)],
+    verdicts: [ableToScale("True", "SucceededRescale", `able to update the target scale to ${to}`)],
     events: [{ type: "Normal", reason: "SuccessfulRescale", message }],
     figures: { desiredReplicas: to, lastScaleTime: formatTime(now) },
   });
@@ -145,7 +145,7 @@ export function afterRescale(round: Round, problem: string | null, now: number):
 
 export function withoutScale({ problem }: Problem): Findings {
   return {
-    verdicts: [able("False", "FailedGetScale", `unable to get the target's current scale: ${problem}`)],
+    verdicts: [ableToScale("False", "FailedGetScale", `unable to get the target's current scale: ${problem}`)],
     events: [warning("FailedGetScale", problem)],
     figures: {},
   };
@@ -184,11 +184,11 @@ function toleranceOf(rules: V2HPAScalingRules | undefined): number {
   return Number(parseQuantity(rules?.tolerance ?? defaultTolerance).nanos) / 1e9;
 }
 
-function able(status: "True" | "False", reason: string, was: string): NewCondition {
+function ableToScale(status: "True" | "False", reason: string, was: string): NewCondition {
   return { type: "AbleToScale", status, reason, message: `the HPA controller was ${was}` };
 }
 
-function inactive(reason: string, message: string): NewCondition {
+function scalingInactive(reason: string, message: string): NewCondition {
   return { type: "ScalingActive", status: "False", reason, message };
 }
 

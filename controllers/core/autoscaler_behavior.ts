@@ -21,7 +21,7 @@ export interface ScalingHistory {
 }
 
 /** The history with all its times moved by `byMs`. */
-export function shifted({ recommendations, changes }: ScalingHistory, byMs: number): ScalingHistory {
+export function shiftHistory({ recommendations, changes }: ScalingHistory, byMs: number): ScalingHistory {
   const shift = (notes: readonly HistoryEntry[]) => notes.map((note) => ({ ...note, at: note.at + byMs }));
   return { recommendations: shift(recommendations), changes: shift(changes) };
 }
@@ -51,25 +51,29 @@ export function applyScalingBehavior(
   const recent = (seconds: number) => within(history.recommendations, seconds, now);
   const lowest = recent(upSeconds).reduce((least, { replicas }) => Math.min(least, replicas), wanted);
   const highest = recent(downSeconds).reduce((most, { replicas }) => Math.max(most, replicas), wanted);
-  const stable = behavior === undefined ? highest : Math.min(Math.max(current, lowest), highest);
+  const stabilized = behavior === undefined ? highest : Math.min(Math.max(current, lowest), highest);
 
   const ceiling = behavior === undefined
     ? Math.max(2 * current, 4)
     : policyLimit(behavior.scaleUp, 1, current, history, now);
   const floor = behavior === undefined ? 0 : policyLimit(behavior.scaleDown, -1, current, history, now);
-  const replicas = Math.max(Math.min(stable, ceiling, maxReplicas), floor, minReplicas);
+  const replicas = Math.max(Math.min(stabilized, ceiling, maxReplicas), floor, minReplicas);
 
-  const able = stable === wanted ? "ReadyForNewScale" : stable < wanted ? "ScaleUpStabilized" : "ScaleDownStabilized";
+  const ableToScaleReason = stabilized === wanted
+    ? "ReadyForNewScale"
+    : stabilized < wanted
+    ? "ScaleUpStabilized"
+    : "ScaleDownStabilized";
   let limit: keyof typeof messages = "DesiredWithinRange";
-  if (replicas < stable) limit = replicas === maxReplicas ? "TooManyReplicas" : "ScaleUpLimit";
-  if (replicas > stable) limit = replicas === minReplicas ? "TooFewReplicas" : "ScaleDownLimit";
+  if (replicas < stabilized) limit = replicas === maxReplicas ? "TooManyReplicas" : "ScaleUpLimit";
+  if (replicas > stabilized) limit = replicas === minReplicas ? "TooFewReplicas" : "ScaleDownLimit";
   return {
     replicas,
     verdicts: [
-      { type: "AbleToScale", status: "True", reason: able, message: messages[able] },
+      { type: "AbleToScale", status: "True", reason: ableToScaleReason, message: messages[ableToScaleReason] },
       {
         type: "ScalingLimited",
-        status: replicas === stable ? "False" : "True",
+        status: replicas === stabilized ? "False" : "True",
         reason: limit,
         message: messages[limit],
       },

@@ -5,7 +5,7 @@ import { formatQuantity, milliValue, parseMilli, type QuantityFormat, quantityFr
 import { parseTime } from "../../api/time.ts";
 
 /** CPU usage is unreliable this soon after a pod starts (--horizontal-pod-autoscaler-cpu-initialization-period). */
-const startingMs = 300_000;
+const cpuInitializationMs = 300_000;
 /** A pod unready since this soon after start was never ready (--horizontal-pod-autoscaler-initial-readiness-delay). */
 const firstReadinessMs = 30_000;
 
@@ -46,7 +46,7 @@ export function estimateByPods(
   const percent = of.target.averageValue === undefined ? of.target.averageUtilization : undefined;
   const target = percent ?? parseMilli(of.target.averageValue ?? "0");
   const byName = new Map(samples.map((sample) => [sample.name, sample]));
-  const shares: (Share & { readonly standing: SampleState })[] = [];
+  const shares: (PodUsage & { readonly standing: SampleState })[] = [];
   for (const pod of pods) {
     const weight = percent === undefined ? 1 : requestOf(pod, of.resource, of.container);
     if (typeof weight !== "number") return weight;
@@ -56,7 +56,7 @@ export function estimateByPods(
   const { measured = [], missing = [], unready = [] } = Object.groupBy(shares, ({ standing }) => standing);
   if (measured.length === 0) return { problem: "did not receive metrics for targeted pods (pods might be unready)" };
   if (sum(measured, "weight") === 0) return { problem: "no metrics returned matched known pods" };
-  const usageOf = (all: readonly Share[]) =>
+  const usageOf = (all: readonly PodUsage[]) =>
     Math.trunc(sum(all, "milli") * (percent === undefined ? 1 : 100) / sum(all, "weight"));
   const usage = usageOf(measured);
   const current = {
@@ -72,11 +72,11 @@ export function estimateByPods(
     ? [...missing, ...unready].map(({ weight }) => ({ weight, milli: 0 }))
     : missing.map(({ weight }) => ({ weight, milli: busy(weight) }));
   const ratio = usageOf([...measured, ...assumed]) / target;
-  const wanted = Math.ceil(ratio * (measured.length + assumed.length));
+  const desiredReplicas = Math.ceil(ratio * (measured.length + assumed.length));
   const direction = Math.sign(usage - target);
   const reversesDirection = assumed.length > 0 &&
-    (Math.sign(ratio - 1) !== direction || Math.sign(wanted - replicas) !== direction);
-  return { replicas: reversesDirection || isTolerated(workload, ratio) ? replicas : wanted, current };
+    (Math.sign(ratio - 1) !== direction || Math.sign(desiredReplicas - replicas) !== direction);
+  return { replicas: reversesDirection || isWithinTolerance(workload, ratio) ? replicas : desiredReplicas, current };
 }
 
 /** Estimates replicas from a metric of the whole workload, such as its queue length. */
@@ -86,20 +86,22 @@ export function estimateByTotal(workload: Workload, samples: readonly Sample[], 
   if (target.averageValue !== undefined && (target.type !== "Value" || target.value === undefined)) {
     const each = parseMilli(target.averageValue);
     return {
-      replicas: isTolerated(workload, total / (each * presentReplicas)) ? presentReplicas : Math.ceil(total / each),
+      replicas: isWithinTolerance(workload, total / (each * presentReplicas))
+        ? presentReplicas
+        : Math.ceil(total / each),
       current: { averageValue: milliText(Math.ceil(total / Math.max(1, presentReplicas))) },
     };
   }
   const ratio = total / parseMilli(target.value ?? "0");
   const current = { value: milliText(total) };
-  if (isTolerated(workload, ratio)) return { replicas, current };
+  if (isWithinTolerance(workload, ratio)) return { replicas, current };
   if (pods.length === 0) return { problem: `unable to calculate ready pods: ${noPods}` };
   const ready = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
   return { replicas: Math.ceil(ratio * ready.length), current };
 }
 
 /** A pod's contribution to an average. The weight is its request for utilization targets, and otherwise 1. */
-interface Share {
+interface PodUsage {
   readonly milli: number;
   readonly weight: number;
 }
@@ -115,10 +117,10 @@ function sampleStateOf(pod: Readonly<Pod>, sample: Sample | undefined, resource:
   const started = parseTime(pod.status?.startTime ?? "");
   if (ready === undefined || started === undefined) return "unready";
   const changed = parseTime(ready.lastTransitionTime ?? "") ?? 0;
-  const warmsUp = now < started + startingMs
+  const isWarmingUp = now < started + cpuInitializationMs
     ? ready.status === "False" || sample.since < changed
     : ready.status === "False" && changed < started + firstReadinessMs;
-  return warmsUp ? "unready" : "measured";
+  return isWarmingUp ? "unready" : "measured";
 }
 
 function requestOf(pod: Readonly<Pod>, resource: string, container: string): number | Problem {
@@ -142,7 +144,7 @@ function requestOf(pod: Readonly<Pod>, resource: string, container: string): num
   return milli;
 }
 
-function isTolerated({ tolerance }: Workload, ratio: number): boolean {
+function isWithinTolerance({ tolerance }: Workload, ratio: number): boolean {
   return 1 - tolerance.down <= ratio && ratio <= 1 + tolerance.up;
 }
 

@@ -2,7 +2,7 @@
 import { decodeBase64 } from "../../base/base64.ts";
 import type { ConfigMap, Secret } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
-import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import * as limits from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
@@ -21,14 +21,14 @@ function data(secret: Readonly<Secret>, key: string): string {
 }
 
 /** Deletes an expired token. An unparsable expiration counts as expired, as upstream. @param now ms since the epoch */
-export function reconcileToken(secret: Readonly<Secret>, now: number, rebase: Rebase = unstepped): Decision {
+export function reconcileToken(secret: Readonly<Secret>, now: number, rebase: Rebase = identityRebase): Decision {
   const expiration = data(secret, "expiration");
   if (!isTokenSecret(secret) || expiration === "") return decide([]);
   // Ignore forward clock steps, which may be reverted, so that the token lasts for its real lifetime.
   const createdAt = parseTime(secret.metadata?.creationTimestamp ?? "") ?? now;
-  const left = (parseTime(expiration) ?? 0) + Math.max(0, rebase(createdAt) - createdAt) - now;
-  if (left <= 0) return decide([{ kind: "delete", info: secrets, objects: [secret] }]);
-  return decide([], Math.min(left, limits.requestLookMs));
+  const remainingMs = (parseTime(expiration) ?? 0) + Math.max(0, rebase(createdAt) - createdAt) - now;
+  if (remainingMs <= 0) return decide([{ kind: "delete", info: secrets, objects: [secret] }]);
+  return decide([], Math.min(remainingMs, limits.requestLookMs));
 }
 
 /** Returns the secrets of the unexpired tokens that may sign cluster-info, by token ID. */

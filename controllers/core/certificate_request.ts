@@ -3,9 +3,9 @@
  * @see kubernetes pkg/controller/certificates
  */
 import type { CertificateSigningRequest } from "../../api/gen/types.ts";
-import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import * as limits from "../limits.ts";
-import { sooner } from "./action.ts";
+import { minDelay } from "./action.ts";
 
 export const clientSigner = "kubernetes.io/kube-apiserver-client";
 const kubeletClientSigner = "kubernetes.io/kube-apiserver-client-kubelet";
@@ -107,11 +107,11 @@ function isNodeName({ commonName }: Subject): boolean {
 
 /** Validates key usages. Key encipherment is optional because it applies only to RSA keys. */
 function usagesProblem(usages: readonly string[], purpose: string): string | null {
-  const wanted = [purpose, "digital signature", "key encipherment"].sort();
+  const allowedUsages = [purpose, "digital signature", "key encipherment"].sort();
   const given = new Set(usages);
-  const stray = [...given].some((usage) => !wanted.includes(usage));
-  if (!stray && given.has(purpose) && given.has("digital signature")) return null;
-  return `usages did not match [${wanted.join(" ")}]`;
+  const hasExtraUsage = [...given].some((usage) => !allowedUsages.includes(usage));
+  if (!hasExtraUsage && given.has(purpose) && given.has("digital signature")) return null;
+  return `usages did not match [${allowedUsages.join(" ")}]`;
 }
 
 /**
@@ -119,8 +119,8 @@ function usagesProblem(usages: readonly string[], purpose: string): string | nul
  * @param now ms since the epoch
  */
 export function validity(now: number, expirationSeconds: number | undefined): { notBefore: number; notAfter: number } {
-  const asked = expirationSeconds === undefined ? limits.certificateTtlMs : expirationSeconds * 1000;
-  const ttl = Math.min(Math.max(asked, limits.certificateTtlMinMs), limits.certificateTtlMs);
+  const requestedTtlMs = expirationSeconds === undefined ? limits.certificateTtlMs : expirationSeconds * 1000;
+  const ttl = Math.min(Math.max(requestedTtlMs, limits.certificateTtlMinMs), limits.certificateTtlMs);
   const isShort = ttl < limits.certificateShortMs;
   return {
     notBefore: now - limits.certificateBackdateMs,
@@ -136,7 +136,7 @@ export function lifetime(
   request: Readonly<CertificateSigningRequest>,
   notAfter: number | null,
   now: number,
-  rebase: Rebase = unstepped,
+  rebase: Rebase = identityRebase,
 ): { readonly over: boolean; readonly requeueAfterMs: number | undefined } {
   const phase = phaseOf(request);
   const created = parseTime(request.metadata?.creationTimestamp ?? "") ?? now;
@@ -146,6 +146,6 @@ export function lifetime(
   const end = phase === "pending"
     ? rebase(created) + limits.pendingRequestMs
     : rebase(settled) + limits.settledRequestMs;
-  const left = sooner(end - now, notAfter === null ? undefined : notAfter - now) ?? 0;
-  return left <= 0 ? { over: true, requeueAfterMs: undefined } : { over: false, requeueAfterMs: left };
+  const remainingMs = minDelay(end - now, notAfter === null ? undefined : notAfter - now) ?? 0;
+  return remainingMs <= 0 ? { over: true, requeueAfterMs: undefined } : { over: false, requeueAfterMs: remainingMs };
 }

@@ -62,9 +62,11 @@ export function claim<T extends KubeObject>(
     } else if (matches && !deleting && object.metadata?.deletionTimestamp === undefined) {
       owned.push(object);
       const adopted = [...references, controllerReference(owner.info, owner.object)];
-      const held = object.metadata?.finalizers ?? [];
-      const finalizer = owner.finalizer === undefined || held.includes(owner.finalizer) ? [] : [owner.finalizer];
-      const more = finalizer.length === 0 ? {} : { finalizers: [...held, ...finalizer] };
+      const currentFinalizers = object.metadata?.finalizers ?? [];
+      const finalizer = owner.finalizer === undefined || currentFinalizers.includes(owner.finalizer)
+        ? []
+        : [owner.finalizer];
+      const more = finalizer.length === 0 ? {} : { finalizers: [...currentFinalizers, ...finalizer] };
       actions.push({ ...setOwners(child, object, adopted, more), adopter: owner });
     }
   }

@@ -27,7 +27,7 @@ export interface UsageSample extends Readonly<Record<Resource, number>> {
 export type Estimate = Readonly<Record<"lowerBound" | "target" | "upperBound", number>>;
 
 /** One pod's current day. Only its peak memory usage is added to the histogram. */
-interface PodDay {
+interface DailyPeak {
   readonly endsAt: number;
   timestamp: string;
   used: number;
@@ -37,7 +37,7 @@ interface PodDay {
 
 export class ContainerUsage {
   readonly #histograms: Readonly<Record<Resource, UsageHistogram>>;
-  readonly #days = new Map<string, PodDay>();
+  readonly #days = new Map<string, DailyPeak>();
   #firstAt: number;
   #lastAt: number;
   #samples: number;
@@ -63,7 +63,7 @@ export class ContainerUsage {
     if (day.counted !== undefined && day.timestamp === timestamp) return;
     day.timestamp = timestamp;
     day.used = Math.max(day.used, memory);
-    this.#raise(day, memory);
+    this.#raisePeak(day, memory);
     this.#histograms.cpu.add(cpu, cpuWeight, now);
     this.#firstAt = Math.min(this.#firstAt, now);
     this.#lastAt = now;
@@ -74,7 +74,7 @@ export class ContainerUsage {
   killed(pod: string, requestedBytes: number, now: number): void {
     const day = this.#dayOf(pod, now);
     const had = Math.max(requestedBytes, day.used);
-    this.#raise(day, Math.max(1.2 * had, had + 100 * mebibyte));
+    this.#raisePeak(day, Math.max(1.2 * had, had + 100 * mebibyte));
   }
 
   /** Drops the per-pod state of all other pods. Their samples stay in the histograms. */
@@ -104,7 +104,7 @@ export class ContainerUsage {
     };
   }
 
-  #dayOf(pod: string, now: number): PodDay {
+  #dayOf(pod: string, now: number): DailyPeak {
     const known = this.#days.get(pod);
     if (known !== undefined && now < known.endsAt) return known;
     const day = { endsAt: now + dayMs, timestamp: "", used: 0, counted: undefined };
@@ -112,7 +112,7 @@ export class ContainerUsage {
     return day;
   }
 
-  #raise(day: PodDay, bytes: number): void {
+  #raisePeak(day: DailyPeak, bytes: number): void {
     if (day.counted !== undefined) {
       if (bytes <= day.counted) return;
       this.#histograms.memory.add(day.counted, -1, day.endsAt);

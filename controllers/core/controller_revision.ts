@@ -94,10 +94,10 @@ export function historyOf(
 ): History {
   const ordered = [...owned].sort(byRevision);
   const equal = ordered.filter((each) => equalTemplates(templateOf(each.data), templateOf(owner.data)));
-  const olds = ordered.filter((each) => !equal.includes(each));
-  const number = 1 + Math.max(0, ...olds.map((each) => each.revision));
+  const oldRevisions = ordered.filter((each) => !equal.includes(each));
+  const number = 1 + Math.max(0, ...oldRevisions.map((each) => each.revision));
   const present = equal.at(-1);
-  if (present === undefined) return { ...planNewRevision(owner, number, namesake), olds, duplicates: [] };
+  if (present === undefined) return { ...planNewRevision(owner, number, namesake), olds: oldRevisions, duplicates: [] };
   const labels = present.metadata?.labels ?? {};
   const relabel = labels[owner.hashLabel] === undefined
     ? { metadata: { labels: { [owner.hashLabel]: revisionHash(present, owner.hashLabel) } } }
@@ -106,7 +106,7 @@ export function historyOf(
   const patch = { ...relabel, ...renumber };
   return {
     current: { ...present, ...renumber, metadata: withLabels(present.metadata, relabel.metadata?.labels) },
-    olds,
+    olds: oldRevisions,
     duplicates: equal.slice(0, -1),
     collisionCount: owner.collisionCount,
     actions: Object.keys(patch).length === 0

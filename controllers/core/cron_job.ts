@@ -34,8 +34,10 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
     : { actions: [] };
   actions.push(...(start.before ?? []), ...(surplus.length === 0 ? [] : [removal(cronJob, surplus)]));
   const { active = [], ...rest } = known;
-  const left = start.replaced === undefined ? active : active.filter(({ uid }) => !start.replaced?.has(uid ?? ""));
-  const status: CronJobStatus = left.length === 0 ? rest : { ...rest, active: left };
+  const remainingActive = start.replaced === undefined
+    ? active
+    : active.filter(({ uid }) => !start.replaced?.has(uid ?? ""));
+  const status: CronJobStatus = remainingActive.length === 0 ? rest : { ...rest, active: remainingActive };
   // Write the status before creating the Job, so that it is updated even if the creation fails.
   if (!equalJson(status, cronJob.status ?? {})) {
     actions.push({ kind: "updateStatus", info: cronJobs, object: { ...cronJob, status } as CronJob });
@@ -60,14 +62,14 @@ function statusFromJobs(
   now: number,
 ): CronJobStatus {
   const { active: before = [], ...rest } = cronJob.status ?? {};
-  const announce = eventsFor(cronJobs, cronJob);
-  const recordEvent = (...event: Parameters<typeof announce>) =>
-    actions.push({ kind: "announce", event: announce(...event) });
+  const makeEvent = eventsFor(cronJobs, cronJob);
+  const recordEvent = (...event: Parameters<typeof makeEvent>) =>
+    actions.push({ kind: "announce", event: makeEvent(...event) });
   const status: CronJobStatus = rest;
-  const isAhead = (time = "") => isFromTheFuture(parseTime(time) ?? 0, now);
+  const isInFuture = (time = "") => isFromTheFuture(parseTime(time) ?? 0, now);
   // After the clock was set back, the schedule resumes from the present.
-  if (isAhead(status.lastScheduleTime)) status.lastScheduleTime = formatTime(now);
-  if (isAhead(status.lastSuccessfulTime)) delete status.lastSuccessfulTime;
+  if (isInFuture(status.lastScheduleTime)) status.lastScheduleTime = formatTime(now);
+  if (isInFuture(status.lastSuccessfulTime)) delete status.lastSuccessfulTime;
   const active: ObjectReference[] = [];
   const byUid = new Map(jobs.map((job) => [job.metadata?.uid ?? "", job]));
   for (const reference of before) {
@@ -92,7 +94,7 @@ function statusFromJobs(
     }
     const done = jobCondition(job, "Complete") === undefined ? undefined : job.status?.completionTime;
     const isLater = (parseTime(done ?? "") ?? -Infinity) > (parseTime(status.lastSuccessfulTime ?? "") ?? -Infinity);
-    if (done !== undefined && isLater && !isAhead(done)) status.lastSuccessfulTime = done;
+    if (done !== undefined && isLater && !isInFuture(done)) status.lastSuccessfulTime = done;
   }
   return active.length === 0 ? status : { ...status, active };
 }

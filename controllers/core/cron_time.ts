@@ -4,7 +4,7 @@ import type { Schedule } from "../../api/cron.ts";
 import { isFromTheFuture, parseTime } from "../../api/time.ts";
 
 /** Missing more starts than this triggers a warning. */
-const missedMany = 100;
+const tooManyMissed = 100;
 /** Requeue slightly late, so that a lagging clock does not sync before the start is due. */
 const lookDelayMs = 100;
 /** After the clock was set back, a CronJob catches up on starts missed within this window. */
@@ -54,5 +54,5 @@ function latestBetween(schedule: Schedule, earliest: number, now: number): Due {
     break;
   }
   for (let at: number | undefined = latest; at !== undefined && at <= now; at = schedule.next(at)) latest = at;
-  return { at: latest, isTooMany: missed > missedMany };
+  return { at: latest, isTooMany: missed > tooManyMissed };
 }

@@ -2,7 +2,7 @@ import type { Pod } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
 import { daemonSets } from "../../api/resources.ts";
 import { nextDelayMs } from "../../base/backoff.ts";
-import { type Action, byCreation, eventsFor, sooner } from "./action.ts";
+import { type Action, byCreation, eventsFor, minDelay } from "./action.ts";
 import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
 import { isFromTheFuture } from "../../api/time.ts";
@@ -18,16 +18,16 @@ export interface FailedPod {
 const backoff = { initialMs: 1_000, maxMs: 15 * 60_000 };
 
 /** Returns the next back-off after a failed pod is deleted. It resets after a long time without failures. */
-export function failedAgain(before: FailedPod | undefined, now: number): FailedPod {
-  const previousMs = before === undefined || isForgotten(before, now) ? undefined : before.delayMs;
+export function nextBackoff(before: FailedPod | undefined, now: number): FailedPod {
+  const previousMs = before === undefined || isBackoffExpired(before, now) ? undefined : before.delayMs;
   return { delayMs: nextDelayMs(backoff, previousMs), since: now };
 }
 
-export function isForgotten({ since }: FailedPod, now: number): boolean {
+export function isBackoffExpired({ since }: FailedPod, now: number): boolean {
   return now - since > 2 * backoff.maxMs || isFromTheFuture(since, now);
 }
 
-export interface Managed extends Changes {
+export interface ManageResult extends Changes {
   readonly notes: Action[];
   readonly failedOn: string[];
   readonly requeueAfterMs: number | undefined;
@@ -37,7 +37,7 @@ export interface Managed extends Changes {
  * Creates pods on eligible nodes that have none, and deletes misplaced, finished and duplicate pods. A terminating pod
  * blocks its replacement until it is gone.
  */
-export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod>): Managed {
+export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod>): ManageResult {
   const { verdicts, podsByNode } = state;
   const found = { createOn: [] as string[], remove: [] as Readonly<Pod>[], notes: [] as Action[] };
   const failedOn: string[] = [];
@@ -48,22 +48,22 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
       if (verdict === "run") found.createOn.push(name);
       continue;
     }
-    const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
+    const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
     if (verdict === "leave") {
-      found.remove.push(...staying);
+      found.remove.push(...nonTerminating);
       continue;
     }
     const before = failed.get(name);
-    const waitMs = before === undefined || isForgotten(before, state.now)
+    const waitMs = before === undefined || isBackoffExpired(before, state.now)
       ? 0
       : before.since + before.delayMs - state.now;
-    const running = staying.filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
-    for (const pod of staying) {
+    const running = nonTerminating.filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
+    for (const pod of nonTerminating) {
       if (pod.status?.phase === "Succeeded") {
         found.remove.push(pod);
         found.notes.push(finishedPodEvent(state, pod, name));
       } else if (pod.status?.phase === "Failed" && waitMs > 0) {
-        requeueAfterMs = sooner(requeueAfterMs, waitMs);
+        requeueAfterMs = minDelay(requeueAfterMs, waitMs);
       } else if (pod.status?.phase === "Failed") {
         if (!failedOn.includes(name)) failedOn.push(name);
         found.remove.push(pod);
@@ -96,10 +96,10 @@ function surplus(state: DaemonState, running: readonly Readonly<Pod>[]): Readonl
 
 function finishedPodEvent({ daemonSet }: DaemonState, { metadata, status }: Readonly<Pod>, node: string): Action {
   const pod = `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
-  const announce = eventsFor(daemonSets, daemonSet);
+  const makeEvent = eventsFor(daemonSets, daemonSet);
   const event = status?.phase === "Failed"
-    ? announce("Warning", "FailedDaemonPod", `Found failed daemon pod ${pod} on node ${node}, will try to kill it`)
-    : announce(
+    ? makeEvent("Warning", "FailedDaemonPod", `Found failed daemon pod ${pod} on node ${node}, will try to kill it`)
+    : makeEvent(
       "Normal",
       "SucceededDaemonPod",
       `Found succeeded daemon pod ${pod} on node ${node}, will try to delete it`,

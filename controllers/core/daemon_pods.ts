@@ -28,7 +28,7 @@ export function placementOf(daemonSet: Readonly<DaemonSet>): Placement {
   };
 }
 
-export function verdictOn(node: Readonly<Node>, { nodeName, affinity, tolerations }: Placement): NodeEligibility {
+export function eligibilityOf(node: Readonly<Node>, { nodeName, affinity, tolerations }: Placement): NodeEligibility {
   if (nodeName !== "" && nodeName !== node.metadata?.name) return "leave";
   if (!matchesRequired(affinity, node)) return "leave";
   const taints = node.spec?.taints;
@@ -114,14 +114,14 @@ export function templateGeneration({ metadata }: Readonly<DaemonSet>): string | 
 }
 
 /** The label values that identify pods of the current template. */
-export interface TemplateMark {
+export interface TemplateRevision {
   /** The hash of the current revision. */
   readonly hash: string;
   readonly generation: string | undefined;
 }
 
 /** Returns whether the pod was created from the current template. */
-export function isUpdated({ metadata }: Readonly<Pod>, { hash, generation }: TemplateMark): boolean {
+export function isUpdated({ metadata }: Readonly<Pod>, { hash, generation }: TemplateRevision): boolean {
   const labels = metadata?.labels;
   return labels?.[revisionLabel] === hash || (generation !== undefined && labels?.[generationLabel] === generation);
 }

@@ -1,10 +1,10 @@
 import type { DaemonSet, Pod } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 import { isPodAvailable } from "../../api/pods.ts";
-import { isUpdated, type NodeEligibility, type TemplateMark } from "./daemon_pods.ts";
+import { isUpdated, type NodeEligibility, type TemplateRevision } from "./daemon_pods.ts";
 
 /** The state of a DaemonSet's pods and nodes during one sync. */
-export interface DaemonState extends TemplateMark {
+export interface DaemonState extends TemplateRevision {
   readonly daemonSet: Readonly<DaemonSet>;
   /** The eligibility of every node, by name. */
   readonly verdicts: ReadonlyMap<string, NodeEligibility>;
@@ -40,7 +40,7 @@ export function allowsSurge(daemonSet: Readonly<DaemonSet>): boolean {
 }
 
 /** Plans one step of a rolling update. Call it only when no other pods need to be created or deleted. */
-export function roll(state: DaemonState): Changes {
+export function rollingUpdateChanges(state: DaemonState): Changes {
   // Fast path: usually all pods are up to date.
   if ([...state.podsByNode.values()].every((pods) => pods.every((pod) => isUpdated(pod, state)))) {
     return { createOn: [], remove: [] };
@@ -58,9 +58,9 @@ function pairs(state: DaemonState): [string, Pair | null][] {
   const missing = [...verdicts].filter(([name, verdict]) => verdict === "run" && !podsByNode.has(name));
   return [
     ...[...podsByNode].map(([name, pods]): [string, Pair | null] => {
-      const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
-      const [current, ...moreCurrent] = staying.filter((pod) => isUpdated(pod, state));
-      const [old, ...moreOld] = staying.filter((pod) => !isUpdated(pod, state));
+      const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
+      const [current, ...moreCurrent] = nonTerminating.filter((pod) => isUpdated(pod, state));
+      const [old, ...moreOld] = nonTerminating.filter((pod) => !isUpdated(pod, state));
       return [name, moreCurrent.length + moreOld.length > 0 ? null : { now: current, old }];
     }),
     ...missing.map(([name]): [string, Pair] => [name, { now: undefined, old: undefined }]),

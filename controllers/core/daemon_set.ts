@@ -2,7 +2,7 @@ import { equalJson } from "../../api/json_value.ts";
 import type { ControllerRevision, DaemonSet, DaemonSetStatus, Node, Pod } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { controllerRevisions, daemonSets, pods } from "../../api/resources.ts";
-import { type Action, byCreation, decide, type Decision, sooner, withoutZeros } from "./action.ts";
+import { type Action, byCreation, decide, type Decision, minDelay, withoutZeros } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import {
   claimRevisions,
@@ -14,15 +14,15 @@ import {
 } from "./controller_revision.ts";
 import {
   daemonPod,
+  eligibilityOf,
   isUpdated,
   placementOf,
   revisionLabel,
   targetNode,
   templateGeneration,
-  verdictOn,
 } from "./daemon_pods.ts";
 import { type FailedPod, manage } from "./daemon_nodes.ts";
-import { type Changes, type DaemonState, roll } from "./daemon_rolling.ts";
+import { type Changes, type DaemonState, rollingUpdateChanges } from "./daemon_rolling.ts";
 import { nextAvailable, podCreation, podDeletion } from "./replica_pods.ts";
 
 export interface DaemonSetView {
@@ -77,8 +77,8 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
   if (history.duplicates.length > 0) return step([...history.actions, ...withoutDuplicates(history, claimed.owned)]);
   const state = stateOf(view, claimed.owned, history, now);
   const managed = manage(state, view.failed);
-  const updates = spec.updateStrategy?.type !== "OnDelete";
-  const changes = isIdle(managed) && updates ? roll(state) : managed;
+  const isRollingUpdate = spec.updateStrategy?.type !== "OnDelete";
+  const changes = isIdle(managed) && isRollingUpdate ? rollingUpdateChanges(state) : managed;
   const used = new Set(claimed.owned.map((pod) => pod.metadata?.labels?.[revisionLabel]));
   const actions = [
     ...history.actions,
@@ -92,7 +92,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
       (each) => used.has(revisionHash(each, revisionLabel)),
     ),
   ];
-  const wait = sooner(managed.requeueAfterMs, nextAvailable(claimed.owned, spec.minReadySeconds ?? 0, now));
+  const wait = minDelay(managed.requeueAfterMs, nextAvailable(claimed.owned, spec.minReadySeconds ?? 0, now));
   return { ...decide(actions, wait), failedOn: managed.failedOn };
 }
 
@@ -131,8 +131,8 @@ function stateOf(view: DaemonSetView, owned: readonly Readonly<Pod>[], history: 
     if (name === undefined) continue;
     byName.getOrInsert(name, []).push(pod);
   }
-  for (const there of byName.values()) if (there.length > 1) there.sort(scheduledFirst);
-  const verdicts = view.nodes.map((node) => [node.metadata?.name ?? "", verdictOn(node, placement)] as const);
+  for (const nodePods of byName.values()) if (nodePods.length > 1) nodePods.sort(scheduledFirst);
+  const verdicts = view.nodes.map((node) => [node.metadata?.name ?? "", eligibilityOf(node, placement)] as const);
   return {
     daemonSet,
     hash: revisionHash(history.current, revisionLabel),
@@ -149,14 +149,14 @@ function scheduledFirst(a: Readonly<Pod>, b: Readonly<Pod>): number {
 }
 
 function podActions({ daemonSet, hash }: DaemonState, { createOn, remove }: Changes, burst: number): Action[] {
-  const made = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
+  const newPods = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
   // Delete first, so that a failed creation (for example by quota) does not block deletions.
   return [
     // Require the same resourceVersion, because a pod that looked unavailable may have become ready.
     ...(remove.length === 0
       ? []
       : [{ ...podDeletion(daemonSets, daemonSet, remove.slice(0, burst)), sameVersion: true }]),
-    ...(made.length === 0 ? [] : [podCreation(daemonSets, daemonSet, made)]),
+    ...(newPods.length === 0 ? [] : [podCreation(daemonSets, daemonSet, newPods)]),
   ];
 }
 

@@ -3,7 +3,7 @@ import type { Pod, PodSpec, Taint, Toleration } from "../../api/gen/types.ts";
 import { isPodActive } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { prng } from "../../base/prng.ts";
-import { daemonPod, type NodeEligibility, placementOf, verdictOn } from "./daemon_pods.ts";
+import { daemonPod, eligibilityOf, type NodeEligibility, placementOf } from "./daemon_pods.ts";
 import { daemonSet, DaemonWorld, node } from "./daemon_testing.ts";
 import { reconcileDaemonSet } from "./daemon_set.ts";
 
@@ -64,7 +64,7 @@ Deno.test("verdictOn() follows selector, affinity, node name and taints as upstr
   ];
   for (const [name, spec, on, expected] of cases) {
     const set = daemonSet({ template: { spec: { containers: [], ...spec } } });
-    assert.equal(verdictOn(on, placementOf(set)), expected, name);
+    assert.equal(eligibilityOf(on, placementOf(set)), expected, name);
   }
 });
 
@@ -309,7 +309,7 @@ Deno.test("nodes, taints and failures at random: what is left is one pod on each
     }
     world.settle();
     const placement = placementOf(world.daemonSet);
-    const desired = [...world.nodes.values()].filter((each) => verdictOn(each, placement) === "run");
+    const desired = [...world.nodes.values()].filter((each) => eligibilityOf(each, placement) === "run");
     const on = world.countOn(isPodActive);
     for (const { metadata } of desired) assert.equal(on.get(metadata?.name ?? ""), 1, `seed ${seed} ${metadata?.name}`);
     assert.equal(world.daemonSet.status?.numberAvailable ?? 0, desired.length, `seed ${seed}`);

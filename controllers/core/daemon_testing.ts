@@ -5,7 +5,7 @@ import { formatTime } from "../../api/time.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Action } from "./action.ts";
-import { failedAgain, type FailedPod } from "./daemon_nodes.ts";
+import { type FailedPod, nextBackoff } from "./daemon_nodes.ts";
 import { targetNode } from "./daemon_pods.ts";
 import { type DaemonSetDecision, reconcileDaemonSet } from "./daemon_set.ts";
 
@@ -39,7 +39,7 @@ export class DaemonWorld {
   /** The recorded events, as `reason message`. */
   readonly events: string[] = [];
   now = Date.UTC(2026, 0, 1);
-  #made = 0;
+  #createdCount = 0;
 
   constructor(object: DaemonSet, nodes: readonly Node[]) {
     this.daemonSet = object;
@@ -68,7 +68,7 @@ export class DaemonWorld {
       failed: this.failed,
       burst: 250,
     }, this.now);
-    for (const name of decision.failedOn) this.failed.set(name, failedAgain(this.failed.get(name), this.now));
+    for (const name of decision.failedOn) this.failed.set(name, nextBackoff(this.failed.get(name), this.now));
     for (const action of decision.actions) this.#apply(action);
     return decision;
   }
@@ -109,7 +109,7 @@ export class DaemonWorld {
   };
 
   #add(object: KubeObject): void {
-    const name = `${object.metadata?.generateName}${++this.#made}`;
+    const name = `${object.metadata?.generateName}${++this.#createdCount}`;
     const metadata = { ...object.metadata, name, uid: name, creationTimestamp: formatTime(this.now) };
     this.pods.set(name, { ...object, metadata, status: { phase: "Pending" } });
   }

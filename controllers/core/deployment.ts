@@ -7,11 +7,10 @@ import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import {
   annotateCurrent,
-  announceScaling,
   cleanUp,
   isSaturated,
   isScaling,
-  later,
+  maxRevision,
   newReplicaSet,
   nextRevision,
   patchesOf,
@@ -19,6 +18,7 @@ import {
   revisionAnnotation,
   revisionOf,
   sameTemplate,
+  scalingEvent,
   type Sets,
   setsOf,
 } from "./deployment_sets.ts";
@@ -30,7 +30,7 @@ import {
   rolloutStatus,
   withCondition,
 } from "./deployment_status.ts";
-import { fencepostsOf, newShareSize, scaleProportionally, type Share, shrinkOld } from "./rolling.ts";
+import { fencepostsOf, newShareSize, type ReplicaCounts, scaleProportionally, shrinkOld } from "./rolling.ts";
 import { type Rebase } from "../../api/time.ts";
 
 export interface DeploymentView {
@@ -66,8 +66,8 @@ export function reconcileDeployment(view: DeploymentView, now: number): Decision
   const sets = setsOf(deployment, owned);
   if (deployment.metadata?.deletionTimestamp !== undefined) return finish(view, sets, [], "counted", now);
   if (deployment.spec.paused === true || isScaling(deployment, sets)) return sync(view, sets, now);
-  if (deployment.spec.strategy?.type === "Recreate") return recreate(view, sets, now);
-  return roll(view, sets, now);
+  if (deployment.spec.strategy?.type === "Recreate") return rolloutRecreate(view, sets, now);
+  return rolloutRolling(view, sets, now);
 }
 
 /** Handles a paused or rescaled Deployment: resizes the existing ReplicaSets without creating one. */
@@ -75,8 +75,8 @@ function sync(view: DeploymentView, sets: Sets, now: number): Decision {
   const { deployment } = view;
   if (sets.current !== null) annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
   resize(deployment, sets);
-  const tidy = deployment.spec?.paused === true ? cleanUp(deployment, sets.olds) : [];
-  return finish(view, sets, [...patchesOf(deployment, sets), ...tidy], "counted", now);
+  const cleanupActions = deployment.spec?.paused === true ? cleanUp(deployment, sets.olds) : [];
+  return finish(view, sets, [...patchesOf(deployment, sets), ...cleanupActions], "counted", now);
 }
 
 function resize(deployment: Readonly<Deployment>, sets: Sets): void {
@@ -93,12 +93,19 @@ function resize(deployment: Readonly<Deployment>, sets: Sets): void {
   }
 }
 
-function roll(view: DeploymentView, sets: Sets, now: number): Decision {
+function rolloutRolling(view: DeploymentView, sets: Sets, now: number): Decision {
   const { deployment } = view;
   const desired = deployment.spec?.replicas ?? 1;
   const fenceposts = fencepostsOf(deployment);
   if (sets.current === null) {
-    const empty: Share = { name: "", age: Infinity, replicas: 0, present: 0, available: 0, maxReplicasBefore: 0 };
+    const empty: ReplicaCounts = {
+      name: "",
+      age: Infinity,
+      replicas: 0,
+      present: 0,
+      available: 0,
+      maxReplicasBefore: 0,
+    };
     return create(view, sets, newShareSize(empty, [...sharesOf(sets), empty], desired, fenceposts), now);
   }
   annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
@@ -110,7 +117,7 @@ function roll(view: DeploymentView, sets: Sets, now: number): Decision {
 }
 
 /** Implements the Recreate strategy: all old pods must be gone before a new one is created. */
-function recreate(view: DeploymentView, sets: Sets, now: number): Decision {
+function rolloutRecreate(view: DeploymentView, sets: Sets, now: number): Decision {
   const { deployment } = view;
   const desired = deployment.spec?.replicas ?? 1;
   if (sets.current !== null) annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
@@ -132,7 +139,7 @@ function tidyWhenComplete(deployment: Readonly<Deployment>, sets: Sets): Action[
   return isComplete(deployment, deployment.status ?? {}) ? cleanUp(deployment, sets.olds) : [];
 }
 
-function sharesOf(sets: Sets): Share[] {
+function sharesOf(sets: Sets): ReplicaCounts[] {
   const members = [...sets.olds, ...(sets.current === null ? [] : [sets.current])];
   return members.map((member) => member.share).sort((a, b) => a.age - b.age);
 }
@@ -152,7 +159,7 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
     kind: "create",
     info: replicaSets,
     object,
-    ...(replicas > 0 ? { done: announceScaling(deployment, name, 0, replicas) } : {}),
+    ...(replicas > 0 ? { done: scalingEvent(deployment, name, 0, replicas) } : {}),
     failed: eventsFor(deployments, deployment)(
       "Warning",
       "ReplicaSetCreateError",
@@ -196,7 +203,9 @@ function finish(
   now: number,
 ): Decision {
   const { deployment } = view;
-  const revision = sets.current === null ? 0n : later(revisionOf(sets.current.replicaSet), nextRevision(sets.olds));
+  const revision = sets.current === null
+    ? 0n
+    : maxRevision(revisionOf(sets.current.replicaSet), nextRevision(sets.olds));
   if (sets.current !== null && revisionOf(deployment) !== revision) {
     // Skip the status, which would conflict with this patch. Patch through the status subresource, as upstream does,
     // because changing an annotation on the object itself increments the generation.

@@ -5,7 +5,7 @@ import { equalTemplates } from "../../api/pod_templates.ts";
 import { maxRevisionHistoryChars } from "../limits.ts";
 import { type Action, byCreation, type PendingEvent } from "./action.ts";
 import { controllerReference } from "./claim.ts";
-import { fencepostsOf, type Share } from "./rolling.ts";
+import { fencepostsOf, type ReplicaCounts } from "./rolling.ts";
 
 export const hashLabel = "pod-template-hash";
 export const revisionAnnotation = "deployment.kubernetes.io/revision";
@@ -14,7 +14,7 @@ const desiredAnnotation = "deployment.kubernetes.io/desired-replicas";
 const maxAnnotation = "deployment.kubernetes.io/max-replicas";
 const nameMax = 253;
 /** The Deployment annotations that are not copied to its ReplicaSets. */
-const notCopied = new Set([
+const skippedAnnotations = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
   revisionAnnotation,
   historyAnnotation,
@@ -26,7 +26,7 @@ const notCopied = new Set([
 /** A ReplicaSet and its pending changes, which are sent as a single patch against one resourceVersion. */
 export interface Member {
   readonly replicaSet: Readonly<ReplicaSet>;
-  readonly share: Share;
+  readonly share: ReplicaCounts;
   readonly annotations: Record<string, string>;
   minReadySeconds?: number;
 }
@@ -116,7 +116,7 @@ export function newReplicaSet(deployment: Readonly<Deployment>, replicas: number
 
 function copiedAnnotations(deployment: Readonly<Deployment>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(deployment.metadata?.annotations ?? {}).filter(([key]) => !notCopied.has(key)),
+    Object.entries(deployment.metadata?.annotations ?? {}).filter(([key]) => !skippedAnnotations.has(key)),
   );
 }
 
@@ -134,24 +134,24 @@ export function revisionOf(object: { metadata?: { annotations?: Record<string, s
 
 /** Returns the highest revision of the old ReplicaSets plus one. */
 export function nextRevision(olds: readonly Member[]): bigint {
-  return 1n + olds.map((each) => revisionOf(each.replicaSet)).reduce(later, 0n);
+  return 1n + olds.map((each) => revisionOf(each.replicaSet)).reduce(maxRevision, 0n);
 }
 
-export function later(a: bigint, b: bigint): bigint {
+export function maxRevision(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
 /** Updates the current ReplicaSet's annotations. A rollback gives it a new revision and records the old one. */
 export function annotateCurrent(deployment: Readonly<Deployment>, current: Member, revision: bigint): void {
-  const have = current.replicaSet.metadata?.annotations ?? {};
+  const currentAnnotations = current.replicaSet.metadata?.annotations ?? {};
   const old = revisionOf(current.replicaSet);
   for (const [key, value] of Object.entries(copiedAnnotations(deployment))) {
-    if (have[key] !== value) current.annotations[key] = value;
+    if (currentAnnotations[key] !== value) current.annotations[key] = value;
   }
   if (old < revision) {
     current.annotations[revisionAnnotation] = String(revision);
     if (old > 0) {
-      const history = (have[historyAnnotation] ?? "").split(",").filter((each) => each !== "");
+      const history = (currentAnnotations[historyAnnotation] ?? "").split(",").filter((each) => each !== "");
       history.push(String(old));
       while (history.join(",").length > maxRevisionHistoryChars) history.shift();
       current.annotations[historyAnnotation] = history.join(",");
@@ -200,13 +200,13 @@ export function patchesOf(deployment: Readonly<Deployment>, sets: Sets): Action[
       ...(Object.keys(spec).length === 0 ? {} : { spec }),
     };
     if (Object.keys(patch).length === 0) continue;
-    const done = resized ? { done: announceScaling(deployment, share.name, before, share.replicas) } : {};
+    const done = resized ? { done: scalingEvent(deployment, share.name, before, share.replicas) } : {};
     actions.push({ kind: "patch", info: replicaSets, object: replicaSet, patch, ...done });
   }
   return actions;
 }
 
-export function announceScaling(
+export function scalingEvent(
   deployment: Readonly<Deployment>,
   name: string,
   from: number,
@@ -224,10 +224,14 @@ export function announceScaling(
 /** Deletes the oldest revisions beyond `revisionHistoryLimit` that are empty and settled. */
 export function cleanUp(deployment: Readonly<Deployment>, olds: readonly Member[]): Action[] {
   const limit = deployment.spec?.revisionHistoryLimit ?? 10;
-  const alive = olds.map((each) => each.replicaSet).filter((each) => each.metadata?.deletionTimestamp === undefined);
-  const surplus = alive.length - limit;
+  const nonTerminating = olds.map((each) => each.replicaSet).filter((each) =>
+    each.metadata?.deletionTimestamp === undefined
+  );
+  const surplus = nonTerminating.length - limit;
   if (surplus <= 0) return [];
-  const objects = alive.sort((a, b) => Number(revisionOf(a) - revisionOf(b))).slice(0, surplus).filter((each) =>
+  const objects = nonTerminating.sort((a, b) => Number(revisionOf(a) - revisionOf(b))).slice(0, surplus).filter((
+    each,
+  ) =>
     (each.status?.replicas ?? 0) === 0 && (each.spec?.replicas ?? 1) === 0 &&
     isObserved(each)
   );

@@ -1,7 +1,7 @@
 import { type NewCondition, transitionTime } from "../../api/conditions.ts";
 import type { Deployment, DeploymentCondition, DeploymentStatus } from "../../api/gen/types.ts";
 import { quote } from "../../api/go_text.ts";
-import { formatTime, parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { formatTime, identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import { withoutZeros } from "./action.ts";
 import type { Sets } from "./deployment_sets.ts";
 import { fencepostsOf } from "./rolling.ts";
@@ -71,8 +71,8 @@ export function countedStatus(
   const sum = (count: (replicaSet: typeof all[number]) => number | undefined) =>
     all.reduce((total, replicaSet) => total + (count(replicaSet) ?? 0), 0);
   const available = sum((each) => each.status?.availableReplicas);
-  const needed = (deployment.spec?.replicas ?? 1) - fencepostsOf(deployment).unavailable;
-  const enough = available >= needed;
+  const minAvailable = (deployment.spec?.replicas ?? 1) - fencepostsOf(deployment).unavailable;
+  const hasMinimumAvailability = available >= minAvailable;
   const status: DeploymentStatus = {
     observedGeneration: deployment.metadata?.generation ?? 0,
     replicas: sum((each) => each.status?.replicas),
@@ -84,9 +84,11 @@ export function countedStatus(
     ...(deployment.status?.collisionCount === undefined ? {} : { collisionCount: deployment.status.collisionCount }),
     conditions: withCondition(conditions, {
       type: "Available",
-      status: enough ? "True" : "False",
-      reason: enough ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
-      message: enough ? "Deployment has minimum availability." : "Deployment does not have minimum availability.",
+      status: hasMinimumAvailability ? "True" : "False",
+      reason: hasMinimumAvailability ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
+      message: hasMinimumAvailability
+        ? "Deployment has minimum availability."
+        : "Deployment does not have minimum availability.",
     }, now),
   };
   return withoutZeros(status, countFields);
@@ -120,7 +122,7 @@ export function rolloutStatus(
   sets: Sets,
   conditions: readonly DeploymentCondition[],
   now: number,
-  rebase: Rebase = unstepped,
+  rebase: Rebase = identityRebase,
 ): { status: DeploymentStatus; requeueAfterMs?: number } {
   const status = countedStatus(deployment, sets, conditions, now);
   let next = status.conditions ?? [];
@@ -134,7 +136,7 @@ export function rolloutStatus(
       ? `Deployment ${quote(deployment.metadata?.name ?? "")}`
       : `ReplicaSet ${quote(sets.current.share.name)}`;
     const deadlineMs = (deployment.spec?.progressDeadlineSeconds ?? 0) * 1000;
-    const leftMs = rebase(parseTime(progressing?.lastUpdateTime ?? "") ?? now) + deadlineMs - now;
+    const remainingMs = rebase(parseTime(progressing?.lastUpdateTime ?? "") ?? now) + deadlineMs - now;
     const progress = (state: string, reason: string, text: string, fresh = false) =>
       withCondition(next, { type: "Progressing", status: state, reason, message: `${subject} ${text}` }, now, fresh);
     if (isComplete(deployment, status)) {
@@ -144,10 +146,10 @@ export function rolloutStatus(
       requeueAfterMs = deadlineMs + 1000;
     } else if (progressing?.reason === "ProgressDeadlineExceeded") {
       // The timeout has already been reported.
-    } else if (progressing !== undefined && progressing.reason !== "NewReplicaSetAvailable" && leftMs < 0) {
+    } else if (progressing !== undefined && progressing.reason !== "NewReplicaSetAvailable" && remainingMs < 0) {
       next = progress("False", "ProgressDeadlineExceeded", "has timed out progressing.");
-    } else if (progressing !== undefined && leftMs >= 0) {
-      requeueAfterMs = leftMs + 1000;
+    } else if (progressing !== undefined && remainingMs >= 0) {
+      requeueAfterMs = remainingMs + 1000;
     }
   }
   const members = [...(sets.current === null ? [] : [sets.current]), ...sets.olds];

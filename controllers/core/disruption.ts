@@ -5,7 +5,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../api/pods.ts";
 import { podDisruptionBudgets, pods as podsInfo } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, decide, type Decision, eventsFor, sooner } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, minDelay } from "./action.ts";
 
 export interface DisruptionView {
   readonly budget: Readonly<PodDisruptionBudget>;
@@ -28,20 +28,20 @@ const deletionTimeoutMs = 120_000;
  * @see kubernetes pkg/controller/disruption
  */
 export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: number): Decision {
-  const expected = expectation(budget, pods, scales);
+  const expected = expectedCounts(budget, pods, scales);
   if (typeof expected === "string") return failed(budget, expected, now);
   const { disrupted, notDeleted, requeueAfterMs } = stillDisrupted(budget, pods, now);
   const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
   const healthy = nonTerminating.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
-  const spare = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
+  const allowedDisruptions = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
   const status = {
     observedGeneration: budget.metadata?.generation ?? 0,
     ...(Object.keys(disrupted).length > 0 ? { disruptedPods: disrupted } : {}),
-    disruptionsAllowed: spare,
+    disruptionsAllowed: allowedDisruptions,
     currentHealthy: healthy,
     desiredHealthy: expected.healthy,
     expectedPods: expected.pods,
-    conditions: conditionsOf(budget, spare > 0 ? "SufficientPods" : "InsufficientPods", "", now),
+    conditions: conditionsOf(budget, allowedDisruptions > 0 ? "SufficientPods" : "InsufficientPods", "", now),
   };
   const write = sameStatus(status, budget.status) ? [] : [update(budget, status)];
   return decide([...write, ...notDeleted, ...diagnosticEvents(budget, pods)], requeueAfterMs);
@@ -53,17 +53,18 @@ export function needsScales({ spec }: Readonly<PodDisruptionBudget>): boolean {
 }
 
 function diagnosticEvents(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[]): Action[] {
-  const announce = eventsFor(podDisruptionBudgets, budget);
-  if (pods.length === 0) return [{ kind: "announce", event: announce("Normal", "NoPods", "No matching pods found") }];
+  const makeEvent = eventsFor(podDisruptionBudgets, budget);
+  if (pods.length === 0) return [{ kind: "announce", event: makeEvent("Normal", "NoPods", "No matching pods found") }];
   if (!needsScales(budget) || pods.every(({ metadata }) => controllerOf(metadata) !== undefined)) return [];
-  const message = `Pods selected by this PodDisruptionBudget (selector: ${goText(budget.spec?.selector ?? {})}) were ` +
+  const message =
+    `Pods selected by this PodDisruptionBudget (selector: ${goSelectorString(budget.spec?.selector ?? {})}) were ` +
     "found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in " +
     'undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.';
-  return [{ kind: "announce", event: announce("Warning", "UnmanagedPods", message) }];
+  return [{ kind: "announce", event: makeEvent("Warning", "UnmanagedPods", message) }];
 }
 
 /** Formats a label selector as Go prints it. */
-function goText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+function goSelectorString({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.keys(matchLabels).sort().map((key) => `${key}: ${matchLabels[key]},`);
   const expressions = matchExpressions.map(({ key, operator, values = [] }) =>
     `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`
@@ -77,7 +78,7 @@ function nameOf(pod: Readonly<Pod>): string {
 }
 
 /** Returns the expected and the desired healthy pod counts, or an error message if they cannot be determined. */
-function expectation(
+function expectedCounts(
   { spec }: Readonly<PodDisruptionBudget>,
   pods: readonly Readonly<Pod>[],
   scales: ReadonlyMap<string, Scale>,
@@ -119,14 +120,14 @@ function stillDisrupted(
   for (const pod of pods) {
     const since = status?.disruptedPods?.[nameOf(pod)];
     if (since === undefined || pod.metadata?.deletionTimestamp !== undefined) continue;
-    const left = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
-    if (left < 0) {
+    const remainingMs = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
+    if (remainingMs < 0) {
       const message = `Pod was expected by PDB ${metadata?.namespace}/${metadata?.name} to be deleted but it wasn't`;
       notDeleted.push({ kind: "announce", event: eventsFor(podsInfo, pod)("Warning", "NotDeleted", message) });
       continue;
     }
     disrupted[nameOf(pod)] = since;
-    requeueAfterMs = sooner(requeueAfterMs, left + 1);
+    requeueAfterMs = minDelay(requeueAfterMs, remainingMs + 1);
   }
   return { disrupted, notDeleted, requeueAfterMs };
 }

@@ -60,14 +60,14 @@ export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined 
 export function expireDisruption(pod: Readonly<Pod>, now: number): Decision {
   const pending = pendingDisruption(pod);
   if (pending === undefined) return decide([]);
-  const leftMs = (parseTime(pending.lastTransitionTime ?? "") ?? 0) + staleDisruptionMs - now;
-  if (leftMs > 0) return decide([], leftMs);
-  const withdrawn = {
+  const remainingMs = (parseTime(pending.lastTransitionTime ?? "") ?? 0) + staleDisruptionMs - now;
+  if (remainingMs > 0) return decide([], remainingMs);
+  const clearedCondition = {
     type,
     status: "False",
     observedGeneration: pod.metadata?.generation,
     lastTransitionTime: formatTime(now),
   };
-  const conditions = pod.status?.conditions?.map((each) => each === pending ? withdrawn : each);
+  const conditions = pod.status?.conditions?.map((each) => each === pending ? clearedCondition : each);
   return decide([{ kind: "patch", info: pods, object: pod, patch: { status: { conditions } }, subresource: "status" }]);
 }

@@ -8,7 +8,7 @@ import { parseMilli } from "../../api/quantity.ts";
 
 export const zoneLabel = "topology.kubernetes.io/zone";
 /** The most traffic that an endpoint may be expected to receive, as a multiple of its even share. */
-const overload = 1.2;
+const overloadThreshold = 1.2;
 
 /** Returns whether the Service enables topology-aware routing. The older annotation takes precedence. */
 export function wantsTopologyHints({ metadata }: Readonly<Service>): boolean {
@@ -19,11 +19,11 @@ export function wantsTopologyHints({ metadata }: Readonly<Service>): boolean {
 
 /** Returns a node's allocatable millicores as a proxy for its traffic, or undefined if it is excluded. */
 export function trafficWeight({ metadata, status }: Readonly<Node>): number | undefined {
-  const controls = ["control-plane", "master"].some((role) =>
+  const isControlPlane = ["control-plane", "master"].some((role) =>
     metadata?.labels?.[`node-role.kubernetes.io/${role}`] !== undefined
   );
   const ready = status?.conditions?.find(({ type }) => type === "Ready")?.status === "True";
-  return ready && !controls ? parseMilli(status?.allocatable?.["cpu"] ?? "0") : undefined;
+  return ready && !isControlPlane ? parseMilli(status?.allocatable?.["cpu"] ?? "0") : undefined;
 }
 
 /**
@@ -73,9 +73,14 @@ function spread(endpoints: readonly Endpoint[], shares: readonly [string, number
   if (endpoints.length < shares.length) return `Insufficient number of endpoints ${counts}`;
   const byZone = Map.groupBy(endpoints, ({ zone }) => zone ?? "");
   const zones = shares.map(([name, share]) => {
-    const least = Math.ceil(share * endpoints.length * (1 / overload));
-    const own = byZone.get(name) ?? [];
-    return { name, least, own, surplus: own.length - Math.max(least, share * endpoints.length) };
+    const minEndpoints = Math.ceil(share * endpoints.length * (1 / overloadThreshold));
+    const zoneEndpoints = byZone.get(name) ?? [];
+    return {
+      name,
+      least: minEndpoints,
+      own: zoneEndpoints,
+      surplus: zoneEndpoints.length - Math.max(minEndpoints, share * endpoints.length),
+    };
   });
   if (zones.reduce((sum, { least }) => sum + least, 0) > endpoints.length) {
     return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${counts}`;
@@ -83,13 +88,13 @@ function spread(endpoints: readonly Endpoint[], shares: readonly [string, number
   if (byZone.has("")) return "One or more endpoints do not have a zone specified";
   for (const [name, own] of byZone) for (const endpoint of own) endpoint.hints = { forZones: [{ name }] };
   for (;;) {
-    const rich = zones.reduce((a, b) => b.surplus > a.surplus ? b : a);
-    const poor = zones.reduce((a, b) => b.surplus < a.surplus ? b : a);
-    const gaps = [rich.surplus, -poor.surplus];
-    const lent = Math.min(...gaps) >= 0.5 && Math.max(...gaps) >= 1 ? rich.own.pop() : undefined;
-    if (lent === undefined) return undefined;
-    lent.hints = { forZones: [{ name: poor.name }] };
-    rich.surplus--;
-    poor.surplus++;
+    const donorZone = zones.reduce((a, b) => b.surplus > a.surplus ? b : a);
+    const recipientZone = zones.reduce((a, b) => b.surplus < a.surplus ? b : a);
+    const gaps = [donorZone.surplus, -recipientZone.surplus];
+    const movedCount = Math.min(...gaps) >= 0.5 && Math.max(...gaps) >= 1 ? donorZone.own.pop() : undefined;
+    if (movedCount === undefined) return undefined;
+    movedCount.hints = { forZones: [{ name: recipientZone.name }] };
+    donorZone.surplus--;
+    recipientZone.surplus++;
   }
 }

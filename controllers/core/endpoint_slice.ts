@@ -49,7 +49,7 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
     group.endpoints.set(pod.metadata?.uid ?? "", endpointOf(service, pod, zones));
     groups.set(key, group);
   }
-  const unhinted = addHints(
+  const noHintsReason = addHints(
     service,
     [...groups.values()].flatMap((group) => [...group.endpoints.values()]),
     view.nodes ?? [],
@@ -69,28 +69,31 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   if (contents.length === 0) contents.push({ ports: [], endpoints: [] });
   for (const content of contents) {
     // Reuse a slice that would be deleted. That saves a write and leaves no gap in the endpoints.
-    const slice = content.slice ?? takeSpare(unused, addressTypeOf(service));
+    const slice = content.slice ?? takeUnusedSlice(unused, addressTypeOf(service));
     if (slice !== undefined) actions.push(...update(view, slice, content));
     // Create no slice for a Service that is being deleted, because the garbage collector would remove it.
     else if (service.metadata?.deletionTimestamp === undefined) actions.push(create(view, content));
   }
   if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
-  if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintEvents(view, unhinted));
+  if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintEvents(view, noHintsReason));
   return decide(actions);
 }
 
 function hintEvents({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
-  const say = eventsFor(services, service);
+  const makeEvent = eventsFor(services, service);
   const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${addressTypeOf(service)}`;
   if (unhinted !== undefined) {
-    return [{ kind: "announce", event: say("Warning", "TopologyAwareHintsDisabled", message) }];
+    return [{ kind: "announce", event: makeEvent("Warning", "TopologyAwareHintsDisabled", message) }];
   }
-  const had = slices.some(({ endpoints }) => endpoints?.some(({ hints }) => hints !== undefined));
-  return had ? [] : [{ kind: "announce", event: say("Normal", "TopologyAwareHintsEnabled", message) }];
+  const hadHints = slices.some(({ endpoints }) => endpoints?.some(({ hints }) => hints !== undefined));
+  return hadHints ? [] : [{ kind: "announce", event: makeEvent("Normal", "TopologyAwareHintsEnabled", message) }];
 }
 
 /** Removes and returns an unused slice with this address type, which is immutable. */
-export function takeSpare(unused: Readonly<EndpointSlice>[], addressType: string): Readonly<EndpointSlice> | undefined {
+export function takeUnusedSlice(
+  unused: Readonly<EndpointSlice>[],
+  addressType: string,
+): Readonly<EndpointSlice> | undefined {
   const at = unused.findIndex((slice) => slice.addressType === addressType);
   return at < 0 ? undefined : unused.splice(at, 1)[0];
 }
@@ -106,19 +109,19 @@ interface Content {
 /** Distributes a group's endpoints over slices. Slices that end up empty are added to `unused`. */
 function place(group: Group, slices: readonly Readonly<EndpointSlice>[], unused: Readonly<EndpointSlice>[]): Content[] {
   const { ports } = group;
-  const left = new Map(group.endpoints);
+  const unplaced = new Map(group.endpoints);
   const contents = slices.map((slice) => {
     const endpoints: Endpoint[] = [];
     for (const endpoint of slice.endpoints ?? []) {
       const uid = endpoint.targetRef?.uid ?? "";
-      const wanted = left.get(uid);
+      const wanted = unplaced.get(uid);
       if (wanted === undefined) continue;
       endpoints.push(wanted);
-      left.delete(uid);
+      unplaced.delete(uid);
     }
     return { slice, ports, endpoints };
   });
-  const rest = [...left.values()];
+  const rest = [...unplaced.values()];
   // The fullest slices are filled first, so that few remain half empty.
   for (const { endpoints } of [...contents].sort((a, b) => b.endpoints.length - a.endpoints.length)) {
     endpoints.push(...rest.splice(0, Math.max(0, endpointsPerSlice - endpoints.length)));
@@ -137,10 +140,12 @@ function update(
   const labels = labelsOf(service);
   const sameLabels = equalJson(slice.metadata?.labels, labels);
   if (sameLabels && equalJson(slice.ports ?? [], ports) && equalJson(slice.endpoints ?? [], endpoints)) return [];
-  const gone = Object.keys(slice.metadata?.labels ?? {}).filter((key) => !(key in labels)).map((key) => [key, null]);
+  const removedLabels = Object.keys(slice.metadata?.labels ?? {}).filter((key) => !(key in labels)).map((
+    key,
+  ) => [key, null]);
   const patch = {
     metadata: {
-      ...(sameLabels ? {} : { labels: { ...Object.fromEntries(gone), ...labels } }),
+      ...(sameLabels ? {} : { labels: { ...Object.fromEntries(removedLabels), ...labels } }),
       annotations: { [triggerTimeAnnotation]: triggerTime ?? null },
     },
     ports,
@@ -212,7 +217,7 @@ export function portsOf(service: Readonly<Service>, pod: Readonly<Pod>): Discove
       ? target || each.port
       : target === ""
       ? each.port
-      : find(pod, target, protocol);
+      : findNamedPort(pod, target, protocol);
     if (port === undefined) continue;
     ports.push(orderedPort({
       name: each.name ?? "",
@@ -234,7 +239,7 @@ function orderedPort(port: DiscoveryV1EndpointPort): DiscoveryV1EndpointPort {
   };
 }
 
-function find(pod: Readonly<Pod>, name: string, protocol: string): number | undefined {
+function findNamedPort(pod: Readonly<Pod>, name: string, protocol: string): number | undefined {
   const sidecars = (pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always");
   for (const container of [...pod.spec?.containers ?? [], ...sidecars]) {
     const port = container.ports?.find((each) => each.name === name && (each.protocol ?? "TCP") === protocol);

@@ -12,7 +12,7 @@ import { endpoints as endpointsInfo, endpointSlices } from "../../api/resources.
 import { mirroredAddressesPerSubset } from "../limits.ts";
 import { type Action, byCreation, decide, type Decision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
-import { managedByLabel, serviceNameLabel, takeSpare } from "./endpoint_slice.ts";
+import { managedByLabel, serviceNameLabel, takeUnusedSlice } from "./endpoint_slice.ts";
 import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 export const mirroredBy = "endpointslicemirroring-controller.k8s.io";
@@ -20,7 +20,7 @@ const skipLabel = "endpointslice.kubernetes.io/skip-mirror";
 /** Marks an Endpoints object that is used for leader election, which is not mirrored. */
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 /** The annotations that are not copied from the Endpoints to its slices. */
-const notCopied: ReadonlySet<string> = new Set([
+const skippedAnnotations: ReadonlySet<string> = new Set([
   triggerTimeAnnotation,
   "kubectl.kubernetes.io/last-applied-configuration",
 ]);
@@ -50,19 +50,19 @@ export function reconcileMirroring({ endpoints, service, slices }: MirroringView
     return decide(present.length === 0 ? [] : [{ kind: "delete", info: endpointSlices, objects: present }]);
   }
   const actions: Action[] = [];
-  const left = [...present].sort(byCreation);
-  const matched = wantedSlices(endpoints).map((wanted) => {
-    const at = left.findIndex((slice) =>
+  const unmatched = [...present].sort(byCreation);
+  const matched = desiredSlices(endpoints).map((wanted) => {
+    const at = unmatched.findIndex((slice) =>
       slice.addressType === wanted.addressType && equalJson(slice.ports ?? [], wanted.ports)
     );
-    return { wanted, match: at < 0 ? undefined : left.splice(at, 1)[0] };
+    return { wanted, match: at < 0 ? undefined : unmatched.splice(at, 1)[0] };
   });
   for (const { wanted, match } of matched) {
-    const slice = match ?? takeSpare(left, wanted.addressType);
+    const slice = match ?? takeUnusedSlice(unmatched, wanted.addressType);
     const action = slice === undefined ? create(endpoints, wanted) : update(endpoints, slice, wanted);
     if (action !== null) actions.push(action);
   }
-  if (left.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: left });
+  if (unmatched.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unmatched });
   return decide(actions);
 }
 
@@ -73,7 +73,7 @@ function isMirrored({ metadata }: Readonly<Endpoints>, service: Readonly<Service
 }
 
 /** Returns one slice for each combination of port list and address family. */
-function wantedSlices({ subsets = [] }: Readonly<Endpoints>): DesiredSlice[] {
+function desiredSlices({ subsets = [] }: Readonly<Endpoints>): DesiredSlice[] {
   const found = new Map<string, { readonly wanted: DesiredSlice; readonly seen: Set<string> }>();
   for (const subset of subsets) {
     const ports = portsOf(subset);
@@ -121,7 +121,9 @@ function labelsOf({ metadata }: Readonly<Endpoints>): Record<string, string> {
 }
 
 function annotationsOf({ metadata }: Readonly<Endpoints>): Record<string, string> {
-  return Object.fromEntries(Object.entries(metadata?.annotations ?? {}).filter(([name]) => !notCopied.has(name)));
+  return Object.fromEntries(
+    Object.entries(metadata?.annotations ?? {}).filter(([name]) => !skippedAnnotations.has(name)),
+  );
 }
 
 function create(endpoints: Readonly<Endpoints>, { addressType, ports, endpoints: list }: DesiredSlice): Action {
@@ -165,6 +167,6 @@ function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, 
 
 /** Returns the merge patch that turns `old` into `next`. */
 function replaced(old: Readonly<Record<string, string>>, next: Readonly<Record<string, string>>) {
-  const gone = Object.keys(old).filter((key) => !(key in next)).map((key) => [key, null]);
-  return { ...Object.fromEntries(gone), ...next };
+  const removedKeys = Object.keys(old).filter((key) => !(key in next)).map((key) => [key, null]);
+  return { ...Object.fromEntries(removedKeys), ...next };
 }

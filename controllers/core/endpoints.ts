@@ -9,7 +9,7 @@ import type {
 } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpoints as endpointsInfo } from "../../api/resources.ts";
-import { endpointAddresses } from "../limits.ts";
+import { maxEndpointAddresses } from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
 import { addressOf, headlessLabel, podFields, portsOf } from "./endpoint_slice.ts";
 import { triggerTimeAnnotation } from "./trigger_time.ts";
@@ -37,13 +37,15 @@ export interface EndpointsView {
 export function reconcileEndpoints(view: EndpointsView): Decision {
   const { service, current, triggerTime } = view;
   if (service === undefined) {
-    const goes = view.isLeft === true || current?.metadata?.labels?.[managedByLabel] === managedByUs;
-    return decide(goes && current !== undefined ? [{ kind: "delete", info: endpointsInfo, objects: [current] }] : []);
+    const shouldDelete = view.isLeft === true || current?.metadata?.labels?.[managedByLabel] === managedByUs;
+    return decide(
+      shouldDelete && current !== undefined ? [{ kind: "delete", info: endpointsInfo, objects: [current] }] : [],
+    );
   }
   if (Object.keys(service.spec?.selector ?? {}).length === 0 || service.spec?.type === "ExternalName") {
     return decide([]);
   }
-  const { subsets, truncated } = bounded(subsetsOf(service, view.pods));
+  const { subsets, truncated } = truncateSubsets(subsetsOf(service, view.pods));
   const labels = labelsOf(service);
   if (current === undefined) {
     const { name = "", namespace } = service.metadata ?? {};
@@ -63,12 +65,14 @@ export function reconcileEndpoints(view: EndpointsView): Decision {
     return decide([{ kind: "create", info: endpointsInfo, object }]);
   }
   const before = current.metadata?.labels ?? {};
-  const sameMark = (current.metadata?.annotations?.[overCapacity] !== undefined) === truncated;
-  if (equalJson(current.subsets ?? [], subsets) && equalJson(before, labels) && sameMark) return decide([]);
-  const gone = Object.keys(before).filter((key) => !(key in labels)).map((key) => [key, null]);
+  const sameCapacityAnnotation = (current.metadata?.annotations?.[overCapacity] !== undefined) === truncated;
+  if (equalJson(current.subsets ?? [], subsets) && equalJson(before, labels) && sameCapacityAnnotation) {
+    return decide([]);
+  }
+  const removedLabels = Object.keys(before).filter((key) => !(key in labels)).map((key) => [key, null]);
   const patch = {
     metadata: {
-      labels: { ...Object.fromEntries(gone), ...labels },
+      labels: { ...Object.fromEntries(removedLabels), ...labels },
       annotations: { [overCapacity]: truncated ? "truncated" : null, [triggerTimeAnnotation]: triggerTime ?? null },
     },
     subsets: subsets.length === 0 ? null : subsets,
@@ -91,13 +95,13 @@ interface Member {
 
 /** Groups ports that the same pods serve into subsets. A named port may differ or be missing between pods. */
 function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): EndpointSubset[] {
-  const everyone = service.spec?.publishNotReadyAddresses === true;
+  const publishesNotReady = service.spec?.publishNotReadyAddresses === true;
   const byPort = new Map<string, { readonly ports: CoreV1EndpointPort[]; readonly members: Member[] }>();
   for (const pod of pods) {
     const ip = addressOf(pod);
     if (ip === undefined || isPodTerminal(pod)) continue;
-    if (pod.metadata?.deletionTimestamp !== undefined && !everyone) continue;
-    const member = { address: { ip, ...podFields(service, pod) }, isReady: everyone || isPodReady(pod) };
+    if (pod.metadata?.deletionTimestamp !== undefined && !publishesNotReady) continue;
+    const member = { address: { ip, ...podFields(service, pod) }, isReady: publishesNotReady || isPodReady(pod) };
     // Only a headless Service may have endpoints without ports.
     const lists = service.spec?.ports?.length ? portsOf(service, pod).map((port) => [oldPort(port)]) : [[]];
     for (const ports of lists) {
@@ -140,9 +144,9 @@ function byAddress(a: EndpointAddress, b: EndpointAddress): number {
   return key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : 0;
 }
 
-/** Truncates the subsets to {@linkcode endpointAddresses} addresses, preferring ready ones. */
-function bounded(subsets: readonly EndpointSubset[]): { subsets: EndpointSubset[]; truncated: boolean } {
-  let addressesLeft = endpointAddresses;
+/** Truncates the subsets to {@linkcode maxEndpointAddresses} addresses, preferring ready ones. */
+function truncateSubsets(subsets: readonly EndpointSubset[]): { subsets: EndpointSubset[]; truncated: boolean } {
+  let addressesLeft = maxEndpointAddresses;
   let truncated = false;
   function take(addresses: readonly EndpointAddress[]): EndpointAddress[] {
     const taken = addresses.slice(0, addressesLeft);
@@ -151,10 +155,10 @@ function bounded(subsets: readonly EndpointSubset[]): { subsets: EndpointSubset[
     return taken;
   }
   const ready = subsets.map((subset) => take(subset.addresses ?? []));
-  const other = subsets.map((subset) => take(subset.notReadyAddresses ?? []));
+  const notReady = subsets.map((subset) => take(subset.notReadyAddresses ?? []));
   const kept = subsets.map(({ ports }, i) => ({
     ...(ready[i]?.length ? { addresses: ready[i] } : {}),
-    ...(other[i]?.length ? { notReadyAddresses: other[i] } : {}),
+    ...(notReady[i]?.length ? { notReadyAddresses: notReady[i] } : {}),
     ...(ports === undefined ? {} : { ports }),
   }));
   return {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Endpoints, Pod, Service } from "../../api/gen/types.ts";
-import { endpointAddresses } from "../limits.ts";
+import { maxEndpointAddresses } from "../limits.ts";
 import type { Action } from "./action.ts";
 import { reconcileEndpoints } from "./endpoints.ts";
 
@@ -114,12 +114,12 @@ Deno.test("reconcileEndpoints() deletes its own with the Service, and leaves alo
 });
 
 Deno.test("reconcileEndpoints() keeps at most the bound of addresses, the ready ones first, and says so", () => {
-  const pods = Array.from({ length: endpointAddresses }, (_, i) => pod(i, i >= 10));
+  const pods = Array.from({ length: maxEndpointAddresses }, (_, i) => pod(i, i >= 10));
   assert.equal(made(pods).metadata?.annotations, undefined);
-  const more = made([...pods, pod(endpointAddresses), pod(endpointAddresses + 1)]);
+  const more = made([...pods, pod(maxEndpointAddresses), pod(maxEndpointAddresses + 1)]);
   assert.deepEqual(more.metadata?.annotations, { "endpoints.kubernetes.io/over-capacity": "truncated" });
   const [subset] = more.subsets ?? [];
-  assert.equal(subset?.addresses?.length, endpointAddresses - 10 + 2);
+  assert.equal(subset?.addresses?.length, maxEndpointAddresses - 10 + 2);
   assert.equal(subset?.notReadyAddresses?.length, 8);
   const [action] = decideOn(pods, service(), more);
   assert.ok(action?.kind === "patch");

@@ -11,7 +11,7 @@ export function reconcileEphemeralVolumes(
   existing: (name: string) => Readonly<PersistentVolumeClaim> | undefined,
 ): Decision {
   if (pod.metadata?.deletionTimestamp !== undefined) return decide([]);
-  const announce = eventsFor(pods, pod);
+  const makeEvent = eventsFor(pods, pod);
   const actions = (pod.spec?.volumes ?? []).flatMap((volume): Action[] => {
     const template = volume.ephemeral?.volumeClaimTemplate;
     const name = claimNameOf(pod, volume);
@@ -22,7 +22,7 @@ export function reconcileEphemeralVolumes(
       const namespace = pod.metadata?.namespace;
       const message = `ephemeral volume ${volume.name}: PVC ${namespace}/${name} was not created for pod ` +
         `${namespace}/${pod.metadata?.name} (pod is not owner)`;
-      return [{ kind: "announce", event: announce("Warning", "FailedBinding", message) }];
+      return [{ kind: "announce", event: makeEvent("Warning", "FailedBinding", message) }];
     }
     const { namespace } = pod.metadata ?? {};
     const object: PersistentVolumeClaim = {
@@ -34,7 +34,11 @@ export function reconcileEphemeralVolumes(
       },
       spec: template.spec,
     };
-    const failed = announce("Warning", "FailedBinding", `ephemeral volume ${volume.name}: create PVC ${name}: {error}`);
+    const failed = makeEvent(
+      "Warning",
+      "FailedBinding",
+      `ephemeral volume ${volume.name}: create PVC ${name}: {error}`,
+    );
     return [{ kind: "create", info: persistentVolumeClaims, object, failed }];
   });
   return decide(actions);

@@ -38,9 +38,9 @@ export function reconcileGarbage(view: GarbageView): Decision {
   const has = (state: OwnerState) => owners.some((owner) => owner.state === state);
   if (has("solid") || has("unresolvable")) {
     // The object still has an owner, so only remove the dangling references.
-    const kept = owners.filter(({ state }) => state === "solid" || state === "unresolvable");
-    if (kept.length === owners.length) return decide([]);
-    return decide([setOwners(info, object, kept.map((owner) => owner.reference))]);
+    const solidOwners = owners.filter(({ state }) => state === "solid" || state === "unresolvable");
+    if (solidOwners.length === owners.length) return decide([]);
+    return decide([setOwners(info, object, solidOwners.map((owner) => owner.reference))]);
   }
   if (has("waiting") && dependents.length > 0) {
     // If a dependent is already in foreground deletion, there may be a cycle. Unblock the owners to avoid a deadlock.

@@ -1,16 +1,16 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
-import { formatTime, type Rebase, unstepped } from "../../api/time.ts";
-import { type Action, decide, type Decision, eventsFor, sooner, withoutZeros } from "./action.ts";
+import { formatTime, identityRebase, type Rebase } from "../../api/time.ts";
+import { type Action, decide, type Decision, eventsFor, minDelay, withoutZeros } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, recordFinished } from "./job_failures.ts";
-import { settle } from "./job_accounting.ts";
+import { accountForPods } from "./job_accounting.ts";
 import { formatIndexes } from "./job_indexes.ts";
 import {
-  deadlineLeft,
   isJobFinished,
   jobCondition,
+  msUntilDeadline,
   newCondition,
   type Observation,
   observe,
@@ -20,7 +20,7 @@ import {
 import { managePods, removeUncounted } from "./job_pods.ts";
 import { podDeletion } from "./replica_pods.ts";
 
-const ownManager = "kubernetes.io/job-controller";
+const builtInManager = "kubernetes.io/job-controller";
 
 export interface JobView {
   readonly job: Readonly<Job>;
@@ -48,8 +48,8 @@ export interface JobDecision extends Decision {
 export function reconcileJob(view: JobView, now: number): JobDecision {
   const { job, backoff } = view;
   const selector = workloadSelector(job.spec);
-  const manager = job.spec?.managedBy ?? ownManager;
-  const idle = isJobFinished(job) || manager !== ownManager;
+  const manager = job.spec?.managedBy ?? builtInManager;
+  const idle = isJobFinished(job) || manager !== builtInManager;
   if (selector === undefined || idle) return { ...decide([]), backoff };
 
   const { owned, actions: claims } = claim(
@@ -58,20 +58,20 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
     podsInfo,
     view.pods,
   );
-  const seen = observe(job, owned);
-  const record = recordFinished(backoff, seen.newSucceeded, seen.newFailed);
-  const plan = planOf(view, seen, record, now);
-  const account = settle(job, seen, plan.target, view.uncountedMax);
-  const { status, events } = statusOf(job, seen, { ...plan, account }, now);
+  const observation = observe(job, owned);
+  const record = recordFinished(backoff, observation.newSucceeded, observation.newFailed);
+  const plan = planOf(view, observation, record, now);
+  const account = accountForPods(job, observation, plan.target, view.uncountedMax);
+  const { status, events } = statusOf(job, observation, { ...plan, account }, now);
 
   const changed = !equalJson(status, job.status ?? {});
   const update: Action[] = changed ? [{ kind: "updateStatus", info: jobs, object: { ...job, status } as Job }] : [];
   // Remove finalizers only after the status that lists the pods is stored. A failed action aborts the rest.
   const actions = [...claims, ...update, ...events, ...account.releases, ...plan.actions];
   // Once the outcome is decided, the deadline is irrelevant: the last pod's termination requeues the Job.
-  const wait = sooner(
+  const wait = minDelay(
     plan.waitMs,
-    plan.target === undefined ? deadlineLeft({ ...job, status }, now, view.rebase) : undefined,
+    plan.target === undefined ? msUntilDeadline({ ...job, status }, now, view.rebase) : undefined,
   );
   return { ...decide(actions, wait), backoff: record };
 }
@@ -85,7 +85,7 @@ interface Plan {
 }
 
 function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: number): Plan {
-  const { job, burst, rebase = unstepped } = view;
+  const { job, burst, rebase = identityRebase } = view;
   const target = targetOf(job, seen, now, rebase);
   if (target !== undefined) {
     if (seen.active.length === 0) return { target, actions: [], managed: false };
@@ -97,11 +97,11 @@ function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: nu
   if (job.metadata?.deletionTimestamp !== undefined) return { target, actions: [], managed: false };
   const changes = managePods(job, seen, record, { burst, now, rebase });
   const { completions } = job.spec ?? {};
-  const enough = completions === undefined ? seen.succeeded > 0 : seen.succeeded >= completions;
-  if (enough && seen.active.length === 0 && changes.actions.length === 0) {
-    const reached = "Reached expected number of succeeded pods";
+  const hasEnoughSuccesses = completions === undefined ? seen.succeeded > 0 : seen.succeeded >= completions;
+  if (hasEnoughSuccesses && seen.active.length === 0 && changes.actions.length === 0) {
+    const completionMessage = "Reached expected number of succeeded pods";
     return {
-      target: newCondition("SuccessCriteriaMet", "CompletionsReached", reached, now),
+      target: newCondition("SuccessCriteriaMet", "CompletionsReached", completionMessage, now),
       actions: [],
       managed: false,
     };
@@ -112,15 +112,16 @@ function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: nu
 function statusOf(
   job: Readonly<Job>,
   seen: Observation,
-  plan: Plan & { readonly account: ReturnType<typeof settle> },
+  plan: Plan & { readonly account: ReturnType<typeof accountForPods> },
   now: number,
 ): { readonly status: JobStatus; readonly events: Action[] } {
   const { account, target, managed } = plan;
   const suspended = job.spec?.suspend === true;
   const { startTime: startedAt, completedIndexes: _, ...before } = job.status ?? {};
   const events: Action[] = [];
-  const announce = eventsFor(jobs, job);
-  const tell = (...event: Parameters<typeof announce>) => events.push({ kind: "announce", event: announce(...event) });
+  const makeEvent = eventsFor(jobs, job);
+  const addEvent = (...event: Parameters<typeof makeEvent>) =>
+    events.push({ kind: "announce", event: makeEvent(...event) });
   let conditions = before.conditions ?? [];
   let startTime = startedAt ?? (suspended ? undefined : formatTime(now));
   let completionTime = before.completionTime;
@@ -131,7 +132,7 @@ function statusOf(
     const condition = newCondition("Suspended", reason, message, now, suspended ? "True" : "False");
     conditions = [...conditions.filter((each) => each !== known), condition];
     startTime = suspended ? undefined : formatTime(now);
-    tell("Normal", suspended ? "Suspended" : "Resumed", message);
+    addEvent("Normal", suspended ? "Suspended" : "Resumed", message);
   }
   if (target !== undefined && jobCondition(job, target.type) === undefined) conditions = [...conditions, target];
   else if (target !== undefined && account.isSettled && seen.active.length === 0 && seen.terminating.length === 0) {
@@ -139,8 +140,8 @@ function statusOf(
     const succeeded = target.type === "SuccessCriteriaMet";
     conditions = [...conditions, newCondition(succeeded ? "Complete" : "Failed", reason, message, now)];
     if (succeeded) completionTime = formatTime(now);
-    if (succeeded) tell("Normal", "Completed", "Job completed");
-    else tell("Warning", reason, message);
+    if (succeeded) addEvent("Normal", "Completed", "Job completed");
+    else addEvent("Warning", reason, message);
   }
   const { indexes } = seen;
   const status: JobStatus = {

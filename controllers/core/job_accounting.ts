@@ -2,12 +2,12 @@
 import type { Job, JobCondition, Pod, UncountedTerminatedPods } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import type { Action } from "./action.ts";
-import { hasFailed, judge } from "./job_failures.ts";
+import { hasFailed, matchFailurePolicy } from "./job_failures.ts";
 import { completionIndexOf } from "./job_indexes.ts";
 import { hasValidIndex, isTracked, type Observation } from "./job_observation.ts";
-import { release } from "./job_pods.ts";
+import { removeTrackingFinalizer } from "./job_pods.ts";
 
-export interface Account {
+export interface PodAccounting {
   /** The final counts. Indexed Jobs count successes by index instead. */
   readonly succeeded: number;
   readonly failed: number;
@@ -22,16 +22,16 @@ export interface Account {
  * Advances finished pods through three persisted states: with finalizer; with finalizer and listed as uncounted; listed
  * without finalizer. A pod in the last state is counted and unlisted in one write.
  */
-export function settle(
+export function accountForPods(
   job: Readonly<Job>,
   seen: Observation,
   target: JobCondition | undefined,
   uncountedMax: number,
-): Account {
-  const held = new Set(seen.pods.filter(isTracked).map((pod) => pod.metadata?.uid ?? ""));
+): PodAccounting {
+  const trackedUids = new Set(seen.pods.filter(isTracked).map((pod) => pod.metadata?.uid ?? ""));
   const listed = job.status?.uncountedTerminatedPods ?? {};
-  const succeeded = (listed.succeeded ?? []).filter((uid) => held.has(uid));
-  const failed = (listed.failed ?? []).filter((uid) => held.has(uid));
+  const succeeded = (listed.succeeded ?? []).filter((uid) => trackedUids.has(uid));
+  const failed = (listed.failed ?? []).filter((uid) => trackedUids.has(uid));
   const counts = {
     succeeded: (job.status?.succeeded ?? 0) + (listed.succeeded ?? []).length - succeeded.length,
     failed: (job.status?.failed ?? 0) + (listed.failed ?? []).length - failed.length,
@@ -49,7 +49,7 @@ export function settle(
       }
       (list === "succeeded" ? succeeded : failed).push(uid);
     }
-    releases.push(release(pod));
+    releases.push(removeTrackingFinalizer(pod));
   }
   return {
     ...counts,
@@ -87,5 +87,5 @@ function listFor(
   if (indexes !== null && !hasValidIndex(pod, indexes)) return null;
   const failed = hasFailed(job, pod) || target?.type === "FailureTarget";
   const isEndingOrEnded = isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
-  return failed && isEndingOrEnded && judge(job, pod).action !== "Ignore" ? "failed" : null;
+  return failed && isEndingOrEnded && matchFailurePolicy(job, pod).action !== "Ignore" ? "failed" : null;
 }

@@ -1,7 +1,7 @@
 /** Applies a Job's pod failure policy and computes the back-off before a failed pod is replaced. */
 import type { Job, Pod, PodFailurePolicyRule } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
-import { isFromTheFuture, parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { identityRebase, isFromTheFuture, parseTime, type Rebase } from "../../api/time.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { failureCountKey, ignoredFailureCountKey } from "./job_indexes.ts";
 
@@ -35,10 +35,10 @@ export function recordFinished(
 }
 
 /** Returns the remaining back-off in ms. It starts at 10 s and doubles per failure. @param now ms since the epoch */
-export function backoffLeft(
+export function remainingBackoffMs(
   { failures, lastFailureMs }: BackoffRecord,
   now: number,
-  rebase: Rebase = unstepped,
+  rebase: Rebase = identityRebase,
 ): number {
   if (failures === 0) return 0;
   return Math.max(0, rebase(lastFailureMs) + backoffMs(backoff, failures - 1) - now);
@@ -69,14 +69,14 @@ export function hasFailed(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
     pod.status?.phase !== "Succeeded";
 }
 
-export interface Judgement {
+export interface PolicyResult {
   readonly action: "Ignore" | "Count" | "FailJob" | "FailIndex";
   /** The message to report if the Job fails. */
   readonly message: string;
 }
 
 /** Applies the first rule that matches a failed pod. If none does, the failure counts. */
-export function judge({ spec }: Readonly<Job>, pod: Readonly<Pod>): Judgement {
+export function matchFailurePolicy({ spec }: Readonly<Job>, pod: Readonly<Pod>): PolicyResult {
   const { namespace, name } = pod.metadata ?? {};
   for (const [index, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {
     const cause = matchExitCode(rule, pod) ?? matchCondition(rule, pod);
@@ -122,7 +122,7 @@ export function failuresBefore({ metadata }: Readonly<Pod>): { readonly counted:
 /** Returns whether this pod's failure fails its index permanently. */
 export function failsIndex(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
   if (!hasFailed(job, pod)) return false;
-  const { action } = judge(job, pod);
+  const { action } = matchFailurePolicy(job, pod);
   if (action === "FailIndex") return true;
   return action !== "Ignore" && failuresBefore(pod).counted >= (job.spec?.backoffLimitPerIndex ?? Infinity);
 }

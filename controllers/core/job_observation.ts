@@ -1,8 +1,8 @@
 /** This module tallies a Job's pods, counted and not yet counted, and decides whether the Job is over. */
 import type { Job, JobCondition, Pod, SuccessPolicy } from "../../api/gen/types.ts";
 import { isPodActive, isPodReady, isPodTerminal } from "../../api/pods.ts";
-import { formatTime, parseTime, type Rebase, unstepped } from "../../api/time.ts";
-import { failsIndex, failuresBefore, hasFailed, judge } from "./job_failures.ts";
+import { formatTime, identityRebase, parseTime, type Rebase } from "../../api/time.ts";
+import { failsIndex, failuresBefore, hasFailed, matchFailurePolicy } from "./job_failures.ts";
 import { completionIndexOf, parseIndexes } from "./job_indexes.ts";
 
 export const trackingFinalizer = "batch.kubernetes.io/job-tracking";
@@ -41,12 +41,12 @@ export function observe(job: Readonly<Job>, pods: readonly Readonly<Pod>[]): Obs
   const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
   const recorded = new Set([...succeeded, ...failed]);
   const indexes = spec?.completionMode === "Indexed" ? observeIndexes(job, pods) : null;
-  const fresh = pods.filter((pod) =>
+  const unrecorded = pods.filter((pod) =>
     isTracked(pod) && !recorded.has(pod.metadata?.uid ?? "") && (indexes === null || hasValidIndex(pod, indexes))
   );
-  const newSucceeded = fresh.filter((pod) => pod.status?.phase === "Succeeded");
-  const newFailed = fresh.filter((pod) => hasFailed(job, pod));
-  const counted = newFailed.filter((pod) => judge(job, pod).action !== "Ignore");
+  const newSucceeded = unrecorded.filter((pod) => pod.status?.phase === "Succeeded");
+  const newFailed = unrecorded.filter((pod) => hasFailed(job, pod));
+  const counted = newFailed.filter((pod) => matchFailurePolicy(job, pod).action !== "Ignore");
   return {
     pods,
     active,
@@ -125,19 +125,19 @@ export function targetOf(
   job: Readonly<Job>,
   seen: Observation,
   now: number,
-  rebase: Rebase = unstepped,
+  rebase: Rebase = identityRebase,
 ): JobCondition | undefined {
   const known = knownTarget(job);
   if (known !== undefined) return known;
   const fail = (reason: string, message: string) => newCondition("FailureTarget", reason, message, now);
-  const culprit = seen.pods.filter((pod) => hasFailed(job, pod)).map((pod) => judge(job, pod))
+  const failJobPod = seen.pods.filter((pod) => hasFailed(job, pod)).map((pod) => matchFailurePolicy(job, pod))
     .find(({ action }) => action === "FailJob");
-  if (culprit !== undefined) return fail("PodFailurePolicy", culprit.message);
+  if (failJobPod !== undefined) return fail("PodFailurePolicy", failJobPod.message);
   if (seen.failed > (job.spec?.backoffLimit ?? 6) || restartsExceed(job, seen.pods)) {
     return fail("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   }
-  const left = deadlineLeft(job, now, rebase);
-  if (left !== undefined && left <= 0) {
+  const remainingMs = msUntilDeadline(job, now, rebase);
+  if (remainingMs !== undefined && remainingMs <= 0) {
     return fail("DeadlineExceeded", "Job was active longer than specified deadline");
   }
   if (seen.indexes === null) return undefined;
@@ -154,7 +154,7 @@ export function targetOf(
 }
 
 /** Returns the ms left until activeDeadlineSeconds, or undefined if there is no deadline or the Job is suspended. */
-export function deadlineLeft(job: Readonly<Job>, now: number, rebase: Rebase = unstepped): number | undefined {
+export function msUntilDeadline(job: Readonly<Job>, now: number, rebase: Rebase = identityRebase): number | undefined {
   const { spec, status } = job;
   const start = parseTime(status?.startTime ?? "");
   if (spec?.activeDeadlineSeconds === undefined || start === undefined) return undefined;
@@ -180,9 +180,9 @@ function restartsExceed({ spec }: Readonly<Job>, pods: readonly Readonly<Pod>[])
 function matchedRule(policy: SuccessPolicy | undefined, indexes: IndexView): number | undefined {
   const found = policy?.rules.findIndex(({ succeededIndexes, succeededCount }) => {
     if (succeededIndexes === undefined) return indexes.succeeded.size >= (succeededCount ?? Infinity);
-    const wanted = parseIndexes(succeededIndexes, indexes.completions);
-    const have = [...wanted].filter((index) => indexes.succeeded.has(index)).length;
-    return have >= (succeededCount ?? wanted.size);
+    const requiredIndexes = parseIndexes(succeededIndexes, indexes.completions);
+    const matchedCount = [...requiredIndexes].filter((index) => indexes.succeeded.has(index)).length;
+    return matchedCount >= (succeededCount ?? requiredIndexes.size);
   });
   return found === -1 ? undefined : found;
 }

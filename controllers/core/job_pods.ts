@@ -3,11 +3,11 @@ import type { Job, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
 import {
-  backoffLeft,
   type BackoffRecord,
   failuresBefore,
   finishedAt,
-  judge,
+  matchFailurePolicy,
+  remainingBackoffMs,
   replacesOnlyFailed,
 } from "./job_failures.ts";
 import { completionIndexOf, failureCountKey, firstPending, ignoredFailureCountKey, withIndex } from "./job_indexes.ts";
@@ -29,15 +29,15 @@ export function managePods(
   backoff: BackoffRecord,
   { burst, now, rebase }: { readonly burst: number; readonly now: number; readonly rebase: Rebase },
 ): PodChanges {
-  const wanted = job.spec?.suspend === true ? 0 : wantedActive(job, seen);
-  const surplus = removable(seen, wanted, now).slice(0, burst);
+  const desiredCount = job.spec?.suspend === true ? 0 : desiredActive(job, seen);
+  const surplus = removable(seen, desiredCount, now).slice(0, burst);
   if (surplus.length > 0) return { actions: removeUncounted(job, surplus) };
   if (job.spec?.suspend === true) return { actions: [] };
   const waiting = replacesOnlyFailed(job) ? seen.terminating.length : 0;
-  const missing = wanted - waiting - seen.active.length;
+  const missing = desiredCount - waiting - seen.active.length;
   if (missing <= 0) return { actions: [] };
   const perIndex = job.spec?.backoffLimitPerIndex !== undefined;
-  const waitMs = perIndex ? 0 : backoffLeft(backoff, now, rebase);
+  const waitMs = perIndex ? 0 : remainingBackoffMs(backoff, now, rebase);
   if (waitMs > 0) return { actions: [], waitMs };
   if (seen.indexes === null) {
     return create(job, Array.from({ length: Math.min(missing, burst) }, () => podOf(job)));
@@ -45,7 +45,7 @@ export function managePods(
   return createIndexed(job, seen, seen.indexes, { count: Math.min(missing, burst), now, rebase });
 }
 
-function wantedActive({ spec }: Readonly<Job>, { active, succeeded, indexes }: Observation): number {
+function desiredActive({ spec }: Readonly<Job>, { active, succeeded, indexes }: Observation): number {
   const parallelism = spec?.parallelism ?? 1;
   // Without `completions`, one success means that the work is done, so only let the running pods finish.
   if (spec?.completions === undefined) return succeeded > 0 ? Math.min(active.length, parallelism) : parallelism;
@@ -58,14 +58,14 @@ function removable(seen: Observation, wanted: number, now: number): Readonly<Pod
   const atLeast = Math.max(0, active.length - wanted);
   if (indexes === null) return podsToDelete(active, atLeast, new Map(), now);
   const removed: Readonly<Pod>[] = [];
-  const left: Readonly<Pod>[] = [];
+  const remaining: Readonly<Pod>[] = [];
   for (const group of Map.groupBy(active, completionIndexOf).values()) {
     const valid = group[0] !== undefined && hasValidIndex(group[0], indexes);
     const surplus = podsToDelete(group, valid ? group.length - 1 : group.length, new Map(), now);
     removed.push(...surplus);
-    left.push(...group.filter((pod) => !surplus.includes(pod)));
+    remaining.push(...group.filter((pod) => !surplus.includes(pod)));
   }
-  return [...removed, ...podsToDelete(left, atLeast - removed.length, new Map(), now)];
+  return [...removed, ...podsToDelete(remaining, atLeast - removed.length, new Map(), now)];
 }
 
 function createIndexed(
@@ -81,12 +81,12 @@ function createIndexed(
   const waits = new Map<number, number>();
   for (const [index, pod] of indexes.delayed) {
     const { counted, ignored } = failuresBefore(pod);
-    const left = backoffLeft({ failures: counted + ignored + 1, lastFailureMs: finishedAt(pod) }, now, rebase);
+    const left = remainingBackoffMs({ failures: counted + ignored + 1, lastFailureMs: finishedAt(pod) }, now, rebase);
     if (left > 0) waits.set(index, left);
   }
-  const later = new Set(waits.keys());
+  const delayedIndexes = new Set(waits.keys());
   const name = job.metadata?.name ?? "";
-  const pods = firstPending([...taken, later], count, indexes.completions)
+  const pods = firstPending([...taken, delayedIndexes], count, indexes.completions)
     .map((index) => withIndex(podOf(job), name, index, failureCounts(job, indexes.delayed.get(index))));
   const changes = create(job, pods);
   return waits.size === 0 ? changes : { ...changes, waitMs: Math.min(...waits.values()) };
@@ -97,7 +97,7 @@ function failureCounts(job: Readonly<Job>, last: Readonly<Pod> | undefined): Rec
   if (job.spec?.backoffLimitPerIndex === undefined) return {};
   if (last === undefined) return { [failureCountKey]: "0" };
   const { counted, ignored } = failuresBefore(last);
-  const isIgnored = judge(job, last).action === "Ignore";
+  const isIgnored = matchFailurePolicy(job, last).action === "Ignore";
   const skipped = ignored + (isIgnored ? 1 : 0);
   return {
     [failureCountKey]: String(counted + (isIgnored ? 0 : 1)),
@@ -117,11 +117,11 @@ function create(job: Readonly<Job>, objects: Pod[]): PodChanges {
 
 /** Deletes surplus pods, removing their finalizers first so that they do not count as failures. */
 export function removeUncounted(job: Readonly<Job>, surplus: readonly Readonly<Pod>[]): Action[] {
-  return [...surplus.filter(isTracked).map(release), podDeletion(jobs, job, surplus)];
+  return [...surplus.filter(isTracked).map(removeTrackingFinalizer), podDeletion(jobs, job, surplus)];
 }
 
 /** Removes the tracking finalizer. The patch is conditional, because the pod may have finished in the meantime. */
-export function release(pod: Readonly<Pod>): Action {
+export function removeTrackingFinalizer(pod: Readonly<Pod>): Action {
   const finalizers = (pod.metadata?.finalizers ?? []).filter((each) => each !== trackingFinalizer);
   return { kind: "patch", info: podsInfo, object: pod, patch: { metadata: { finalizers } } };
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { JobSpec } from "../../api/gen/types.ts";
 import { prng } from "../../base/prng.ts";
 import { isStray } from "./job.ts";
-import { backoffLeft } from "./job_failures.ts";
+import { remainingBackoffMs } from "./job_failures.ts";
 import { firstPending, formatIndexes, parseIndexes } from "./job_indexes.ts";
 import { JobWorld } from "./job_testing.ts";
 import { expireJob } from "./ttl_after_finished.ts";
@@ -77,9 +77,9 @@ Deno.test("reconcileJob() replaces failed pods after 10 s, 20 s, 40 s; beyond th
   assert.deepEqual(world.events, ["Warning BackoffLimitExceeded: Job has reached the specified backoff limit"]);
 });
 
-Deno.test("backoffLeft() is capped at ten minutes", () => {
-  assert.equal(backoffLeft({ failures: 7, lastFailureMs: 0 }, 0), 600_000);
-  assert.equal(backoffLeft({ failures: 4_000, lastFailureMs: 0 }, 1_000), 599_000);
+Deno.test("remainingBackoffMs() is capped at ten minutes", () => {
+  assert.equal(remainingBackoffMs({ failures: 7, lastFailureMs: 0 }, 0), 600_000);
+  assert.equal(remainingBackoffMs({ failures: 4_000, lastFailureMs: 0 }, 1_000), 599_000);
 });
 
 Deno.test("reconcileJob() removes all pods when the Job has been active for too long, and counts them failed", () => {

@@ -32,38 +32,38 @@ export function ingressAddresses(service: Readonly<Service>): string[] {
  */
 export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
   const { service, range } = view;
-  const say = eventsFor(services, service);
-  const points = service.status?.loadBalancer?.ingress ?? [];
+  const makeEvent = eventsFor(services, service);
+  const ingressEntries = service.status?.loadBalancer?.ingress ?? [];
   const current = ingressAddresses(service).find((address) => isHostOf(range, address));
   if (!wantsLoadBalancer(service)) return decide(release(service, current));
   // Another implementation, such as MetalLB, has set an address. Leave it, or both would keep overwriting it.
-  if (current === undefined && points.length > 0) return decide([]);
-  const guard = setFinalizer(services, service, loadBalancerFinalizer, true);
-  if (guard.length > 0) return decide(guard);
+  if (current === undefined && ingressEntries.length > 0) return decide([]);
+  const addFinalizer = setFinalizer(services, service, loadBalancerFinalizer, true);
+  if (addFinalizer.length > 0) return decide(addFinalizer);
   const choice = choose(view, current);
   if ("refused" in choice) {
     const message = `Error syncing load balancer: failed to ensure load balancer: ${choice.refused}`;
     return decide([
-      { kind: "announce", event: say("Warning", "SyncLoadBalancerFailed", message) },
+      { kind: "announce", event: makeEvent("Warning", "SyncLoadBalancerFailed", message) },
       ...(current === undefined ? [] : [publish(service, null)]),
     ], limits.loadBalancerRetryMs);
   }
   if (choice.address === current) return decide([]);
   return decide([
-    { kind: "announce", event: say("Normal", "EnsuringLoadBalancer", "Ensuring load balancer") },
+    { kind: "announce", event: makeEvent("Normal", "EnsuringLoadBalancer", "Ensuring load balancer") },
     publish(service, choice.address),
-    { kind: "announce", event: say("Normal", "EnsuredLoadBalancer", "Ensured load balancer") },
+    { kind: "announce", event: makeEvent("Normal", "EnsuredLoadBalancer", "Ensured load balancer") },
   ]);
 }
 
 function release(service: Readonly<Service>, current: string | undefined): Action[] {
-  const unguard = setFinalizer(services, service, loadBalancerFinalizer, false);
-  if (unguard.length === 0 || service.spec?.loadBalancerClass !== undefined) return [];
+  const removeFinalizer = setFinalizer(services, service, loadBalancerFinalizer, false);
+  if (removeFinalizer.length === 0 || service.spec?.loadBalancerClass !== undefined) return [];
   if (current !== undefined) return [publish(service, null)];
   const say = eventsFor(services, service);
   return [
     { kind: "announce", event: say("Normal", "DeletingLoadBalancer", "Deleting load balancer") },
-    ...unguard,
+    ...removeFinalizer,
     { kind: "announce", event: say("Normal", "DeletedLoadBalancer", "Deleted load balancer") },
   ];
 }
@@ -77,10 +77,14 @@ function choose(view: LoadBalancerView, current: string | undefined): { address:
     );
     return first.metadata?.uid === service.metadata?.uid;
   }
-  const asked = service.spec?.loadBalancerIP ?? "";
-  if (asked !== "") {
-    if (!isHostOf(range, asked)) return { refused: `loadBalancerIP ${quote(asked)} is not in ${cidrText(range)}` };
-    return isOurs(asked) ? { address: asked } : { refused: `loadBalancerIP ${quote(asked)} is in use` };
+  const requestedIp = service.spec?.loadBalancerIP ?? "";
+  if (requestedIp !== "") {
+    if (!isHostOf(range, requestedIp)) {
+      return { refused: `loadBalancerIP ${quote(requestedIp)} is not in ${cidrText(range)}` };
+    }
+    return isOurs(requestedIp)
+      ? { address: requestedIp }
+      : { refused: `loadBalancerIP ${quote(requestedIp)} is in use` };
   }
   if (current !== undefined && isOurs(current)) return { address: current };
   const { bits, width } = masked(range).address;

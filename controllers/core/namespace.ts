@@ -28,9 +28,11 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
   const stays = namespace.metadata?.finalizers?.length ||
     namespace.spec?.finalizers?.some((it) => it !== namespaceFinalizer);
   if (finalize && !stays) return { ...decide([]), finalize };
-  const left = [...remaining].sort().map(([resource, count]) => `${resource} has ${count} resource instances`);
-  const held = [...finalizers].sort().map(([name, count]) => `${name} in ${count} resource instances`);
-  const wanted: NewCondition[] = [
+  const remainingTexts = [...remaining].sort().map(([resource, count]) =>
+    `${resource} has ${count} resource instances`
+  );
+  const finalizerTexts = [...finalizers].sort().map(([name, count]) => `${name} in ${count} resource instances`);
+  const desiredConditions: NewCondition[] = [
     silent.length === 0
       ? {
         type: "NamespaceDeletionDiscoveryFailure",
@@ -64,7 +66,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
         reason: "ContentDeletionFailed",
         message: `Failed to delete all resource types, ${failures.length} remaining: ${failures.join(", ")}`,
       },
-    left.length === 0
+    remainingTexts.length === 0
       ? {
         type: "NamespaceContentRemaining",
         status: "False",
@@ -75,9 +77,9 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
         type: "NamespaceContentRemaining",
         status: "True",
         reason: "SomeResourcesRemain",
-        message: `Some resources are remaining: ${left.join(", ")}`,
+        message: `Some resources are remaining: ${remainingTexts.join(", ")}`,
       },
-    held.length === 0
+    finalizerTexts.length === 0
       ? {
         type: "NamespaceFinalizersRemaining",
         status: "False",
@@ -88,10 +90,10 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
         type: "NamespaceFinalizersRemaining",
         status: "True",
         reason: "SomeFinalizersRemain",
-        message: `Some content in the namespace has finalizers remaining: ${held.join(", ")}`,
+        message: `Some content in the namespace has finalizers remaining: ${finalizerTexts.join(", ")}`,
       },
   ];
-  const conditions = setConditions(namespace.status?.conditions, wanted, now);
+  const conditions = setConditions(namespace.status?.conditions, desiredConditions, now);
   const status = { ...namespace.status, conditions };
   if (equalJson(status, namespace.status)) return { ...decide([]), finalize };
   const object: Namespace = { ...namespace, status };

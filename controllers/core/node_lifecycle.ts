@@ -3,7 +3,7 @@ import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/
 import { isPodActive, isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { type Action, decide, type Decision, eventsFor, type PendingEvent, sooner } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, minDelay, type PendingEvent } from "./action.ts";
 import { disrupt } from "./disruption_target.ts";
 
 const unreachableTaint = "node.kubernetes.io/unreachable";
@@ -63,9 +63,9 @@ export function taintText(taint: Readonly<Taint>): string {
 export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): Decision {
   const { node, silentForMs } = view;
   if (node.metadata?.deletionTimestamp !== undefined) return decide([]);
-  const silent = silentForMs >= timers.graceMs;
-  const untilSilent = silent ? undefined : timers.graceMs - silentForMs + 1;
-  if (silent) {
+  const isHeartbeatExpired = silentForMs >= timers.graceMs;
+  const msUntilExpiry = isHeartbeatExpired ? undefined : timers.graceMs - silentForMs + 1;
+  if (isHeartbeatExpired) {
     const conditions = unknownConditions(node, now);
     if (conditions !== null) {
       const object: Node = { ...node, status: { ...node.status, conditions } };
@@ -76,14 +76,14 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
       ]);
     }
   }
-  const taints = wantedTaints(view, now);
+  const taints = desiredTaints(view, now);
   if (taints !== null) {
     const patch = { spec: { taints: taints.length === 0 ? null : taints } };
-    return decide([{ kind: "patch", info: nodes, object: node, patch }], untilSilent);
+    return decide([{ kind: "patch", info: nodes, object: node, patch }], msUntilExpiry);
   }
   const unready = findCondition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
   const eviction = evict(view, timers, now);
-  return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.requeueAfterMs));
+  return decide([...unready, ...eviction.actions], minDelay(msUntilExpiry, eviction.requeueAfterMs));
 }
 
 /** Returns the node's conditions set to Unknown after missed heartbeats, or null if they already are. */
@@ -132,29 +132,29 @@ export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" |
 }
 
 /** Returns the taints that the node's conditions require, or null if nothing changes. Other taints are kept. */
-function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: number): Taint[] | null {
+function desiredTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: number): Taint[] | null {
   const before = node.spec?.taints ?? [];
-  const wanted: Taint[] = [];
+  const desired: Taint[] = [];
   const ready = findCondition(node, "Ready")?.status;
   const taintKey = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
   if (taintKey !== undefined) {
-    wanted.push({ key: taintKey, effect: "NoSchedule" });
+    desired.push({ key: taintKey, effect: "NoSchedule" });
     // A node that already has an eviction taint bypasses the rate limit when it goes from not ready to unreachable.
     const hasTurn = !condemnationHeld || before.some(isEvictionTaint);
-    if (hasTurn && !evictionHeld) wanted.push({ key: taintKey, effect: "NoExecute" });
+    if (hasTurn && !evictionHeld) desired.push({ key: taintKey, effect: "NoExecute" });
   } else if (ready === undefined) {
     // The node has not posted a status yet, so keep the not-ready taint that it registered with.
-    wanted.push(...before.filter((taint) => taint.key === notReadyTaint));
+    desired.push(...before.filter((taint) => taint.key === notReadyTaint));
   }
   for (const [type, key] of Object.entries(pressureTaints)) {
-    if (findCondition(node, type)?.status === "True") wanted.push({ key, effect: "NoSchedule" });
+    if (findCondition(node, type)?.status === "True") desired.push({ key, effect: "NoSchedule" });
   }
-  if (node.spec?.unschedulable === true) wanted.push({ key: unschedulableTaint, effect: "NoSchedule" });
+  if (node.spec?.unschedulable === true) desired.push({ key: unschedulableTaint, effect: "NoSchedule" });
   const managed = before.filter((taint) => managedKeys.has(taint.key));
-  if (managed.length === wanted.length && wanted.every((taint) => find(managed, taint) !== undefined)) return null;
+  if (managed.length === desired.length && desired.every((taint) => find(managed, taint) !== undefined)) return null;
   return [
     ...before.filter((taint) => !managedKeys.has(taint.key)),
-    ...wanted.map((taint) => find(before, taint) ?? { ...taint, timeAdded: formatTime(now) }),
+    ...desired.map((taint) => find(before, taint) ?? { ...taint, timeAdded: formatTime(now) }),
   ];
 }
 
@@ -199,17 +199,17 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
   let requeueAfterMs: number | undefined;
   for (const pod of all) {
     if (pod.metadata?.deletionTimestamp !== undefined || isPodTerminal(pod)) continue;
-    const left = Math.min(
+    const remainingMs = Math.min(
       ...taints.map((taint) =>
         toleratedMs(taint, pod.spec?.tolerations ?? [], timers) - (taintedForMs.get(taintText(taint)) ?? 0)
       ),
     );
-    if (left > 0) {
-      if (Number.isFinite(left)) requeueAfterMs = sooner(requeueAfterMs, left);
+    if (remainingMs > 0) {
+      if (Number.isFinite(remainingMs)) requeueAfterMs = minDelay(requeueAfterMs, remainingMs);
       continue;
     }
-    const why = { ...taintEviction, observedGeneration: pod.metadata?.generation ?? 0 };
-    actions.push(...disrupt(pod, why, evictionEvent(pod, "Marking for deletion"), now));
+    const cause = { ...taintEviction, observedGeneration: pod.metadata?.generation ?? 0 };
+    actions.push(...disrupt(pod, cause, evictionEvent(pod, "Marking for deletion"), now));
   }
   return decide(actions, requeueAfterMs);
 }

@@ -24,8 +24,8 @@ export function allocateRanges(
   const taken = new Uint8Array(count);
   for (const range of all.flatMap(podCidrsOf).map(parseCidr)) {
     if (range?.address.width !== pool.address.width) continue;
-    const held = blocksOf(range);
-    taken.fill(1, Math.max(0, held.first - first), Math.max(0, held.first + held.count - first));
+    const usedBlocks = blocksOf(range);
+    taken.fill(1, Math.max(0, usedBlocks.first - first), Math.max(0, usedBlocks.first + usedBlocks.count - first));
   }
   let next = 0;
   return waiting.toSorted(byCreation).map((node) => {

@@ -5,8 +5,8 @@ const minUnhealthyNodes = 3;
 /** A zone is considered partitioned if this fraction of its nodes is unhealthy (--unhealthy-zone-threshold). */
 const unhealthyZoneThreshold = 0.55;
 /** A partitioned zone with more nodes than this still evicts, at a reduced rate (--large-cluster-size-threshold). */
-const largeZone = 50;
-const slowdown = 10;
+const largeZoneThreshold = 50;
+const secondaryRateDivisor = 10;
 
 /** Returns the node's zone key, with a NUL between region and zone as upstream, or "" if it has neither label. */
 export function zoneOf({ metadata }: Readonly<Node>): string {
@@ -23,7 +23,7 @@ export interface ZoneHealth {
 }
 
 /** Counts the healthy and unhealthy nodes of each zone, skipping nodes with the exclude-disruption label. */
-export function surveyZones(
+export function computeZoneHealth(
   nodes: readonly Readonly<Node>[],
   isLost: (node: Readonly<Node>) => boolean,
 ): Map<string, ZoneHealth> {
@@ -50,5 +50,5 @@ export function evictionIntervalMs(
   const { ready, lost } = zone;
   const isPartitioned = ready > 0 && lost >= minUnhealthyNodes && lost / (ready + lost) >= unhealthyZoneThreshold;
   if (!isPartitioned) return intervalMs;
-  return ready + lost > largeZone ? slowdown * intervalMs : Infinity;
+  return ready + lost > largeZoneThreshold ? secondaryRateDivisor * intervalMs : Infinity;
 }

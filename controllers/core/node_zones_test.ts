@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { evictionIntervalMs, surveyZones } from "./node_zones.ts";
+import { computeZoneHealth, evictionIntervalMs } from "./node_zones.ts";
 
 Deno.test("evictionIntervalMs() gives up no node of a zone that is mostly lost, and few where it is large", () => {
   const after = (lost: number, ready: number) => evictionIntervalMs({ lost, ready }, 10_000);
@@ -11,11 +11,11 @@ Deno.test("evictionIntervalMs() gives up no node of a zone that is mostly lost, 
   assert.equal(after(5, 0), 10_000, "a whole zone may have died; that all have is another question");
 });
 
-Deno.test("surveyZones() knows a zone by its old label too, and leaves out excluded nodes", () => {
+Deno.test("computeZoneHealth() knows a zone by its old label too, and leaves out excluded nodes", () => {
   const nodes = [
     { "topology.kubernetes.io/zone": "a" },
     { "failure-domain.beta.kubernetes.io/zone": "a" },
     { "node.kubernetes.io/exclude-disruption": "" },
   ].map((labels: Record<string, string>) => ({ metadata: { labels } }));
-  assert.deepEqual([...surveyZones(nodes, (node) => node === nodes[0]).values()], [{ ready: 1, lost: 1 }]);
+  assert.deepEqual([...computeZoneHealth(nodes, (node) => node === nodes[0]).values()], [{ ready: 1, lost: 1 }]);
 });

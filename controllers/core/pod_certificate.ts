@@ -17,9 +17,9 @@ export function publishBundle(
 ): Action[] {
   const name = bundlePrefix(signerName) + crc32c(utf8(trustBundle)).toString(16).padStart(8, "0");
   const object = all.find(({ metadata }) => metadata?.name === name);
-  const wanted = { metadata: { name }, spec: { signerName, trustBundle } };
-  if (object === undefined) return [{ kind: "create", info, object: wanted }];
-  if (object.spec.trustBundle !== trustBundle) return [{ kind: "patch", info, object, patch: { spec: wanted.spec } }];
+  const desired = { metadata: { name }, spec: { signerName, trustBundle } };
+  if (object === undefined) return [{ kind: "create", info, object: desired }];
+  if (object.spec.trustBundle !== trustBundle) return [{ kind: "patch", info, object, patch: { spec: desired.spec } }];
   return [{
     kind: "delete",
     info,
@@ -41,7 +41,7 @@ export interface Grant {
 }
 
 /** Grants or denies a pod certificate. It names the pod's ServiceAccount and the Services that select the pod. */
-export function judgeIdentity(
+export function reviewIdentityRequest(
   request: Readonly<V1beta1PodCertificateRequest>,
   pod: Readonly<Pod> | undefined,
   services: readonly Readonly<Service>[],
@@ -58,7 +58,7 @@ export function judgeIdentity(
   const hosts = services.filter(({ spec }) => {
     const selector = Object.entries(spec?.selector ?? {});
     return selector.length > 0 && selector.every(([key, value]) => pod?.metadata?.labels?.[key] === value);
-  }).map(({ metadata }) => `${metadata?.name}.${namespace}.svc`).sort().slice(0, limits.certifiedServices);
+  }).map(({ metadata }) => `${metadata?.name}.${namespace}.svc`).sort().slice(0, limits.maxCertifiedServices);
   const notBefore = Math.floor((now - limits.podCertificateBackdateMs) / 1000) * 1000;
   const seconds = Math.min(maxExpirationSeconds, lifetime.usual);
   return {

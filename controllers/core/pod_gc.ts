@@ -40,24 +40,24 @@ export function collectPods(view: PodGcView, now: number): Decision {
 
 /** Returns whether a node has the out-of-service taint and is not ready. */
 export function isOutOfService(node: Readonly<Node>): boolean {
-  const declared = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
+  const hasOutOfServiceTaint = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
   const ready = findCondition(node, "Ready");
-  return declared && ready?.status !== "True";
+  return hasOutOfServiceTaint && ready?.status !== "True";
 }
 
 /** Force-deletes a pod, since no kubelet will stop it. @param why the DisruptionTarget message for an unfinished pod */
 function remove(pod: Readonly<Pod>, why: string | null, now: number): Action[] {
-  const gone: Action = { kind: "delete", info: pods, objects: [pod], gracePeriodSeconds: 0 };
-  if (isPodTerminal(pod)) return [gone];
+  const deletion: Action = { kind: "delete", info: pods, objects: [pod], gracePeriodSeconds: 0 };
+  if (isPodTerminal(pod)) return [deletion];
   const time = formatTime(now);
   const unready = (pod.status?.conditions ?? []).map((each) =>
     each.type === "Ready" && isPodReady(pod) ? { ...each, status: "False", lastTransitionTime: time } : each
   );
   const disrupted = { ...pod, status: { conditions: unready } };
   const observedGeneration = pod.metadata?.generation ?? 0;
-  const noted = why === null
+  const disruptionConditions = why === null
     ? null
     : disruptedConditions(disrupted, { reason: "DeletionByPodGC", message: why, observedGeneration }, now);
-  const status = { phase: "Failed", observedGeneration, conditions: noted ?? unready };
-  return [{ kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" }, gone];
+  const status = { phase: "Failed", observedGeneration, conditions: disruptionConditions ?? unready };
+  return [{ kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" }, deletion];
 }

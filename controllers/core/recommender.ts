@@ -42,7 +42,7 @@ export function restoreHistory(checkpoints: readonly Readonly<UsageCheckpoint>[]
   return new Map(checkpoints.map(({ spec, status }) => [spec?.containerName ?? "", new ContainerUsage(status, now)]));
 }
 
-export function learn(history: History, measured: Measured, now: number): void {
+export function recordUsage(history: History, measured: Measured, now: number): void {
   if ("problem" in measured) return;
   const samples = Map.groupBy(
     "problem" in measured.samples ? [] : measured.samples,
@@ -77,15 +77,15 @@ export function statusOf(
   const policyOf = (name: string) => policies.get(name) ?? policies.get("*") ?? {};
   const wanted = [...history].filter(([name]) => policyOf(name).mode !== "Off").sort(([a], [b]) => a < b ? -1 : 1);
   const containerRecommendations = wanted.map(([name, usage]) => recommend(name, usage, policyOf(name), wanted.length));
-  const verdicts = verdictsOn(measured, wanted.length > 0);
-  const staying = status?.conditions?.filter(({ type }) => verdicts.some((each) => each.type === type));
+  const verdicts = conditionsFor(measured, wanted.length > 0);
+  const retainedConditions = status?.conditions?.filter(({ type }) => verdicts.some((each) => each.type === type));
   return {
     recommendation: wanted.length === 0 ? {} : { containerRecommendations },
-    conditions: setConditions(staying, verdicts, now),
+    conditions: setConditions(retainedConditions, verdicts, now),
   };
 }
 
-function verdictsOn(measured: Measured, isProvided: boolean): NewCondition[] {
+function conditionsFor(measured: Measured, isProvided: boolean): NewCondition[] {
   const verdicts: NewCondition[] = [];
   let why = { reason: "", message: "" };
   if ("problem" in measured) {
@@ -145,8 +145,8 @@ export function saveHistory(
 ): Action[] {
   const { name = "", namespace = "" } = autoscaler.metadata ?? {};
   const byContainer = new Map(present.map((each) => [each.spec?.containerName ?? "", each]));
-  const kept = new Set([...history.keys()].map((container) => byContainer.get(container)));
-  const actions: Action[] = [{ kind: "delete", info, objects: present.filter((each) => !kept.has(each)) }];
+  const checkpointNames = new Set([...history.keys()].map((container) => byContainer.get(container)));
+  const actions: Action[] = [{ kind: "delete", info, objects: present.filter((each) => !checkpointNames.has(each)) }];
   for (const [containerName, usage] of history) {
     const old = byContainer.get(containerName);
     const ownerReferences = [{ ...controllerReference(verticalAutoscalers, autoscaler), blockOwnerDeletion: false }];

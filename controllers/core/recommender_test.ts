@@ -3,7 +3,7 @@ import type { Pod } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
 import type { ContainerPolicy } from "../../api/vertical_autoscalers.ts";
 import { prng } from "../../base/prng.ts";
-import { type History, learn, type Measured, restoreHistory, statusOf } from "./recommender.ts";
+import { type History, type Measured, recordUsage, restoreHistory, statusOf } from "./recommender.ts";
 import { dayMs, UsageHistogram } from "./usage_histogram.ts";
 
 const start = Date.UTC(2026, 0, 1);
@@ -18,7 +18,7 @@ function aDayOf(usage: (minute: number) => { cpu: number; memory: number }): His
   const history: History = new Map();
   for (let minute = 0; minute <= 1_440; minute++) {
     const samples = [{ pod: "p", container: "c", timestamp: `${minute}`, ...usage(minute) }];
-    learn(history, { pods: [pod], samples }, start + minute * 60_000);
+    recordUsage(history, { pods: [pod], samples }, start + minute * 60_000);
   }
   return history;
 }
@@ -51,11 +51,11 @@ Deno.test("statusOf() recommends 587m for 500m as upstream does, within the poli
   }]);
   const saved = [...history].map(([containerName, usage]) => ({ spec: { containerName }, status: usage.save() }));
   assert.deepEqual(recommended(restoreHistory(saved, start)), recommended(history));
-  learn(history, nothingNew, start + 10 * dayMs);
+  recordUsage(history, nothingNew, start + 10 * dayMs);
   assert.equal(recommended(history), undefined);
 });
 
-Deno.test("learn() keeps one minute's peak of memory but not of CPU, and adds a fifth to what a killed container had", () => {
+Deno.test("recordUsage() keeps one minute's peak of memory but not of CPU, and adds a fifth to what a killed container had", () => {
   const spiked = recommended(aDayOf((minute) => minute === 7 ? { cpu: 900, memory: 1.2e9 } : { cpu: 1, memory: 1 }));
   assert.deepEqual(spiked?.target, { cpu: "25m", memory: "1389197403" });
   const terminated = { reason: "OOMKilled", exitCode: 137, finishedAt: formatTime(start) };
@@ -69,7 +69,7 @@ Deno.test("learn() keeps one minute's peak of memory but not of CPU, and adds a 
   }];
   const history: History = new Map();
   for (const now of [start, start + 1]) {
-    learn(history, { pods: [{ ...pod, status: { containerStatuses } }], samples: [] }, now);
+    recordUsage(history, { pods: [{ ...pod, status: { containerStatuses } }], samples: [] }, now);
   }
   assert.deepEqual(recommended(history)?.target, spiked?.target);
 });

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { isPodAvailable, isPodReady, podCondition } from "../../api/pods.ts";
 import { pods as podsInfo, type ResourceInfo } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, eventsFor, sooner } from "./action.ts";
+import { type Action, eventsFor, minDelay } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
 /** Builds a pod from the owner's template. The API server generates its name. */
@@ -28,13 +28,13 @@ export function podFromTemplate(
 
 /** Returns the action that creates pods and records upstream's events on their owner. */
 export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, objects: readonly Pod[]): Action {
-  const announce = eventsFor(info, owner);
+  const makeEvent = eventsFor(info, owner);
   return {
     kind: "createMany",
     info: podsInfo,
     objects,
-    done: announce("Normal", "SuccessfulCreate", "Created pod: {name}"),
-    failed: announce("Warning", "FailedCreate", "Error creating: {error}"),
+    done: makeEvent("Normal", "SuccessfulCreate", "Created pod: {name}"),
+    failed: makeEvent("Warning", "FailedCreate", "Error creating: {error}"),
   };
 }
 
@@ -65,7 +65,7 @@ export function nextAvailable(
   for (const pod of pods) {
     if (!isPodReady(pod) || isPodAvailable(pod, minReadySeconds, now)) continue;
     const since = parseTime(podCondition(pod, "Ready")?.lastTransitionTime ?? "");
-    if (since !== undefined) wait = sooner(wait, since + minReadySeconds * 1000 - now);
+    if (since !== undefined) wait = minDelay(wait, since + minReadySeconds * 1000 - now);
   }
   return wait;
 }

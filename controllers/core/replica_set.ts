@@ -33,11 +33,11 @@ export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision
   const { owned, actions } = claim({ info, object: replicaSet }, selector, pods, candidates);
   const active = owned.filter(isPodActive);
   const terminating = owned.length - active.length;
-  const moves = replicaSet.metadata?.deletionTimestamp === undefined ? scale(view, active, now) : [];
-  actions.push(...moves);
+  const scaleActions = replicaSet.metadata?.deletionTimestamp === undefined ? scale(view, active, now) : [];
+  actions.push(...scaleActions);
 
   // With no pods to create or delete, any earlier failure is resolved.
-  const failure = moves.length === 0 ? null : view.failure;
+  const failure = scaleActions.length === 0 ? null : view.failure;
   const status = statusOf({ ...view, failure }, active, terminating, now);
   // Write the status first, or a failing creation would block the ReplicaFailure condition that reports it.
   const changed = !equalJson(status, replicaSet.status ?? {});
@@ -59,8 +59,8 @@ function scale(view: ReplicaSetView, active: readonly Readonly<Pod>[], now: numb
     return [podCreation(info, replicaSet, objects)];
   }
   if (surplus === 0) return [];
-  const doomed = podsToDelete(active, Math.min(surplus, burst), view.neighbours, now);
-  return [podDeletion(info, replicaSet, doomed)];
+  const surplusPods = podsToDelete(active, Math.min(surplus, burst), view.neighbours, now);
+  return [podDeletion(info, replicaSet, surplusPods)];
 }
 
 function statusOf(

@@ -10,7 +10,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { allocatedFinalizer, reservationsMax } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
-import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import { type Action, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { disrupt } from "./disruption_target.ts";
@@ -93,9 +93,9 @@ function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, temp
 
 /** Builds a claim's generateName, shortening both parts because the server would truncate only the end. */
 function claimPrefix(pod: string, entry: string): string {
-  const whole = `${pod}-${entry}-`;
-  const cut = (part: string) => part.slice(0, Math.floor(part.length * prefixMax / whole.length));
-  return whole.length <= prefixMax ? whole : `${cut(pod)}-${cut(entry)}`;
+  const fullPrefix = `${pod}-${entry}-`;
+  const cut = (part: string) => part.slice(0, Math.floor(part.length * prefixMax / fullPrefix.length));
+  return fullPrefix.length <= prefixMax ? fullPrefix : `${cut(pod)}-${cut(entry)}`;
 }
 
 function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: Readonly<Pod>): Action[] {
@@ -113,18 +113,19 @@ function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: R
 export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: ReadonlySet<string>): Action[] {
   const { allocation, reservedFor = [] } = claim.status ?? {};
   const { finalizers = [], deletionTimestamp } = claim.metadata ?? {};
-  const staying = reservedFor.filter(({ uid }) => !ended.has(uid));
-  const frees = staying.length === 0 && finalizers.includes(allocatedFinalizer) && allocation !== undefined;
-  if (staying.length < reservedFor.length || (frees && deletionTimestamp !== undefined)) {
-    if (!frees) return [setStatus(claim, { reservedFor: staying })];
+  const remainingConsumers = reservedFor.filter(({ uid }) => !ended.has(uid));
+  const shouldDeallocate = remainingConsumers.length === 0 && finalizers.includes(allocatedFinalizer) &&
+    allocation !== undefined;
+  if (remainingConsumers.length < reservedFor.length || (shouldDeallocate && deletionTimestamp !== undefined)) {
+    if (!shouldDeallocate) return [setStatus(claim, { reservedFor: remainingConsumers })];
     // Remove the finalizer only if nothing changed after the status write, since a scheduler may be reallocating.
     const patch = { metadata: { finalizers: finalizers.filter((each) => each !== allocatedFinalizer) } };
     return [
-      setStatus(claim, { reservedFor: staying, allocation: null, devices: null }),
+      setStatus(claim, { reservedFor: remainingConsumers, allocation: null, devices: null }),
       { kind: "patch", info: resourceClaims, object: claim, patch, followsLast: true },
     ];
   }
-  if (staying.length > 0) return [];
+  if (remainingConsumers.length > 0) return [];
   if (deletionTimestamp !== undefined) return setFinalizer(resourceClaims, claim, allocatedFinalizer, false);
   return ended.has(controllerOf(claim.metadata)?.uid ?? "")
     ? [{ kind: "delete", info: resourceClaims, objects: [claim], sameVersion: true }]
@@ -144,7 +145,7 @@ export function evictForTaints(
   users: readonly Readonly<Pod>[],
   slicesOf: (pool: string) => readonly Readonly<ResourceSlice>[],
   now: number,
-  rebase: Rebase = unstepped,
+  rebase: Rebase = identityRebase,
 ): Decision {
   let dueAt = Infinity;
   for (const { driver, pool, device, tolerations = [] } of claim.status?.allocation?.devices?.results ?? []) {
@@ -158,12 +159,12 @@ export function evictForTaints(
       );
       if (stays.includes(Infinity)) continue;
       const addedAt = parseTime(taint.timeAdded ?? "");
-      const staysMs = 1000 * (stays.length === 0 ? 0 : Math.min(...stays));
-      dueAt = Math.min(dueAt, (addedAt === undefined ? 0 : rebase(addedAt)) + staysMs);
+      const tolerationMs = 1000 * (stays.length === 0 ? 0 : Math.min(...stays));
+      dueAt = Math.min(dueAt, (addedAt === undefined ? 0 : rebase(addedAt)) + tolerationMs);
     }
   }
   if (dueAt > now) return decide([], dueAt === Infinity ? undefined : dueAt - now);
-  const why = {
+  const cause = {
     reason: "DeletionByDeviceTaintManager",
     message: "Device Taint manager: deleting due to NoExecute taint",
   };
@@ -172,6 +173,8 @@ export function evictForTaints(
     source: "device-taint-eviction-controller",
   });
   return decide(
-    users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) => disrupt(pod, why, event(pod), now)),
+    users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) =>
+      disrupt(pod, cause, event(pod), now)
+    ),
   );
 }

@@ -2,7 +2,7 @@ import type { Deployment } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 
 /** The counts of a ReplicaSet that rollout calculations need. */
-export interface Share {
+export interface ReplicaCounts {
   readonly name: string;
   /** The position in creation order, oldest first. */
   readonly age: number;
@@ -40,7 +40,12 @@ export function fencepostsOf(deployment: Readonly<Deployment>): Fenceposts {
  * that maxSurge bounds actual pods.
  * @param all all ReplicaSets, including the new one
  */
-export function newShareSize(newShare: Share, all: readonly Share[], desired: number, { surge }: Fenceposts): number {
+export function newShareSize(
+  newShare: ReplicaCounts,
+  all: readonly ReplicaCounts[],
+  desired: number,
+  { surge }: Fenceposts,
+): number {
   if (newShare.replicas >= desired) return desired;
   const surgeLeft = desired + surge - all.reduce((sum, share) => sum + Math.max(share.replicas, share.present), 0);
   if (surgeLeft <= 0) return newShare.replicas;
@@ -52,8 +57,8 @@ export function newShareSize(newShare: Share, all: readonly Share[], desired: nu
  * pods. Mutates `olds` and returns whether any was scaled down.
  */
 export function shrinkOld(
-  newShare: Share,
-  olds: readonly Share[],
+  newShare: ReplicaCounts,
+  olds: readonly ReplicaCounts[],
   desired: number,
   { unavailable }: Fenceposts,
 ): boolean {
@@ -61,25 +66,25 @@ export function shrinkOld(
   const minAvailable = desired - unavailable;
   const newUnavailable = Math.max(0, newShare.replicas - newShare.available);
   const all = [...olds, newShare];
-  let mayGo = total(all) - minAvailable - newUnavailable;
-  if (mayGo <= 0) return false;
+  let maxScaledDown = total(all) - minAvailable - newUnavailable;
+  if (maxScaledDown <= 0) return false;
   const ordered = [...olds].sort((a, b) => a.age - b.age);
-  let shrank = 0;
+  let scaledDownCount = 0;
   for (const old of ordered) {
-    const unavailableRemoved = Math.min(mayGo, Math.max(0, old.replicas - old.available));
+    const unavailableRemoved = Math.min(maxScaledDown, Math.max(0, old.replicas - old.available));
     old.replicas -= unavailableRemoved;
-    mayGo -= unavailableRemoved;
-    shrank += unavailableRemoved;
+    maxScaledDown -= unavailableRemoved;
+    scaledDownCount += unavailableRemoved;
   }
   // Do not count available pods above `replicas`, because they are about to be deleted.
   let spare = all.reduce((sum, share) => sum + Math.min(share.replicas, share.available), 0) - minAvailable;
   for (const old of ordered) {
-    const gone = Math.max(0, Math.min(old.replicas, spare));
-    old.replicas -= gone;
-    spare -= gone;
-    shrank += gone;
+    const scaleDownCount = Math.max(0, Math.min(old.replicas, spare));
+    old.replicas -= scaleDownCount;
+    spare -= scaleDownCount;
+    scaledDownCount += scaleDownCount;
   }
-  return shrank > 0;
+  return scaledDownCount > 0;
 }
 
 /**
@@ -87,7 +92,7 @@ export function shrinkOld(
  * scaling during a rollout keeps their ratio. The largest gets the remainder. Mutates `shares`.
  */
 export function scaleProportionally(
-  shares: readonly Share[],
+  shares: readonly ReplicaCounts[],
   desired: number,
   { surge }: Fenceposts,
   replicasBefore: number,
@@ -100,8 +105,8 @@ export function scaleProportionally(
   for (const share of ordered) {
     if (toAdd === 0 || share.replicas === 0) continue;
     const part = proportionOf(share, desired, surge, replicasBefore);
-    const left = toAdd - added;
-    const change = toAdd > 0 ? Math.min(part, left) : Math.max(part, left);
+    const remaining = toAdd - added;
+    const change = toAdd > 0 ? Math.min(part, remaining) : Math.max(part, remaining);
     share.replicas += change;
     added += change;
   }
@@ -111,13 +116,13 @@ export function scaleProportionally(
 }
 
 /** Returns the change in replicas, possibly negative, that keeps this ReplicaSet's proportion of the Deployment. */
-function proportionOf(share: Share, desired: number, surge: number, replicasBefore: number): number {
+function proportionOf(share: ReplicaCounts, desired: number, surge: number, replicasBefore: number): number {
   if (desired === 0) return -share.replicas;
   const before = share.maxReplicasBefore > 0 ? share.maxReplicasBefore : replicasBefore;
   if (before <= 0) return 0;
   return Math.round(share.replicas * (desired + surge) / before) - share.replicas;
 }
 
-export function total(shares: readonly Share[]): number {
+export function total(shares: readonly ReplicaCounts[]): number {
   return shares.reduce((sum, share) => sum + share.replicas, 0);
 }

@@ -35,8 +35,8 @@ export function reconcileServiceAccount(view: ServiceAccountView): Decision {
     const object: ConfigMap = { metadata: { name: rootCaName, namespace: name, annotations }, data };
     actions.push({ kind: "create", info: configMaps, object });
   } else if (!equalJson(rootCa.data, data) || !rootCa.metadata?.annotations?.[descriptionAnnotation]) {
-    const gone = Object.keys(rootCa.data ?? {}).filter((key) => !(key in data)).map((key) => [key, null]);
-    const patch = { metadata: { annotations }, data: { ...Object.fromEntries(gone), ...data } };
+    const extraKeys = Object.keys(rootCa.data ?? {}).filter((key) => !(key in data)).map((key) => [key, null]);
+    const patch = { metadata: { annotations }, data: { ...Object.fromEntries(extraKeys), ...data } };
     actions.push({ kind: "patch", info: configMaps, object: rootCa, patch });
   }
   return decide(actions);

@@ -32,16 +32,16 @@ export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCid
     const guard = setFinalizer(serviceCidrs, serviceCidr, finalizer, true);
     return guard.length > 0 ? decide(guard) : setReady("True", "", "Kubernetes Service CIDR is ready");
   }
-  const staying = all.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  if (addresses.some((address) => covers([serviceCidr], address) && !covers(staying, address))) {
+  const nonTerminating = all.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  if (addresses.some((address) => covers([serviceCidr], address) && !covers(nonTerminating, address))) {
     return setReady(
       "False",
       "Terminating",
       "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
     );
   }
-  const leftMs = deletedAt + deletionGraceMs - now;
-  return leftMs > 0 ? decide([], leftMs) : decide(setFinalizer(serviceCidrs, serviceCidr, finalizer, false));
+  const remainingMs = deletedAt + deletionGraceMs - now;
+  return remainingMs > 0 ? decide([], remainingMs) : decide(setFinalizer(serviceCidrs, serviceCidr, finalizer, false));
 }
 
 function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): boolean {

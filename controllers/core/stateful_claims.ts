@@ -82,14 +82,14 @@ export function ownershipOf(claim: Readonly<PersistentVolumeClaim>, { set, pod, 
   const conflict = (whenDeleted || whenScaled) && (isStale || hasForeignController);
   if (isStale) return { owners: undefined, conflict };
   const others = references.filter((each) => !named.set.includes(each) && !named.pod.includes(each));
-  const wanted = conflict ? [] : [
+  const desiredReferences = conflict ? [] : [
     ...(whenScaled && scaledDown ? [controllerReference(pods, pod)] : []),
     ...(whenDeleted && !(whenScaled && scaledDown) ? [controllerReference(statefulSets, set)] : []),
   ];
-  const ours = [...named.set, ...named.pod];
-  const same = ours.length === wanted.length &&
-    wanted.every(({ uid }) => ours.some((each) => each.uid === uid && each.controller === true));
-  return { owners: same ? undefined : [...others, ...wanted], conflict };
+  const ownReferences = [...named.set, ...named.pod];
+  const same = ownReferences.length === desiredReferences.length &&
+    desiredReferences.every(({ uid }) => ownReferences.some((each) => each.uid === uid && each.controller === true));
+  return { owners: same ? undefined : [...others, ...desiredReferences], conflict };
 }
 
 /** Returns whether the claim is owned by an earlier pod of the same name, and so is about to be deleted. */

@@ -87,11 +87,11 @@ function identityLabels(set: Readonly<StatefulSet>, ordinal: number): Record<str
 
 /** Returns the claim volumes, followed by the template's volumes that they do not override by name. */
 function volumesOf(set: Readonly<StatefulSet>, ordinal: number, others: readonly Volume[] = []): Volume[] {
-  const own = (set.spec?.volumeClaimTemplates ?? []).map((template): Volume => ({
+  const claimVolumes = (set.spec?.volumeClaimTemplates ?? []).map((template): Volume => ({
     name: template.metadata?.name ?? "",
     persistentVolumeClaim: { claimName: claimName(set, template, ordinal) },
   }));
-  return [...own, ...others.filter((other) => !own.some(({ name }) => name === other.name))];
+  return [...claimVolumes, ...others.filter((other) => !claimVolumes.some(({ name }) => name === other.name))];
 }
 
 /**
@@ -103,12 +103,12 @@ export function missingIdentity(
   ordinal: number,
   { metadata, spec }: Readonly<Pod>,
 ): Record<string, unknown> | undefined {
-  const named = metadata?.labels?.[podNameLabel] === podName(set, ordinal);
-  const stored = hasVolumes(set, ordinal, spec?.volumes);
-  if (named && stored) return undefined;
+  const hasNameLabel = metadata?.labels?.[podNameLabel] === podName(set, ordinal);
+  const hasClaimVolumes = hasVolumes(set, ordinal, spec?.volumes);
+  if (hasNameLabel && hasClaimVolumes) return undefined;
   return {
-    ...(named ? {} : { metadata: { labels: identityLabels(set, ordinal) } }),
-    ...(stored ? {} : { spec: { volumes: volumesOf(set, ordinal, spec?.volumes) } }),
+    ...(hasNameLabel ? {} : { metadata: { labels: identityLabels(set, ordinal) } }),
+    ...(hasClaimVolumes ? {} : { spec: { volumes: volumesOf(set, ordinal, spec?.volumes) } }),
   };
 }
 

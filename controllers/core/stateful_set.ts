@@ -110,8 +110,8 @@ function statusOf(state: StatefulState, collisionCount: number | undefined): Sta
   const current = state.current.metadata?.name ?? "";
   const update = state.update.metadata?.name ?? "";
   const ready = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
-  const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
-  const ofRevision = (name: string) => staying.filter((pod) => revisionOf(pod) === name).length;
+  const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
+  const ofRevision = (name: string) => nonTerminating.filter((pod) => revisionOf(pod) === name).length;
   const counts = {
     replicas: pods.length,
     readyReplicas: ready.length,

@@ -58,8 +58,8 @@ function inOrder(state: StatefulState): Action[] {
   if (last === undefined) return [...actions, ...replacement(state)];
   // An unavailable pod may be deleted only if it is the lowest unavailable one outside the range.
   const firstUnavailable = condemned.findLast(([, pod]) => !isAvailable(state, pod))?.[1];
-  const mayGo = isAvailable(state, last) || last === firstUnavailable;
-  return mayGo ? [...actions, ...deletion(state, [last])] : actions;
+  const canDelete = isAvailable(state, last) || last === firstUnavailable;
+  return canDelete ? [...actions, ...deletion(state, [last])] : actions;
 }
 
 /** Implements Parallel: creates and deletes pods concurrently, but still updates them one at a time. */
@@ -136,19 +136,24 @@ function creations(state: StatefulState, ordinals: readonly number[]): Action[] 
 /** Creates a pod's missing claims and then the pod. */
 function creation(state: StatefulState, ordinal: number): Action[] {
   const { set } = state;
-  const announce = eventsFor(statefulSets, set);
+  const makeEvent = eventsFor(statefulSets, set);
   const name = podName(set, ordinal);
   const claims = claimNames(set, ordinal).map(state.claimNamed).filter((each) => each !== undefined);
   if (claims.some((each) => awaitsDeletion(set, each, name))) return [];
-  const going = claims.filter((each) => each.metadata?.deletionTimestamp !== undefined)
+  const terminatingClaims = claims.filter((each) => each.metadata?.deletionTimestamp !== undefined)
     .map((each) => `pvc ${each.metadata?.name} is being deleted`);
-  const made = syncClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
-  if (going.length > 0) {
-    const error = going.length === 1 ? going.join() : `[${going.join(", ")}]`;
+  const claimActions = syncClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
+  if (terminatingClaims.length > 0) {
+    const error = terminatingClaims.length === 1 ? terminatingClaims.join() : `[${terminatingClaims.join(", ")}]`;
     const message = `Create Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
-    return [...made, { kind: "announce", event: announce("Warning", "FailedCreate", message) }];
+    return [...claimActions, { kind: "announce", event: makeEvent("Warning", "FailedCreate", message) }];
   }
-  return [...made, { kind: "create", info: pods, object: newPod(state, ordinal), ...podEvents(state, "Create") }];
+  return [...claimActions, {
+    kind: "create",
+    info: pods,
+    object: newPod(state, ordinal),
+    ...podEvents(state, "Create"),
+  }];
 }
 
 /** Builds a pod. Below the partition it is recreated from the current revision, not the update revision. */

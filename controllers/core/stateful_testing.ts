@@ -39,7 +39,7 @@ export class StatefulWorld {
   /** Images whose pods never become ready. */
   readonly broken = new Set<string>();
   now = Date.UTC(2026, 0, 1);
-  #made = 0;
+  #createdCount = 0;
 
   constructor(object: StatefulSet) {
     this.set = object;
@@ -102,7 +102,11 @@ export class StatefulWorld {
   #create(kind: string, object: KubeObject): void {
     const name = object.metadata?.name ?? "";
     if (this.#storeOf(name).has(name)) throw new Error(`${name} exists`);
-    const metadata = { ...object.metadata, uid: `${name}#${++this.#made}`, creationTimestamp: formatTime(this.now) };
+    const metadata = {
+      ...object.metadata,
+      uid: `${name}#${++this.#createdCount}`,
+      creationTimestamp: formatTime(this.now),
+    };
     if (kind === "Pod") this.pods.set(name, { ...object, metadata, status: { phase: "Pending" } });
     else if (kind === "PersistentVolumeClaim") this.claims.set(name, { ...object, metadata });
     else this.revisions.set(name, { ...object as ControllerRevision, metadata });

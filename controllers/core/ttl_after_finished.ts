@@ -1,10 +1,10 @@
 import type { Job } from "../../api/gen/types.ts";
 import { jobs } from "../../api/resources.ts";
-import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
+import { identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import { decide, type Decision } from "./action.ts";
 
 /** Deletes a Job and its pods `ttlSecondsAfterFinished` after it finishes. @param now ms since the epoch */
-export function expireJob(job: Readonly<Job>, now: number, rebase: Rebase = unstepped): Decision {
+export function expireJob(job: Readonly<Job>, now: number, rebase: Rebase = identityRebase): Decision {
   const ttlSeconds = job.spec?.ttlSecondsAfterFinished;
   if (ttlSeconds === undefined || job.metadata?.deletionTimestamp !== undefined) return decide([]);
   const end = job.status?.conditions?.find(({ type, status }) =>
@@ -12,8 +12,8 @@ export function expireJob(job: Readonly<Job>, now: number, rebase: Rebase = unst
   );
   const since = parseTime(end?.lastTransitionTime ?? "");
   if (since === undefined) return decide([]);
-  const left = rebase(since) + ttlSeconds * 1000 - now;
-  if (left > 0) return decide([], left);
+  const remainingMs = rebase(since) + ttlSeconds * 1000 - now;
+  if (remainingMs > 0) return decide([], remainingMs);
   // Require the same resourceVersion, because the TTL may have just been extended.
   return decide([{
     kind: "delete",

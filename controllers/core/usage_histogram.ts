@@ -3,11 +3,11 @@ import type { HistogramCheckpoint } from "../../api/vertical_autoscalers.ts";
 
 export const dayMs = 86_400_000;
 /** The ratio between adjacent bucket widths. The last bucket starts above 100,000 times the first one's width. */
-const growth = 1.05;
+const bucketRatio = 1.05;
 const lastBucket = 175;
-const heaviestSaved = 10_000;
+const maxCheckpointWeight = 10_000;
 /** A weight that subtraction and decay leave below this counts as zero. */
-const negligible = 1e-4;
+const epsilon = 1e-4;
 
 /** A decaying histogram with a half-life of one day and upstream's bucket layout. Times are ms since the epoch. */
 export class UsageHistogram {
@@ -20,7 +20,9 @@ export class UsageHistogram {
     this.#firstWidth = firstWidth;
     this.#reference = parseTime(saved.referenceTimestamp ?? "") ?? 0;
     for (const [bucket, weight] of Object.entries(saved.bucketWeights ?? {})) {
-      if (typeof weight === "number" && weight > 0) this.#weights[Number(bucket)] = Math.min(weight, heaviestSaved);
+      if (typeof weight === "number" && weight > 0) {
+        this.#weights[Number(bucket)] = Math.min(weight, maxCheckpointWeight);
+      }
     }
     this.#scale(Math.max(0, saved.totalWeight ?? 0) / Math.max(1, this.#total()));
   }
@@ -33,7 +35,7 @@ export class UsageHistogram {
       this.#scale(Math.min(1, 2 ** ((this.#reference - reference) / dayMs)));
       this.#reference = reference;
     }
-    const exact = Math.log1p(Math.max(0, value) * (growth - 1) / this.#firstWidth) / Math.log(growth);
+    const exact = Math.log1p(Math.max(0, value) * (bucketRatio - 1) / this.#firstWidth) / Math.log(bucketRatio);
     const bucket = Math.min(Math.floor(exact), lastBucket);
     this.#set(bucket, (this.#weights[bucket] ?? 0) + weight * 2 ** ((time - this.#reference) / dayMs));
   }
@@ -42,12 +44,14 @@ export class UsageHistogram {
   percentile(share: number): number {
     let left = share * this.#total();
     const bucket = this.#weights.findIndex((weight) => weight > 0 && (left -= weight) <= 0);
-    return this.#firstWidth * (growth ** Math.min(bucket + 1, lastBucket) - 1) / (growth - 1);
+    return this.#firstWidth * (bucketRatio ** Math.min(bucket + 1, lastBucket) - 1) / (bucketRatio - 1);
   }
 
   save(): HistogramCheckpoint {
-    const heaviest = Math.max(...this.#weights);
-    const scaled = [...this.#weights].map((weight, i) => [i, Math.round(heaviestSaved * weight / heaviest)] as const);
+    const maxWeight = Math.max(...this.#weights);
+    const scaled = [...this.#weights].map((weight, i) =>
+      [i, Math.round(maxCheckpointWeight * weight / maxWeight)] as const
+    );
     return {
       referenceTimestamp: formatTime(this.#reference),
       bucketWeights: Object.fromEntries(scaled.filter(([, weight]) => weight > 0)),
@@ -64,6 +68,6 @@ export class UsageHistogram {
   }
 
   #set(bucket: number, weight: number): void {
-    this.#weights[bucket] = weight < negligible ? 0 : weight;
+    this.#weights[bucket] = weight < epsilon ? 0 : weight;
   }
 }

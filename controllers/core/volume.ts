@@ -1,6 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
 import { persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks } from "../../api/volume_binding.ts";
+import { bindingAnnotations } from "../../api/volume_binding.ts";
 import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 /**
@@ -13,8 +13,8 @@ export function reconcileVolume(
 ): Decision {
   const { claimRef } = volume.spec ?? {};
   if (claimRef === undefined || (claimRef.uid ?? "") === "") return decide(toPhase(volume, "Available"));
-  const isMine = claim !== null && claim.metadata?.uid === claimRef.uid;
-  if (!isMine) return release(volume);
+  const isBoundClaim = claim !== null && claim.metadata?.uid === claimRef.uid;
+  if (!isBoundClaim) return release(volume);
   const { volumeName = "" } = claim.spec ?? {};
   // The claim's sync will complete the binding.
   if (volumeName === "") return decide([]);
@@ -22,10 +22,10 @@ export function reconcileVolume(
   // The claim is bound to a different volume.
   const { annotations } = volume.metadata ?? {};
   const isDisposable = volume.spec?.persistentVolumeReclaimPolicy === "Delete";
-  if (annotations?.[bindingMarks.provisionedBy] !== undefined && isDisposable) return release(volume);
-  const byController = annotations?.[bindingMarks.byController] !== undefined;
+  if (annotations?.[bindingAnnotations.provisionedBy] !== undefined && isDisposable) return release(volume);
+  const byController = annotations?.[bindingAnnotations.byController] !== undefined;
   const patch = byController
-    ? { metadata: { annotations: { [bindingMarks.byController]: null } }, spec: { claimRef: null } }
+    ? { metadata: { annotations: { [bindingAnnotations.byController]: null } }, spec: { claimRef: null } }
     : { spec: { claimRef: { uid: null, resourceVersion: null } } };
   return decide([{ kind: "patch", info: persistentVolumes, object: volume, patch }]);
 }
@@ -35,7 +35,7 @@ function release(volume: Readonly<PersistentVolume>): Decision {
   if (phase !== "Released" && phase !== "Failed") return decide(toPhase(volume, "Released"));
   const policy = volume.spec?.persistentVolumeReclaimPolicy;
   if (phase === "Failed" || policy === "Retain" || policy === undefined) return decide([]);
-  const provisionedBy = volume.metadata?.annotations?.[bindingMarks.provisionedBy];
+  const provisionedBy = volume.metadata?.annotations?.[bindingAnnotations.provisionedBy];
   // The volume's provisioner deletes it.
   if (policy === "Delete" && (provisionedBy ?? volume.spec?.csi) !== undefined) return decide([]);
   const [reason, message] = policy === "Delete"

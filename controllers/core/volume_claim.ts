@@ -4,7 +4,7 @@ import { parseQuantity } from "../../api/quantity.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
 import {
   bestVolume,
-  bindingMarks,
+  bindingAnnotations,
   classOf,
   isKeptFor,
   mismatch,
@@ -37,12 +37,12 @@ export interface ClaimView {
  */
 export function reconcileClaim(view: ClaimView): Decision {
   const { claim } = view;
-  if (claim.metadata?.annotations?.[bindingMarks.completed] !== undefined) return reconcileBound(view);
+  if (claim.metadata?.annotations?.[bindingAnnotations.completed] !== undefined) return reconcileBound(view);
   if ((claim.spec?.volumeName ?? "") !== "") return reconcileNamed(view);
-  const announce = eventsFor(persistentVolumeClaims, claim);
+  const makeEvent = eventsFor(persistentVolumeClaims, claim);
   const { storageClass, selectedNode, waitingPods } = view;
   const waits = waitsForConsumer(storageClass) && selectedNode === undefined;
-  const volume = leastVersatile(claim, view.candidates, waits ? "later" : selectedNode ?? null);
+  const volume = bestMatchingVolume(claim, view.candidates, waits ? "later" : selectedNode ?? null);
   if (volume !== undefined) return decide(bind(volume, claim));
   if (claim.metadata?.deletionTimestamp !== undefined) return decide([]);
   const className = classOf(claim);
@@ -54,17 +54,17 @@ export function reconcileClaim(view: ClaimView): Decision {
     const [reason, message] = waitingPods.length === 0
       ? ["WaitForFirstConsumer", "waiting for first consumer to be created before binding"]
       : ["WaitForPodScheduled", `waiting for pod${waitingPods.length > 1 ? "s" : ""} ${waitingPods} to be scheduled`];
-    return decide([{ kind: "announce", event: announce("Normal", reason, message) }]);
+    return decide([{ kind: "announce", event: makeEvent("Normal", reason, message) }]);
   }
   if ((className ?? "") === "") {
     const message = "no persistent volumes available for this claim and no storage class is set";
-    return decide([{ kind: "announce", event: announce("Normal", "FailedBinding", message) }]);
+    return decide([{ kind: "announce", event: makeEvent("Normal", "FailedBinding", message) }]);
   }
   return provision(view, className ?? "");
 }
 
 /** Prefers a volume reserved for the claim, then the best with the fewest access modes, which other claims may need. */
-function leastVersatile(
+function bestMatchingVolume(
   claim: Readonly<PersistentVolumeClaim>,
   volumes: readonly Readonly<PersistentVolume>[],
   node: Readonly<Node> | null | "later",
@@ -80,9 +80,11 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
   if (storageClass === undefined) return failed(`storageclass.storage.k8s.io "${className}" not found`);
   const { provisioner } = storageClass;
   if (provisioner.startsWith("kubernetes.io/")) return failed(`no volume plugin matched name: ${provisioner}`);
-  const annotations = Object.fromEntries(bindingMarks.provisioner.map((name) => [name, provisioner]));
-  const marked = bindingMarks.provisioner.every((name) => claim.metadata?.annotations?.[name] === provisioner);
-  const actions: Action[] = marked
+  const annotations = Object.fromEntries(bindingAnnotations.provisioner.map((name) => [name, provisioner]));
+  const isAnnotated = bindingAnnotations.provisioner.every((name) =>
+    claim.metadata?.annotations?.[name] === provisioner
+  );
+  const actions: Action[] = isAnnotated
     ? []
     : [{ kind: "patch", info: persistentVolumeClaims, object: claim, patch: { metadata: { annotations } } }];
   if (canProvision) return decide(actions);
@@ -147,13 +149,16 @@ function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolu
   const { namespace, name, uid, resourceVersion } = claim.metadata ?? {};
   if (volume.spec?.claimRef?.uid !== uid) {
     const claimRef = { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid, resourceVersion };
-    const annotations = isKeptFor(volume, claim) ? {} : { [bindingMarks.byController]: "yes" };
+    const annotations = isKeptFor(volume, claim) ? {} : { [bindingAnnotations.byController]: "yes" };
     const patch = { metadata: { annotations }, spec: { claimRef } };
     actions.push({ kind: "patch", info: persistentVolumes, object: volume, patch });
   }
   const isNamed = claim.spec?.volumeName === volume.metadata?.name;
-  if (!isNamed || claim.metadata?.annotations?.[bindingMarks.completed] === undefined) {
-    const annotations = { [bindingMarks.completed]: "yes", ...(isNamed ? {} : { [bindingMarks.byController]: "yes" }) };
+  if (!isNamed || claim.metadata?.annotations?.[bindingAnnotations.completed] === undefined) {
+    const annotations = {
+      [bindingAnnotations.completed]: "yes",
+      ...(isNamed ? {} : { [bindingAnnotations.byController]: "yes" }),
+    };
     const patch = { metadata: { annotations }, spec: { volumeName: volume.metadata?.name } };
     actions.push({ kind: "patch", info: persistentVolumeClaims, object: claim, patch });
   }

@@ -35,6 +35,6 @@ export function attributesClassesOf(object: Readonly<KubeObject>): string[] {
 
 /** Adds the finalizer to older objects, which admission missed, and removes it from deleted, unused ones. */
 function protect(info: ResourceInfo, object: Readonly<KubeObject>, finalizer: string, isUsed: boolean): Decision {
-  const lives = object.metadata?.deletionTimestamp === undefined;
-  return decide(!lives && isUsed ? [] : setFinalizer(info, object, finalizer, lives));
+  const isNotTerminating = object.metadata?.deletionTimestamp === undefined;
+  return decide(!isNotTerminating && isUsed ? [] : setFinalizer(info, object, finalizer, isNotTerminating));
 }

@@ -25,16 +25,16 @@ export function attachDetachController({ informers, client }: Storage): Controll
   const { nodes, pods, csiDrivers } = informers;
   /** When each volume stopped being needed, by key and node. A new leader restarts the wait. */
   const unwantedSince = new Map<string, Map<string, number>>();
-  const ofClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
-  const ofPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(ofClaim);
-  const ofAttachment = ({ spec }: Readonly<VolumeAttachment>) => {
+  const keysOfClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
+  const keysOfPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(keysOfClaim);
+  const keysOfAttachment = ({ spec }: Readonly<VolumeAttachment>) => {
     const name = spec?.source?.persistentVolumeName ?? "";
     return volumes.get(name) === undefined ? [name] : uniqueNamesOf(volumes.get(name));
   };
   const keys = () => [
     ...volumes.list().flatMap(uniqueNamesOf),
     ...nodes.list().flatMap(attachedTo),
-    ...attachments.list().flatMap(ofAttachment),
+    ...attachments.list().flatMap(keysOfAttachment),
   ];
 
   function usersOf(volume: Readonly<PersistentVolume>): Readonly<Pod>[] {
@@ -87,23 +87,23 @@ export function attachDetachController({ informers, client }: Storage): Controll
     name: "attachdetach",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(pods, ofPod);
-      wake(claims, (claim) => ofClaim(keyOf(claim)));
-      wake(volumes, (volume) => volume.spec?.csi === undefined ? [] : [keyOf(volume), ...uniqueNamesOf(volume)]);
-      wake(
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(pods, keysOfPod);
+      enqueueOn(claims, (claim) => keysOfClaim(keyOf(claim)));
+      enqueueOn(volumes, (volume) => volume.spec?.csi === undefined ? [] : [keyOf(volume), ...uniqueNamesOf(volume)]);
+      enqueueOn(
         nodes,
         (node) =>
           isManaged(node)
             ? [
               ...attachedTo(node),
               ...node.status?.volumesInUse ?? [],
-              ...pods.byIndex(index.node, keyOf(node)).flatMap(ofPod),
+              ...pods.byIndex(index.node, keyOf(node)).flatMap(keysOfPod),
             ]
             : [],
       );
-      wake(csiDrivers, keys);
-      onAnyChange(attachments, (attachment) => ofAttachment(attachment).forEach((key) => enqueue(key)));
+      enqueueOn(csiDrivers, keys);
+      onAnyChange(attachments, (attachment) => keysOfAttachment(attachment).forEach((key) => enqueue(key)));
     },
     async sync(key, context) {
       if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, context);

@@ -1,4 +1,4 @@
-import { volumeUse } from "../../api/csi.ts";
+import { volumeCapability } from "../../api/csi.ts";
 import type { PersistentVolume, VolumeAttachment } from "../../api/gen/types.ts";
 import { hasFinalizer, isDeleted } from "../../api/meta.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
@@ -25,17 +25,17 @@ function finalizerOf(driver: string): string {
 /** Calls drivers to attach and detach volumes. Keys are PersistentVolumes, so calls for one volume are serialized. */
 export function attacher(storage: Storage): Controller {
   const { persistentVolumes: volumes, volumeAttachments: attachments, csiDrivers, csiNodes } = storage.informers;
-  const ofVolume = (volume: Readonly<PersistentVolume>) => volume.spec?.csi === undefined ? [] : [keyOf(volume)];
-  const keys = () => volumes.list().flatMap(ofVolume);
+  const keysOfVolume = (volume: Readonly<PersistentVolume>) => volume.spec?.csi === undefined ? [] : [keyOf(volume)];
+  const keys = () => volumes.list().flatMap(keysOfVolume);
   return {
     name: "volume-attacher",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
-      wake(volumes, ofVolume);
-      wake(csiDrivers, keys);
-      wake(csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
+      enqueueOn(volumes, keysOfVolume);
+      enqueueOn(csiDrivers, keys);
+      enqueueOn(csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
     },
     async sync(key, context) {
       const volume = volumes.get(key);
@@ -86,7 +86,7 @@ async function attach(
   const { publish_context } = await driver.call("ControllerPublishVolume", {
     volume_id: spec.csi?.volumeHandle,
     node_id: attachment.metadata?.annotations?.[nodeIdMark],
-    volume_capability: volumeUse(spec, { countsWriters: driver.can("countsWriters") }),
+    volume_capability: volumeCapability(spec, { countsWriters: driver.can("countsWriters") }),
     readonly: spec.csi?.readOnly === true && driver.can("publishReadOnly"),
     secrets: await readSecret(client, spec.csi?.controllerPublishSecretRef),
     volume_context: toPairs(spec.csi?.volumeAttributes),

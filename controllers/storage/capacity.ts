@@ -22,11 +22,11 @@ export function capacityPublisher(storage: Storage): Controller {
     name: "storage-capacity",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(storageClasses, (each) => [keyOf(each)]);
-      wake(csiDrivers, keys);
-      wake(csiNodes, keys);
-      wake(persistentVolumes, ({ spec }) => spec?.csi === undefined ? [] : [spec.storageClassName ?? ""]);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(storageClasses, (each) => [keyOf(each)]);
+      enqueueOn(csiDrivers, keys);
+      enqueueOn(csiNodes, keys);
+      enqueueOn(persistentVolumes, ({ spec }) => spec?.csi === undefined ? [] : [spec.storageClassName ?? ""]);
     },
     async sync(key, context) {
       const storageClass = storageClasses.get(key);
@@ -54,9 +54,9 @@ async function measure(
 ): Promise<CSIStorageCapacity[]> {
   const { provisioner, parameters, metadata: { name = "", uid = "" } = {} } = storageClass;
   const driver = await drivers.open(provisioner);
-  const places = topologiesOf(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
+  const topologies = topologiesOf(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
   const found: CSIStorageCapacity[] = [];
-  for (const place of driver.hasTopology ? distinct(places.values()) : [{}]) {
+  for (const place of driver.hasTopology ? distinct(topologies.values()) : [{}]) {
     const { available_capacity, maximum_volume_size } = await driver.call("GetCapacity", {
       parameters: toPairs(driverParameters(parameters)),
       accessible_topology: driver.hasTopology ? { segments: toPairs(place) } : undefined,
@@ -78,14 +78,14 @@ async function measure(
 }
 
 function changes(present: readonly Readonly<CSIStorageCapacity>[], wanted: readonly CSIStorageCapacity[]): Action[] {
-  const left = new Map(present.map((each) => [keyOf(each), each]));
+  const obsolete = new Map(present.map((each) => [keyOf(each), each]));
   const actions = wanted.flatMap((object): Action[] => {
-    const old = left.get(keyOf(object));
-    left.delete(keyOf(object));
+    const old = obsolete.get(keyOf(object));
+    obsolete.delete(keyOf(object));
     if (old === undefined) return [{ kind: "create", info, object }];
     const { capacity, maximumVolumeSize } = object;
     if (old.capacity === capacity && old.maximumVolumeSize === maximumVolumeSize) return [];
     return [{ kind: "patch", info, object: old, patch: { capacity, maximumVolumeSize: maximumVolumeSize ?? null } }];
   });
-  return [...actions, { kind: "delete", info, objects: [...left.values()] }];
+  return [...actions, { kind: "delete", info, objects: [...obsolete.values()] }];
 }

@@ -1,13 +1,13 @@
 import type { PersistentVolume } from "../../api/gen/types.ts";
 import { isDeleted } from "../../api/meta.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks } from "../../api/volume_binding.ts";
+import { bindingAnnotations } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
 import { driverVolume, eventAction, finalizers } from "../core/storage/objects.ts";
-import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
+import { secretAnnotationPrefixes, secretFromAnnotations } from "../core/storage/parameters.ts";
 import { lookUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
@@ -32,29 +32,29 @@ export function volumeDeleter({ informers, client, drivers }: Storage): Controll
     name: "volume-deleter",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
+      const enqueueOn = enqueuer(enqueue);
       volumes.subscribe({ added: (volume) => enqueue(keyOf(volume)), updated: (volume) => enqueue(keyOf(volume)) });
-      wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
-      wake(informers.csiDrivers, keys);
+      enqueueOn(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
+      enqueueOn(informers.csiDrivers, keys);
     },
     async sync(key, context) {
       const volume = volumes.get(key);
       const source = driverVolume(volume);
       if (volume === undefined || source === undefined || !drivers.serves(source.driver)) return;
-      if (volume.metadata?.annotations?.[bindingMarks.provisionedBy] !== source.driver) return;
-      const hold = (wanted: boolean) => setFinalizer(persistentVolumes, volume, finalizers.reclaim, wanted);
+      if (volume.metadata?.annotations?.[bindingAnnotations.provisionedBy] !== source.driver) return;
+      const finalizerActions = (wanted: boolean) => setFinalizer(persistentVolumes, volume, finalizers.reclaim, wanted);
       if (volume.spec?.persistentVolumeReclaimPolicy !== "Delete" || !volume.spec.claimRef?.uid) {
-        return await context.execute(decide(hold(false)));
+        return await context.execute(decide(finalizerActions(false)));
       }
       if (volume.status?.phase !== "Released") {
-        return await context.execute(decide(isDeleted(volume) ? [] : hold(true)));
+        return await context.execute(decide(isDeleted(volume) ? [] : finalizerActions(true)));
       }
       if (attachments.byIndex(storageIndex.volume, key).length > 0 || !await isStillReleased(volume)) return;
       await attempt(context, async () => {
         const driver = await drivers.open(source.driver);
-        const secrets = await readSecret(client, rememberedSecret(secretMarks.volume, volume));
+        const secrets = await readSecret(client, secretFromAnnotations(secretAnnotationPrefixes.volume, volume));
         await driver.call("DeleteVolume", { volume_id: source.volumeHandle, secrets });
-        return [...hold(false), { kind: "delete", info: persistentVolumes, objects: [volume] }];
+        return [...finalizerActions(false), { kind: "delete", info: persistentVolumes, objects: [volume] }];
       }, (message) => [eventAction(persistentVolumes, volume, "Warning", "VolumeFailedDelete", message)]);
     },
   };

@@ -1,14 +1,14 @@
-import { csiMarks } from "../../api/csi.ts";
+import { csiMarkers } from "../../api/csi.ts";
 import type { CSIDriver } from "../../api/gen/types.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
 import type { Informer } from "../../client/mod.ts";
-import { controllerAbility, type Csi, type CsiConnection, pluginAbility } from "../../platform/csi/mod.ts";
+import { controllerCapability, type Csi, type CsiConnection, pluginCapability } from "../../platform/csi/mod.ts";
 
 export type ConnectCsi = (socket: string, onLost: () => void) => CsiConnection;
 
 /** The CSI controller service of a driver whose identity has been verified. */
 export interface Driver extends Csi {
-  readonly can: (ability: keyof typeof controllerAbility) => boolean;
+  readonly can: (ability: keyof typeof controllerCapability) => boolean;
   readonly hasTopology: boolean;
 }
 
@@ -45,7 +45,7 @@ export class Drivers {
       ? this.#connect?.(socket, forget)
       : undefined;
     if (connection === undefined) {
-      throw new Error(`${csiMarks.controllerSocket} of CSIDriver ${name} must be an absolute path`);
+      throw new Error(`${csiMarkers.controllerSocket} of CSIDriver ${name} must be an absolute path`);
     }
     const driver = identify(name, connection);
     this.#opened.set(name, { connection, driver });
@@ -66,7 +66,7 @@ export class Drivers {
 }
 
 function socketOf(driver: Readonly<CSIDriver> | undefined): string | undefined {
-  return driver?.metadata?.annotations?.[csiMarks.controllerSocket]?.replace(/^unix:\/\//, "");
+  return driver?.metadata?.annotations?.[csiMarkers.controllerSocket]?.replace(/^unix:\/\//, "");
 }
 
 /** Verifies the driver's name and reads its capabilities, before any secret is sent to it. */
@@ -77,7 +77,7 @@ async function identify(name: string, { call }: Csi): Promise<Driver> {
   const { capabilities } = await call("ControllerGetCapabilities", {});
   return {
     call,
-    can: (ability) => capabilities.some(({ service }) => service?.type === controllerAbility[ability]),
-    hasTopology: plugin.capabilities.some(({ service }) => service?.type === pluginAbility.topology),
+    can: (ability) => capabilities.some(({ service }) => service?.type === controllerCapability[ability]),
+    hasTopology: plugin.capabilities.some(({ service }) => service?.type === pluginCapability.topology),
   };
 }

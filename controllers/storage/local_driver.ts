@@ -1,8 +1,8 @@
 import type { Node } from "../../api/gen/types.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
-import { controllerAbility, type CsiHandlers, describeFailure, fromPairs, toPairs } from "../../platform/csi/mod.ts";
+import { controllerCapability, type CsiHandlers, describeFailure, fromPairs, toPairs } from "../../platform/csi/mod.ts";
 import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
-import { formatHandle, hasLeft, machineParameter, parseHandle, serverOn } from "../core/storage/machines.ts";
+import { formatHandle, isMachineGone, machineParameter, parseHandle, serverOn } from "../core/storage/machines.ts";
 import type { LocalCopies, LocalVolumes } from "../local_volumes.ts";
 
 export interface LocalDisks {
@@ -17,9 +17,9 @@ export function localDriver(
   { localVolumes, volumesOf }: LocalDisks,
   nodes: () => readonly Readonly<Node>[],
 ): CsiHandlers {
-  const isHere = (machine: string) => machine === "" && localVolumes !== undefined;
+  const isLocal = (machine: string) => machine === "" && localVolumes !== undefined;
   /** A removed machine's data left the cluster with it, so there is nothing to delete. */
-  const isGone = (machine: string) => !isHere(machine) && hasLeft(machine, nodes());
+  const isGone = (machine: string) => !isLocal(machine) && isMachineGone(machine, nodes());
 
   function volumesOn(machine: string): LocalVolumes {
     if (machine === "" && localVolumes !== undefined) return localVolumes;
@@ -42,7 +42,7 @@ export function localDriver(
     return size_bytes === null ? {} : { snapshot: { snapshot_id, size_bytes, ready_to_use: true } };
   }
 
-  const { create, expand, clone, snapshot, listSnapshots } = controllerAbility;
+  const { create, expand, clone, snapshot, listSnapshots } = controllerCapability;
   const makesCopies = localVolumes === undefined || localVolumes.copies !== undefined;
   const abilities = [create, expand, ...makesCopies ? [clone, snapshot, listSnapshots] : []];
   return {

@@ -1,8 +1,8 @@
-import { volumeUse } from "../../api/csi.ts";
+import { volumeCapability } from "../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
 import { hasFinalizer, isDeleted } from "../../api/meta.ts";
 import { persistentVolumeClaims as claimsInfo, persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks, classOf, localProvisioner, waitsForConsumer } from "../../api/volume_binding.ts";
+import { bindingAnnotations, classOf, localProvisioner, waitsForConsumer } from "../../api/volume_binding.ts";
 import { isNotFound, keyOf, type RestClient } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { fromPairs, hasCode, isFinal, toPairs } from "../../platform/csi/mod.ts";
@@ -12,7 +12,7 @@ import { cloneOrigin, type Origin, restoreOrigin } from "../core/storage/data_so
 import { storageIndex } from "../core/storage/indexes.ts";
 import { chooseMachine, machineParameter } from "../core/storage/machines.ts";
 import { annotate, claimKeyOf, dataSourceOf, eventAction, finalizers, provisionerOf } from "../core/storage/objects.ts";
-import { orderVolume, volumeFor, volumeNameFor, type VolumeOrder } from "../core/storage/provision.ts";
+import { buildVolumeRequest, volumeFor, volumeNameFor, type VolumeRequest } from "../core/storage/provision.ts";
 import { contentNameOf } from "../core/storage/snapshot.ts";
 import { topologiesOf } from "../core/storage/topology.ts";
 import type { Controller } from "../runner.ts";
@@ -36,38 +36,38 @@ export function provisioner(storage: Storage): Controller {
     name: "volume-provisioner",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(claims, (claim) => [...isOpen(claim) ? [keyOf(claim)] : [], ...filledFrom(`claim ${keyOf(claim)}`)]);
-      wake(volumes, claimKeyOf);
-      wake(storage.snapshots, (snapshot) => filledFrom(`snapshot ${keyOf(snapshot)}`));
-      wake(storageClasses, keys);
-      wake(others.csiDrivers, keys);
-      wake(others.csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
-      wake(others.volumeAttributesClasses, keys);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(claims, (claim) => [...isOpen(claim) ? [keyOf(claim)] : [], ...filledFrom(`claim ${keyOf(claim)}`)]);
+      enqueueOn(volumes, claimKeyOf);
+      enqueueOn(storage.snapshots, (snapshot) => filledFrom(`snapshot ${keyOf(snapshot)}`));
+      enqueueOn(storageClasses, keys);
+      enqueueOn(others.csiDrivers, keys);
+      enqueueOn(others.csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
+      enqueueOn(others.volumeAttributesClasses, keys);
     },
     async sync(key, context) {
       const claim = claims.get(key);
       if (claim === undefined || !isOpen(claim)) return;
-      const hasNode = claim.metadata?.annotations?.[bindingMarks.selectedNode] !== undefined;
+      const hasNode = claim.metadata?.annotations?.[bindingAnnotations.selectedNode] !== undefined;
       const waits = !hasNode && waitsForConsumer(storageClasses.get(classOf(claim) ?? ""));
       if (waits || volumes.get(volumeNameFor(claim)) !== undefined || !storage.drivers.serves(provisionerOf(claim))) {
-        return await context.execute(decide(hold(claim, false)));
+        return await context.execute(decide(finalizerActions(claim, false)));
       }
       if (dataSourceOf(claim)?.kind === "snapshot") storage.requireListed();
       await attempt(context, () => provision(storage, claim), (message, error) => {
         const text = `failed to provision volume with StorageClass "${classOf(claim)}": ${message}`;
         const event = eventAction(claimsInfo, claim, "Warning", "ProvisioningFailed", text);
         // NotFound means that the Secret is gone, perhaps with the namespace, so the call can never be repeated.
-        if ((isFinal(error) || isNotFound(error)) && isUnwanted(claim)) return hold(claim, false);
+        if ((isFinal(error) || isNotFound(error)) && isUnwanted(claim)) return finalizerActions(claim, false);
         // Removing the selected node makes the scheduler pick another.
         const isFull = hasNode && hasCode(error, "resourceExhausted");
-        return isFull ? [event, annotate(claimsInfo, claim, { [bindingMarks.selectedNode]: null })] : [event];
+        return isFull ? [event, annotate(claimsInfo, claim, { [bindingAnnotations.selectedNode]: null })] : [event];
       });
     },
   };
 }
 
-function hold(claim: Claim, wanted: boolean): Action[] {
+function finalizerActions(claim: Claim, wanted: boolean): Action[] {
   return setFinalizer(claimsInfo, claim, finalizers.provisioning, wanted);
 }
 
@@ -90,7 +90,7 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
     ];
   }
   const driver = await storage.drivers.open(provisionerOf(claim));
-  const order = orderVolume({
+  const request = buildVolumeRequest({
     claim,
     storageClass: storageClasses.get(classOf(claim) ?? ""),
     attributesClass: volumeAttributesClasses.get(claim.spec?.volumeAttributesClassName ?? ""),
@@ -100,13 +100,13 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
       : undefined,
     can: driver.can,
   });
-  if (typeof order === "string") {
-    if (isUnwanted(claim)) return hold(claim, false);
-    throw new Error(order);
+  if (typeof request === "string") {
+    if (isUnwanted(claim)) return finalizerActions(claim, false);
+    throw new Error(request);
   }
   // Skip the finalizer for an empty local directory, which is not worth two extra writes.
-  const isCheap = order.driver === localProvisioner && source === undefined;
-  if (!isCheap && !hasFinalizer(claim, finalizers.provisioning)) return hold(claim, true);
+  const isCheap = request.driver === localProvisioner && source === undefined;
+  if (!isCheap && !hasFinalizer(claim, finalizers.provisioning)) return finalizerActions(claim, true);
   if (source?.kind === "claim" && !hasFinalizer(persistentVolumeClaims.get(source.key) ?? {}, finalizers.source)) {
     return [];
   }
@@ -114,15 +114,21 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
     {
       kind: "create",
       info: persistentVolumes,
-      object: await create(storage.client, driver, placed(storage, claim, order)),
+      object: await create(storage.client, driver, placed(storage, claim, request)),
     },
-    eventAction(claimsInfo, claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${order.name}`),
+    eventAction(
+      claimsInfo,
+      claim,
+      "Normal",
+      "ProvisioningSucceeded",
+      `Successfully provisioned volume ${request.name}`,
+    ),
   ];
 }
 
-function placed({ informers, runsOnFirst }: Storage, { metadata }: Claim, order: VolumeOrder): VolumeOrder {
+function placed({ informers, runsOnFirst }: Storage, { metadata }: Claim, order: VolumeRequest): VolumeRequest {
   if (order.driver !== localProvisioner) return order;
-  const selectedNode = metadata?.annotations?.[bindingMarks.selectedNode];
+  const selectedNode = metadata?.annotations?.[bindingAnnotations.selectedNode];
   const machine = chooseMachine(metadata?.uid ?? "", selectedNode, { nodes: informers.nodes.list(), runsOnFirst });
   return { ...order, parameters: { ...order.parameters, [machineParameter]: machine } };
 }
@@ -138,29 +144,30 @@ function originOf({ informers, snapshots, contents }: Storage, claim: Claim): Or
   return cloneOrigin(claim, original, informers.persistentVolumes.get(original?.spec?.volumeName ?? ""));
 }
 
-async function create(client: RestClient, driver: Driver, order: VolumeOrder): Promise<PersistentVolume> {
+async function create(client: RestClient, driver: Driver, order: VolumeRequest): Promise<PersistentVolume> {
   const secrets = await readSecret(client, order.secrets.provisioner);
-  const places = order.places.map((place) => ({ segments: toPairs(place) }));
+  const topologies = order.places.map((place) => ({ segments: toPairs(place) }));
   const countsWriters = driver.can("countsWriters");
   const { volume } = await driver.call("CreateVolume", {
     name: order.name,
     capacity_range: { required_bytes: order.bytes },
     volume_capabilities: order.spec.accessModes?.map((mode) =>
-      volumeUse({ ...order.spec, accessModes: [mode] }, { countsWriters })
+      volumeCapability({ ...order.spec, accessModes: [mode] }, { countsWriters })
     ),
     parameters: toPairs(order.parameters),
     mutable_parameters: toPairs(order.mutableParameters),
     secrets,
     volume_content_source: order.origin,
-    accessibility_requirements: places.length === 0 ? undefined : { requisite: places, preferred: places },
+    accessibility_requirements: topologies.length === 0 ? undefined : { requisite: topologies, preferred: topologies },
   });
   if (!volume?.volume_id) throw new GrpcError(grpcCode.internal, "the driver's answer names no volume");
-  const isSmall = volume.capacity_bytes !== 0 && volume.capacity_bytes < order.bytes;
+  const isTooSmall = volume.capacity_bytes !== 0 && volume.capacity_bytes < order.bytes;
   // Reject a volume that is too small, or that ignored its source and would look like lost data.
-  if (isSmall || (order.origin !== undefined && volume.content_source === undefined)) {
+  if (isTooSmall || (order.origin !== undefined && volume.content_source === undefined)) {
     await driver.call("DeleteVolume", { volume_id: volume.volume_id, secrets });
-    const small = `created volume capacity ${volume.capacity_bytes} less than requested capacity ${order.bytes}`;
-    throw new GrpcError(grpcCode.internal, isSmall ? small : "volume content source missing");
+    const tooSmallMessage =
+      `created volume capacity ${volume.capacity_bytes} less than requested capacity ${order.bytes}`;
+    throw new GrpcError(grpcCode.internal, isTooSmall ? tooSmallMessage : "volume content source missing");
   }
   return volumeFor(order, {
     handle: volume.volume_id,

@@ -1,11 +1,11 @@
-import { volumeUse } from "../../api/csi.ts";
+import { volumeCapability } from "../../api/csi.ts";
 import type { CSIPersistentVolumeSource } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { hasCode, isFinal, toPairs } from "../../platform/csi/mod.ts";
 import { decide } from "../core/action.ts";
 import { areBound, claimKeyOf, driverVolume } from "../core/storage/objects.ts";
-import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
+import { secretAnnotationPrefixes, secretFromAnnotations } from "../core/storage/parameters.ts";
 import {
   type BoundView,
   type CallFailure,
@@ -28,15 +28,15 @@ export function resizer(storage: Storage): Controller {
       const driver = await storage.drivers.open(source.driver);
       // Some drivers expand volumes only on the node.
       if (!driver.can("expand")) return resized(view, next, true);
-      const answer = await driver.call("ControllerExpandVolume", {
+      const response = await driver.call("ControllerExpandVolume", {
         volume_id: source.volumeHandle,
         capacity_range: { required_bytes: next },
         secrets: await readSecret(storage.client, source.controllerExpandSecretRef),
-        volume_capability: volumeUse(view.volume.spec ?? {}, { countsWriters: driver.can("countsWriters") }),
+        volume_capability: volumeCapability(view.volume.spec ?? {}, { countsWriters: driver.can("countsWriters") }),
       });
-      const bytes = answer.capacity_bytes || next;
+      const bytes = response.capacity_bytes || next;
       if (bytes < next) throw new Error(`the driver gave ${bytes} bytes, not ${next}`);
-      return resized(view, bytes, answer.node_expansion_required);
+      return resized(view, bytes, response.node_expansion_required);
     }, (message, error) => resizeFailed(view, { message, kind: kindOf(error) }));
   });
 }
@@ -52,7 +52,8 @@ export function modifier(storage: Storage): Controller {
       if (next.driverName !== source.driver) return refuse(`VolumeAttributesClass "${name}" is for another driver`);
       const driver = await storage.drivers.open(source.driver);
       if (!driver.can("modify")) return refuse(`${source.driver} does not support VolumeAttributesClasses`);
-      const secret = rememberedSecret(secretMarks.modify, view.volume) ?? source.controllerExpandSecretRef;
+      const secret = secretFromAnnotations(secretAnnotationPrefixes.modify, view.volume) ??
+        source.controllerExpandSecretRef;
       await driver.call("ControllerModifyVolume", {
         volume_id: source.volumeHandle,
         secrets: await readSecret(storage.client, secret),
@@ -79,11 +80,11 @@ function forBoundClaims(
     name,
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(claims, (claim) => claim.status?.phase === "Bound" ? [keyOf(claim)] : []);
-      wake(volumes, claimKeyOf);
-      wake(informers.csiDrivers, keys);
-      wake(informers.volumeAttributesClasses, keys);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(claims, (claim) => claim.status?.phase === "Bound" ? [keyOf(claim)] : []);
+      enqueueOn(volumes, claimKeyOf);
+      enqueueOn(informers.csiDrivers, keys);
+      enqueueOn(informers.volumeAttributesClasses, keys);
     },
     async sync(key, context) {
       const claim = claims.get(key);

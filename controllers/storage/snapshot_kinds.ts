@@ -48,15 +48,16 @@ export function followSnapshotKinds(informers: Informers): SnapshotKinds {
 function follow<T extends KubeObject>(informers: Informers, { type }: ResourceInfo, needed: string[]): Defined<T> {
   let current: Informer<KubeObject> | undefined;
   const subscribers: InformerHandlers<T>[] = [];
-  const isWhole = (object: Readonly<KubeObject> | undefined): object is Readonly<T> =>
+  const isFullObject = (object: Readonly<KubeObject> | undefined): object is Readonly<T> =>
     object !== undefined && needed.every((field) => isRecord(dig(object, "spec", field)));
   informers.onWatched(({ info, informer }) => {
     if (info.type !== type) return;
     current = informer;
     informer.subscribe({
-      added: (object) => isWhole(object) && subscribers.forEach((each) => each.added?.(object)),
+      added: (object) => isFullObject(object) && subscribers.forEach((each) => each.added?.(object)),
       updated: (old, next) =>
-        isWhole(next) && subscribers.forEach((each) => isWhole(old) ? each.updated?.(old, next) : each.added?.(next)),
+        isFullObject(next) &&
+        subscribers.forEach((each) => isFullObject(old) ? each.updated?.(old, next) : each.added?.(next)),
       deleted,
     });
   });
@@ -66,12 +67,12 @@ function follow<T extends KubeObject>(informers: Informers, { type }: ResourceIn
     informer.list().forEach(deleted);
   });
   function deleted(object: Readonly<KubeObject>): void {
-    if (isWhole(object)) subscribers.forEach((each) => each.deleted?.(object));
+    if (isFullObject(object)) subscribers.forEach((each) => each.deleted?.(object));
   }
   return {
-    get: (key) => [current?.get(key)].find(isWhole),
-    list: () => current?.list().filter(isWhole) ?? [],
-    byIndex: (index, value) => current?.byIndex(index, value).filter(isWhole) ?? [],
+    get: (key) => [current?.get(key)].find(isFullObject),
+    list: () => current?.list().filter(isFullObject) ?? [],
+    byIndex: (index, value) => current?.byIndex(index, value).filter(isFullObject) ?? [],
     subscribe: (handlers) => void subscribers.push(handlers),
     get hasSynced() {
       return current?.hasSynced ?? true;

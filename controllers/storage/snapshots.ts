@@ -33,15 +33,15 @@ export function snapshotController(storage: Storage): Controller {
     name: "volume-snapshot",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(snapshots, (snapshot) => [keyOf(snapshot)]);
-      wake(contents, (content) => [ownerOf(content), ...madeFrom(`content ${keyOf(content)}`)]);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(snapshots, (snapshot) => [keyOf(snapshot)]);
+      enqueueOn(contents, (content) => [ownerOf(content), ...madeFrom(`content ${keyOf(content)}`)]);
       // Requeue on every update, because a snapshot mirrors its content's latest error.
       contents.subscribe({ updated: (content) => enqueue(ownerOf(content)) });
-      wake(claims, (claim) => [...madeFrom(`claim ${keyOf(claim)}`), ...sourceKey(claim, "snapshot")]);
-      wake(volumes, (volume) => claimKeyOf(volume).flatMap((key) => madeFrom(`claim ${key}`)));
-      wake(snapshotClasses, keys);
-      wake(informers.customResourceDefinitions, ({ spec }) => spec.group === snapshotGroup ? keys() : []);
+      enqueueOn(claims, (claim) => [...madeFrom(`claim ${keyOf(claim)}`), ...sourceKey(claim, "snapshot")]);
+      enqueueOn(volumes, (volume) => claimKeyOf(volume).flatMap((key) => madeFrom(`claim ${key}`)));
+      enqueueOn(snapshotClasses, keys);
+      enqueueOn(informers.customResourceDefinitions, ({ spec }) => spec.group === snapshotGroup ? keys() : []);
     },
     async sync(key, context) {
       const snapshot = snapshots.get(key);

@@ -3,11 +3,17 @@ import { type VolumeSnapshotContent, volumeSnapshotContents as contentsInfo } fr
 import { formatTime } from "../../api/time.ts";
 import { isNotFound, keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
-import { type CsiAnswer, isFinal, toPairs } from "../../platform/csi/mod.ts";
+import { type CsiResponse, isFinal, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
 import { annotate, eventAction, finalizers, patchStatus } from "../core/storage/objects.ts";
-import { driverParameters, rememberedSecret, reserved, secretMarks, secretOf } from "../core/storage/parameters.ts";
-import { contentMarks, nextForContent, snapshotTokens } from "../core/storage/snapshot.ts";
+import {
+  driverParameters,
+  reservedPrefix,
+  secretAnnotationPrefixes,
+  secretFromAnnotations,
+  secretOf,
+} from "../core/storage/parameters.ts";
+import { contentAnnotations, nextForContent, snapshotTokens } from "../core/storage/snapshot.ts";
 import * as limits from "../limits.ts";
 import type { Controller } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
@@ -23,9 +29,9 @@ export function snapshotter(storage: Storage): Controller {
     name: "volume-snapshotter",
     keys,
     subscribe(enqueue) {
-      const wake = enqueuer(enqueue);
-      wake(contents, (content) => [keyOf(content)]);
-      wake(storage.informers.csiDrivers, keys);
+      const enqueueOn = enqueuer(enqueue);
+      enqueueOn(contents, (content) => [keyOf(content)]);
+      enqueueOn(storage.informers.csiDrivers, keys);
     },
     async sync(key, context) {
       const content = contents.get(key);
@@ -33,7 +39,7 @@ export function snapshotter(storage: Storage): Controller {
       storage.requireListed();
       const next = nextForContent(content);
       if (Array.isArray(next)) return await context.execute(decide(next));
-      const work = { create, look, delete: remove }[next];
+      const work = { create, look: lookUpSnapshot, delete: remove }[next];
       await attempt(
         context,
         async () => work(storage, await drivers.open(content.spec.driver), content, context.now),
@@ -41,7 +47,7 @@ export function snapshotter(storage: Storage): Controller {
           if (next === "delete") return [eventAction(contentsInfo, content, "Warning", "SnapshotDeleteError", message)];
           if (isDeleted(content) && (isFinal(error) || isNotFound(error))) {
             return [
-              annotate(contentsInfo, content, { [contentMarks.asked]: null }),
+              annotate(contentsInfo, content, { [contentAnnotations.asked]: null }),
             ];
           }
           if (content.status?.error?.message === message) return [];
@@ -70,19 +76,19 @@ async function create(
   const { snapshot } = await driver.call("CreateSnapshot", {
     name: `snapshot-${uid || content.metadata?.uid}`,
     source_volume_id: source.volumeHandle,
-    secrets: await readSecret(client, rememberedSecret(secretMarks.snapshot, content)),
+    secrets: await readSecret(client, secretFromAnnotations(secretAnnotationPrefixes.snapshot, content)),
     parameters: toPairs({
       ...driverParameters(snapshotClasses.get(volumeSnapshotClassName)?.parameters),
-      [`${reserved}volumesnapshot/name`]: name,
-      [`${reserved}volumesnapshot/namespace`]: namespace,
-      [`${reserved}volumesnapshotcontent/name`]: keyOf(content),
+      [`${reservedPrefix}volumesnapshot/name`]: name,
+      [`${reservedPrefix}volumesnapshot/namespace`]: namespace,
+      [`${reservedPrefix}volumesnapshotcontent/name`]: keyOf(content),
     }),
   });
   if (!snapshot?.snapshot_id) throw new Error("the driver's answer names no snapshot");
   return record(content, snapshot, now);
 }
 
-async function look(
+async function lookUpSnapshot(
   { client, snapshotClasses }: Storage,
   driver: Driver,
   content: Content,
@@ -104,14 +110,14 @@ async function look(
 async function remove({ client }: Storage, driver: Driver, content: Content): Promise<Action[]> {
   await driver.call("DeleteSnapshot", {
     snapshot_id: content.status?.snapshotHandle ?? content.spec.source.snapshotHandle,
-    secrets: await readSecret(client, rememberedSecret(secretMarks.snapshot, content)),
+    secrets: await readSecret(client, secretFromAnnotations(secretAnnotationPrefixes.snapshot, content)),
   });
   return setFinalizer(contentsInfo, content, finalizers.content, false);
 }
 
 function record(
   content: Content,
-  found: Partial<NonNullable<CsiAnswer<"CreateSnapshot">["snapshot"]>>,
+  found: Partial<NonNullable<CsiResponse<"CreateSnapshot">["snapshot"]>>,
   now: number,
 ): Action[] {
   return [patchStatus(contentsInfo, content, {

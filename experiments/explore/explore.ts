@@ -49,15 +49,15 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   }
 
   onProgress("Running the scenario twice without faults", true);
-  const quiet: RunResult[] = [];
-  while (quiet.length < 2) {
+  const faultFreeRuns: RunResult[] = [];
+  while (faultFreeRuns.length < 2) {
     const result = await run("quiet", [], null);
     if (result.failure !== null) {
       return { records, seed, masked: [], untried: 0, finding: { faults: [], result, failed: 1, tried: 1 } };
     }
-    quiet.push(result);
+    faultFreeRuns.push(result);
   }
-  const { baseline, steps } = baselineOf(quiet as [RunResult, RunResult], settings.restMs);
+  const { baseline, steps } = baselineOf(faultFreeRuns as [RunResult, RunResult], settings.restMs);
   function report(finding: Finding | null): Report {
     const tried = new Set(records.flatMap(({ faults }) => faults.map(faultText)));
     const untried = replay === null ? apiFaults(steps).filter((fault) => !tried.has(faultText(fault))).length : 0;
@@ -98,10 +98,10 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     onProgress("Found a failure; removing the faults that it does not need, and running it again", true);
     faults = faults.filter(({ step }) => step <= (result.failure?.step ?? 0));
     for (const fault of faults) {
-      const fewer = faults.filter((each) => each !== fault);
-      for (let tries = 0; tries < shrinkTries && fewer.length > 0 && faults !== fewer; tries++) {
-        const smaller = await run("shrink", fewer, baseline);
-        if (smaller.failure !== null) [faults, result] = [fewer, smaller];
+      const reducedFaults = faults.filter((each) => each !== fault);
+      for (let tries = 0; tries < shrinkTries && reducedFaults.length > 0 && faults !== reducedFaults; tries++) {
+        const shrunkResult = await run("shrink", reducedFaults, baseline);
+        if (shrunkResult.failure !== null) [faults, result] = [reducedFaults, shrunkResult];
       }
     }
     return report(await confirm(faults, result));

@@ -43,7 +43,7 @@ export class FaultInjector {
   readonly leases = new Set<string>();
   readonly #deps: InjectorDeps;
   readonly #watches = new Set<Watch>();
-  readonly #held = new Set<string>();
+  readonly #pausedResources = new Set<string>();
   /** Resources whose next resumed watch fails with "too old resource version". */
   readonly #expired = new Set<string>();
   #faults: readonly Fault[] = [];
@@ -63,7 +63,7 @@ export class FaultInjector {
   }
 
   get isHolding(): boolean {
-    return this.#held.size > 0;
+    return this.#pausedResources.size > 0;
   }
 
   /** @param faults the faults to inject during this step */
@@ -71,8 +71,8 @@ export class FaultInjector {
     [this.#faults, this.#writes, this.#notified] = [faults, 0, new Set()];
     this.lastActivityMs = this.#deps.clock.monotonic();
     for (const fault of faults) {
-      if (!("resource" in fault) || this.#held.has(fault.resource)) continue;
-      this.#held.add(fault.resource);
+      if (!("resource" in fault) || this.#pausedResources.has(fault.resource)) continue;
+      this.#pausedResources.add(fault.resource);
       if (this.watched.has(fault.resource)) this.injected++;
       this.#deps.record(`! events of ${fault.resource} stop reaching the operator`);
     }
@@ -80,11 +80,11 @@ export class FaultInjector {
 
   /** Ends the step's watch faults. */
   releaseWatches(): void {
-    for (const resource of this.#held) {
+    for (const resource of this.#pausedResources) {
       const isBroken = this.#faults.some((each) => each.kind === "broken-watch" && each.resource === resource);
       this.#deps.record(isBroken ? `! the watch of ${resource} expires` : `! the delayed events of ${resource} arrive`);
       if (isBroken) this.#expired.add(resource);
-      this.#held.delete(resource);
+      this.#pausedResources.delete(resource);
       for (const watch of this.#watches) if (watch.resource === resource) watch[isBroken ? "end" : "release"]();
     }
     this.lastActivityMs = this.#deps.clock.monotonic();
@@ -108,10 +108,10 @@ export class FaultInjector {
     if (info.info.group === "coordination.k8s.io" && info.name !== "") {
       this.leases.add(`${info.namespace}/${info.name}`);
     }
-    const isWork = !["get", "list"].includes(info.verb) &&
+    const countsAsActivity = !["get", "list"].includes(info.verb) &&
       !bookkeeping.test(`${info.info.group}/${info.info.resource}`) &&
       !info.query.has("dryRun");
-    return await (isWork ? this.#write(exchange, info, next) : next(exchange));
+    return await (countsAsActivity ? this.#write(exchange, info, next) : next(exchange));
   };
 
   #noteActivity(): void {
@@ -192,7 +192,7 @@ export class FaultInjector {
         // Copy the chunk, because the apiserver reuses its buffers.
         pending.push(next.value.slice());
         this.#notified.add(resource);
-        if (!this.#held.has(resource)) watch.release();
+        if (!this.#pausedResources.has(resource)) watch.release();
       }
     };
     this.#watches.add(watch);

@@ -46,11 +46,11 @@ const verdicts: Readonly<Record<Failure["reason"], string>> = {
 };
 
 export function differenceText(all: readonly Difference[]): string {
-  const shown = (value = "absent") => value.length > valueLengthMax ? `${value.slice(0, valueLengthMax)}...` : value;
+  const truncate = (value = "absent") => value.length > valueLengthMax ? `${value.slice(0, valueLengthMax)}...` : value;
   const lines = all.slice(0, differencesMax).map(({ object, field, expected, actual }) =>
     field === ""
       ? `  ${object} ${actual === undefined ? "is missing" : "should not exist"}`
-      : `  ${object}: ${field} is ${shown(actual)}, expected ${shown(expected)}`
+      : `  ${object}: ${field} is ${truncate(actual)}, expected ${truncate(expected)}`
   );
   return [...lines, ...all.length > lines.length ? [`  and ${all.length - lines.length} more`] : []].join("\n");
 }

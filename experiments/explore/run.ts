@@ -98,7 +98,7 @@ class Run {
   readonly #settings: RunSettings;
   readonly #baseline: Baseline | null;
   readonly #platform: Platform;
-  readonly #story: string[] = [];
+  readonly #eventLog: string[] = [];
   /** All objects that were written since the server was ready, by their keys in the store. */
   readonly #objects = new Map<string, Json>();
   readonly #newest = new Map<string, string>();
@@ -131,7 +131,7 @@ class Run {
     let [watched, failure]: [Set<string>, Failure | null] = [new Set(), null];
     for (let index = 0; index <= scenario.steps.length && failure === null; index++) {
       const [step, own] = [scenario.steps[index - 1], faults.filter((fault) => fault.step === index)];
-      this.#story.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
+      this.#eventLog.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
       if (own.some(({ kind }) => kind === "down")) {
         this.#record("! the operator is down while this is applied, and then starts again");
         this.injector.injected++;
@@ -140,7 +140,7 @@ class Run {
       this.injector.beginStep(own);
       const isPerformed = step === undefined || await this.#perform(step, transport, true);
       failure = isPerformed
-        ? await this.#awaitRest(index, transport)
+        ? await this.#awaitQuiescence(index, transport)
         : { step: index, reason: "refused", differences: [] };
       if (failure === null && this.#crashes > 0 && this.#settings.allowCrashes !== true) {
         failure = { step: index, reason: "exits", differences: [] };
@@ -151,11 +151,21 @@ class Run {
     }
     const { longestPauseMs: pauseMs, injected } = this.injector;
     const output = (failure?.reason === "hangs" ? null : this.#outputAtCrash) ?? this.operator.output;
-    return { states, steps, watched, pauseMs, failure, injected, crashes: this.#crashes, story: this.#story, output };
+    return {
+      states,
+      steps,
+      watched,
+      pauseMs,
+      failure,
+      injected,
+      crashes: this.#crashes,
+      story: this.#eventLog,
+      output,
+    };
   }
 
   #record(line: string): void {
-    if (this.#story.length < storyLinesMax) this.#story.push(`  ${line}`);
+    if (this.#eventLog.length < storyLinesMax) this.#eventLog.push(`  ${line}`);
   }
 
   #follow({ store }: TestServer): void {
@@ -240,7 +250,7 @@ class Run {
     return true;
   }
 
-  async #awaitRest(step: number, transport: Transport): Promise<Failure | null> {
+  async #awaitQuiescence(step: number, transport: Transport): Promise<Failure | null> {
     const { injector } = this;
     const { restMs, settleMs, waitMs, signal } = this.#settings;
     const { clock, timers } = this.#platform;

@@ -6,7 +6,7 @@ import { errorMessage } from "../../base/errors.ts";
 import { CliError, usageError } from "../../cluster/system/errors.ts";
 import { objectsOfText } from "../../cluster/operations/lifecycle/manifest_text.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
-import type { Ignored } from "./state.ts";
+import type { IgnoreRule } from "./state.ts";
 
 /** One step of a scenario. Its deletions run before its applies. */
 export interface Step {
@@ -18,7 +18,7 @@ export interface Scenario {
   /** Applied before the operator starts. */
   readonly setup: readonly KubeObject[];
   readonly steps: readonly Step[];
-  readonly ignore: readonly Ignored[];
+  readonly ignore: readonly IgnoreRule[];
 }
 
 const setupKinds = ["CustomResourceDefinition", "Namespace"];

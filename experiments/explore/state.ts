@@ -4,7 +4,7 @@ import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
 export type State = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 /** Excludes from comparison a kind, a field with its children, or a field of one kind. */
-export interface Ignored {
+export interface IgnoreRule {
   readonly kind?: string | undefined;
   readonly field?: string | undefined;
 }
@@ -17,7 +17,7 @@ export interface Difference {
   readonly actual: string | undefined;
 }
 
-const alwaysIgnored: readonly Ignored[] = [
+const alwaysIgnored: readonly IgnoreRule[] = [
   ...["Event", "Lease", "IPAddress"].map((kind) => ({ kind })),
   ...["resourceVersion", "generation", "managedFields"].map((field) => ({ field: `metadata.${field}` })),
   { field: "metadata.annotations.deployment.kubernetes.io/revision" },
@@ -48,12 +48,12 @@ const nondeterministicValues: readonly (readonly [RegExp, string])[] = [
 /** The API groups of the kinds above. A CRD may have a kind of the same name. */
 const builtInVersion = /^((events|coordination|networking|discovery)\.k8s\.io\/)?[^/]*$/;
 
-function rulesFor(object: Json, ignored: readonly Ignored[]): Ignored[] {
+function rulesFor(object: Json, ignored: readonly IgnoreRule[]): IgnoreRule[] {
   const always = alwaysIgnored.filter(({ kind }) => kind === undefined || builtInVersion.test(text(object.apiVersion)));
   return [...always, ...ignored].filter(({ kind = object.kind }) => kind === object.kind);
 }
 
-export function isIgnored(object: Json, ignored: readonly Ignored[]): boolean {
+export function isIgnored(object: Json, ignored: readonly IgnoreRule[]): boolean {
   return rulesFor(object, ignored).some(({ field }) => field === undefined);
 }
 
@@ -63,7 +63,7 @@ function isHistory(object: Json): boolean {
     dig(object, "metadata", "ownerReferences") !== undefined;
 }
 
-export function stateOf(objects: readonly Json[], ignored: readonly Ignored[]): State {
+export function stateOf(objects: readonly Json[], ignored: readonly IgnoreRule[]): State {
   const generated = new Map(objects.flatMap(({ metadata }): [string, string][] => {
     const [name, prefix] = [text(dig(metadata, "name")), text(dig(metadata, "generateName"))];
     // A StatefulSet's pods have a generateName too, but their ordinal is not random.

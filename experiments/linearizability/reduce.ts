@@ -16,7 +16,7 @@ export function reduceHistory(history: readonly RegisterOperation[]): readonly R
   if (suffix !== null) part = suffix;
   const anyInitialValue = suffix !== null;
   if (part.length > singleRemovalsMax) return part;
-  return dropSingles(part, anyInitialValue);
+  return removeSingleOperations(part, anyInitialValue);
 }
 
 function fails(history: readonly RegisterOperation[], anyInitialValue: boolean): boolean {
@@ -71,13 +71,13 @@ function shortestFailingSuffix(history: readonly RegisterOperation[]): RegisterO
 }
 
 /** Removes reads, refused writes and unobservable writes one at a time, as long as the rest still fails. */
-function dropSingles(history: readonly RegisterOperation[], anyInitialValue: boolean): RegisterOperation[] {
-  let left = [...history];
+function removeSingleOperations(history: readonly RegisterOperation[], anyInitialValue: boolean): RegisterOperation[] {
+  let remaining = [...history];
   for (const candidate of history) {
-    const without = left.filter((each) => each !== candidate);
-    if (isRemovable(candidate, without) && fails(without, anyInitialValue)) left = without;
+    const without = remaining.filter((each) => each !== candidate);
+    if (isRemovable(candidate, without) && fails(without, anyInitialValue)) remaining = without;
   }
-  return left;
+  return remaining;
 }
 
 function isRemovable(operation: RegisterOperation, others: readonly RegisterOperation[]): boolean {

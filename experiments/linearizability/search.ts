@@ -21,7 +21,7 @@ export function searchOneKey(
 ): { result: "explained" | "impossible" | "exhausted"; steps: number } {
   const { states, moves } = compile(operations);
   const timeline = new Timeline(moves);
-  const memory = new VisitedPositions();
+  const visited = new VisitedPositions();
   const stack: Choice[] = [];
   let state = states(initial);
   let steps = 0;
@@ -36,7 +36,7 @@ export function searchOneKey(
         observed.push(seen);
       }
       if (timeline.missing === 0) return { result: "explained", steps };
-      const isNew = memory.enter(timeline.knownDone(), state, timeline.unknownDone());
+      const isNew = visited.enter(timeline.knownDone(), state, timeline.unknownDone());
       choice = { state: before, observed, options: isNew ? optionsIn(state, timeline) : [], next: 0 };
     }
     if (++steps > stepsMax) return { result: "exhausted", steps };
@@ -155,8 +155,8 @@ function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   const firstOfKind = new Map<string, Move>();
   for (const move of available) {
     if (move.isObserver || !move.fits(state) || !timeline.mayLeave(state, move)) continue;
-    const rival = firstOfKind.get(move.kind);
-    if (rival === undefined || move.returnedAt < rival.returnedAt) firstOfKind.set(move.kind, move);
+    const firstOfSameKind = firstOfKind.get(move.kind);
+    if (firstOfSameKind === undefined || move.returnedAt < firstOfSameKind.returnedAt) firstOfKind.set(move.kind, move);
   }
   const options = [...firstOfKind.values()];
   const isNeeded = (write: Move) =>

@@ -12,7 +12,7 @@ export const calmMsMax = 4_000;
 export const faultMsMin = 300;
 export const faultMsMax = 4_000;
 /** The share of faults after which the next one starts without waiting for all members to recover. */
-export const overlapShare = 0.25;
+export const overlapProbability = 0.25;
 /** The interval between two-key transactions. */
 export const pairPeriodMs = 100;
 /** The interval for disarming the NOSPACE alarms of disks that are no longer full. */
@@ -25,7 +25,7 @@ export const compactKeep = 5_000;
 /** The time that watches get to catch up after the run has ended and all faults are healed. */
 export const drainMs = 20_000;
 /** The maximum number of violation messages kept. All violations are counted. */
-export const wordsMax = 50;
+export const maxViolationMessages = 50;
 /** The slowest watch fails when more events and acknowledged writes than this are waiting for it. */
 export const pendingMax = 500_000;
 export const progressPeriodMs = 15_000;

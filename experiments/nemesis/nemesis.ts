@@ -96,7 +96,7 @@ export function startNemesis(
         if (!String(error).includes("is not running")) throw error;
       });
       // Usually wait for recovery, to prove that the cluster survives each fault. Sometimes let faults overlap.
-      if (random.next() > limits.overlapShare) await breaker.awaitRecovery();
+      if (random.next() > limits.overlapProbability) await breaker.awaitRecovery();
     }
   }
   const running = run().catch((error) => settleFailed(error instanceof Error ? error : new Error(String(error))));

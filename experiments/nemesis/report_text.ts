@@ -7,14 +7,14 @@ export function progressLine(report: NemesisReport): string {
   const faults = Object.values(report.faults).reduce((a, b) => a + b, 0);
   const violations = Object.values(watches.violations).reduce((a, b) => a + b, 0);
   return `${
-    clockOf(report.elapsedMs)
+    formatElapsed(report.elapsedMs)
   }  ${faults} faults, ${operations.acknowledgedWrites} writes and ${operations.reads} ` +
     `reads answered, ${operations.unknown} unknown; ${linearizable.windows} windows ${linearizable.verdict}, lost ` +
     `${report.lostAcknowledgedWrites}, watch violations ${violations} in ${watches.comparedRevisions} revisions, ` +
     `${Math.round(report.memoryBytes / 1_048_576)} MB`;
 }
 
-function clockOf(elapsedMs: number): string {
+function formatElapsed(elapsedMs: number): string {
   const seconds = Math.floor(elapsedMs / 1_000);
   return `${String(Math.floor(seconds / 60)).padStart(2, "0")}:${String(seconds % 60).padStart(2, "0")}`;
 }
@@ -39,7 +39,7 @@ export function nemesisText(report: NemesisReport): string {
   );
   const lines = [
     `NEMESIS  ${
-      clockOf(report.elapsedMs)
+      formatElapsed(report.elapsedMs)
     } on three store processes at ${report.load.operationsPerSecond} operations/s, timers ` +
     `${report.timers}, ${report.cores} cores, seed ${report.seed}`,
     `FAULTS   ${faults}`,

@@ -15,8 +15,14 @@ import { type Load, type LoadRecord, startLoad } from "../load.ts";
 import { connectMembers, rangeOf, storeRegisters } from "../store_subject.ts";
 import * as limits from "./limits.ts";
 import { type Nemesis, type NemesisKind, noFaultsYet, startNemesis } from "./nemesis.ts";
-import { type AcknowledgedWrite, compareHistories, type WatchCheck, watchChecks, WatchJudge } from "./watch_checks.ts";
-import { type JudgedWatch, judgedWatch } from "./watches.ts";
+import {
+  type AcknowledgedWrite,
+  compareHistories,
+  type WatchCheck,
+  WatchChecker,
+  watchChecks,
+} from "./watch_checks.ts";
+import { type CheckedWatch, checkedWatch } from "./watches.ts";
 
 export interface NemesisConfig {
   readonly forMs: number;
@@ -80,14 +86,14 @@ export interface NemesisReport {
  */
 export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platform: Platform): Promise<NemesisReport> {
   const { clock, timers } = platform;
-  const breaker = new Breaker(spec, platform);
+  const faultInjector = new Breaker(spec, platform);
   const connections = connectMembers(spec, platform);
   const prefix = `/chaos/${platform.random.uuid().slice(0, 8)}/`;
-  const state = new Tally(spec, config);
+  const state = new RunStats(spec, config);
   const store = must(connections.free[0], "a store has members");
   let nemesis: Nemesis | null = null;
   let load: Load | null = null;
-  let watches: JudgedWatch[] = [];
+  let watches: CheckedWatch[] = [];
   const stopLoops = new AbortController();
   const loops: Promise<void>[] = [];
   let ended: string | null = null;
@@ -106,19 +112,19 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
   }
 
   try {
-    await breaker.awaitRecovery();
+    await faultInjector.awaitRecovery();
     const { revision } = await store.status();
     state.compared = revision;
     const whole = spec.storeOnly === true ? null : prefix;
     const judge = (name: string, of: string | null) =>
-      new WatchJudge(
+      new WatchChecker(
         { name, matches: (key) => of === null || key.startsWith(of), fromStart: true },
         (violation) => state.violated(violation.check, `${violation.watch}: ${violation.words}`),
       );
     const options = { from: revision + 1, clock, timers };
     watches = connections.free.flatMap((each, i) => [
-      judgedWatch(each, whole, judge(`all-${i}`, whole), options),
-      judgedWatch(each, `${prefix}register-${i}/`, judge(`filtered-${i}`, `${prefix}register-${i}/`), options),
+      checkedWatch(each, whole, judge(`all-${i}`, whole), options),
+      checkedWatch(each, `${prefix}register-${i}/`, judge(`filtered-${i}`, `${prefix}register-${i}/`), options),
     ]);
     const windows = new Windows(prefix, state, connections.free);
     load = startLoad(
@@ -157,17 +163,17 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
     });
     // Disarm the alarm as an administrator would, but only when the disk has space, or it would be raised again.
     every(limits.disarmPeriodMs, async () => {
-      if (!breaker.faulty) await disarmNoSpace(store);
+      if (!faultInjector.faulty) await disarmNoSpace(store);
     });
     every(limits.progressPeriodMs, () => config.onProgress(report()));
-    nemesis = startNemesis(breaker, prng(config.seed), config.onFault, platform);
-    const gaveUp = nemesis.failed.then((error) => `the cluster did not come back: ${error.message}`);
+    nemesis = startNemesis(faultInjector, prng(config.seed), config.onFault, platform);
+    const nemesisFailure = nemesis.failed.then((error) => `the cluster did not come back: ${error.message}`);
     const time = timers.sleep(config.forMs, config.signal).then(() => null, () => "interrupted");
-    ended = await Promise.race([time, gaveUp, state.overflowed]);
+    ended = await Promise.race([time, nemesisFailure, state.overflowed]);
     await nemesis.stop();
     await load.stop();
     if (ended === null || ended === "interrupted") {
-      await breaker.awaitRecovery().catch((error) => void (ended = String(error)));
+      await faultInjector.awaitRecovery().catch((error) => void (ended = String(error)));
     }
     stopLoops.abort();
     await Promise.all(loops);
@@ -181,7 +187,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
     await load?.stop();
     await Promise.all(loops);
     for (const watch of watches) watch.stop();
-    await breaker.healAll();
+    await faultInjector.healAll();
     const [key, rangeEnd] = rangeOf(prefix);
     await store.txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] }).catch(() => {});
     connections.close();
@@ -190,8 +196,8 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
 
 /** Checks that every watch catches up with all writes once the faults are healed. */
 async function drain(
-  state: Tally,
-  watches: readonly JudgedWatch[],
+  state: RunStats,
+  watches: readonly CheckedWatch[],
   store: Store,
   platform: Platform,
   contiguous: boolean,
@@ -217,11 +223,11 @@ interface Window {
 /** Splits the load into time windows with separate keys, so that each can be fully checked and then discarded. */
 class Windows {
   readonly #prefix: string;
-  readonly #state: Tally;
+  readonly #state: RunStats;
   readonly #stores: readonly Store[];
   #open: Window[] = [{ number: 0, operations: [] }];
 
-  constructor(prefix: string, state: Tally, stores: readonly Store[]) {
+  constructor(prefix: string, state: RunStats, stores: readonly Store[]) {
     this.#prefix = prefix;
     this.#state = state;
     this.#stores = stores;
@@ -265,12 +271,12 @@ class Windows {
 }
 
 /** The counters and check results of a run. */
-class Tally {
+class RunStats {
   readonly #spec: ClusterSpec;
   readonly #config: NemesisConfig;
   readonly #latency = build({ highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
   readonly #violations = Object.fromEntries(watchChecks.map((check) => [check, 0])) as Record<WatchCheck, number>;
-  readonly #words: string[] = [];
+  readonly #violationMessages: string[] = [];
   readonly overflowed: Promise<string>;
   readonly overflow: (why: string) => void;
   acknowledged: AcknowledgedWrite[] = [];
@@ -306,7 +312,9 @@ class Tally {
 
   violated(check: WatchCheck, words: string): void {
     this.#violations[check]++;
-    if (this.#words.length < limits.wordsMax) this.#words.push(`${check}: ${words}`);
+    if (this.#violationMessages.length < limits.maxViolationMessages) {
+      this.#violationMessages.push(`${check}: ${words}`);
+    }
   }
 
   record({ operation, dueAt, resourceVersion, untried }: LoadRecord, prefix: string): void {
@@ -336,7 +344,7 @@ class Tally {
     }
   }
 
-  compare(watches: readonly JudgedWatch[], contiguous: boolean): void {
+  compare(watches: readonly CheckedWatch[], contiguous: boolean): void {
     this.#firstCompared ??= this.compared;
     const judges = watches.map((each) => each.judge);
     const { upTo, lost } = compareHistories(
@@ -347,8 +355,10 @@ class Tally {
       ({ check, watch, words }) => this.violated(check, `${watch}: ${words}`),
     );
     this.#lost += lost.length;
-    for (const { revision, key } of lost.slice(0, limits.wordsMax)) {
-      if (this.#words.length < limits.wordsMax) this.#words.push(`lost: ${key} at ${revision}`);
+    for (const { revision, key } of lost.slice(0, limits.maxViolationMessages)) {
+      if (this.#violationMessages.length < limits.maxViolationMessages) {
+        this.#violationMessages.push(`lost: ${key} at ${revision}`);
+      }
     }
     this.compared = upTo;
     this.acknowledged = this.acknowledged.filter((each) => each.revision > upTo);
@@ -361,7 +371,7 @@ class Tally {
       elapsedMs: number;
       load: Load | null;
       nemesis: Nemesis | null;
-      watches: readonly JudgedWatch[];
+      watches: readonly CheckedWatch[];
       ended: string | null;
     },
   ): NemesisReport {
@@ -369,7 +379,7 @@ class Tally {
       this.#latency.totalCount === 0 ? 0 : this.#latency.getValueAtPercentile(percentile) / 1_000;
     const violations = Object.values(this.#violations).reduce((a, b) => a + b, 0);
     const verdict = this.#counterexample !== null ? "violated" : this.#undecided > 0 ? "undecided" : "linearizable";
-    const sum = (of: (watch: JudgedWatch) => number) => watches.reduce((total, each) => total + of(each), 0);
+    const sum = (of: (watch: CheckedWatch) => number) => watches.reduce((total, each) => total + of(each), 0);
     return {
       scenario: "nemesis",
       seed: this.#config.seed,
@@ -403,7 +413,7 @@ class Tally {
         relists: sum((each) => each.relists),
         comparedRevisions: this.compared - (this.#firstCompared ?? this.compared),
         violations: { ...this.#violations },
-        words: [...this.#words],
+        words: [...this.#violationMessages],
       },
       memoryBytes: residentBytes(Deno.pid),
       ended,

@@ -39,7 +39,7 @@ interface DeliveredEvent {
 const rememberedKeysMax = 10_000;
 
 /** Checks one watch's events on delivery, and keeps them until {@linkcode compareHistories} has compared them. */
-export class WatchJudge {
+export class WatchChecker {
   readonly name: string;
   readonly #matches: (key: string) => boolean;
   readonly #onViolation: (violation: WatchViolation) => void;
@@ -48,12 +48,12 @@ export class WatchJudge {
   /** The revisions at which the watch was opened or reopened, where not yet compared. */
   #openRevisions: number[] = [];
   /** The revision up to which the watch has reported that everything was delivered. */
-  #complete = 0;
+  #completeRevision = 0;
   #lastEvent = 0;
   /** The last revision and value of each key. A null value means that the key was deleted. */
   readonly #pairs = new Map<string, { readonly revision: number; readonly value: string | null }>();
   /** Whether every change of every key is known. It becomes false after a gap caused by compaction. */
-  #knowsAll: boolean;
+  #hasFullHistory: boolean;
   events = 0;
 
   constructor(
@@ -62,12 +62,12 @@ export class WatchJudge {
   ) {
     this.name = config.name;
     this.#matches = config.matches;
-    this.#knowsAll = config.fromStart;
+    this.#hasFullHistory = config.fromStart;
     this.#onViolation = onViolation;
   }
 
   get complete(): number {
-    return this.#complete;
+    return this.#completeRevision;
   }
 
   get pending(): number {
@@ -81,14 +81,14 @@ export class WatchJudge {
   /** Records that the watch was opened or reopened at `revision`. */
   opened(revision: number): void {
     this.#openRevisions.push(revision);
-    if (this.#complete === 0) this.#complete = revision - 1;
+    if (this.#completeRevision === 0) this.#completeRevision = revision - 1;
   }
 
   /** Records a compaction, so that events missing up to `revision` do not count as violations. */
   excused(revision: number): void {
-    this.#complete = Math.max(this.#complete, revision);
+    this.#completeRevision = Math.max(this.#completeRevision, revision);
     this.#lastEvent = Math.max(this.#lastEvent, revision);
-    this.#knowsAll = false;
+    this.#hasFullHistory = false;
     this.#pairs.clear();
     this.#delivered = [];
     this.excusedUpTo = revision;
@@ -98,32 +98,32 @@ export class WatchJudge {
 
   delivered(events: readonly StoreEvent[], revision: number): void {
     const before = this.#lastEvent;
-    for (const event of events) this.#one(event, before);
-    this.#complete = Math.max(this.#complete, revision);
+    for (const event of events) this.#checkEvent(event, before);
+    this.#completeRevision = Math.max(this.#completeRevision, revision);
   }
 
   progress(revision: number): void {
-    this.#complete = Math.max(this.#complete, revision);
+    this.#completeRevision = Math.max(this.#completeRevision, revision);
   }
 
-  #one(event: StoreEvent, lastOfEarlierCalls: number): void {
+  #checkEvent(event: StoreEvent, lastOfEarlierCalls: number): void {
     const key = fromUtf8(event.kv.key);
     const revision = event.kv.modRevision;
     const value = event.type === "put" ? fromUtf8(event.kv.value) : null;
     this.events++;
-    if (!this.#matches(key)) this.#violated("Filter", `${key} at ${revision} was not asked for`);
-    const twice = this.#pairs.get(key)?.revision === revision;
-    if (twice) this.#violated("Unique", `${key} at ${revision} came twice`);
-    else if (revision < this.#lastEvent) this.#violated("Ordered", `${revision} came after ${this.#lastEvent}`);
+    if (!this.#matches(key)) this.#reportViolation("Filter", `${key} at ${revision} was not asked for`);
+    const isDuplicate = this.#pairs.get(key)?.revision === revision;
+    if (isDuplicate) this.#reportViolation("Unique", `${key} at ${revision} came twice`);
+    else if (revision < this.#lastEvent) this.#reportViolation("Ordered", `${revision} came after ${this.#lastEvent}`);
     else if (revision === lastOfEarlierCalls) {
-      this.#violated("Atomic", `${key} at ${revision} came apart from the rest of its revision`);
-    } else if (revision <= this.#complete) {
-      this.#violated(
+      this.#reportViolation("Atomic", `${key} at ${revision} came apart from the rest of its revision`);
+    } else if (revision <= this.#completeRevision) {
+      this.#reportViolation(
         "Bookmarkable",
-        `${key} at ${revision} came after everything up to ${this.#complete} was said to have`,
+        `${key} at ${revision} came after everything up to ${this.#completeRevision} was said to have`,
       );
     }
-    if (this.#knowsAll && !twice) this.#compareWithPair(event, key);
+    if (this.#hasFullHistory && !isDuplicate) this.#compareWithPair(event, key);
     this.#lastEvent = Math.max(this.#lastEvent, revision);
     this.#remember(key, revision, value);
     this.#delivered.push({ revision, key, value });
@@ -132,13 +132,20 @@ export class WatchJudge {
   #compareWithPair({ type, kv, prevKv }: StoreEvent, key: string): void {
     const pair = this.#pairs.get(key);
     const before = pair === undefined || pair.value === null ? null : pair;
-    const told = prevKv === undefined ? null : { revision: prevKv.modRevision, value: fromUtf8(prevKv.value) };
-    if (before?.revision !== told?.revision || before?.value !== told?.value) {
-      const words = (it: { revision: number; value: string | null } | null) => it === null ? "none" : `${it.revision}`;
-      this.#violated("PrevKV", `${key} at ${kv.modRevision}: told ${words(told)}, was ${words(before)}`);
+    const reportedPrev = prevKv === undefined ? null : { revision: prevKv.modRevision, value: fromUtf8(prevKv.value) };
+    if (before?.revision !== reportedPrev?.revision || before?.value !== reportedPrev?.value) {
+      const describe = (it: { revision: number; value: string | null } | null) =>
+        it === null ? "none" : `${it.revision}`;
+      this.#reportViolation(
+        "PrevKV",
+        `${key} at ${kv.modRevision}: told ${describe(reportedPrev)}, was ${describe(before)}`,
+      );
     }
     if (type === "put" && isCreate(kv) !== (before === null)) {
-      this.#violated("IsCreate", `${key} at ${kv.modRevision}, version ${kv.version}: existed ${before !== null}`);
+      this.#reportViolation(
+        "IsCreate",
+        `${key} at ${kv.modRevision}, version ${kv.version}: existed ${before !== null}`,
+      );
     }
   }
 
@@ -157,12 +164,12 @@ export class WatchJudge {
   take(revision: number): { readonly told: readonly DeliveredEvent[]; readonly seams: readonly number[] } {
     const end = this.#delivered.findIndex((each) => each.revision > revision);
     const told = this.#delivered.splice(0, end === -1 ? this.#delivered.length : end);
-    const seams = this.#openRevisions;
-    this.#openRevisions = seams.filter((each) => each > revision);
-    return { told, seams };
+    const resumePoints = this.#openRevisions;
+    this.#openRevisions = resumePoints.filter((each) => each > revision);
+    return { told, seams: resumePoints };
   }
 
-  #violated(check: WatchCheck, words: string): void {
+  #reportViolation(check: WatchCheck, words: string): void {
     this.#onViolation({ check, watch: this.name, words });
   }
 }
@@ -191,7 +198,7 @@ export interface Comparison {
  * @param contiguous whether some watch sees every key, so that a revision without an event is a violation
  */
 export function compareHistories(
-  judges: readonly WatchJudge[],
+  judges: readonly WatchChecker[],
   acknowledged: readonly AcknowledgedWrite[],
   from: number,
   options: { readonly contiguous: boolean },
@@ -226,8 +233,10 @@ export function compareHistories(
       for (const key of history.get(revision)?.keys() ?? []) {
         if (!judge.matches(key) || own.has(`${revision} ${key}`)) continue;
         // An event missing between a reopening and the first event after it was lost by the resume.
-        const atSeam = seams.some((seam, i) => i > 0 && revision >= seam && revision < (firsts[i] ?? Infinity));
-        const check = atSeam ? "Resumable" : "Reliable";
+        const isAtResumePoint = seams.some((seam, i) =>
+          i > 0 && revision >= seam && revision < (firsts[i] ?? Infinity)
+        );
+        const check = isAtResumePoint ? "Resumable" : "Reliable";
         onViolation({ check, watch: judge.name, words: `${key} at ${revision} was never told` });
       }
     }

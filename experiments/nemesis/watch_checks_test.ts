@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import type { KeyValue, StoreEvent } from "../../store/mod.ts";
-import { type AcknowledgedWrite, compareHistories, WatchJudge, type WatchViolation } from "./watch_checks.ts";
+import { type AcknowledgedWrite, compareHistories, WatchChecker, type WatchViolation } from "./watch_checks.ts";
 
 interface Told {
   readonly revision: number;
@@ -28,12 +28,12 @@ function event({ revision, key = "a", value = `v${revision}`, version, previous 
 
 function judged(matches: (key: string) => boolean = () => true) {
   const violations: WatchViolation[] = [];
-  const judge = new WatchJudge({ name: "w", matches, fromStart: true }, (each) => violations.push(each));
+  const judge = new WatchChecker({ name: "w", matches, fromStart: true }, (each) => violations.push(each));
   judge.opened(1);
   return { judge, checks: () => violations.map((each) => each.check), violations };
 }
 
-Deno.test("WatchJudge passes a watch that keeps its promises", () => {
+Deno.test("WatchChecker passes a watch that keeps its promises", () => {
   const { judge, checks } = judged();
   judge.delivered([event({ revision: 1 }), event({ revision: 1, key: "b" })], 1);
   judge.progress(3);
@@ -44,8 +44,8 @@ Deno.test("WatchJudge passes a watch that keeps its promises", () => {
   assert.equal(judge.complete, 7);
 });
 
-Deno.test("WatchJudge names each broken promise", () => {
-  const cases: [string, (judge: WatchJudge) => void, ((key: string) => boolean)?][] = [
+Deno.test("WatchChecker names each broken promise", () => {
+  const cases: [string, (judge: WatchChecker) => void, ((key: string) => boolean)?][] = [
     ["Filter", (judge) => judge.delivered([event({ revision: 1, key: "z" })], 1), (key) => key === "a"],
     ["Ordered", (judge) => judge.delivered([event({ revision: 5, key: "b" }), event({ revision: 4 })], 5)],
     ["Unique", (judge) => {
@@ -73,10 +73,10 @@ Deno.test("WatchJudge names each broken promise", () => {
   }
 });
 
-function compared(tell: (a: WatchJudge, b: WatchJudge) => void, acknowledged: readonly AcknowledgedWrite[] = []) {
+function compared(tell: (a: WatchChecker, b: WatchChecker) => void, acknowledged: readonly AcknowledgedWrite[] = []) {
   const violations: string[] = [];
   const note = ({ check, watch }: WatchViolation) => void violations.push(`${watch} ${check}`);
-  const make = (name: string) => new WatchJudge({ name, matches: () => true, fromStart: true }, note);
+  const make = (name: string) => new WatchChecker({ name, matches: () => true, fromStart: true }, note);
   const [a, b] = [make("a"), make("b")];
   for (const each of [a, b]) each.opened(1);
   tell(a, b);
@@ -86,7 +86,7 @@ function compared(tell: (a: WatchJudge, b: WatchJudge) => void, acknowledged: re
 
 Deno.test("compareHistories() finds what one watch missed, in between or at a seam, and revisions that nobody saw", () => {
   const one = (revision: number) => [event({ revision, key: `k${revision}` })];
-  const all = (judge: WatchJudge, ...revisions: number[]) => {
+  const all = (judge: WatchChecker, ...revisions: number[]) => {
     for (const revision of revisions) judge.delivered(one(revision), revision);
   };
   assert.deepEqual(compared((a, b) => (all(a, 1, 2, 3), all(b, 1, 2, 3))).violations, []);

@@ -1,10 +1,10 @@
 import type { Clock, Timers } from "../../platform/mod.ts";
 import type { Store, Watch } from "../../store/mod.ts";
 import { rangeOf } from "../store_subject.ts";
-import type { WatchJudge } from "./watch_checks.ts";
+import type { WatchChecker } from "./watch_checks.ts";
 
-export interface JudgedWatch {
-  readonly judge: WatchJudge;
+export interface CheckedWatch {
+  readonly judge: WatchChecker;
   readonly resumes: number;
   readonly relists: number;
   requestProgress(): void;
@@ -14,12 +14,12 @@ export interface JudgedWatch {
 const retryMs = 20;
 
 /** Watches `prefix`, or all keys, from revision `from`, resumes whenever the watch ends, and reports to `judge`. */
-export function judgedWatch(
+export function checkedWatch(
   store: Store,
   prefix: string | null,
-  judge: WatchJudge,
+  judge: WatchChecker,
   options: { readonly from: number; readonly clock: Clock; readonly timers: Timers },
-): JudgedWatch {
+): CheckedWatch {
   const all = new Uint8Array([0]);
   const [key, rangeEnd] = prefix === null ? [all, all] : rangeOf(prefix);
   let stopped = false;

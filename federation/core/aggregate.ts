@@ -5,7 +5,7 @@ import { formatTime } from "../../api/time.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { Kind, MemberStatus, Template } from "../types.ts";
 import { sum } from "./divide.ts";
-import { conditionIn, holds } from "./health.ts";
+import { conditionIn, isConditionTrue } from "./health.ts";
 import { keyOfKind, setPath } from "./kinds.ts";
 
 export interface Report extends MemberStatus {
@@ -61,11 +61,11 @@ export function aggregate(aggregation: Aggregation): Json | undefined {
   if (!kind.info.subresources.includes("status")) return undefined;
   const key = keyOfKind(kind.info);
   const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
-  const own = record(template["status"]);
+  const currentStatus = record(template["status"]);
   const slowest = slowestOf(reports)?.status;
   switch (key) {
     case "batch/Job":
-      return jobStatus(own, reports, now);
+      return jobStatus(currentStatus, reports, now);
     case "batch/CronJob":
       return omitUndefined({
         lastScheduleTime: times(statuses, "lastScheduleTime").at(-1),
@@ -78,7 +78,7 @@ export function aggregate(aggregation: Aggregation): Json | undefined {
     case "/PersistentVolumeClaim":
       return slowest;
     case "/Pod":
-      return slowest && { ...own, ...pick(slowest, ["phase", "conditions", "containerStatuses"]) };
+      return slowest && { ...currentStatus, ...pick(slowest, ["phase", "conditions", "containerStatuses"]) };
   }
   const fields = summedFields[key];
   if (fields === undefined && !kind.isCustom) return undefined;
@@ -90,7 +90,7 @@ export function aggregate(aggregation: Aggregation): Json | undefined {
   if (fields === undefined) return slowest && customStatus(aggregation, slowest, counted, generation);
   const status: Json = {
     ...Object.fromEntries(fields.map((field) => [field, sum(counted.map((each) => numberOrZero(each[field])))])),
-    ...omitUndefined({ observedGeneration: generation ?? own["observedGeneration"] }),
+    ...omitUndefined({ observedGeneration: generation ?? currentStatus["observedGeneration"] }),
     ...pick(slowest, ["currentRevision", "updateRevision"]),
   };
   return key === "apps/Deployment" ? { ...status, conditions: deploymentConditions(aggregation) } : status;
@@ -133,13 +133,18 @@ function deploymentConditions({ template, reports, isScheduled, now }: Aggregati
   const condition = (type: string, isTrue: boolean, reason: string, message: string): NewCondition => (
     { type, status: isTrue ? "True" : "False", reason, message }
   );
-  const lacking = targets.filter(({ status }) => !holds(status, "Available"));
+  const unavailable = targets.filter(({ status }) => !isConditionTrue(status, "Available"));
   const behind = targets.filter(({ health }) => health !== "Healthy");
   const stalled = targets.filter((report) => report.health !== "Unknown" && isStalled(report));
   return setConditions(items(dig(template, "status", "conditions")) as readonly Condition[], [
-    targets.length > 0 && lacking.length === 0
+    targets.length > 0 && unavailable.length === 0
       ? condition("Available", true, "MinimumReplicasAvailable", "Deployment has minimum availability.")
-      : condition("Available", false, "MinimumReplicasUnavailable", `No minimum availability in ${names(lacking)}.`),
+      : condition(
+        "Available",
+        false,
+        "MinimumReplicasUnavailable",
+        `No minimum availability in ${names(unavailable)}.`,
+      ),
     stalled.length > 0
       ? condition("Progressing", false, "ProgressDeadlineExceeded", `The rollout has timed out in ${names(stalled)}.`)
       : isScheduled && targets.length > 0 && behind.length === 0
@@ -170,7 +175,7 @@ function customStatus(
     part["observedGeneration"] = generation ?? numberOrZero(before["observedGeneration"]);
   }
   const unknown = reports.find(({ isTarget, health }) => isTarget && health === "Unknown");
-  if (unknown !== undefined && holds(status, "Ready")) {
+  if (unknown !== undefined && isConditionTrue(status, "Ready")) {
     const message = `${unknown.clusterName} has not reported on the newest generation`;
     const [ready] = setConditions([conditionIn(own, "Ready") as unknown as Condition].filter(({ type }) => type), [
       { type: "Ready", status: "Unknown", reason: "MemberPending", message },
@@ -184,15 +189,15 @@ function customStatus(
 function jobStatus(own: Json, reports: readonly Report[], now: number): Json | undefined {
   const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
   const startTime = own["startTime"] ?? times(statuses, "startTime")[0];
-  if (holds(own, "Complete") || holds(own, "Failed") || startTime === undefined) return undefined;
+  if (isConditionTrue(own, "Complete") || isConditionTrue(own, "Failed") || startTime === undefined) return undefined;
   const total = (field: string) => sum(statuses.map((status) => numberOrZero(status[field])));
   const atLeastOwn = (field: string) => Math.max(total(field), numberOrZero(own[field]));
   const counts = { startTime, succeeded: atLeastOwn("succeeded"), failed: atLeastOwn("failed") };
   const targets = reports.filter(({ isTarget }) => isTarget);
-  if (!targets.every(({ status }) => holds(status, "Complete") || holds(status, "Failed"))) {
+  if (!targets.every(({ status }) => isConditionTrue(status, "Complete") || isConditionTrue(status, "Failed"))) {
     return { ...counts, active: total("active"), ready: total("ready") };
   }
-  const failed = targets.find(({ status }) => holds(status, "Failed"));
+  const failed = targets.find(({ status }) => isConditionTrue(status, "Failed"));
   const { reason, message } = failed === undefined
     ? { reason: "CompletionsReached", message: "Reached expected number of succeeded pods" }
     : {

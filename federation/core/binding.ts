@@ -139,13 +139,13 @@ export interface BindingInput {
   readonly hasContents: boolean;
 }
 
-export interface WantedBinding {
+export interface DesiredBinding {
   readonly annotations: Record<string, string>;
   readonly spec: BindingSpec;
 }
 
 /** Returns the desired binding, or undefined for none. As in Karmada, deleting a policy leaves its bindings as is. */
-export function bindingOf(input: BindingInput): WantedBinding | undefined {
+export function bindingOf(input: BindingInput): DesiredBinding | undefined {
   const { kind: { definition }, template, existing, claim, dependents, hasContents } = input;
   const requiredBy = requirementsOf(input);
   const { requiredBy: _requiredBy, ...old } = input.previous;
@@ -154,9 +154,9 @@ export function bindingOf(input: BindingInput): WantedBinding | undefined {
   if (claim !== undefined) {
     const { placement: _placement, ...settings } = settingsOf(claim.policy.spec);
     const dependencies = settings.propagateDeps === true ? dependenciesOf(template) : [];
-    const ours = [policyAnnotation, clusterPolicyAnnotation, dependenciesAnnotation];
+    const managedAnnotations = [policyAnnotation, clusterPolicyAnnotation, dependenciesAnnotation];
     annotations = {
-      ...Object.fromEntries(Object.entries(annotations).filter(([key]) => !ours.includes(key))),
+      ...Object.fromEntries(Object.entries(annotations).filter(([key]) => !managedAnnotations.includes(key))),
       ...claimOf(claim.policy),
       ...(dependencies.length > 0 && { [dependenciesAnnotation]: JSON.stringify(dependencies) }),
     };
@@ -167,7 +167,7 @@ export function bindingOf(input: BindingInput): WantedBinding | undefined {
     if (!hasContents) return undefined;
     own = {};
   } else {
-    own = dependents.length === 0 ? settingsOf(old) : inherited(dependents);
+    own = dependents.length === 0 ? settingsOf(old) : inheritedSettings(dependents);
   }
   const resource = { ...referenceOf(template), uid: template.metadata?.uid ?? "" };
   return {
@@ -182,7 +182,7 @@ export function placesNothing(binding: Readonly<ResourceBinding>): boolean {
     binding.spec.placement === undefined && destinationsOf(binding.spec).length === 0;
 }
 
-function inherited(dependents: readonly Readonly<ResourceBinding>[]): PropagationSettings {
+function inheritedSettings(dependents: readonly Readonly<ResourceBinding>[]): PropagationSettings {
   return {
     conflictResolution: dependents.some(({ spec }) => spec.conflictResolution === "Overwrite") ? "Overwrite" : "Abort",
     ...(dependents.some(({ spec }) => spec.preserveResourcesOnDeletion) && { preserveResourcesOnDeletion: true }),
@@ -229,18 +229,20 @@ export function bindingStatus(
     message: "No policy selects the object any more, so its changes reach no member",
   };
   const refusal = decision === undefined && holdersOf(binding.spec).length > 0 ? noPolicy : decision?.refusal;
-  const lacking = members.filter(({ applied }) => !applied);
+  const unapplied = members.filter(({ applied }) => !applied);
   const updates = [
     condition(
       "Scheduled",
       refusal === undefined,
       refusal ?? { reason: "Success", message: "The binding is scheduled" },
     ),
-    members.length > 0 && lacking.length === 0
+    members.length > 0 && unapplied.length === 0
       ? condition("FullyApplied", true, { reason: "FullyAppliedSuccess", message: "Every member has the object" })
       : condition("FullyApplied", false, {
         reason: "FullyAppliedFailed",
-        message: lacking.map((each) => `${each.clusterName}: ${each.appliedMessage ?? "not applied yet"}`).join("; ") ||
+        message: unapplied.map((each) =>
+          `${each.clusterName}: ${each.appliedMessage ?? "not applied yet"}`
+        ).join("; ") ||
           "No member is to have the object",
       }),
   ];
@@ -251,11 +253,13 @@ export function bindingStatus(
     const message = `Leaving ${tasks.map(({ fromCluster }) => fromCluster).join(", ")}`;
     updates.push(condition("Moving", true, { reason: tasks[0].reason, message }));
   }
-  const kept = binding.status?.conditions?.filter(({ type }) => updates.some((update) => update.type === type));
+  const keptConditions = binding.status?.conditions?.filter(({ type }) =>
+    updates.some((update) => update.type === type)
+  );
   return omitUndefined({
     schedulerObservedGeneration: binding.metadata?.generation,
     schedulerObservingAffinityName: affinityName,
-    conditions: setConditions(kept, updates, now),
+    conditions: setConditions(keptConditions, updates, now),
     aggregatedStatus: members,
   });
 }

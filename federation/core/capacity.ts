@@ -20,12 +20,12 @@ export function summarize(
   pods: readonly Requests[],
 ): Required<Pick<ClusterStatus, "nodeSummary" | "resourceSummary">> {
   const ready = nodes.filter((node) => hasCondition(node, "Ready"));
-  const offered = ready.filter(({ spec }) => spec?.unschedulable !== true)
+  const schedulable = ready.filter(({ spec }) => spec?.unschedulable !== true)
     .flatMap(({ status }) => Object.entries(status?.allocatable ?? {}))
     .map(([name, text]) => [name, tryParseQuantity(String(text)) ?? quantityFromInteger(0)] as const);
   return {
     nodeSummary: { totalNum: nodes.length, readyNum: ready.length },
-    resourceSummary: { allocatable: total(offered), allocated: total(pods.flatMap((each) => [...each, onePod])) },
+    resourceSummary: { allocatable: total(schedulable), allocated: total(pods.flatMap((each) => [...each, onePod])) },
   };
 }
 

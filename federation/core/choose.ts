@@ -1,6 +1,6 @@
 /** Chooses the members for a placement and divides the replicas. The caller handles health and taints. */
 import type { Cluster, ClusterAffinity, Placement, SpreadConstraint, TargetCluster } from "../types.ts";
-import { apportion, approach, fill, sum } from "./divide.ts";
+import { apportion, fill, stepToward, sum } from "./divide.ts";
 import { fieldValues, matchesAffinity } from "./select.ts";
 
 export interface Candidate {
@@ -30,12 +30,12 @@ export interface Request {
   readonly ignoresMinimums?: boolean;
 }
 
-export interface Refusal {
+export interface PlacementFailure {
   readonly reason: "NoClusterFit" | "Unschedulable";
   readonly message: string;
 }
 
-export type Choice = { readonly clusters: TargetCluster[] } | { readonly refusal: Refusal };
+export type Choice = { readonly clusters: TargetCluster[] } | { readonly refusal: PlacementFailure };
 
 export function termsOf(placement: Placement): readonly (ClusterAffinity & { affinityName?: string })[] {
   return placement.clusterAffinities?.length ? placement.clusterAffinities : [placement.clusterAffinity ?? {}];
@@ -56,7 +56,7 @@ export function isDynamic({ replicaScheduling }: Placement): boolean {
 export function choose(request: Request, members: readonly Candidate[]): Choice {
   if (members.length === 0) return { refusal: { reason: "NoClusterFit", message: "The federation has no members" } };
   const terms = termsOf(request.placement);
-  const refusals: Refusal[] = [];
+  const refusals: PlacementFailure[] = [];
   for (const term of [...terms.slice(request.firstTerm), ...terms.slice(0, request.firstTerm)]) {
     const choice = chooseWithin(term, request, members);
     if ("clusters" in choice) return choice;
@@ -73,19 +73,21 @@ export function choose(request: Request, members: readonly Candidate[]): Choice 
 
 function chooseWithin(term: ClusterAffinity, request: Request, members: readonly Candidate[]): Choice {
   const { placement, replicas } = request;
-  const objectionTo = (member: Candidate) =>
+  const rejectionReason = (member: Candidate) =>
     matchesAffinity(term, member.cluster) ? member.objection : "does not match the cluster affinity";
-  const refuse = (reason: Refusal["reason"], what: string): Choice => {
+  const refuse = (reason: PlacementFailure["reason"], what: string): Choice => {
     const absent = (term.clusterNames ?? []).filter((name) => !members.some((member) => member.name === name));
     const details = [
-      ...members.flatMap((member) => objectionTo(member) === undefined ? [] : `${member.name} ${objectionTo(member)}`),
+      ...members.flatMap((member) =>
+        rejectionReason(member) === undefined ? [] : `${member.name} ${rejectionReason(member)}`
+      ),
       ...absent.map((name) => `${name} is not a member`),
     ];
     return { refusal: { reason, message: details.length === 0 ? what : `${what} (${details.join("; ")})` } };
   };
   const divides = isDivided(placement, replicas);
   const capacity = (member: Candidate) => divides && isDynamic(placement) ? member.room + member.current : 0;
-  const eligible = members.filter((member) => objectionTo(member) === undefined)
+  const eligible = members.filter((member) => rejectionReason(member) === undefined)
     .sort((a, b) => b.rank - a.rank || capacity(b) - capacity(a));
   if (eligible.length === 0) return refuse("NoClusterFit", "No member fits");
 
@@ -156,11 +158,11 @@ function divide(total: number, { placement, mode, salt }: Request, members: read
   const rules = weightPreference?.staticWeightList ?? [];
   const weightOf = ({ cluster }: Candidate) =>
     Math.max(0, ...rules.map(({ targetCluster, weight }) => matchesAffinity(targetCluster, cluster) ? weight : 0));
-  const turn = (member: Candidate) => (members.indexOf(member) + salt) % members.length;
+  const rotationIndex = (member: Candidate) => (members.indexOf(member) + salt) % members.length;
   const tieOrder = members.toSorted((a, b) =>
-    b.rank - a.rank || (mode === "fresh" ? 0 : b.current - a.current) || turn(a) - turn(b)
+    b.rank - a.rank || (mode === "fresh" ? 0 : b.current - a.current) || rotationIndex(a) - rotationIndex(b)
   );
   const apportioned = apportion(total, tieOrder.map(weightOf));
   const shares = members.map((member) => apportioned[tieOrder.indexOf(member)] ?? 0);
-  return mode === "steady" ? approach(current, shares) : shares;
+  return mode === "steady" ? stepToward(current, shares) : shares;
 }

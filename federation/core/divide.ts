@@ -17,7 +17,11 @@ export function apportion(total: number, weights: readonly number[]): number[] {
     weight,
     replicas: Math.max(0, Math.floor(total * weight / all) - weights.length),
   }));
-  for (let left = total - sum(shares.map(({ replicas }) => replicas)); left > 0 && shares.length > 0; left--) {
+  for (
+    let remaining = total - sum(shares.map(({ replicas }) => replicas));
+    remaining > 0 && shares.length > 0;
+    remaining--
+  ) {
     shares.reduce((best, each) => {
       const lead = each.weight * (2 * best.replicas + 1) - best.weight * (2 * each.replicas + 1);
       return lead > 0 || (lead === 0 && each.replicas < best.replicas) ? each : best;
@@ -27,7 +31,7 @@ export function apportion(total: number, weights: readonly number[]): number[] {
 }
 
 /** Scales `current` to the sum of `goal` by only adding or only removing replicas, so that none moves. */
-export function approach(current: readonly number[], goal: readonly number[]): number[] {
+export function stepToward(current: readonly number[], goal: readonly number[]): number[] {
   const change = sum(goal) - sum(current);
   const sign = Math.sign(change);
   const steps = apportion(Math.abs(change), current.map((each, i) => Math.max(0, sign * ((goal[i] ?? 0) - each))));

@@ -1,6 +1,6 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import fc from "fast-check";
-import { apportion, approach, fill, sum } from "./divide.ts";
+import { apportion, fill, stepToward, sum } from "./divide.ts";
 
 const seeded = { seed: 1, numRuns: 300 };
 const weights = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 6 });
@@ -24,10 +24,10 @@ Deno.test("apportion() adds up, never takes a replica away when the total grows,
   );
 });
 
-Deno.test("approach() reaches the total in one direction only", () => {
+Deno.test("stepToward() reaches the total in one direction only", () => {
   fc.assert(
     fc.property(fc.nat(100), weights, (total, current) => {
-      const next = approach(current, apportion(total, current.map(() => 1)));
+      const next = stepToward(current, apportion(total, current.map(() => 1)));
       equal(sum(next), total);
       ok(next.every((share, i) => share >= 0 && (share - (current[i] ?? 0)) * (total - sum(current)) >= 0));
     }),

@@ -8,7 +8,7 @@ export function conditionIn(status: unknown, type: string): Record<string, unkno
   return record(items(dig(status, "conditions")).find((condition) => dig(condition, "type") === type));
 }
 
-export function holds(status: unknown, type: string): boolean {
+export function isConditionTrue(status: unknown, type: string): boolean {
   return conditionIn(status, type)["status"] === "True";
 }
 
@@ -32,40 +32,40 @@ export function healthOf(kind: Kind, object: Readonly<Template>): Health {
 }
 
 function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string, unknown>): boolean {
-  const wanted = replicasOf(kind, object);
+  const desiredReplicas = replicasOf(kind, object);
   const allAre = (count: number | undefined, ...fields: string[]) =>
     fields.every((field) => numberOrZero(status[field]) === count);
   switch (keyOfKind(kind.info)) {
     case "apps/Deployment":
-      return allAre(wanted, "replicas", "updatedReplicas", "availableReplicas");
+      return allAre(desiredReplicas, "replicas", "updatedReplicas", "availableReplicas");
     case "apps/StatefulSet": {
       const strategy = dig(object, "spec", "updateStrategy");
       const exempt = dig(strategy, "type") === "OnDelete"
         ? Infinity
         : numberOrZero(dig(strategy, "rollingUpdate", "partition"));
-      return allAre(wanted, "replicas", "availableReplicas") &&
-        numberOrZero(status["updatedReplicas"]) >= (wanted ?? 0) - exempt;
+      return allAre(desiredReplicas, "replicas", "availableReplicas") &&
+        numberOrZero(status["updatedReplicas"]) >= (desiredReplicas ?? 0) - exempt;
     }
     case "apps/ReplicaSet":
     case "/ReplicationController":
-      return allAre(wanted, "replicas", "availableReplicas");
+      return allAre(desiredReplicas, "replicas", "availableReplicas");
     case "apps/DaemonSet":
       return allAre(numberOrZero(status["desiredNumberScheduled"]), "updatedNumberScheduled", "numberAvailable");
     case "batch/Job":
-      return !holds(status, "Failed");
+      return !isConditionTrue(status, "Failed");
     case "/Pod":
-      return status["phase"] === "Succeeded" || holds(status, "Ready");
+      return status["phase"] === "Succeeded" || isConditionTrue(status, "Ready");
     case "/PersistentVolumeClaim":
       return status["phase"] === "Bound";
     case "apiextensions.k8s.io/CustomResourceDefinition":
-      return holds(status, "Established");
+      return isConditionTrue(status, "Established");
   }
   if (!kind.isCustom) return true;
-  const isScaled = kind.scale === undefined || wanted === undefined ||
-    numberOrZero(dig(object, ...kind.scale.status)) === wanted;
+  const isScaled = kind.scale === undefined || desiredReplicas === undefined ||
+    numberOrZero(dig(object, ...kind.scale.status)) === desiredReplicas;
   const ready = conditionIn(status, "Ready")["status"];
   // Many operators report Ready=False for a workload that is scaled to zero.
-  return isScaled && (ready === undefined || ready === "True" || wanted === 0);
+  return isScaled && (ready === undefined || ready === "True" || desiredReplicas === 0);
 }
 
 /** Returns whether `actual` has every field of `wanted`. Extra list items count as drift, for an apply to resolve. */

@@ -6,7 +6,7 @@ import type { Assignment, EvictionTask, PurgeMode, TargetCluster } from "../type
 import { termsOf } from "./choose.ts";
 import { managerName } from "./names.ts";
 import { matchesAffinity } from "./select.ts";
-import { effectiveReplicas, holdersOf, type Situation } from "./situation.ts";
+import { effectiveReplicas, holdersOf, type PlacementContext } from "./situation.ts";
 
 export type MoveReason = EvictionTask["reason"];
 
@@ -17,7 +17,7 @@ function shareOf(clusters: readonly TargetCluster[] | undefined, member: string)
 }
 
 /** Returns whether a Ready member with purge mode Directly has yet to confirm that it scaled down. */
-export function isPurging({ previous, members }: Situation): boolean {
+export function isPurging({ previous, members }: PlacementContext): boolean {
   return (previous.gracefulEvictionTasks ?? []).some(({ fromCluster, purgeMode }) => {
     const member = members.find(({ name }) => name === fromCluster);
     return purgeMode === "Directly" && member?.isReady === true &&
@@ -30,19 +30,21 @@ export function isPurging({ previous, members }: Situation): boolean {
  * @param reasonOf why a member loses replicas
  */
 export function moveTo(
-  situation: Situation,
+  situation: PlacementContext,
   clusters: TargetCluster[],
   reasonOf: (member: string) => MoveReason,
 ): Assignment {
   const { previous, members, replicas } = situation;
   const before = previous.clusters ?? [];
-  const gains = clusters.some(({ name }) => shareOf(clusters, name) > shareOf(before, name));
-  const losers = !gains ? [] : members.filter(({ name }) => shareOf(clusters, name) < shareOf(before, name));
-  const added = losers.map(({ name }) => newTask(situation, name, reasonOf(name)));
+  const hasGrowingMember = clusters.some(({ name }) => shareOf(clusters, name) > shareOf(before, name));
+  const shrinkingMembers = !hasGrowingMember
+    ? []
+    : members.filter(({ name }) => shareOf(clusters, name) < shareOf(before, name));
+  const added = shrinkingMembers.map(({ name }) => newTask(situation, name, reasonOf(name)));
 
   const purged = added.filter(({ purgeMode, fromCluster }) =>
     purgeMode === "Directly" && replicas !== undefined &&
-    losers.some(({ name, isReady }) => name === fromCluster && isReady)
+    shrinkingMembers.some(({ name, isReady }) => name === fromCluster && isReady)
   );
   if (purged.length > 0) {
     // Step one of two: scale these members down. The next decision assigns the replicas to other members.
@@ -54,18 +56,24 @@ export function moveTo(
     return assignment(situation, reduced, purged);
   }
 
-  const kept = (previous.gracefulEvictionTasks ?? []).filter((task) =>
-    members.some(({ name }) => name === task.fromCluster) && !losers.some(({ name }) => name === task.fromCluster) &&
-    !isOver(task, situation, clusters)
+  const keptTasks = (previous.gracefulEvictionTasks ?? []).filter((task) =>
+    members.some(({ name }) => name === task.fromCluster) && !shrinkingMembers.some(({ name }) =>
+      name === task.fromCluster
+    ) &&
+    !isTaskFinished(task, situation, clusters)
   );
-  const tasks = [...kept, ...added].filter(({ purgeMode }) => purgeMode !== "Directly")
+  const tasks = [...keptTasks, ...added].filter(({ purgeMode }) => purgeMode !== "Directly")
     // If the workload was scaled down meanwhile, cap each task at the new total.
     .map((task) => task.replicas === undefined ? task : { ...task, replicas: Math.min(task.replicas, replicas ?? 0) })
     .filter((task) => (task.replicas ?? 0) > shareOf(clusters, task.fromCluster));
   return assignment(situation, clusters, tasks);
 }
 
-function newTask({ settings, previous, replicas, now }: Situation, member: string, reason: MoveReason): EvictionTask {
+function newTask(
+  { settings, previous, replicas, now }: PlacementContext,
+  member: string,
+  reason: MoveReason,
+): EvictionTask {
   const { application, cluster } = settings.failover ?? {};
   const { purgeMode: asked = "Gracefully" } = (reason === "ApplicationFailure" ? application : cluster) ?? {};
   const purgeMode: PurgeMode = asked === "Immediately" ? "Directly" : asked === "Graciously" ? "Gracefully" : asked;
@@ -88,9 +96,9 @@ export function deadlineOf({ creationTimestamp, gracePeriodSeconds = Infinity }:
   return (parseTime(creationTimestamp) ?? 0) + gracePeriodSeconds * 1000;
 }
 
-function isOver(
+function isTaskFinished(
   task: EvictionTask,
-  { members, hasQuorum, now }: Situation,
+  { members, hasQuorum, now }: PlacementContext,
   clusters: readonly TargetCluster[],
 ): boolean {
   if (task.suppressDeletion !== undefined) return !task.suppressDeletion;
@@ -102,7 +110,7 @@ function isOver(
   });
 }
 
-function assignment(situation: Situation, clusters: TargetCluster[], tasks: EvictionTask[]): Assignment {
+function assignment(situation: PlacementContext, clusters: TargetCluster[], tasks: EvictionTask[]): Assignment {
   const { previous, members, settings, mobility, replicas } = situation;
   const active = holdersOf({ clusters, gracefulEvictionTasks: tasks });
   // Retain an object without replicas or state only if a failback may need it.

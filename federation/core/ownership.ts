@@ -42,9 +42,9 @@ export function isCopyOf(object: Readonly<KubeObject>, manifest: Readonly<KubeOb
 export function otherManagerOf(object: Readonly<KubeObject>, manifest: Readonly<KubeObject>): string | undefined {
   const controller = controllerOf(object.metadata);
   if (controller !== undefined) return `the ${controller.kind} ${controller.name}`;
-  const program = object.metadata?.labels?.[managedByLabel];
-  if (program !== undefined && program !== manifest.metadata?.labels?.[managedByLabel]) {
-    return `${program}, as its label ${managedByLabel} says`;
+  const managedBy = object.metadata?.labels?.[managedByLabel];
+  if (managedBy !== undefined && managedBy !== manifest.metadata?.labels?.[managedByLabel]) {
+    return `${managedBy}, as its label ${managedByLabel} says`;
   }
   return isPropagatedCopy(object) && hubOf(object) === undefined
     ? `another hub, as its label ${managedLabel} says`

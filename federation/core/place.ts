@@ -4,25 +4,33 @@ import { equalJson } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { maxWaitMs, movePollMs } from "../limits.ts";
 import type { Assignment, BindingSpec, TargetCluster } from "../types.ts";
-import { type Candidate, type Choice, choose, isDivided, type Refusal, type Request, termsOf } from "./choose.ts";
+import {
+  type Candidate,
+  type Choice,
+  choose,
+  isDivided,
+  type PlacementFailure,
+  type Request,
+  termsOf,
+} from "./choose.ts";
 import { sum } from "./divide.ts";
 import { deadlineOf, isPurging, type MoveReason, moveTo } from "./moves.ts";
 import { matchesAffinity } from "./select.ts";
 import {
+  evictionDecisionFor,
   failbackWaitMs,
   failsBack,
-  healthObjection,
-  lastingObjection,
+  healthRejection,
   mayMove,
   type MemberView,
-  type Situation,
-  verdictOn,
+  permanentRejection,
+  type PlacementContext,
 } from "./situation.ts";
 
 export interface Decision {
   /** Includes the placement and replica count that it was computed for; after a refusal, the previous ones. */
   readonly assignment: Assignment & Pick<BindingSpec, "placement" | "replicas" | "rescheduleTriggeredAt">;
-  readonly refusal?: Refusal;
+  readonly refusal?: PlacementFailure;
   /** Why replicas are not being moved despite a problem, or are waiting to fail back. */
   readonly waiting?: Pick<NewCondition, "reason" | "message">;
   /** Set when this decision starts a failover or a failback. */
@@ -31,24 +39,24 @@ export interface Decision {
   readonly requeueMs?: number;
 }
 
-export function place(situation: Situation): Decision {
+export function place(situation: PlacementContext): Decision {
   const { previous, settings: { placement = {} }, replicas, members } = situation;
   if (isPurging(situation)) return { assignment: keep(situation, holdingsOf(previous)) };
 
   const current = (previous.clusters ?? []).filter(({ name }) => members.some((member) => member.name === name));
   const holds = (member: MemberView) => current.some(({ name }) => name === member.name);
   const verdicts = members.filter(holds).flatMap((member) => {
-    const verdict = verdictOn(member, situation);
+    const verdict = evictionDecisionFor(member, situation);
     return verdict === undefined ? [] : [{ name: member.name, ...verdict }];
   });
   const evictions = verdicts.filter((verdict) => "evicts" in verdict);
-  const objectionTo = (member: MemberView) =>
-    holds(member) ? undefined : lastingObjection(member, situation) ?? healthObjection(member, situation);
+  const rejectionReason = (member: MemberView) =>
+    holds(member) ? undefined : permanentRejection(member, situation) ?? healthRejection(member, situation);
 
   const isEdited = !equalJson(previous.placement ?? {}, placement) || previous.rescheduleTriggeredAt !== undefined;
   const home = failsBack(situation) && !isEdited ? previous.homeClusters ?? [] : [];
   const awaited = members.filter((member) => home.includes(member.name) && !holds(member));
-  const returning = awaited.filter((member) => objectionTo(member) === undefined);
+  const returning = awaited.filter((member) => rejectionReason(member) === undefined);
   const isFresh = isEdited || returning.length > 0;
   const divides = isDivided(placement, replicas);
   const term = currentTerm(situation, current);
@@ -69,18 +77,22 @@ export function place(situation: Situation): Decision {
     }));
 
   const isEvicted = (member: MemberView) => evictions.some(({ name }) => name === member.name);
-  const escape = evictions.length === 0 ? undefined : choose(
+  const evictionChoice = evictions.length === 0 ? undefined : choose(
     { ...request, ignoresMinimums: divides },
-    candidates((member) => isEvicted(member) ? "is being evacuated" : objectionTo(member)),
+    candidates((member) => isEvicted(member) ? "is being evacuated" : rejectionReason(member)),
   );
   // With Duplicated scheduling, evict a member only if a new member can replace it.
-  const escapes = escape !== undefined && "clusters" in escape &&
-    (divides || escape.clusters.some(({ name }) => !current.some((each) => each.name === name)));
-  const stands = divides && !isFresh && term >= 0 && current.length > 0 &&
+  const hasEvictionTarget = evictionChoice !== undefined && "clusters" in evictionChoice &&
+    (divides || evictionChoice.clusters.some(({ name }) => !current.some((each) => each.name === name)));
+  const keepsPlacement = divides && !isFresh && term >= 0 && current.length > 0 &&
     sum(current.map((each) => each.replicas ?? 0)) === replicas && previous.replicas === replicas;
   // While a failover lasts, the workload can still be scaled on the members that are left.
-  const usual = { ...request, ignoresMinimums: divides && awaited.length > returning.length };
-  const choice: Choice = escapes ? escape : stands ? { clusters: current } : choose(usual, candidates(objectionTo));
+  const baseRequest = { ...request, ignoresMinimums: divides && awaited.length > returning.length };
+  const choice: Choice = hasEvictionTarget
+    ? evictionChoice
+    : keepsPlacement
+    ? { clusters: current }
+    : choose(baseRequest, candidates(rejectionReason));
   const clusters = "clusters" in choice ? choice.clusters : current;
 
   const reasonOf = (member: string): MoveReason =>
@@ -88,25 +100,32 @@ export function place(situation: Situation): Decision {
   const moved = moveTo(situation, clusters, reasonOf);
   const isComplete = "clusters" in choice && moved.clusters === clusters;
   const isUnavailable = (member: MemberView) =>
-    !clusters.some(({ name }) => name === member.name) && (isEvicted(member) || objectionTo(member) !== undefined);
-  const homeClusters = !failsBack(situation) ? [] : !isComplete || (stands && !escapes) ? home : homeOf(
-    request,
-    candidates((member) =>
-      holds(member) || home.includes(member.name) ? undefined : lastingObjection(member, situation)
-    ),
-    members.filter(isUnavailable).map(({ name }) => name),
-  );
+    !clusters.some(({ name }) => name === member.name) && (isEvicted(member) || rejectionReason(member) !== undefined);
+  const homeClusters = !failsBack(situation)
+    ? []
+    : !isComplete || (keepsPlacement && !hasEvictionTarget)
+    ? home
+    : homeOf(
+      request,
+      candidates((member) =>
+        holds(member) || home.includes(member.name) ? undefined : permanentRejection(member, situation)
+      ),
+      members.filter(isUnavailable).map(({ name }) => name),
+    );
   const next = { ...moved, ...(homeClusters.length > 0 && { homeClusters }) };
 
-  const stuck = escapes ? undefined : evictions[0];
+  const blockedEviction = hasEvictionTarget ? undefined : evictions[0];
   const staying = verdicts.find((verdict) => "stays" in verdict);
   const absent = members.filter((member) => homeClusters.includes(member.name) && isUnavailable(member));
-  const waiting = stuck !== undefined
-    ? { reason: "NoPlaceToGo", message: `${stuck.message}, but no other member can take its replicas` }
+  const waiting = blockedEviction !== undefined
+    ? { reason: "NoPlaceToGo", message: `${blockedEviction.message}, but no other member can take its replicas` }
     : staying !== undefined
     ? { reason: staying.stays, message: staying.message }
     : absent[0] &&
-      { reason: "AwaitingFailback", message: `${absent[0].name} ${objectionTo(absent[0]) ?? "is being evacuated"}` };
+      {
+        reason: "AwaitingFailback",
+        message: `${absent[0].name} ${rejectionReason(absent[0]) ?? "is being evacuated"}`,
+      };
   const waitMs = Math.min(
     ...verdicts.map((verdict) => "stays" in verdict ? verdict.waitMs : Infinity),
     ...absent.filter(({ isReady }) => isReady).map((member) => failbackWaitMs(member, situation.settings)).filter((
@@ -118,14 +137,17 @@ export function place(situation: Situation): Decision {
     assignment: isComplete ? omitUndefined({ ...next, placement, replicas }) : keep(situation, next),
     refusal: "refusal" in choice ? choice.refusal : undefined,
     waiting,
-    move: isComplete ? moveOf(escapes ? evictions : [], returning, clusters) : undefined,
+    move: isComplete ? moveOf(hasEvictionTarget ? evictions : [], returning, clusters) : undefined,
     requeueMs: waitMs < Infinity ? Math.min(Math.max(movePollMs, waitMs), maxWaitMs) : undefined,
   });
 }
 
 /** Returns the index of the first affinity term that matches all members with replicas, or -1 if none does. */
 export function currentTerm(
-  { settings, members }: { settings: Situation["settings"]; members: readonly Pick<MemberView, "name" | "cluster">[] },
+  { settings, members }: {
+    settings: PlacementContext["settings"];
+    members: readonly Pick<MemberView, "name" | "cluster">[];
+  },
   current: readonly TargetCluster[],
 ): number {
   const holders = members.filter((member) => current.some(({ name }) => name === member.name));
@@ -173,7 +195,7 @@ export function holdingsOf(
 }
 
 /** Tags an unfinished assignment with the previous placement and replicas, so that the next decision retries. */
-function keep({ previous }: Situation, assignment: Assignment): Decision["assignment"] {
+function keep({ previous }: PlacementContext, assignment: Assignment): Decision["assignment"] {
   const { placement, replicas, rescheduleTriggeredAt } = previous;
   return omitUndefined({ ...assignment, placement, replicas, rescheduleTriggeredAt });
 }

@@ -3,14 +3,14 @@ import fc from "fast-check";
 import type { Assignment, Placement, PropagationSettings } from "../types.ts";
 import { sum } from "./divide.ts";
 import { type Decision, describeClusters, place } from "./place.ts";
-import { effectiveReplicas, holdersOf, type MemberView, type Situation } from "./situation.ts";
+import { effectiveReplicas, holdersOf, type MemberView, type PlacementContext } from "./situation.ts";
 import { cluster, member, silent, situation } from "./testing.ts";
 
 const divided: Placement = { replicaScheduling: {} };
 const failover = { cluster: {} };
 
 /** Decides once for each change, always from the decision before. */
-function story(first: Partial<Situation>, ...changes: Partial<Situation>[]): Decision[] {
+function story(first: Partial<PlacementContext>, ...changes: Partial<PlacementContext>[]): Decision[] {
   let current = situation(first);
   return [{}, ...changes].map((change) => {
     const decision = place(current = { ...current, ...change });
@@ -23,7 +23,7 @@ function shares(decisions: readonly Decision[]): string[] {
   return decisions.map(({ assignment }) => describeClusters(assignment.clusters ?? []));
 }
 
-function members(states: Record<string, Partial<MemberView>>): Pick<Situation, "members"> {
+function members(states: Record<string, Partial<MemberView>>): Pick<PlacementContext, "members"> {
   return { members: Object.entries(states).map(([name, state]) => member(name, state)) };
 }
 
@@ -68,7 +68,7 @@ Deno.test("place() keeps replicas where they were until their successors are hea
 });
 
 Deno.test("place() says why replicas stay in a silent member", () => {
-  const reason = (more: Partial<Situation>, settings: PropagationSettings = {}) => {
+  const reason = (more: Partial<PlacementContext>, settings: PropagationSettings = {}) => {
     const [before, after] = story({ settings: { placement: divided, failover, ...settings } }, {
       ...members({ a: silent, b: {}, c: {} }),
       ...more,
@@ -140,7 +140,7 @@ Deno.test("place() never drops a named member, divides exactly, and comes to res
     fc.property(placements, purgeModes, fc.array(step, { maxLength: 8 }), (placement, purgeMode, steps) => {
       const settings = { placement, failover: { cluster: { purgeMode } } };
       let previous: Assignment = {};
-      const decide = (more: Partial<Situation>) => {
+      const decide = (more: Partial<PlacementContext>) => {
         const { assignment } = place(situation({ settings, previous, ...more }));
         ok(holdersOf(previous).every((name) => holdersOf(assignment).includes(name)), "a member was dropped");
         previous = assignment;

@@ -131,12 +131,12 @@ export function policyOf(
     .sort((a, b) => outranks(b.policy, a.policy) || b.precision - a.precision || compareNames(a.policy, b.policy))
     .map(({ policy }) => policy);
   const annotations = binding?.metadata?.annotations ?? {};
-  const holder = ranked.find((policy) =>
+  const currentPolicy = ranked.find((policy) =>
     Object.entries(claimOf(policy)).some(([key, name]) => annotations[key] === name)
   );
-  const chosen = holder === undefined
+  const chosen = currentPolicy === undefined
     ? ranked[0]
-    : ranked.find((each) => mayPreempt(each, holder) && outranks(each, holder) > 0) ?? holder;
+    : ranked.find((each) => mayPreempt(each, currentPolicy) && outranks(each, currentPolicy) > 0) ?? currentPolicy;
   const isAutomatic = kindKey(template) === "/Namespace" && template.metadata?.labels?.[skipNamespaceLabel] !== "true";
   if (!isAutomatic) return chosen;
   // Always use every member: a narrower placement would delete the namespace and its contents from the others.

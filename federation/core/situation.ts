@@ -22,7 +22,7 @@ export interface MemberView {
   readonly unhealthyMs: number | undefined;
 }
 
-export interface Situation {
+export interface PlacementContext {
   readonly settings: PropagationSettings;
   /** Undefined for an object without replicas. */
   readonly replicas: number | undefined;
@@ -56,11 +56,11 @@ export function effectiveReplicas({ clusters, gracefulEvictionTasks }: Assignmen
   );
 }
 
-export function mayMove({ mobility, settings }: Situation): boolean {
+export function mayMove({ mobility, settings }: PlacementContext): boolean {
   return mobility === "free" || (mobility === "stateful" && settings.failover?.cluster?.moveStateful === true);
 }
 
-export function failsBack(situation: Situation): boolean {
+export function failsBack(situation: PlacementContext): boolean {
   const { cluster } = situation.settings.failover ?? {};
   return cluster !== undefined && cluster.failback !== false && mayMove(situation);
 }
@@ -78,7 +78,7 @@ function healthTaints(effect: string): Taint[] {
 }
 
 /** Decides whether to evict replicas from a member. Returns undefined if the member has no problem. */
-export function verdictOn(member: MemberView, situation: Situation): EvictionDecision | undefined {
+export function evictionDecisionFor(member: MemberView, situation: PlacementContext): EvictionDecision | undefined {
   const verdict = problemOf(member, situation);
   if (verdict === undefined || ("stays" in verdict && verdict.waitMs === Infinity)) return verdict;
   const stay = (stays: string, why: string) => ({ stays, message: `${verdict.message}, ${why}`, waitMs: Infinity });
@@ -89,7 +89,7 @@ export function verdictOn(member: MemberView, situation: Situation): EvictionDec
   return situation.hasQuorum ? verdict : stay("NoQuorum", "but nothing moves while most members are silent");
 }
 
-function problemOf(member: MemberView, { settings, now }: Situation): EvictionDecision | undefined {
+function problemOf(member: MemberView, { settings, now }: PlacementContext): EvictionDecision | undefined {
   const { failover, placement } = settings;
   const tolerations = placement?.clusterTolerations ?? [];
   const problems: EvictionDecision[] = [];
@@ -118,7 +118,7 @@ function problemOf(member: MemberView, { settings, now }: Situation): EvictionDe
 }
 
 /** Returns why a member without replicas is ineligible for them regardless of its health, if it is. */
-export function lastingObjection(member: MemberView, { settings, previous }: Situation): string | undefined {
+export function permanentRejection(member: MemberView, { settings, previous }: PlacementContext): string | undefined {
   const failedHere = ({ fromCluster, reason }: EvictionTask) =>
     fromCluster === member.name && reason === "ApplicationFailure";
   if (previous.gracefulEvictionTasks?.some(failedHere)) return "has just failed to run the workload";
@@ -132,7 +132,10 @@ export function lastingObjection(member: MemberView, { settings, previous }: Sit
 }
 
 /** Returns why a member without replicas is currently not healthy enough to receive them, if so. */
-export function healthObjection(member: MemberView, { settings, previous, hasQuorum }: Situation): string | undefined {
+export function healthRejection(
+  member: MemberView,
+  { settings, previous, hasQuorum }: PlacementContext,
+): string | undefined {
   const { cluster } = settings.failover ?? {};
   if (!member.isReady) {
     const isTolerated = toleratedMs(settings.placement?.clusterTolerations ?? [], healthTaints("NoSchedule")) > 0;

@@ -1,5 +1,5 @@
 import type { Cluster } from "../types.ts";
-import type { MemberView, Situation } from "./situation.ts";
+import type { MemberView, PlacementContext } from "./situation.ts";
 
 export function cluster(name: string, spec: Partial<Cluster["spec"]> = {}): Cluster {
   const secretRef = { namespace: "karmada-cluster", name };
@@ -23,7 +23,7 @@ export function member(name: string, more: Partial<MemberView> = {}): MemberView
 
 export const silent: Partial<MemberView> = { isReady: false, silentMs: 60_000, readyMs: 0 };
 
-export function situation(more: Partial<Situation>): Situation {
+export function situation(more: Partial<PlacementContext>): PlacementContext {
   return {
     settings: {},
     replicas: 6,

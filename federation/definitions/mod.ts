@@ -11,12 +11,11 @@ import {
   conditionColumn,
   conditions,
   count,
-  definer,
+  crdBuilder,
   list,
   listOf,
   object,
   oneOf,
-  refusing,
   string,
   stringMap,
   strings,
@@ -24,16 +23,17 @@ import {
   text,
   time,
   withDescription,
+  withUnsupportedFields,
 } from "./schema.ts";
 
-const definition = definer();
+const definition = crdBuilder();
 
 /** The length limit leaves room for the prefix of the member's execution namespace. */
 const memberName = text(63 - executionNamespace("").length, "[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
 const cluster = object({
   metadata: object({ name: memberName }),
-  "spec!": refusing(
+  "spec!": withUnsupportedFields(
     { impersonatorSecretRef: anyObject, proxyHeader: stringMap, resourceModels: listOf(anyObject) },
     object({
       id: string,

@@ -6,7 +6,7 @@ import { customResourceDefinitions } from "../../api/resources.ts";
 import {
   conditionColumn,
   conditions,
-  definer,
+  crdBuilder,
   integer,
   list,
   listOf,
@@ -17,7 +17,7 @@ import {
   withDescription,
 } from "./schema.ts";
 
-const definition = definer();
+const definition = crdBuilder();
 
 const exportSchema = withDescription(
   "Makes the Service of the same name available to the other clusters of the federation.",

@@ -6,21 +6,21 @@ import {
   anyValue,
   atMostOneOf,
   boolean,
-  checked,
   count,
   integer,
   listOf,
   object,
   oneOf,
-  refusing,
   resourceSelector,
   type Schema,
   string,
   stringMap,
   strings,
   text,
+  withChecks,
   withDefault,
   withDescription,
+  withUnsupportedFields,
 } from "./schema.ts";
 
 const affinity = object(affinityFields);
@@ -33,7 +33,7 @@ const toleration = object({
   tolerationSeconds: { type: "integer", format: "int64" },
 });
 
-const spreadConstraint = refusing(
+const spreadConstraint = withUnsupportedFields(
   { spreadByLabel: string },
   object({
     spreadByField: withDefault("cluster", oneOf("cluster", "zone", "region", "provider")),
@@ -54,12 +54,12 @@ const replicaScheduling = object({
   }),
 });
 
-const affinityTerm = refusing(
+const affinityTerm = withUnsupportedFields(
   { overflowAffinities: listOf(anyObject) },
   object({ "affinityName!": text(32), ...affinityFields }),
 );
 
-const placement = refusing(
+const placement = withUnsupportedFields(
   { workloadAffinity: anyObject },
   atMostOneOf(
     "clusterAffinity",
@@ -96,15 +96,15 @@ const applicationFailover = object({
 const failover = object({
   cluster: withDescription(
     "Moves replicas out of a silent member.",
-    refusing({ statePreservation: anyObject }, clusterFailover),
+    withUnsupportedFields({ statePreservation: anyObject }, clusterFailover),
   ),
   application: withDescription(
     "Moves replicas out of a member in which they are unhealthy.",
-    refusing({ statePreservation: anyObject }, applicationFailover),
+    withUnsupportedFields({ statePreservation: anyObject }, applicationFailover),
   ),
 });
 
-export const propagationSpec: Schema = refusing(
+export const propagationSpec: Schema = withUnsupportedFields(
   { dependentOverrides: strings, activationPreference: string, schedulePriority: anyObject },
   object({
     "resourceSelectors!": { ...listOf(resourceSelector), minItems: 1 },
@@ -124,7 +124,7 @@ export const propagationSpec: Schema = refusing(
     ),
     preserveResourcesOnDeletion: boolean,
     schedulerName: withDefault("default-scheduler", oneOf("default-scheduler")),
-    association: checked(boolean, ["!self", "association is not supported by this federation: use propagateDeps"]),
+    association: withChecks(boolean, ["!self", "association is not supported by this federation: use propagateDeps"]),
   }),
 );
 
@@ -133,7 +133,7 @@ const pointer = text(1_024, "/.*");
 const commands = listOf(object({ "containerName!": string, "operator!": oneOf("add", "remove"), value: strings }));
 const entries = listOf(object({ "operator!": operator, "value!": stringMap }));
 
-const overriders = refusing(
+const overriders = withUnsupportedFields(
   { fieldOverrider: listOf(anyObject) },
   object({
     plaintext: listOf(object({ "path!": pointer, "operator!": operator, value: anyValue })),

@@ -1,12 +1,12 @@
 /** The schemas that several of Karmada's kinds share. */
 import {
-  checked,
   integer,
   list,
   object,
   oneOf,
   type Schema,
   string,
+  withChecks,
   withDescription,
 } from "../../addons/common/definitions.ts";
 import { maxPolicyItems } from "../limits.ts";
@@ -28,16 +28,19 @@ export function listOf(items: Schema, key?: string): Schema {
  * Adds Karmada fields that are unsupported here to a schema, with a rule that rejects them. Unknown fields would be
  * pruned silently, unless the client asks for strict validation.
  */
-export function refusing(refused: Readonly<Record<string, Schema>>, schema: Schema): Schema {
+export function withUnsupportedFields(refused: Readonly<Record<string, Schema>>, schema: Schema): Schema {
   const fields = Object.entries(refused).map(([name, type]) => [
     name,
-    withDescription("Not supported.", checked(type, ["false", `${name} is not supported by this federation`])),
+    withDescription("Not supported.", withChecks(type, ["false", `${name} is not supported by this federation`])),
   ]);
   return { ...schema, properties: { ...schema["properties"] as Schema, ...Object.fromEntries(fields) } };
 }
 
 export function atMostOneOf(first: string, second: string, schema: Schema): Schema {
-  return checked(schema, [`!(has(self.${first}) && has(self.${second}))`, `${first} and ${second} exclude each other`]);
+  return withChecks(schema, [
+    `!(has(self.${first}) && has(self.${second}))`,
+    `${first} and ${second} exclude each other`,
+  ]);
 }
 
 export const labelSelector: Schema = object({

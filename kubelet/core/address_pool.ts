@@ -10,7 +10,7 @@ export interface AddressPool {
 }
 
 /** The number of reserved addresses: the network address and the gateway. */
-const reserved = 2;
+const reservedCount = 2;
 
 /** @param cidr an IPv4 CIDR such as `127.64.16.0/24` @throws {RangeError} if it is invalid */
 export function createAddressPool(cidr: string): AddressPool {
@@ -19,21 +19,21 @@ export function createAddressPool(cidr: string): AddressPool {
   if (size < 4 || size > 2 ** 24) throw new RangeError(`Not an IPv4 range: ${cidr}`);
   const offsetOf = (address: string) => (parseIpv4Sloppy(address) ?? -1) - first;
   const used = new Set<number>();
-  let next = reserved;
+  let next = reservedCount;
   return {
     get taken() {
       return used.size;
     },
     take(wanted) {
       const offset = wanted === undefined ? -1 : offsetOf(wanted);
-      if (offset >= reserved && offset < size - 1 && !used.has(offset)) {
+      if (offset >= reservedCount && offset < size - 1 && !used.has(offset)) {
         used.add(offset);
         return formatIpv4(first + offset);
       }
-      const usable = size - 1 - reserved; // The last address is the broadcast address.
+      const usable = size - 1 - reservedCount; // The last address is the broadcast address.
       for (let tried = 0; tried < usable; tried++) {
         const candidate = next;
-        next = next + 1 >= size - 1 ? reserved : next + 1;
+        next = next + 1 >= size - 1 ? reservedCount : next + 1;
         if (used.has(candidate)) continue;
         used.add(candidate);
         return formatIpv4(first + candidate);

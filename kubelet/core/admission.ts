@@ -37,11 +37,11 @@ function outOfResources(
   allocatable: Readonly<Record<string, string>>,
 ): Rejection | null {
   const capacity = Number(allocatable.pods ?? "110");
-  if (others.length + 1 > capacity) return outOf("pods", 1, others.length, capacity);
+  if (others.length + 1 > capacity) return insufficientResource("pods", 1, others.length, capacity);
   const requests = podRequests(pod);
   for (const name of [...requests.keys()].sort()) {
-    const wanted = requests.get(name);
-    if (wanted === undefined || wanted.nanos <= 0n) continue;
+    const requestedAmount = requests.get(name);
+    if (requestedAmount === undefined || requestedAmount.nanos <= 0n) continue;
     // An extended resource that the node does not advertise may be managed cluster-wide, so it is not checked.
     if (allocatable[name] === undefined && name.includes("/")) continue;
     const total = parseQuantity(allocatable[name] ?? "0");
@@ -50,37 +50,37 @@ function outOfResources(
       const each = podRequests(other).get(name);
       if (each !== undefined) used = addQuantities(used, each);
     }
-    if (compareQuantities(wanted, subtractQuantities(total, used)) > 0) {
+    if (compareQuantities(requestedAmount, subtractQuantities(total, used)) > 0) {
       const value = name === "cpu" ? milliValue : integerValue;
-      return outOf(name, value(wanted), value(used), value(total));
+      return insufficientResource(name, value(requestedAmount), value(used), value(total));
     }
   }
   return null;
 }
 
-function outOf(resource: string, requested: number, used: number, capacity: number): Rejection {
+function insufficientResource(resource: string, requested: number, used: number, capacity: number): Rejection {
   const amounts = `requested: ${requested}, used: ${used}, capacity: ${capacity}`;
   return { reason: `OutOf${resource}`, message: `Node didn't have enough resource: ${resource}, ${amounts}` };
 }
 
 function checkPredicates(pod: Readonly<Pod>, others: readonly Readonly<Pod>[], node: Readonly<Node>): Rejection | null {
   if (!matchesRequired(compileAffinity(pod), node)) {
-    return failed("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
+    return predicateFailure("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
   }
   const ports = hostPortsOf(pod);
   if (ports.length > 0) {
     const taken = others.flatMap(hostPortsOf);
     if (ports.some((port) => taken.some((each) => collide(port, each)))) {
-      return failed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
+      return predicateFailure("NodePorts", "node(s) didn't have free ports for the requested pod ports");
     }
   }
   // Static pods are exempt from taints.
   if (isStaticPod(pod)) return null;
   if (findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"]) === undefined) return null;
-  return failed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
+  return predicateFailure("TaintToleration", "node(s) had taints that the pod didn't tolerate");
 }
 
-function failed(predicate: string, why: string): Rejection {
+function predicateFailure(predicate: string, why: string): Rejection {
   return { reason: predicate, message: `Predicate ${predicate} failed: ${why}` };
 }
 

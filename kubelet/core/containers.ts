@@ -66,7 +66,7 @@ export function runsToItsEnd(pod: Readonly<Pod>, name: string): boolean {
 }
 
 /** Returns whether initialization is over, which is the case once any regular container has been created. */
-export function pastInit(spec: Readonly<PodSpec>, observed: ObservedPod): boolean {
+export function isPastInit(spec: Readonly<PodSpec>, observed: ObservedPod): boolean {
   const names = new Set((spec.containers ?? []).map((container) => container.name));
   return observed.containers.some((each) => names.has(each.name));
 }

@@ -80,10 +80,10 @@ export function podDns(
 }
 
 function clusterFirst(pod: Readonly<Pod>, { clusterServers, clusterDomain, host }: DnsSources): DnsSettings {
-  const own = clusterDomain === ""
+  const clusterSearches = clusterDomain === ""
     ? []
     : [`${pod.metadata?.namespace}.svc.${clusterDomain}`, `svc.${clusterDomain}`, clusterDomain];
-  return { servers: clusterServers, searches: unique([...own, ...host.searches]), options: ["ndots:5"] };
+  return { servers: clusterServers, searches: unique([...clusterSearches, ...host.searches]), options: ["ndots:5"] };
 }
 
 function unique(texts: readonly string[]): string[] {

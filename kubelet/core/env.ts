@@ -151,12 +151,12 @@ export function expandStrictly(text: string, env: Readonly<Record<string, string
 /** Returns the Docker-links-style variables for the Services that are visible to a pod. */
 function serviceEnv(pod: Readonly<Pod>, services: readonly Readonly<Service>[]): Record<string, string> {
   const env: Record<string, string> = {};
-  const links = pod.spec?.enableServiceLinks ?? true;
+  const serviceLinksEnabled = pod.spec?.enableServiceLinks ?? true;
   const byName = [...services].sort((a, b) => (a.metadata?.name ?? "") < (b.metadata?.name ?? "") ? -1 : 1);
   for (const service of byName) {
     const { name = "", namespace } = service.metadata ?? {};
-    const isMaster = name === "kubernetes" && namespace === "default";
-    if (!isMaster && (!links || namespace !== pod.metadata?.namespace)) continue;
+    const isApiServerService = name === "kubernetes" && namespace === "default";
+    if (!isApiServerService && (!serviceLinksEnabled || namespace !== pod.metadata?.namespace)) continue;
     const ip = service.spec?.clusterIP ?? "";
     const ports = service.spec?.ports ?? [];
     const first = ports[0];

@@ -30,7 +30,7 @@ export function podNames(pod: Readonly<Pod>, clusterDomain: string): PodNames {
 
 /** Builds /etc/hosts for a pod with its own network. Conformance tests compare the exact text. */
 export function managedHosts(ips: readonly string[], names: PodNames, aliases: readonly HostAlias[]): string {
-  const own = names.domain === "" ? names.short : `${names.short}.${names.domain}\t${names.short}`;
+  const hostsEntry = names.domain === "" ? names.short : `${names.short}.${names.domain}\t${names.short}`;
   return [
     "# Kubernetes-managed hosts file.",
     "127.0.0.1\tlocalhost",
@@ -39,7 +39,7 @@ export function managedHosts(ips: readonly string[], names: PodNames, aliases: r
     "fe00::0\tip6-mcastprefix",
     "fe00::1\tip6-allnodes",
     "fe00::2\tip6-allrouters",
-    ...ips.map((ip) => `${ip}\t${own}`),
+    ...ips.map((ip) => `${ip}\t${hostsEntry}`),
     "",
   ].join("\n") + aliasLines(aliases);
 }

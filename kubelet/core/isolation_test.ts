@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Container, Pod } from "../../api/gen/types.ts";
 import { managedHosts, nodeHosts, podNames } from "./host_names.ts";
 import { containerIsolation, sandboxIsolation } from "./isolation.ts";
-import { rootRefusal } from "./security.ts";
+import { runAsNonRootError } from "./security.ts";
 
 const gibibyte = 2 ** 30;
 const node = { seccompDirectory: "/k/seccomp", memoryBytes: 4 * gibibyte };
@@ -132,10 +132,10 @@ Deno.test("sandboxIsolation() says which namespaces are shared, and reads sysctl
   assert.deepEqual(found.hostPorts, [{ protocol: "TCP", hostIP: "", hostPort: 8080, containerPort: 80 }]);
 });
 
-Deno.test("rootRefusal() says in upstream's words why runAsNonRoot forbids a container", () => {
+Deno.test("runAsNonRootError() says in upstream's words why runAsNonRoot forbids a container", () => {
   const pod = podOf({ securityContext: { runAsNonRoot: true } });
   const refusal = (user: string | undefined, more: Container["securityContext"] = {}) =>
-    rootRefusal(pod, { name: "c", securityContext: more }, user);
+    runAsNonRootError(pod, { name: "c", securityContext: more }, user);
   const where = '(pod: "p_ns(u)", container: c)';
   assert.equal(refusal(""), `container has runAsNonRoot and image will run as root ${where}`);
   assert.equal(refusal("0:0"), `container has runAsNonRoot and image will run as root ${where}`);

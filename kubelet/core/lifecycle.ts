@@ -2,11 +2,11 @@ import type { Container, PodSpec } from "../../api/gen/types.ts";
 import { isSidecar } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
 import { nextBackoff, retryAt } from "./backoff.ts";
-import { currentSandbox, latestOf, pastInit, podText, restartsAfter } from "./containers.ts";
+import { currentSandbox, isPastInit, latestOf, podText, restartsAfter } from "./containers.ts";
 import { planResize } from "./resize.ts";
 import { followRounds, thisRound } from "./restart_all.ts";
 import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
-import type { Effect, ObservedContainer, PodMemory, StartFailure, StepInput, StepResult } from "./types.ts";
+import type { Effect, ObservedContainer, PodWorkerState, StartFailure, StepInput, StepResult } from "./types.ts";
 
 /** The grace period of a pod that specifies none. */
 const defaultGraceSeconds = 30;
@@ -14,9 +14,9 @@ const defaultGraceSeconds = 30;
 export const minimumGraceSeconds = 2;
 
 /** The working state of one call to `step`. */
-interface Draft {
+interface StepState {
   readonly input: StepInput;
-  readonly memory: PodMemory;
+  readonly memory: PodWorkerState;
   readonly spec: Readonly<PodSpec>;
   readonly effects: Effect[];
   wakeAtMs: number;
@@ -27,47 +27,49 @@ interface Draft {
  * `memory`. Effects that are already in flight are not requested again.
  * @see the kubelet's pod lifecycle: kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle
  */
-export function step(input: StepInput, memory: PodMemory): StepResult {
-  const draft: Draft = {
+export function step(input: StepInput, memory: PodWorkerState): StepResult {
+  const stepState: StepState = {
     input,
     memory,
     spec: input.pod.spec ?? { containers: [] },
     effects: [],
     wakeAtMs: Infinity,
   };
-  checkDeadline(draft);
-  forgetDeadKills(draft);
+  checkDeadline(stepState);
+  forgetDeadKills(stepState);
   const phase = input.pod.status?.phase;
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
   const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
   const isActive = !deleted && !isFinished && memory.terminatingSinceMs < 0;
-  const outdated = isActive ? followRounds(draft.spec, input.observed, memory) : [];
+  const outdated = isActive ? followRounds(stepState.spec, input.observed, memory) : [];
   if (deleted || isFinished) {
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
-    endPod(draft, deleted);
+    endPod(stepState, deleted);
   } else if (memory.isRestartingAll) {
-    for (const each of outdated) kill(draft, each, minimumGraceSeconds, null);
-  } else if (isComplete(draft)) {
+    for (const each of outdated) kill(stepState, each, minimumGraceSeconds, null);
+  } else if (isComplete(stepState)) {
     // All regular containers have finished, so stop the sidecars.
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
-    endContainers(draft);
+    endContainers(stepState);
   } else {
-    runPod(draft);
+    runPod(stepState);
   }
-  if (!deleted) reportFailureCauses(draft);
-  removeOldContainers(draft);
+  if (!deleted) reportFailureCauses(stepState);
+  removeOldContainers(stepState);
   const status = input.gone ? null : statusOf(input, memory);
   // A pod in a terminal phase releases its sandbox, although its API object remains.
-  if (!deleted && !isFinished && (status?.phase === "Succeeded" || status?.phase === "Failed")) stopSandboxes(draft);
-  return { status, effects: draft.effects, wakeAtMs: draft.wakeAtMs };
+  if (!deleted && !isFinished && (status?.phase === "Succeeded" || status?.phase === "Failed")) {
+    stopSandboxes(stepState);
+  }
+  return { status, effects: stepState.effects, wakeAtMs: stepState.wakeAtMs };
 }
 
-function wakeAt(draft: Draft, timeMs: number): void {
+function wakeAt(draft: StepState, timeMs: number): void {
   if (timeMs > draft.input.now) draft.wakeAtMs = Math.min(draft.wakeAtMs, timeMs);
 }
 
 /** Enforces activeDeadlineSeconds, which is measured from the pod's start time. */
-function checkDeadline(draft: Draft): void {
+function checkDeadline(draft: StepState): void {
   const { input, memory, spec } = draft;
   const seconds = spec.activeDeadlineSeconds;
   const phase = input.pod.status?.phase;
@@ -80,7 +82,7 @@ function checkDeadline(draft: Draft): void {
   draft.effects.push({ kind: "event", type: "Normal", reason: "DeadlineExceeded", message });
 }
 
-function forgetDeadKills(draft: Draft): void {
+function forgetDeadKills(draft: StepState): void {
   for (const id of draft.memory.kills.keys()) {
     const container = draft.input.observed.containers.find((each) => each.id === id);
     if (container === undefined || container.state === "exited") draft.memory.kills.delete(id);
@@ -92,7 +94,7 @@ function forgetDeadKills(draft: Draft): void {
 }
 
 /** Returns whether all regular containers have exited and will not restart. */
-function isComplete({ input, spec, memory }: Draft): boolean {
+function isComplete({ input, spec, memory }: StepState): boolean {
   return spec.containers.length > 0 && spec.containers.every((container) => {
     const latest = latestOf(thisRound(input.observed, memory), container.name);
     return latest?.state === "exited" && !restartsAfter(spec, container, latest.exitCode);
@@ -100,18 +102,18 @@ function isComplete({ input, spec, memory }: Draft): boolean {
 }
 
 /** Returns the seconds between SIGTERM and SIGKILL for a terminating pod's containers. */
-function graceOf(draft: Draft): number {
+function gracePeriodOf(draft: StepState): number {
   const { input, memory, spec } = draft;
   if (memory.failure !== null && input.pod.metadata?.deletionTimestamp === undefined) {
-    const own = spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-    return Math.max(minimumGraceSeconds, memory.failure.graceSeconds ?? own);
+    const specGraceSeconds = spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
+    return Math.max(minimumGraceSeconds, memory.failure.graceSeconds ?? specGraceSeconds);
   }
   const grace = input.pod.metadata?.deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ??
     defaultGraceSeconds;
   return Math.max(minimumGraceSeconds, grace);
 }
 
-function kill(draft: Draft, container: ObservedContainer, graceSeconds: number, message: string | null): void {
+function kill(draft: StepState, container: ObservedContainer, graceSeconds: number, message: string | null): void {
   const { input, memory } = draft;
   const killAt = input.now + graceSeconds * 1000;
   const known = memory.kills.get(container.id);
@@ -122,7 +124,7 @@ function kill(draft: Draft, container: ObservedContainer, graceSeconds: number, 
 }
 
 /** Kills the pod's running containers, and then releases its resources. */
-function endPod(draft: Draft, deleted: boolean): void {
+function endPod(draft: StepState, deleted: boolean): void {
   const { input, memory } = draft;
   if (endContainers(draft)) return;
   // Wait for starts in flight, which would otherwise leak a container or sandbox.
@@ -136,29 +138,35 @@ function endPod(draft: Draft, deleted: boolean): void {
  * all containers started after it have exited, or the pod's grace period is over.
  * @return whether any container is still running @see KEP-753
  */
-function endContainers(draft: Draft): boolean {
+function endContainers(draft: StepState): boolean {
   const { input, memory, spec } = draft;
   const order = (spec.initContainers ?? []).filter(isSidecar).map((each) => each.name);
   const live = input.observed.containers.filter((each) => each.state === "running");
-  const ordinary = live.filter((each) => !order.includes(each.name));
-  const graceSeconds = graceOf(draft);
-  for (const each of ordinary) kill(draft, each, graceSeconds, `Stopping container ${each.name}`);
+  const regularContainers = live.filter((each) => !order.includes(each.name));
+  const graceSeconds = gracePeriodOf(draft);
+  for (const each of regularContainers) kill(draft, each, graceSeconds, `Stopping container ${each.name}`);
   const sidecars = live.filter((each) => order.includes(each.name))
     .toSorted((a, b) => order.indexOf(b.name) - order.indexOf(a.name));
   const graceEndMs = memory.terminatingSinceMs + graceSeconds * 1000;
-  const left = Math.max(minimumGraceSeconds, Math.ceil((graceEndMs - input.now) / 1000));
+  const remainingSeconds = Math.max(minimumGraceSeconds, Math.ceil((graceEndMs - input.now) / 1000));
   if (sidecars.length > 0) wakeAt(draft, graceEndMs);
   for (const { id, name } of sidecars) {
     if (memory.prepared.has(id)) continue;
     memory.prepared.set(id, false);
-    draft.effects.push({ kind: "prepareStop", id, name, graceSeconds: left, message: `Stopping container ${name}` });
+    draft.effects.push({
+      kind: "prepareStop",
+      id,
+      name,
+      graceSeconds: remainingSeconds,
+      message: `Stopping container ${name}`,
+    });
   }
-  const next = ordinary.length === 0 ? sidecars.slice(0, 1).filter(({ id }) => memory.prepared.get(id)) : [];
-  for (const each of input.now >= graceEndMs ? sidecars : next) kill(draft, each, left, null);
+  const next = regularContainers.length === 0 ? sidecars.slice(0, 1).filter(({ id }) => memory.prepared.get(id)) : [];
+  for (const each of input.now >= graceEndMs ? sidecars : next) kill(draft, each, remainingSeconds, null);
   return live.length > 0;
 }
 
-function stopSandboxes(draft: Draft): void {
+function stopSandboxes(draft: StepState): void {
   if (draft.input.observed.containers.some((each) => each.state === "running")) return;
   for (const sandbox of draft.input.observed.sandboxes) {
     if (sandbox.state === "ready") draft.effects.push({ kind: "stopSandbox", id: sandbox.id });
@@ -166,7 +174,7 @@ function stopSandboxes(draft: Draft): void {
 }
 
 /** Removes old instances, keeping the newest two. The second provides lastState and `logs --previous`. */
-function removeOldContainers(draft: Draft): void {
+function removeOldContainers(draft: StepState): void {
   const newest = new Map<string, number>();
   for (const { name, attempt } of draft.input.observed.containers) {
     newest.set(name, Math.max(newest.get(name) ?? 0, attempt));
@@ -178,7 +186,7 @@ function removeOldContainers(draft: Draft): void {
   }
 }
 
-function runPod(draft: Draft): void {
+function runPod(draft: StepState): void {
   const { input, memory } = draft;
   killUnhealthy(draft);
   draft.effects.push(...planResize(input, memory, (timeMs) => wakeAt(draft, timeMs)));
@@ -200,7 +208,7 @@ function runPod(draft: Draft): void {
 }
 
 /** Kills containers that failed their liveness or startup probe. The restart policy then applies. */
-function killUnhealthy(draft: Draft): void {
+function killUnhealthy(draft: StepState): void {
   const { input, spec } = draft;
   for (const container of input.observed.containers) {
     const probeFailure = container.state === "running" ? input.probes.unhealthy.get(container.id) : undefined;
@@ -215,17 +223,19 @@ function killUnhealthy(draft: Draft): void {
  * Returns the next container to start. Containers start one at a time in spec order, each after the previous one's
  * postStart hook. Init containers must complete, sidecars only start, and ephemeral containers wait for neither.
  */
-function containerToStart(draft: Draft): Container | undefined {
+function containerToStart(draft: StepState): Container | undefined {
   const { input, spec, memory } = draft;
   for (const name of memory.inFlight) if (name.startsWith("start:")) return undefined;
   const startable = (container: Container) => mayStart(draft, container, latestOf(input.observed, container.name));
-  const debugging = (spec.ephemeralContainers ?? []).filter(({ name }) => latestOf(input.observed, name) === undefined);
-  const isInitialized = pastInit(spec, thisRound(input.observed, memory));
-  if (isInitialized || debugging.length > 0) {
+  const ephemeralContainers = (spec.ephemeralContainers ?? []).filter(({ name }) =>
+    latestOf(input.observed, name) === undefined
+  );
+  const isInitialized = isPastInit(spec, thisRound(input.observed, memory));
+  if (isInitialized || ephemeralContainers.length > 0) {
     const sidecars = isInitialized
       ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && needsStart(draft, each))
       : [];
-    const found = [...debugging, ...sidecars].find(startable);
+    const found = [...ephemeralContainers, ...sidecars].find(startable);
     if (found !== undefined) return found;
   }
   if (!isInitialized) {
@@ -236,13 +246,13 @@ function containerToStart(draft: Draft): Container | undefined {
 }
 
 /** Returns whether a container has not been created yet, or has exited and should restart. */
-function needsStart({ input, spec, memory }: Draft, container: Readonly<Container>): boolean {
+function needsStart({ input, spec, memory }: StepState, container: Readonly<Container>): boolean {
   const latest = latestOf(thisRound(input.observed, memory), container.name);
   return latest === undefined || (latest.state === "exited" && restartsAfter(spec, container, latest.exitCode));
 }
 
 /** Returns the first init container that is not done yet, or null if initialization is complete. */
-function nextToInitialize(draft: Draft): { readonly container: Container; readonly start: boolean } | null {
+function nextToInitialize(draft: StepState): { readonly container: Container; readonly start: boolean } | null {
   const { input, spec, memory } = draft;
   for (const container of spec.initContainers ?? []) {
     const latest = latestOf(thisRound(input.observed, memory), container.name);
@@ -255,7 +265,7 @@ function nextToInitialize(draft: Draft): { readonly container: Container; readon
 }
 
 /** Returns whether crash and start-failure back-off allow a start now. If so, it advances the back-off. */
-function mayStart(draft: Draft, container: Readonly<Container>, latest: ObservedContainer | undefined): boolean {
+function mayStart(draft: StepState, container: Readonly<Container>, latest: ObservedContainer | undefined): boolean {
   const { input, memory } = draft;
   const failure = memory.startFailures.get(container.name);
   if (failure !== undefined && failure.retryAtMs > input.now) {
@@ -291,7 +301,7 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
 }
 
 /** Reports ErrImagePull briefly and then ImagePullBackOff, scheduling a wake-up for the change. */
-function reportImageBackoff(draft: Draft, container: Readonly<Container>, failure: StartFailure): void {
+function reportImageBackoff(draft: StepState, container: Readonly<Container>, failure: StartFailure): void {
   if (failure.reason !== "ErrImagePull") return;
   const shownUntil = failure.atMs + Math.min(2000, (failure.retryAtMs - failure.atMs) / 2);
   if (draft.input.now < shownUntil) return wakeAt(draft, shownUntil);
@@ -309,7 +319,7 @@ function reportImageBackoff(draft: Draft, container: Readonly<Container>, failur
 }
 
 /** Emits an event for a host problem that made a container fail, even if the container will not be restarted. */
-function reportFailureCauses({ input, memory, effects }: Draft): void {
+function reportFailureCauses({ input, memory, effects }: StepState): void {
   for (const { name, cause } of input.observed.containers) {
     if (cause === undefined || memory.causesSaid.has(name)) continue;
     memory.causesSaid.add(name);
@@ -317,7 +327,7 @@ function reportFailureCauses({ input, memory, effects }: Draft): void {
   }
 }
 
-function reportOnce(draft: Draft, name: string, waitMs: number, type: "Normal" | "Warning", message: string): void {
+function reportOnce(draft: StepState, name: string, waitMs: number, type: "Normal" | "Warning", message: string): void {
   if (draft.memory.backoffReported.get(name) === waitMs) return;
   draft.memory.backoffReported.set(name, waitMs);
   draft.effects.push({ kind: "event", type, reason: "BackOff", message });
@@ -326,7 +336,7 @@ function reportOnce(draft: Draft, name: string, waitMs: number, type: "Normal" |
 /** Records that a container (or the sandbox, if `name` is "") failed to start, and schedules the retry. */
 export function startFailed(
   input: Pick<StepInput, "timings" | "now">,
-  memory: PodMemory,
+  memory: PodWorkerState,
   name: string,
   failure: Omit<StartFailure, "atMs" | "retryAtMs">,
 ): void {
@@ -341,7 +351,7 @@ export function startFailed(
   memory.startFailures.set(name, { ...failure, atMs, retryAtMs });
 }
 
-export function startSucceeded(memory: PodMemory, name: string): void {
+export function startSucceeded(memory: PodWorkerState, name: string): void {
   memory.startFailures.delete(name);
   memory.imageBackoff.delete(name);
 }

@@ -7,7 +7,7 @@ import {
   type Effect,
   type ObservedContainer,
   type ObservedPod,
-  type PodMemory,
+  type PodWorkerState,
   type ProbeResults,
   type StepInput,
 } from "./types.ts";
@@ -395,7 +395,7 @@ Deno.test("step() removes instances older than the one before the newest", () =>
 });
 
 /** Runs a pod against a world of its own that does, late and in any order, what the steps ask for. */
-function simulate(seed: number, pod: Pod, steps: number): { memory: PodMemory; containers: ObservedContainer[] } {
+function simulate(seed: number, pod: Pod, steps: number): { memory: PodWorkerState; containers: ObservedContainer[] } {
   let state = seed;
   const random = (bound: number) => (state = (state * 1103515245 + 12345) % 2147483648) % bound;
   const memory = createPodMemory(start);

@@ -37,9 +37,9 @@ function isLimited(pod: Readonly<Pod>, name: "cpu" | "memory"): boolean {
 /** Returns the limits of one container. Where it sets none, the pod's own limit applies. */
 export function containerResources(pod: Readonly<Pod>, container: Readonly<Container>): Resources {
   const { limits = {}, requests = {} } = container.resources ?? {};
-  const shared = pod.spec?.resources?.limits ?? {};
-  const cpuLimit = parseMilli(limits.cpu ?? "0") || parseMilli(shared.cpu ?? "0");
-  const memoryLimit = parseInteger(limits.memory ?? "0") || parseInteger(shared.memory ?? "0");
+  const podLevelLimits = pod.spec?.resources?.limits ?? {};
+  const cpuLimit = parseMilli(limits.cpu ?? "0") || parseMilli(podLevelLimits.cpu ?? "0");
+  const memoryLimit = parseInteger(limits.memory ?? "0") || parseInteger(podLevelLimits.memory ?? "0");
   const bytes = new Map<string, number>();
   for (const [name, text] of Object.entries(limits)) {
     if (name.startsWith(hugePagesPrefix)) bytes.set(name, parseInteger(text));
@@ -93,9 +93,9 @@ function memoryRequest(container: Readonly<Container>): number {
 
 /** Returns each container's equal share of the memory that the pod requests beyond its containers' requests. */
 function unclaimedShare(pod: Readonly<Pod>): number {
-  const whole = pod.spec?.resources?.requests?.memory;
-  if (whole === undefined) return 0;
+  const podRequest = pod.spec?.resources?.requests?.memory;
+  if (podRequest === undefined) return 0;
   const all = [...(pod.spec?.initContainers ?? []).filter(isSidecar), ...pod.spec?.containers ?? []];
   const claimed = all.reduce((sum, each) => sum + memoryRequest(each), 0);
-  return Math.max(0, Math.floor((parseInteger(whole) - claimed) / Math.max(1, all.length)));
+  return Math.max(0, Math.floor((parseInteger(podRequest) - claimed) / Math.max(1, all.length)));
 }

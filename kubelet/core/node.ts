@@ -33,7 +33,7 @@ export function nodeObject(node: NodeDescription, now: number): Node {
       ...(node.podCidr === "" ? {} : { podCIDR: node.podCidr, podCIDRs: [node.podCidr] }),
       ...(node.taints === undefined || node.taints.length === 0 ? {} : { taints: [...node.taints] }),
     },
-    status: nodeStatus(node, undefined, noNews, now),
+    status: nodeStatus(node, undefined, emptyStatusInput, now),
   };
 }
 
@@ -50,19 +50,19 @@ export function nodeLabels(node: NodeDescription): Record<string, string> {
 }
 
 /** The parts of a node's status that change while it runs. */
-export interface NodeNews {
+export interface NodeStatusInput {
   /** The images on the node, the largest first. */
   readonly images: readonly ContainerImage[];
   /** The active pressure conditions. */
   readonly pressures: readonly Pressure[];
 }
 
-export const noNews: NodeNews = { images: [], pressures: [] };
+export const emptyStatusInput: NodeStatusInput = { images: [], pressures: [] };
 
-type Fact = readonly [status: string, reason: string, message: string];
+type ConditionTuple = readonly [status: string, reason: string, message: string];
 
 /** The status, reason and message of each condition, without and with pressure. */
-const pressureFacts: Readonly<Record<Pressure, readonly [enough: Fact, short: Fact]>> = {
+const pressureConditions: Readonly<Record<Pressure, readonly [enough: ConditionTuple, short: ConditionTuple]>> = {
   MemoryPressure: [
     ["False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
     ["True", "KubeletHasInsufficientMemory", "kubelet has insufficient memory available"],
@@ -81,16 +81,16 @@ const pressureFacts: Readonly<Record<Pressure, readonly [enough: Fact, short: Fa
 export function pressureEvents(before: readonly Pressure[], now: readonly Pressure[]): string[] {
   const changed = [...new Set([...before, ...now])].filter((each) => before.includes(each) !== now.includes(each));
   return changed.map((each) => {
-    const [, reason] = pressureFacts[each][now.includes(each) ? 1 : 0];
+    const [, reason] = pressureConditions[each][now.includes(each) ? 1 : 0];
     return reason.replace("Kubelet", "Node");
   });
 }
 
 /** Builds the node conditions with upstream's wording. A transition time changes only with the status. */
 function conditions(before: readonly NodeCondition[], pressures: readonly Pressure[], now: number): NodeCondition[] {
-  const facts: readonly (readonly [type: string, ...Fact])[] = [
+  const facts: readonly (readonly [type: string, ...ConditionTuple])[] = [
     ...(["MemoryPressure", "DiskPressure", "PIDPressure"] as const).map((type) => {
-      return [type, ...pressureFacts[type][pressures.includes(type) ? 1 : 0]] as const;
+      return [type, ...pressureConditions[type][pressures.includes(type) ? 1 : 0]] as const;
     }),
     ["Ready", "True", "KubeletReady", "kubelet is posting ready status"],
   ];
@@ -107,7 +107,7 @@ function conditions(before: readonly NodeCondition[], pressures: readonly Pressu
 export function nodeStatus(
   node: NodeDescription,
   before: Readonly<NodeStatus> | undefined,
-  { images, pressures }: NodeNews,
+  { images, pressures }: NodeStatusInput,
   now: number,
 ): NodeStatus {
   const others = Object.entries(before?.capacity ?? {})

@@ -4,7 +4,7 @@ import { podQosClass } from "../../api/qos.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 
 /** The shortfall of each resource, in nano-units. */
-type Missing = ReadonlyMap<string, bigint>;
+type Shortfall = ReadonlyMap<string, bigint>;
 
 /**
  * Chooses the pods to preempt so that a critical pod can be admitted. It minimizes Guaranteed victims, then Burstable
@@ -17,9 +17,9 @@ export function victimsFor<T extends Readonly<Pod>>(
   node: Readonly<Node>,
 ): T[] | null {
   const missing = missingFor(pod, others, node.status?.allocatable ?? {});
-  const weaker = others.filter((each) => !isCriticalPod(each) && (each.spec?.priority ?? 0) < priorityOf(pod));
-  if (shortfallAfter(missing, weaker).size > 0) return null;
-  const of = (qosClass: string) => weaker.filter((each) => podQosClass(each) === qosClass);
+  const preemptible = others.filter((each) => !isCriticalPod(each) && (each.spec?.priority ?? 0) < priorityOf(pod));
+  if (shortfallAfter(missing, preemptible).size > 0) return null;
+  const of = (qosClass: string) => preemptible.filter((each) => podQosClass(each) === qosClass);
   const [bestEffort, burstable, guaranteed] = [of("BestEffort"), of("Burstable"), of("Guaranteed")];
   const first = choose(guaranteed, shortfallAfter(missing, [...bestEffort, ...burstable]));
   const second = choose(burstable, shortfallAfter(missing, [...bestEffort, ...first]));
@@ -39,19 +39,19 @@ function missingFor(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],
   allocatable: Readonly<Record<string, string>>,
-): Missing {
+): Shortfall {
   const missing = new Map<string, bigint>();
   for (const name of ["pods", ...podRequests(pod).keys()]) {
     if (allocatable[name] === undefined) continue;
     const used = others.reduce((sum, each) => sum + requestOf(each, name), 0n);
-    const lack = used + requestOf(pod, name) - parseQuantity(allocatable[name]).nanos;
-    if (lack > 0n) missing.set(name, lack);
+    const deficit = used + requestOf(pod, name) - parseQuantity(allocatable[name]).nanos;
+    if (deficit > 0n) missing.set(name, deficit);
   }
   return missing;
 }
 
 /** Returns the shortfall that remains after these pods are evicted. */
-function shortfallAfter(missing: Missing, gone: readonly Readonly<Pod>[]): Missing {
+function shortfallAfter(missing: Shortfall, gone: readonly Readonly<Pod>[]): Shortfall {
   const left = new Map<string, bigint>();
   for (const [name, lack] of missing) {
     const rest = gone.reduce((sum, each) => sum - requestOf(each, name), lack);
@@ -60,7 +60,7 @@ function shortfallAfter(missing: Missing, gone: readonly Readonly<Pod>[]): Missi
   return left;
 }
 
-function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Missing): T[] {
+function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Shortfall): T[] {
   const chosen: T[] = [];
   const left = [...from];
   for (let need = missing; need.size > 0 && left.length > 0; need = shortfallAfter(missing, chosen)) {
@@ -74,7 +74,7 @@ function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Missing): 
 }
 
 /** Scores the shortfall that would remain after evicting `pod`. 0 means that it is fully covered. */
-function distance(need: Missing, pod: Readonly<Pod>): number {
+function distance(need: Shortfall, pod: Readonly<Pod>): number {
   let sum = 0;
   for (const [name, lack] of need) {
     const left = Number(lack - requestOf(pod, name)) / Number(lack);
@@ -83,6 +83,6 @@ function distance(need: Missing, pod: Readonly<Pod>): number {
   return sum;
 }
 
-function sizeOf(need: Missing, pod: Readonly<Pod>): number {
+function sizeOf(need: Shortfall, pod: Readonly<Pod>): number {
   return [...need].reduce((sum, [name, lack]) => sum + Number(requestOf(pod, name)) / Number(lack), 0);
 }

@@ -63,9 +63,9 @@ function normalizeRegistry(registry: string): string | null {
 export function credentialsFor(image: string, logins: readonly RegistryLogin[]): RegistryLogin[] {
   const name = parseImage(image);
   if (name === null) return [];
-  const wanted = fullRepository(name);
-  const matching = logins.filter(({ place }) => covers(place, wanted));
-  if (matching.length === 0 && wanted.startsWith("docker.io/")) {
+  const repository = fullRepository(name);
+  const matching = logins.filter(({ place }) => covers(place, repository));
+  if (matching.length === 0 && repository.startsWith("docker.io/")) {
     return logins.filter(({ place }) => place === dockerHub);
   }
   return matching.toSorted((a, b) => a.place < b.place ? 1 : a.place > b.place ? -1 : 0);

@@ -5,17 +5,17 @@ import { errorMessage } from "../../base/errors.ts";
 import { storageExcess } from "./eviction/storage_limits.ts";
 import { hostPortsOf } from "./isolation.ts";
 
-const known = new WeakMap<object, string | null>();
+const cache = new WeakMap<object, string | null>();
 
 /**
  * Returns why a pod's spec cannot be parsed, or null if it can. Admission, eviction and statistics iterate over all
  * pods, so one invalid pod that bypassed validation must be excluded or it would break them all.
  */
-export function whyUnreadable(pod: Readonly<Pod>): string | null {
-  return known.getOrInsertComputed(pod, () => tryReading(pod));
+export function podParseError(pod: Readonly<Pod>): string | null {
+  return cache.getOrInsertComputed(pod, () => tryParsePod(pod));
 }
 
-function tryReading(pod: Readonly<Pod>): string | null {
+function tryParsePod(pod: Readonly<Pod>): string | null {
   try {
     podRequests(pod);
     podLimits(pod);

@@ -3,23 +3,23 @@ import { isSidecar, podRequests } from "../../api/pods.ts";
 import { compareQuantities, integerValue, milliValue, parseQuantity } from "../../api/quantity.ts";
 import { admit } from "./admission.ts";
 import { latestOf } from "./containers.ts";
-import type { Effect, PodMemory, ResizedContainer, ResizeRefusal, StepInput } from "./types.ts";
+import type { Effect, PodWorkerState, ResizedContainer, ResizeRejection, StepInput } from "./types.ts";
 
 const resizable = ["cpu", "memory"] as const;
 
 /** Returns why the node cannot grant the resources in the pod's current spec, or null if it can. */
-export function refuseResize(
+export function checkResize(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],
   node: Readonly<Node>,
-): ResizeRefusal | null {
+): ResizeRejection | null {
   const requests = podRequests(pod);
   for (const name of resizable) {
-    const wanted = requests.get(name);
+    const requestedAmount = requests.get(name);
     const total = parseQuantity(node.status?.allocatable?.[name] ?? "0");
-    if (wanted === undefined || compareQuantities(wanted, total) <= 0) continue;
+    if (requestedAmount === undefined || compareQuantities(requestedAmount, total) <= 0) continue;
     const value = name === "cpu" ? milliValue : integerValue;
-    const amounts = `requested: ${value(wanted)}, capacity: ${value(total)}`;
+    const amounts = `requested: ${value(requestedAmount)}, capacity: ${value(total)}`;
     return { reason: "Infeasible", message: `Node didn't have enough capacity: ${name}, ${amounts}` };
   }
   const rejection = admit(pod, others, node);
@@ -31,7 +31,7 @@ export function refuseResize(
  * Returns the effects that resize running containers to their spec (KEP-1287), restarting those whose `resizePolicy`
  * requires it. @param wakeAt schedules the next check
  */
-export function planResize(input: StepInput, memory: PodMemory, wakeAt: (timeMs: number) => void): Effect[] {
+export function planResize(input: StepInput, memory: PodWorkerState, wakeAt: (timeMs: number) => void): Effect[] {
   const { resize } = memory;
   const wanted = resizableContainers(input.pod);
   for (const container of wanted) {
@@ -85,7 +85,7 @@ export function planResize(input: StepInput, memory: PodMemory, wakeAt: (timeMs:
 /** Records the result of a resize effect. @param error null on success */
 export function resizeEnded(
   input: Pick<StepInput, "timings" | "now">,
-  memory: PodMemory,
+  memory: PodWorkerState,
   containers: readonly ResizedContainer[],
   error: string | null,
 ): void {
@@ -113,10 +113,10 @@ function differing(a: ResourceRequirements | undefined, b: ResourceRequirements 
 }
 
 /** Returns a copy of the pod whose containers have their allocated resources instead of the desired ones. */
-export function allocatedPod(pod: Readonly<Pod>, memory: PodMemory): Readonly<Pod> {
+export function allocatedPod(pod: Readonly<Pod>, memory: PodWorkerState): Readonly<Pod> {
   const { spec } = pod;
   if (spec === undefined) return pod;
-  const give = (container: Container): Container => {
+  const withAllocated = (container: Container): Container => {
     const resources = memory.allocated.get(container.name);
     return resources === undefined ? container : { ...container, resources };
   };
@@ -125,14 +125,14 @@ export function allocatedPod(pod: Readonly<Pod>, memory: PodMemory): Readonly<Po
     ...pod,
     spec: {
       ...spec,
-      containers: spec.containers.map(give),
-      ...(initContainers === undefined ? {} : { initContainers: initContainers.map(give) }),
+      containers: spec.containers.map(withAllocated),
+      ...(initContainers === undefined ? {} : { initContainers: initContainers.map(withAllocated) }),
     },
   };
 }
 
 export function resourceStatus(
-  memory: PodMemory,
+  memory: PodWorkerState,
   name: string,
 ): Pick<ContainerStatus, "resources" | "allocatedResources"> {
   const { requests, limits } = memory.allocated.get(name) ?? {};
@@ -146,7 +146,7 @@ export function resourceStatus(
   };
 }
 
-export function resizeConditions({ resize, inFlight }: PodMemory): Pick<PodCondition, "type" | "status">[] {
+export function resizeConditions({ resize, inFlight }: PodWorkerState): Pick<PodCondition, "type" | "status">[] {
   const conditions: (Pick<PodCondition, "type" | "status"> & { reason?: string; message?: string })[] = [];
   if (resize.pending !== null) conditions.push({ type: "PodResizePending", status: "True", ...resize.pending });
   if (resize.error !== null) {

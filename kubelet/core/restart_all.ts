@@ -1,7 +1,7 @@
 /** Implements RestartAllContainers (KEP-5532): a pod restarts from its init containers, keeping its sandbox. */
 import type { Container, PodSpec } from "../../api/gen/types.ts";
 import { actionAfter } from "./containers.ts";
-import type { ObservedContainer, ObservedPod, PodMemory } from "./types.ts";
+import type { ObservedContainer, ObservedPod, PodWorkerState } from "./types.ts";
 
 const action = "RestartAllContainers";
 
@@ -21,7 +21,11 @@ export function mayRestartAll(spec: Readonly<PodSpec>): boolean {
  * in `memory`.
  * @return the running instances that must stop before the next round begins
  */
-export function followRounds(spec: Readonly<PodSpec>, observed: ObservedPod, memory: PodMemory): ObservedContainer[] {
+export function followRounds(
+  spec: Readonly<PodSpec>,
+  observed: ObservedPod,
+  memory: PodWorkerState,
+): ObservedContainer[] {
   if (!mayRestartAll(spec)) return [];
   const order = inStartOrder(spec);
   const all = observed.containers.filter(({ name }) => order.some((each) => each.name === name));
@@ -56,7 +60,7 @@ function supersededBy(
 }
 
 /** Returns the observed pod without the instances that RestartAllContainers superseded. */
-export function thisRound(observed: ObservedPod, { superseded }: PodMemory): ObservedPod {
+export function thisRound(observed: ObservedPod, { superseded }: PodWorkerState): ObservedPod {
   return superseded === null
     ? observed
     : { ...observed, containers: observed.containers.filter(({ id }) => !superseded.has(id)) };

@@ -12,30 +12,33 @@ export function securityOf(
   container: Readonly<Container>,
   seccompDirectory: string,
 ): Omit<ContainerIsolation, "resources" | "oomScoreAdj" | "stopSignal"> {
-  const own = container.securityContext ?? {};
-  const shared = pod.spec?.securityContext ?? {};
-  const privileged = own.privileged ?? false;
-  const uid = own.runAsUser ?? shared.runAsUser;
-  const gid = own.runAsGroup ?? shared.runAsGroup;
+  const containerContext = container.securityContext ?? {};
+  const podContext = pod.spec?.securityContext ?? {};
+  const privileged = containerContext.privileged ?? false;
+  const uid = containerContext.runAsUser ?? podContext.runAsUser;
+  const gid = containerContext.runAsGroup ?? podContext.runAsGroup;
   return {
     privileged,
     user: {
       ...(uid === undefined ? {} : { uid }),
       ...(gid === undefined ? {} : { gid }),
-      groups: [...(shared.fsGroup === undefined ? [] : [shared.fsGroup]), ...shared.supplementalGroups ?? []],
-      groupsPolicy: shared.supplementalGroupsPolicy === "Strict" ? "Strict" : "Merge",
+      groups: [
+        ...(podContext.fsGroup === undefined ? [] : [podContext.fsGroup]),
+        ...podContext.supplementalGroups ?? [],
+      ],
+      groupsPolicy: podContext.supplementalGroupsPolicy === "Strict" ? "Strict" : "Merge",
     },
     capabilities: {
-      add: (own.capabilities?.add ?? []).map(capabilityName),
-      drop: (own.capabilities?.drop ?? []).map(capabilityName),
+      add: (containerContext.capabilities?.add ?? []).map(capabilityName),
+      drop: (containerContext.capabilities?.drop ?? []).map(capabilityName),
     },
     // no_new_privs is set only if the field is explicitly false.
-    allowPrivilegeEscalation: own.allowPrivilegeEscalation ?? true,
-    readOnlyRoot: own.readOnlyRootFilesystem ?? false,
+    allowPrivilegeEscalation: containerContext.allowPrivilegeEscalation ?? true,
+    readOnlyRoot: containerContext.readOnlyRootFilesystem ?? false,
     seccomp: privileged
       ? { type: "Unconfined" }
-      : seccompOf(own.seccompProfile ?? shared.seccompProfile, seccompDirectory),
-    procMount: own.procMount === "Unmasked" ? "Unmasked" : "Default",
+      : seccompOf(containerContext.seccompProfile ?? podContext.seccompProfile, seccompDirectory),
+    procMount: containerContext.procMount === "Unmasked" ? "Unmasked" : "Default",
   };
 }
 
@@ -59,7 +62,7 @@ function seccompOf(profile: SeccompProfile | undefined, directory: string): Cont
  * Returns why `runAsNonRoot` forbids the container, or null if it may run.
  * @param imageUser the image's `USER`, or undefined if the runtime has no images
  */
-export function rootRefusal(
+export function runAsNonRootError(
   pod: Readonly<Pod>,
   container: Readonly<Container>,
   imageUser: string | undefined,

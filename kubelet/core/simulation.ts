@@ -49,8 +49,8 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>): number {
  * @throws Error for a bad annotation
  */
 export function simulatedExit(pod: Readonly<Pod>, container: string): SimulatedExit | undefined {
-  const natural = runsToItsEnd(pod, container) ? { code: 0 } : undefined;
-  if (!pod.spec?.containers.some(({ name }) => name === container)) return natural;
+  const defaultExit = runsToItsEnd(pod, container) ? { code: 0 } : undefined;
+  if (!pod.spec?.containers.some(({ name }) => name === container)) return defaultExit;
   const afterMs = duration(pod, "exit-after");
   const code = read(
     pod,
@@ -60,7 +60,7 @@ export function simulatedExit(pod: Readonly<Pod>, container: string): SimulatedE
   ) ??
     (isOn(pod, "crash") ? 1 : undefined);
   if (afterMs !== undefined) return { code: code ?? 0, afterMs };
-  return code === undefined ? natural : { code };
+  return code === undefined ? defaultExit : { code };
 }
 
 /** Returns `read()`, or `otherwise` if an annotation is invalid. That error is reported at container start. */

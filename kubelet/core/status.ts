@@ -13,10 +13,10 @@ import { podQosClass } from "../../api/qos.ts";
 import { allContainers, isSidecar } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { goDuration, retryAt } from "./backoff.ts";
-import { currentSandbox, latestOf, pastInit, podText, previousOf, restartsAfter } from "./containers.ts";
+import { currentSandbox, isPastInit, latestOf, podText, previousOf, restartsAfter } from "./containers.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
 import { mayRestartAll } from "./restart_all.ts";
-import type { ObservedContainer, PodMemory, StepInput } from "./types.ts";
+import type { ObservedContainer, PodWorkerState, StepInput } from "./types.ts";
 
 /** How long the status shows a pull or start error before it changes to the back-off reason. */
 const errorShownMs = 2000;
@@ -49,7 +49,7 @@ function waiting(reason: string, message = ""): ContainerState {
 }
 
 /** Returns the waiting state of a container that has no running instance. */
-function waitingState(input: StepInput, memory: PodMemory, spec: Readonly<Container>): ContainerState {
+function waitingState(input: StepInput, memory: PodWorkerState, spec: Readonly<Container>): ContainerState {
   const failure = memory.startFailures.get(spec.name);
   if (failure !== undefined && !memory.inFlight.has(`start:${spec.name}`)) {
     if (failure.reason === "ErrImagePull") {
@@ -65,7 +65,7 @@ function waitingState(input: StepInput, memory: PodMemory, spec: Readonly<Contai
 }
 
 /** Returns the earliest time at which a crashed container may restart. */
-export function crashRetryAt(input: StepInput, memory: PodMemory, container: ObservedContainer): number {
+export function crashRetryAt(input: StepInput, memory: PodWorkerState, container: ObservedContainer): number {
   const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
   return retryAt(memory.crashBackoff.get(container.name), finishedAt(input, container), { initialMs, maxMs });
 }
@@ -80,7 +80,7 @@ export function startErrorShownUntil(input: StepInput, container: ObservedContai
   return container.reason === "StartError" ? finishedAt(input, container) + errorShownMs : 0;
 }
 
-function crashLoop(input: StepInput, memory: PodMemory, spec: Readonly<Container>): ContainerState {
+function crashLoop(input: StepInput, memory: PodWorkerState, spec: Readonly<Container>): ContainerState {
   const delay = goDuration(memory.crashBackoff.get(spec.name)?.delayMs ?? 0);
   return waiting(
     "CrashLoopBackOff",
@@ -96,7 +96,7 @@ interface ContainerRole {
 
 function containerStatus(
   input: StepInput,
-  memory: PodMemory,
+  memory: PodWorkerState,
   spec: Readonly<Container>,
   role: ContainerRole,
 ): ContainerStatus {
@@ -277,7 +277,11 @@ function initializedCondition(spec: Readonly<PodSpec>, status: PodStatus, isInit
  * reported, and the API object only at first: the API lags during a write, so using it would cause an endless update
  * loop.
  */
-function withTransitionTimes(input: StepInput, memory: PodMemory, conditions: readonly Condition[]): PodCondition[] {
+function withTransitionTimes(
+  input: StepInput,
+  memory: PodWorkerState,
+  conditions: readonly Condition[],
+): PodCondition[] {
   const before = input.pod.status?.conditions ?? [];
   const generation = input.pod.metadata?.generation;
   for (const type of memory.conditions.keys()) {
@@ -296,10 +300,10 @@ function withTransitionTimes(input: StepInput, memory: PodMemory, conditions: re
 }
 
 /** Computes the pod's full status, except for conditions that other components own. */
-export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
+export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   const { pod, observed } = input;
   const spec: Readonly<PodSpec> = pod.spec ?? { containers: [] };
-  const isInitialized = pastInit(spec, observed);
+  const isInitialized = isPastInit(spec, observed);
   const isNothingRunning = !observed.containers.some((each) => each.state === "running");
   const terminal = pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
   // The pod's containers were removed to free disk space, so the reported status is all that is known.
@@ -325,7 +329,7 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   const status: PodStatus = {
     phase: phase ?? "Pending",
     ...(generation === undefined ? {} : { observedGeneration: generation }),
-    ...(failure === null ? keptReason(pod) : { reason: failure.reason, message: failure.message }),
+    ...(failure === null ? preservedReason(pod) : { reason: failure.reason, message: failure.message }),
     hostIP: input.node.hostIP,
     hostIPs: [{ ip: input.node.hostIP }],
     ...(ip === "" ? {} : { podIP: ip, podIPs: [{ ip }] }),
@@ -350,7 +354,7 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   return status;
 }
 
-function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodMemory): Condition {
+function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodWorkerState): Condition {
   const type = "AllContainersRestarting";
   if (phase === "Succeeded") return { type, status: "False", reason: "PodCompleted" };
   if (phase === "Failed") return { type, status: "False", reason: "PodFailed" };
@@ -368,7 +372,7 @@ function disrupted(message: string): Condition {
   return { type: "DisruptionTarget", status: "True", reason: "TerminationByKubelet", message };
 }
 
-function keptReason(pod: Readonly<Pod>): Pick<PodStatus, "reason" | "message"> {
+function preservedReason(pod: Readonly<Pod>): Pick<PodStatus, "reason" | "message"> {
   const { phase, reason, message } = pod.status ?? {};
   if (phase !== "Failed") return {};
   return { ...(reason === undefined ? {} : { reason }), ...(message === undefined ? {} : { message }) };

@@ -61,10 +61,10 @@ export function statusPatch(before: Readonly<PodStatus>, after: Readonly<PodStat
       ? []
       : [conditionPatch(old, condition)];
   });
-  const gone = (before.conditions ?? [])
+  const removedConditions = (before.conditions ?? [])
     .filter(({ type }) => transientConditions.has(type) && !after.conditions?.some((each) => each.type === type))
     .map(({ type }) => ({ $patch: "delete", type }));
-  if (conditions.length + gone.length > 0) patch.conditions = [...conditions, ...gone];
+  if (conditions.length + removedConditions.length > 0) patch.conditions = [...conditions, ...removedConditions];
   return Object.keys(patch).length === 0 ? null : patch;
 }
 

@@ -69,7 +69,7 @@ export interface PodFailure {
 }
 
 /** The kubelet's per-pod state between steps. `step` mutates it, and the pod worker records effect results in it. */
-export interface PodMemory {
+export interface PodWorkerState {
   /** The effects in progress: `sandbox`, `start:NAME` or `resize`. */
   readonly inFlight: Set<string>;
   /** The SIGKILL deadline of each container that is being stopped, in milliseconds since the epoch. */
@@ -98,7 +98,7 @@ export interface PodMemory {
   /** The resources allocated to each container, which differ from the spec during a resize. */
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
-    pending: ResizeRefusal | null;
+    pending: ResizeRejection | null;
     /** The error of the last attempt, or null if that succeeded. */
     error: string | null;
     retryAtMs: number;
@@ -128,7 +128,7 @@ export interface StepInput {
   readonly node: { readonly hostIP: string; readonly runtimeName: string };
   readonly timings: LifecycleTimings;
   /** Returns why the node cannot grant the spec's resources, or null. It is called only when they have changed. */
-  readonly refuseResize: () => ResizeRefusal | null;
+  readonly refuseResize: () => ResizeRejection | null;
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Adjusts pod and container timestamps for clock steps. Absent if the clock has not stepped. */
@@ -176,7 +176,7 @@ export interface StepResult {
   readonly wakeAtMs: number;
 }
 
-export function createPodMemory(nowMs: number): PodMemory {
+export function createPodMemory(nowMs: number): PodWorkerState {
   return {
     inFlight: new Set(),
     kills: new Map(),
@@ -198,13 +198,13 @@ export function createPodMemory(nowMs: number): PodMemory {
 }
 
 /** The reason why a resize is not carried out. */
-export interface ResizeRefusal {
+export interface ResizeRejection {
   readonly reason: "Infeasible" | "Deferred";
   readonly message: string;
 }
 
 /** Shifts the stored deadlines after a clock step. `startTimeMs` is a reported timestamp and is left unchanged. */
-export function shiftPodMemory(memory: PodMemory, byMs: number): void {
+export function shiftPodMemory(memory: PodWorkerState, byMs: number): void {
   for (const times of [memory.kills, memory.backoffReported]) for (const [key, ms] of times) times.set(key, ms + byMs);
   for (const entry of [...memory.crashBackoff.values(), ...memory.imageBackoff.values()]) entry.lastUpdateMs += byMs;
   for (const [name, failure] of memory.startFailures) {

@@ -10,20 +10,20 @@ export interface UsageSample {
   readonly runtime: RuntimeStats;
 }
 
-export interface UsedContainer {
+export interface ContainerUsageEntry {
   readonly name: string;
   readonly container: ObservedContainer;
   readonly stats: ContainerStats;
 }
 
 /** A running pod and its resource usage. */
-export interface UsedPod {
+export interface PodUsageEntry {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
   readonly startedAtMs: number;
   readonly stats: SandboxStats;
-  readonly containers: readonly UsedContainer[];
+  readonly containers: readonly ContainerUsageEntry[];
   /** The pod's use of the node's disk; absent if it was not measured. */
   readonly storage?: UsedStorage;
 }
@@ -42,16 +42,16 @@ export interface PodOnNode {
 }
 
 /** Joins the runtime's statistics with the pods that they belong to. */
-export function usedPods(pods: readonly PodOnNode[], { sandboxes, containers }: RuntimeStats): UsedPod[] {
-  const ofSandbox = new Map(sandboxes.map((each) => [each.id, each]));
-  const ofContainer = new Map(containers.map((each) => [each.id, each]));
+export function podUsageEntries(pods: readonly PodOnNode[], { sandboxes, containers }: RuntimeStats): PodUsageEntry[] {
+  const sandboxStatsById = new Map(sandboxes.map((each) => [each.id, each]));
+  const containerStatsById = new Map(containers.map((each) => [each.id, each]));
   return pods.flatMap(({ pod, sandbox, containers: all }) => {
     const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-    const stats = ofSandbox.get(sandbox.id);
+    const stats = sandboxStatsById.get(sandbox.id);
     if (stats === undefined) return [];
     const used = allContainers(pod.spec).flatMap((spec) => {
       const container = all.find((each) => each.name === spec.name && each.state === "running");
-      const found = container === undefined ? undefined : ofContainer.get(container.id);
+      const found = container === undefined ? undefined : containerStatsById.get(container.id);
       return container === undefined || found === undefined ? [] : [{ name: spec.name, container, stats: found }];
     });
     return [{ namespace, name, uid, startedAtMs: sandbox.createdAtMs, stats, containers: used }];

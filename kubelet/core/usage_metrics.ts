@@ -1,4 +1,4 @@
-import type { UsageSample, UsedPod } from "./usage.ts";
+import type { PodUsageEntry, UsageSample } from "./usage.ts";
 import { machineStats } from "./usage_summary.ts";
 import type { UsageStats } from "./usage_types.ts";
 
@@ -40,7 +40,7 @@ function seconds({ cpuMicros }: UsageStats): number | undefined {
 }
 
 /** Returns the body of `GET /metrics/resource` for metrics-server, with upstream's stable names and help texts. */
-export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: UsageSample): string {
+export function resourceMetrics(pods: readonly PodUsageEntry[], { machine, runtime }: UsageSample): string {
   const out = new Exposition(runtime.takenAtMs);
   for (const scope of ["container", "node", "pod"]) {
     const cpuHelp = `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`;
@@ -49,9 +49,9 @@ export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: 
   }
   const startHelp = "[STABLE] Start time of the container since unix epoch in seconds";
   out.declare("container_start_time_seconds", "gauge", startHelp);
-  const whole = machineStats(machine);
-  out.add("node_cpu_usage_seconds_total", {}, seconds(whole));
-  out.add("node_memory_working_set_bytes", {}, whole.memory?.workingSetBytes);
+  const nodeStats = machineStats(machine);
+  out.add("node_cpu_usage_seconds_total", {}, seconds(nodeStats));
+  out.add("node_memory_working_set_bytes", {}, nodeStats.memory?.workingSetBytes);
   for (const { namespace, name: pod, stats, containers } of pods) {
     out.add("pod_cpu_usage_seconds_total", { namespace, pod }, seconds(stats));
     out.add("pod_memory_working_set_bytes", { namespace, pod }, stats.memory?.workingSetBytes);
@@ -68,7 +68,7 @@ export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: 
 }
 
 /** Returns the body of `GET /metrics/cadvisor`: the common container metrics, under cAdvisor's names. */
-export function cadvisorMetrics(pods: readonly UsedPod[], { machine, runtime }: UsageSample): string {
+export function cadvisorMetrics(pods: readonly PodUsageEntry[], { machine, runtime }: UsageSample): string {
   const out = new Exposition(runtime.takenAtMs);
   out.declare("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed in seconds.");
   out.declare("container_memory_usage_bytes", "gauge", "Current memory usage in bytes, regardless of when accessed");
@@ -97,10 +97,10 @@ export function cadvisorMetrics(pods: readonly UsedPod[], { machine, runtime }: 
   out.add("machine_cpu_cores", {}, machine.cores);
   out.add("machine_memory_bytes", {}, machine.totalBytes);
   for (const { namespace, name: pod, startedAtMs, stats, containers } of pods) {
-    const ofPod = { container: "", id: stats.id, image: "", name: "", namespace, pod };
-    add(ofPod, stats, startedAtMs);
+    const podLabels = { container: "", id: stats.id, image: "", name: "", namespace, pod };
+    add(podLabels, stats, startedAtMs);
     for (const each of stats.interfaces ?? []) {
-      for (const [name, , field] of network) out.add(name, { ...ofPod, interface: each.name }, each[field]);
+      for (const [name, , field] of network) out.add(name, { ...podLabels, interface: each.name }, each[field]);
     }
     for (const { name, container, stats: own } of containers) {
       const labels = { container: name, id: own.id, image: container.image, name: own.id, namespace, pod };

@@ -1,6 +1,6 @@
 import { formatTime } from "../../api/time.ts";
 import type { MachineUsage } from "./machine_usage.ts";
-import { nanoCores, type UsageSample, type UsedPod } from "./usage.ts";
+import { nanoCores, type PodUsageEntry, type UsageSample } from "./usage.ts";
 import type { InterfaceStats, UsageStats } from "./usage_types.ts";
 
 export interface DiskUsage {
@@ -16,13 +16,13 @@ export interface DiskUsage {
  */
 export function usageSummary(
   nodeName: string,
-  pods: readonly UsedPod[],
+  pods: readonly PodUsageEntry[],
   disk: DiskUsage,
   now: UsageSample,
   before: UsageSample | null,
 ): unknown {
   const time = formatTime(now.runtime.takenAtMs);
-  const passedMs = now.runtime.takenAtMs - (before?.runtime.takenAtMs ?? 0);
+  const elapsedMs = now.runtime.takenAtMs - (before?.runtime.takenAtMs ?? 0);
   const earlier = new Map<string, UsageStats>();
   for (const each of [...before?.runtime.sandboxes ?? [], ...before?.runtime.containers ?? []]) {
     earlier.set(each.id, each);
@@ -30,7 +30,7 @@ export function usageSummary(
 
   function cpuAndMemory(stats: UsageStats, old: UsageStats | undefined) {
     const { cpuMicros, memory } = stats;
-    const rate = nanoCores(stats, old, passedMs);
+    const rate = nanoCores(stats, old, elapsedMs);
     return {
       ...(cpuMicros === undefined ? {} : {
         cpu: {

@@ -45,10 +45,10 @@ export function selectKeys(data: ReadonlyMap<string, Uint8Array>, selection: Key
 
 /** Returns the UID that all containers run as, which may own secret files, or undefined if they differ. */
 export function soleUser(pod: Readonly<Pod>): number | undefined {
-  const shared = pod.spec?.securityContext?.runAsUser;
+  const podUser = pod.spec?.securityContext?.runAsUser;
   const users = new Set(
     [...pod.spec?.initContainers ?? [], ...pod.spec?.containers ?? []]
-      .map((each) => each.securityContext?.runAsUser ?? shared),
+      .map((each) => each.securityContext?.runAsUser ?? podUser),
   );
   return users.size === 1 ? [...users][0] : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { PodUsage } from "../core/eviction/rank.ts";
 import { hasStorageLimits } from "../core/eviction/storage_limits.ts";
-import { type PodOnNode, usedPods } from "../core/usage.ts";
+import { type PodOnNode, podUsageEntries } from "../core/usage.ts";
 import type { ContainerRuntime } from "../runtime/types.ts";
 import type { Volumes } from "../volumes/types.ts";
 import type { EvictionDeps } from "./eviction_manager.ts";
@@ -27,7 +27,7 @@ async function countedUsage({ runtime, pods }: PodMeters): Promise<((pod: Readon
   const stats = runtime.name === "process" ? undefined : await runtime.stats?.();
   if (stats === undefined) return null;
   const byUid = new Map<string, PodUsage>();
-  for (const { uid, stats: { memory, processes }, containers } of usedPods(pods(), stats)) {
+  for (const { uid, stats: { memory, processes }, containers } of podUsageEntries(pods(), stats)) {
     const ofContainers = containers.map(({ name, stats: { memory } }) => (
       { name, ...(memory === undefined ? {} : { memoryBytes: memory.workingSetBytes }) }
     ));

@@ -6,14 +6,14 @@ import { evictionMessage } from "../core/eviction/messages.ts";
 import { type Candidate, type PodUsage, rankForEviction } from "../core/eviction/rank.ts";
 import { storageExcess } from "../core/eviction/storage_limits.ts";
 import {
-  crossed,
   type Observations,
   type Pressure,
   pressuresOf,
   signals,
-  type Starved,
+  type StarvedResource,
   type Threshold,
   thresholdAmount,
+  thresholdsMet,
 } from "../core/eviction/thresholds.ts";
 import type { PodFailure } from "../core/types.ts";
 import * as limits from "../limits.ts";
@@ -44,7 +44,7 @@ export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk"
   /** Measures a pod's storage usage. Returns null if the pod has no storage limits. */
   readonly storageOf: (pod: Readonly<Pod>) => Promise<Parameters<typeof storageExcess>[1] | null>;
   /** Returns a lookup of per-pod usage, or null if the resource is not tracked and pods cannot be ranked. */
-  readonly usageOf: (resource: Starved) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;
+  readonly usageOf: (resource: StarvedResource) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;
   /** Frees disk space without evicting pods, stopping once `isEnough` returns true. */
   readonly reclaimDisk: (isEnough: () => Promise<boolean>) => Promise<void>;
   readonly onPressures: (pressures: readonly Pressure[], before: readonly Pressure[]) => void;
@@ -128,14 +128,14 @@ export class EvictionManager {
     const { thresholds, transitionMs } = this.#config;
     const observations = await observe();
     this.#updateDiskCheckInterval(observations);
-    const met = crossed(thresholds, observations);
-    const pressures = pressuresOf(met, this.#seenAtMs, clock.monotonic(), transitionMs);
+    const metThresholds = thresholdsMet(thresholds, observations);
+    const pressures = pressuresOf(metThresholds, this.#seenAtMs, clock.monotonic(), transitionMs);
     if (pressures.join() !== this.#pressures.join()) {
       const before = this.#pressures;
       this.#pressures = pressures;
       onPressures(pressures, before);
     }
-    return { met, observations };
+    return { met: metThresholds, observations };
   }
 
   async #runEvictionPass(): Promise<void> {
@@ -154,13 +154,13 @@ export class EvictionManager {
 
   /** Evicts pods that exceed their storage limits. @return whether any pod was evicted */
   async #enforceLimits(): Promise<boolean> {
-    let any = false;
+    let hasEvicted = false;
     for (const { pod, evict } of this.#candidates()) {
       const storage = await this.#deps.storageOf(pod).catch((error) => void this.#warn(error)) ?? null;
       const message = storage === null ? null : storageExcess(pod, storage);
-      if (message !== null && evict({ reason, message, graceSeconds })) any = true;
+      if (message !== null && evict({ reason, message, graceSeconds })) hasEvicted = true;
     }
-    return any;
+    return hasEvicted;
   }
 
   /** Returns the pods that may be evicted, which excludes critical pods. */
@@ -172,12 +172,12 @@ export class EvictionManager {
   async #withHostLock(work: () => Promise<void>): Promise<void> {
     const { turnFile } = this.#config;
     if (turnFile === null) return await work();
-    const turn = await this.#deps.disk.tryLock(turnFile, { shared: false });
-    if (turn === null) return;
+    const evictionLock = await this.#deps.disk.tryLock(turnFile, { shared: false });
+    if (evictionLock === null) return;
     try {
       await work();
     } finally {
-      turn.release();
+      evictionLock.release();
     }
   }
 

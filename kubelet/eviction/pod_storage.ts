@@ -19,10 +19,10 @@ export async function measureStorage(
   { runtime, volumes }: { readonly runtime: Pick<ContainerRuntime, "containerStorage">; readonly volumes: Volumes },
 ): Promise<MeasuredStorage> {
   const uid = pod.metadata?.uid ?? "";
-  const own = (pod.spec?.volumes ?? []).filter(({ emptyDir }) =>
+  const localVolumes = (pod.spec?.volumes ?? []).filter(({ emptyDir }) =>
     emptyDir !== undefined && emptyDir.medium !== "Memory"
   );
-  const sizes = await Promise.all(own.map(async ({ name }) => [name, await volumes.used(uid, name)] as const));
+  const sizes = await Promise.all(localVolumes.map(async ({ name }) => [name, await volumes.used(uid, name)] as const));
   const containers = await runtime.containerStorage?.(uid) ?? [];
   const ofContainers = containers.reduce((sum, { writableFiles }) => sum + writableFiles, 0);
   return {

@@ -19,7 +19,7 @@ export async function readSignals(disk: Disk, storage: string): Promise<Observat
   const found = new Map<Signal, Observation>();
   const { totalBytes, availableBytes } = readMachineUsage({ stat: "", memory, network: "" });
   if (totalBytes > 0) found.set("memory.available", { available: availableBytes, capacity: totalBytes });
-  for (const [signal, observation] of ofDisk(space)) found.set(signal, observation);
+  for (const [signal, observation] of diskObservations(space)) found.set(signal, observation);
   const running = Number(/^\S+ \S+ \S+ \d+\/(\d+)/.exec(load)?.[1] ?? NaN);
   const capacity = Math.min(...[pidMax, threadsMax].map((each) => Number(each.trim()) || Infinity));
   if (Number.isFinite(capacity) && !Number.isNaN(running)) {
@@ -28,7 +28,7 @@ export async function readSignals(disk: Disk, storage: string): Promise<Observat
   return found;
 }
 
-function ofDisk({ totalBytes, freeBytes, totalFiles, freeFiles }: DiskSpace): [Signal, Observation][] {
+function diskObservations({ totalBytes, freeBytes, totalFiles, freeFiles }: DiskSpace): [Signal, Observation][] {
   const bytes = { available: freeBytes, capacity: totalBytes };
   const files = { available: freeFiles, capacity: totalFiles };
   return [

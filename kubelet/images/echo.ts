@@ -12,7 +12,7 @@ const propagationMs = 1000;
 const drainMs = 2000;
 /** Larger request bodies are truncated in the echo. */
 const maxBodyBytes = 64 * 1024;
-let ending = false;
+let isShuttingDown = false;
 
 async function bodyOf(request: Request): Promise<string> {
   if (request.body === null) return "";
@@ -62,13 +62,13 @@ const server = Deno.serve({
 }, async (request, info) => {
   const response = await answer(request, info.remoteAddr.hostname);
   // Make keep-alive clients reconnect, so that they reach another pod.
-  if (ending) response.headers.set("connection", "close");
+  if (isShuttingDown) response.headers.set("connection", "close");
   return response;
 });
 
 function end(): void {
-  if (ending) return;
-  ending = true;
+  if (isShuttingDown) return;
+  isShuttingDown = true;
   console.log("SIGTERM: ending");
   setTimeout(() => {
     // Finish in-flight requests, but do not let idle connections delay the exit.

@@ -206,7 +206,7 @@ function createFollower(): Role {
 function createFrontend(): Role {
   const leader = serviceUrl("guestbook-leader");
   const follower = serviceUrl("guestbook-follower");
-  async function passOn(response: Response): Promise<Response> {
+  async function forwardResponse(response: Response): Promise<Response> {
     const body = await response.text();
     const headers = { "content-type": "application/json", "x-backend": response.headers.get("x-pod") ?? "" };
     return new Response(body, { status: response.status, headers });
@@ -222,11 +222,11 @@ function createFrontend(): Role {
         return new Response(page, { headers });
       }
       if (url.pathname !== "/api/entries") throw new RequestError(404, "not found");
-      if (request.method === "GET") return await passOn(await fetchWithRetries(`${follower}/entries`));
+      if (request.method === "GET") return await forwardResponse(await fetchWithRetries(`${follower}/entries`));
       if (request.method !== "POST") throw new RequestError(405, "GET or POST");
       // The key makes the POST idempotent, so it is safe to retry.
       const body = JSON.stringify(await entryOf(request));
-      return await passOn(await fetchWithRetries(`${leader}/entries`, { method: "POST", body }));
+      return await forwardResponse(await fetchWithRetries(`${leader}/entries`, { method: "POST", body }));
     },
   };
 }

@@ -51,14 +51,16 @@ async function untilPrinted(runtime: ContainerRuntime, id: string): Promise<void
 export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTest>): void {
   function contract(promise: string, body: (under: RuntimeUnderTest) => Promise<void>): void {
     Deno.test(`${name} runtime: ${promise}`, async () => {
-      const under = await make();
+      const subject = await make();
       try {
-        await under.runtime.start();
-        await body(under);
-        for (const sandbox of await under.runtime.listPodSandboxes()) await under.runtime.removePodSandbox(sandbox.id);
+        await subject.runtime.start();
+        await body(subject);
+        for (const sandbox of await subject.runtime.listPodSandboxes()) {
+          await subject.runtime.removePodSandbox(sandbox.id);
+        }
       } finally {
-        await under.runtime.stop();
-        await under.cleanUp();
+        await subject.runtime.stop();
+        await subject.cleanUp();
       }
     });
   }

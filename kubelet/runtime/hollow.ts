@@ -28,7 +28,7 @@ export interface HollowRuntimeConfig {
   readonly startDelayMs: number;
 }
 
-interface Simulated {
+interface SimulatedContainer {
   readonly container: Mutable<RuntimeContainer>;
   readonly exit: SimulatedExit | undefined;
   exitTimer?: Timer;
@@ -38,7 +38,7 @@ interface Simulated {
 const missingTag = "404";
 
 /** The exit code after an unhandled SIGTERM (128 + 15). */
-const terminatedCode = 143;
+const sigtermExitCode = 143;
 
 /**
  * A simulated runtime whose containers are in-memory records, so one kubelet can hold thousands. Every image exists
@@ -54,7 +54,7 @@ export class HollowRuntime implements ContainerRuntime {
   readonly #deps: Pick<Platform, "clock" | "timers" | "random">;
   readonly #addresses: AddressPool;
   readonly #sandboxes = new Map<string, Mutable<Sandbox>>();
-  readonly #containers = new Map<string, Simulated>();
+  readonly #containers = new Map<string, SimulatedContainer>();
   /** The sandbox and container IDs of each pod, so that per-pod queries need no full scan. */
   readonly #byPod = new Map<string, Set<string>>();
   readonly #starting = new Map<Timer, () => void>();
@@ -94,7 +94,7 @@ export class HollowRuntime implements ContainerRuntime {
     for (const each of [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]) {
       const { running, terminated } = each.state ?? {};
       if (running === undefined && terminated === undefined) continue;
-      const begun = parseTime(running?.startedAt ?? terminated?.startedAt ?? "") ?? startedAtMs;
+      const startedAt = parseTime(running?.startedAt ?? terminated?.startedAt ?? "") ?? startedAtMs;
       this.#addContainer({
         id: (each.containerID ?? "").replace(/^[a-z]+:\/\//, "") || newId(this.#deps.random),
         sandboxId: sandbox.id,
@@ -102,8 +102,8 @@ export class HollowRuntime implements ContainerRuntime {
         name: each.name,
         attempt: each.restartCount,
         state: running !== undefined ? "running" : "exited",
-        createdAtMs: begun,
-        startedAtMs: begun,
+        createdAtMs: startedAt,
+        startedAtMs: startedAt,
         finishedAtMs: parseTime(terminated?.finishedAt ?? "") ?? 0,
         exitCode: terminated?.exitCode ?? 0,
         reason: terminated?.reason ?? "",
@@ -172,18 +172,18 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   /** Schedules a container's scripted exit. A timer is always used, so it is observed as running first. */
-  #scheduleExit(simulated: Simulated): void {
+  #scheduleExit(simulated: SimulatedContainer): void {
     const { container, exit } = simulated;
     if (exit === undefined || container.state !== "running") return;
-    const leftMs = container.startedAtMs + (exit.afterMs ?? 0) - this.#deps.clock.now();
+    const remainingMs = container.startedAtMs + (exit.afterMs ?? 0) - this.#deps.clock.now();
     const end = () => this.#end(container, exit.code);
-    simulated.exitTimer = this.#deps.timers.schedule(Math.max(this.#config.startDelayMs, leftMs), end);
+    simulated.exitTimer = this.#deps.timers.schedule(Math.max(this.#config.startDelayMs, remainingMs), end);
   }
 
   /** Stops a simulated container immediately, ignoring the grace period. */
   async stopContainer(id: string, _graceMs: number): Promise<void> {
     const found = this.#containers.get(id);
-    if (found !== undefined) this.#end(found.container, terminatedCode);
+    if (found !== undefined) this.#end(found.container, sigtermExitCode);
   }
 
   async removeContainer(id: string): Promise<void> {
@@ -257,13 +257,13 @@ export class HollowRuntime implements ContainerRuntime {
     });
   }
 
-  #find(id: string): Simulated {
+  #find(id: string): SimulatedContainer {
     const found = this.#containers.get(id);
     if (found === undefined) throw new RuntimeError("notFound", `no container ${id}`);
     return found;
   }
 
-  #containersOf(podUid: string): Simulated[] {
+  #containersOf(podUid: string): SimulatedContainer[] {
     return [...this.#byPod.get(podUid) ?? []].flatMap((id) => this.#containers.get(id) ?? []);
   }
 

@@ -9,8 +9,8 @@ type PodRequests = Pick<SandboxIsolation, "qosClass" | "resources">;
  * Sets the CPU weights of a node's QoS cgroups from their pods' requests. Under contention, BestEffort pods get only
  * the leftover CPU, however many of them there are.
  */
-export class QosLevels {
-  readonly #place: { readonly cluster: string; readonly node: string };
+export class QosCgroups {
+  readonly #owner: { readonly cluster: string; readonly node: string };
   readonly #cgroups: Cgroups;
   readonly #log: Log;
   /** The requests of each pod, by its UID. */
@@ -19,7 +19,7 @@ export class QosLevels {
   readonly #mutex = new Mutex();
 
   constructor(place: { readonly cluster: string; readonly node: string }, cgroups: Cgroups, log: Log) {
-    this.#place = place;
+    this.#owner = place;
     this.#cgroups = cgroups;
     this.#log = log;
   }
@@ -46,7 +46,7 @@ export class QosLevels {
     const pods = [...this.#pods.values()];
     const { burstable, besteffort } = qosResources(pods);
     for (const [qosClass, resources] of [["Burstable", burstable], ["BestEffort", besteffort]] as const) {
-      const path = qosCgroup(this.#place, qosClass);
+      const path = qosCgroup(this.#owner, qosClass);
       const millis = resources.cpuRequestMillis ?? 0;
       // A QoS class has no cgroup until its first pod starts.
       if (path === null || this.#written.get(path) === millis || !pods.some((each) => each.qosClass === qosClass)) {

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import type { Cgroup, CgroupResources, Cgroups } from "../../containers/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
-import { QosLevels } from "./qos_levels.ts";
+import { QosCgroups } from "./qos_levels.ts";
 
-Deno.test("QosLevels weighs the burstable cgroup by what its pods asked for, and the best-effort one least", async () => {
+Deno.test("QosCgroups weighs the burstable cgroup by what its pods asked for, and the best-effort one least", async () => {
   const written: [path: string, resources: CgroupResources][] = [];
   const open = (path: string) => ({
     update: async (resources: CgroupResources) => void written.push([path, resources]),
   });
   const cgroups = { open: (path: string) => open(path) as Cgroup } as Cgroups; // what it uses of them
-  const levels = new QosLevels({ cluster: "c", node: "n" }, cgroups, createWorld({ seed: 1 }).host("n").platform.log);
+  const levels = new QosCgroups({ cluster: "c", node: "n" }, cgroups, createWorld({ seed: 1 }).host("n").platform.log);
   const burstable = (cpuRequestMillis: number) => ({ qosClass: "Burstable", resources: { cpuRequestMillis } }) as const;
   await levels.set("g", { qosClass: "Guaranteed", resources: { cpuRequestMillis: 4000 } });
   assert.equal(written.length, 0, "guaranteed pods lie beside the classes");

@@ -58,8 +58,8 @@ class Peer {
   readonly #resolveClosed: () => void;
   #stdin: WritableStreamDefaultWriter<Uint8Array> | null = null;
   readonly #connected = Promise.withResolvers<void>();
-  readonly #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
+  readonly #pendingStdin: Uint8Array[] = [];
+  #pendingStdinBytes = 0;
   #stdinEnded = false;
   #open = true;
 
@@ -69,7 +69,7 @@ class Peer {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.closed = promise;
     this.#resolveClosed = resolve;
-    link.onMessage = (message) => this.#take(message);
+    link.onMessage = (message) => this.#handleMessage(message);
     link.onClose = () => {
       this.#open = false;
       this.#endStdin();
@@ -88,8 +88,8 @@ class Peer {
   }
 
   connectStdin(stream: WritableStream<Uint8Array> | null): void {
-    const waiting = this.#waiting.splice(0);
-    this.#waitingBytes = 0;
+    const waiting = this.#pendingStdin.splice(0);
+    this.#pendingStdinBytes = 0;
     this.#connected.resolve();
     if (stream === null) return;
     this.#stdin = stream.getWriter();
@@ -117,7 +117,7 @@ class Peer {
     this.#resolveClosed();
   }
 
-  #take(message: Uint8Array): Promise<void> | void {
+  #handleMessage(message: Uint8Array): Promise<void> | void {
     const data = message.subarray(1);
     switch (message[0]) {
       case channels.stdin:
@@ -144,18 +144,20 @@ class Peer {
 
   /** Resolves once the process has accepted the bytes, so that the transport can apply backpressure. */
   async #writeStdin(bytes: Uint8Array): Promise<void> {
-    this.#waitingBytes += bytes.length;
-    if (this.#waitingBytes > limits.maxStdinBufferedBytes) return await this.#link.close(1009, "stdin is not read");
+    this.#pendingStdinBytes += bytes.length;
+    if (this.#pendingStdinBytes > limits.maxStdinBufferedBytes) {
+      return await this.#link.close(1009, "stdin is not read");
+    }
     if (this.#stdin === null) {
-      this.#waiting.push(bytes);
+      this.#pendingStdin.push(bytes);
       return await this.#connected.promise;
     }
     try {
       await this.#stdin.write(bytes);
-      this.#waitingBytes -= bytes.length;
+      this.#pendingStdinBytes -= bytes.length;
     } catch {
       // The process closed its stdin or exited. Unread input is dropped, as with a pipe.
-      this.#waitingBytes = 0;
+      this.#pendingStdinBytes = 0;
     }
   }
 

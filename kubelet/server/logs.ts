@@ -19,20 +19,20 @@ export interface LogOptions {
 
 /** Parses the log options. Returns null if a number or time is invalid. */
 export function parseLogOptions(query: URLSearchParams, now: number): LogOptions | null {
-  const whole = (name: string, absent: number) => {
+  const integerParam = (name: string, absent: number) => {
     const text = query.get(name);
     if (text === null || text === "") return absent;
     return /^\d{1,15}$/.test(text) ? Number(text) : NaN;
   };
-  const sinceSeconds = whole("sinceSeconds", -1);
+  const sinceSeconds = integerParam("sinceSeconds", -1);
   const sinceTime = query.get("sinceTime") ?? "";
   const sinceMs = sinceSeconds >= 0 ? now - sinceSeconds * 1000 : sinceTime === "" ? -Infinity : parseTime(sinceTime);
   const options = {
     follow: isTrue(query.get("follow")),
-    tailLines: whole("tailLines", -1),
+    tailLines: integerParam("tailLines", -1),
     timestamps: isTrue(query.get("timestamps")),
     sinceMs: sinceMs ?? NaN,
-    limitBytes: whole("limitBytes", Infinity),
+    limitBytes: integerParam("limitBytes", Infinity),
   };
   const bad = [options.tailLines, options.sinceMs, options.limitBytes, sinceSeconds].some(Number.isNaN);
   return bad ? null : options;
@@ -150,16 +150,16 @@ async function* filteredLog(
   signal: AbortSignal,
   timers: Timers,
 ): AsyncGenerator<Uint8Array> {
-  let left = options.limitBytes;
+  let remainingBytes = options.limitBytes;
   let isContinuation = false;
   function render(lines: readonly LogLine[]): Uint8Array {
     const parts: Uint8Array[] = [];
     for (const line of lines) {
-      if (left <= 0) break;
+      if (remainingBytes <= 0) break;
       const text = options.timestamps && !isContinuation ? concatBytes([utf8(`${line.time} `), line.text]) : line.text;
       isContinuation = line.text.at(-1) !== lineFeed;
-      parts.push(text.subarray(0, Math.min(text.length, left)));
-      left -= text.length;
+      parts.push(text.subarray(0, Math.min(text.length, remainingBytes)));
+      remainingBytes -= text.length;
     }
     return concatBytes(parts);
   }
@@ -173,11 +173,11 @@ async function* filteredLog(
     });
     const bytes = render(last);
     if (bytes.length > 0) yield bytes;
-    if (!options.follow || left <= 0) return;
+    if (!options.follow || remainingBytes <= 0) return;
   }
   for await (const lines of logLines(runtime, id, { follow: options.follow, from, signal }, timers)) {
     const bytes = render(lines.filter((line) => line.timeMs >= options.sinceMs));
     if (bytes.length > 0) yield bytes;
-    if (left <= 0) return;
+    if (remainingBytes <= 0) return;
   }
 }

@@ -1,7 +1,7 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
-import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
+import { SpdyConnection, type SpdyStream, type SpdyTransport } from "../../platform/spdy/mod.ts";
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
 import * as limits from "../limits.ts";
 
@@ -64,7 +64,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** Serves port forwarding over SPDY. Each connection is an error stream and a data stream with the same `requestid`. */
-export async function forwardOverSpdy(carrier: SpdyCarrier, target: ForwardTarget): Promise<void> {
+export async function forwardOverSpdy(carrier: SpdyTransport, target: ForwardTarget): Promise<void> {
   const waiting = new Map<string, { error?: SpdyStream; data?: SpdyStream }>();
   const connection = new SpdyConnection(carrier, (stream) => {
     const port = portOf(stream.headers.get("port"));
@@ -123,9 +123,9 @@ export async function forwardOverChannels(
   };
   const inboxes = ports.map(() => new Inbox());
   const running = ports.map(async (port, i) => {
-    const announced = Uint8Array.of(port & 255, port >> 8);
-    await send(2 * i, announced);
-    await send(2 * i + 1, announced);
+    const portHeader = Uint8Array.of(port & 255, port >> 8);
+    await send(2 * i, portHeader);
+    await send(2 * i + 1, portHeader);
     const problem = await forward(target, port, {
       read: () => inboxes[i]?.read() ?? Promise.resolve(null),
       write: (data) => send(2 * i, data),

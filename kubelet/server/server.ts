@@ -55,21 +55,21 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
   const isAllowedPeer = ({ peer }: RequestContext) => peer !== null && deps.allowedPeers.includes(peer.commonName);
   return async (request, context) => {
     const url = new URL(request.url);
-    if (url.pathname === "/healthz") return plain(200, "ok");
+    if (url.pathname === "/healthz") return textResponse(200, "ok");
     if (url.pathname.startsWith("/machine/") && deps.machineHandler) return await deps.machineHandler(request, context);
     const subresource = Object.hasOwn(subresourceByPath, url.pathname) ? subresourceByPath[url.pathname] : undefined;
     if (subresource !== undefined) {
-      if (isAllowedPeer(context)) return await measured(url.pathname, deps);
+      if (isAllowedPeer(context)) return await serveMetrics(url.pathname, deps);
       const attributes = { verb: "get", resource: "nodes", subresource, name: deps.nodeName };
       const access = await deps.auth.check(
         { request, peer: context.peer },
         { resourceAttributes: attributes },
         `get nodes/${subresource} ${deps.nodeName}`.trimEnd(),
       );
-      return access.allowed ? await measured(url.pathname, deps) : plain(access.status, access.message);
+      return access.allowed ? await serveMetrics(url.pathname, deps) : textResponse(access.status, access.message);
     }
-    if (context.peer === null) return plain(401, "Unauthorized");
-    if (!isAllowedPeer(context)) return plain(403, "Forbidden");
+    if (context.peer === null) return textResponse(401, "Unauthorized");
+    if (!isAllowedPeer(context)) return textResponse(403, "Forbidden");
     const [verb, ...rest] = url.pathname.slice(1).split("/").map(decodeSegment);
     switch (verb) {
       case "pods":
@@ -82,21 +82,21 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
       case "portForward":
         return await portForward(request, context, rest, deps, sessions);
       default:
-        return plain(404, "404 page not found");
+        return textResponse(404, "404 page not found");
     }
   };
 }
 
-async function measured(path: string, { metrics, usage }: KubeletServerDeps): Promise<Response> {
-  const exposed = (text: string) => new Response(text, { headers: { "content-type": metricsContentType } });
-  if (path === "/metrics") return exposed(metrics.text());
-  if (usage === null) return plain(501, "the runtime of this node reports no container stats");
+async function serveMetrics(path: string, { metrics, usage }: KubeletServerDeps): Promise<Response> {
+  const metricsResponse = (text: string) => new Response(text, { headers: { "content-type": metricsContentType } });
+  if (path === "/metrics") return metricsResponse(metrics.text());
+  if (usage === null) return textResponse(501, "the runtime of this node reports no container stats");
   try {
     if (path === "/stats/summary") return Response.json(await usage.summary());
-    if (path === "/metrics/node") return exposed(await usage.nodeMetrics());
-    return exposed(await (path === "/metrics/resource" ? usage.resourceMetrics() : usage.cadvisorMetrics()));
+    if (path === "/metrics/node") return metricsResponse(await usage.nodeMetrics());
+    return metricsResponse(await (path === "/metrics/resource" ? usage.resourceMetrics() : usage.cadvisorMetrics()));
   } catch (error) {
-    return plain(500, `failed to read container stats: ${errorMessage(error)}`);
+    return textResponse(500, `failed to read container stats: ${errorMessage(error)}`);
   }
 }
 
@@ -109,7 +109,7 @@ function decodeSegment(segment: string): string {
   }
 }
 
-function plain(status: number, text: string): Response {
+function textResponse(status: number, text: string): Response {
   return new Response(text, { status, headers: { "content-type": "text/plain; charset=utf-8" } });
 }
 
@@ -124,9 +124,9 @@ interface Target {
 async function findTarget(path: readonly string[], view: PodView): Promise<Target | Response> {
   const [namespace = "", name = "", container = ""] = path;
   const found = view.find(namespace, name);
-  if (path.length !== 3 || found === undefined) return plain(404, `pod "${name}" not found`);
+  if (path.length !== 3 || found === undefined) return textResponse(404, `pod "${name}" not found`);
   const names = allContainers(found.pod.spec).map((each) => each.name);
-  if (!names.includes(container)) return plain(404, `container "${container}" not found in pod "${name}"`);
+  if (!names.includes(container)) return textResponse(404, `container "${container}" not found in pod "${name}"`);
   const all = await found.runtime.listContainers(found.pod.metadata?.uid ?? "");
   const instances = all.filter((each) => each.name === container).sort((a, b) => b.attempt - a.attempt);
   return { ...found, container, instances };
@@ -139,7 +139,7 @@ async function containerLogs(
   sessions: { open: number },
 ): Promise<Response> {
   const options = parseLogOptions(url.searchParams, deps.clock.now());
-  if (options === null) return plain(400, "invalid log options");
+  if (options === null) return textResponse(400, "invalid log options");
   const target = await findTarget(path, deps.view);
   if (target instanceof Response) return target;
   const { container, pod } = target;
@@ -149,17 +149,17 @@ async function containerLogs(
   if (previous) {
     instance = instance?.state === "exited" && isWaiting(pod, container) ? instance : target.instances[1];
     if (instance === undefined) {
-      return plain(400, `previous terminated container "${container}" in pod "${name}" not found`);
+      return textResponse(400, `previous terminated container "${container}" in pod "${name}" not found`);
     }
   }
   if (instance === undefined && stateOf(pod, container)?.terminated !== undefined) {
-    return plain(400, `container "${container}" in pod "${name}" is terminated`);
+    return textResponse(400, `container "${container}" in pod "${name}" is terminated`);
   }
   if (instance === undefined || instance.state === "created") {
     const reason = waitingReason(pod, container);
-    return plain(400, `container "${container}" in pod "${name}" is waiting to start: ${reason}`);
+    return textResponse(400, `container "${container}" in pod "${name}" is waiting to start: ${reason}`);
   }
-  if (sessions.open >= limits.maxSessions) return plain(429, "too many open logs and sessions");
+  if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   sessions.open++;
   const body = logBody(target.runtime, instance.id, options, {
     timers: deps.timers,
@@ -196,8 +196,8 @@ async function stream(
   const target = await findTarget(path, deps.view);
   if (target instanceof Response) return target;
   const running = target.instances.find((each) => each.state === "running");
-  if (running === undefined) return plain(404, `container not found ("${target.container}")`);
-  if (sessions.open >= limits.maxSessions) return plain(429, "too many open logs and sessions");
+  if (running === undefined) return textResponse(404, `container not found ("${target.container}")`);
+  if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   const { searchParams: query } = url;
   // The fallback names are sent by API servers of the previous release.
   const options: StreamOptions = {
@@ -207,7 +207,7 @@ async function stream(
     tty: isTrue(query.get("tty")),
   };
   const opened = openSession(request, context, options, deps.timers);
-  if ("refusal" in opened) return plain(400, opened.refusal);
+  if ("refusal" in opened) return textResponse(400, opened.refusal);
   sessions.open++;
   const streamDeps = { timers: deps.timers, runtime: target.runtime };
   const served = opened.link.then(async (link) => {
@@ -228,15 +228,15 @@ async function portForward(
 ): Promise<Response> {
   const [namespace = "", name = ""] = path;
   const found = deps.view.find(namespace, name);
-  if (path.length !== 2 || found === undefined) return plain(404, `pod "${name}" not found`);
+  if (path.length !== 2 || found === undefined) return textResponse(404, `pod "${name}" not found`);
   const { pod, runtime } = found;
   const ip = pod.status?.podIP ?? "";
-  if (!runtime.reachable || ip === "") return plain(500, `pod ${name} cannot be reached over the network`);
-  if (sessions.open >= limits.maxSessions) return plain(429, "too many open logs and sessions");
+  if (!runtime.reachable || ip === "") return textResponse(500, `pod ${name} cannot be reached over the network`);
+  if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   const uid = pod.metadata?.uid ?? "";
   const dial = (port: number) => runtime.dialPort?.(uid, port) ?? deps.streams.dial(`tcp:${ip}:${port}`);
   const opened = openPortForward(request, context, { name, uid, ip, dial });
-  if ("refusal" in opened) return plain(400, opened.refusal);
+  if ("refusal" in opened) return textResponse(400, opened.refusal);
   sessions.open++;
   void opened.done.finally(() => sessions.open--);
   return opened.response;

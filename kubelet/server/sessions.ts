@@ -1,5 +1,5 @@
 import type { RequestContext, Timers } from "../../platform/mod.ts";
-import { bytesCarrier } from "../../platform/spdy/mod.ts";
+import { byteTransport } from "../../platform/spdy/mod.ts";
 import { acceptHeaders, ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { streamReadBytes } from "../limits.ts";
 import {
@@ -15,13 +15,13 @@ import type { StreamOptions } from "./exec.ts";
 import { channelLink, channelProtocols, channels, type StreamLink, webSocketLink } from "./stream_link.ts";
 
 /** The upgrade response and the session's link, which resolves to null if the client never opens its streams. */
-export interface Opened {
+export interface OpenedSession {
   readonly response: Response;
   readonly link: Promise<StreamLink | null>;
 }
 
 /** A failed protocol negotiation, with the error message. */
-export interface Refused {
+export interface UpgradeRejection {
   readonly refusal: string;
 }
 
@@ -43,7 +43,7 @@ function choose(offered: readonly string[], known: readonly string[]): string | 
   return offered.find((each) => known.includes(each));
 }
 
-function negotiationFailure(offered: readonly string[], known: readonly string[]): Refused {
+function negotiationFailure(offered: readonly string[], known: readonly string[]): UpgradeRejection {
   return {
     refusal: `unable to negotiate protocol: client supports [${offered.join(" ")}], server accepts [${
       known.join(" ")
@@ -51,7 +51,7 @@ function negotiationFailure(offered: readonly string[], known: readonly string[]
   };
 }
 
-function spdyAnswer(protocol: string): Headers {
+function spdyResponseHeaders(protocol: string): Headers {
   return new Headers({ upgrade: "SPDY/3.1", connection: "Upgrade", "x-stream-protocol-version": protocol });
 }
 
@@ -61,10 +61,10 @@ export function openSession(
   context: RequestContext,
   options: StreamOptions,
   timers: Timers,
-): Opened | Refused {
-  const asked = requestedUpgrade(request);
+): OpenedSession | UpgradeRejection {
+  const upgradeProtocol = requestedUpgrade(request);
   const { upgradeBytes } = context;
-  if (asked === "websocket") {
+  if (upgradeProtocol === "websocket") {
     const offered = headerValues(request, "sec-websocket-protocol");
     const known = channelProtocols.map(({ name }) => name);
     const name = offered.length === 0 ? "" : choose(offered, known);
@@ -83,12 +83,12 @@ export function openSession(
     const { response, channel } = context.upgradeWebSocket(request, protocol.name);
     return { response, link: Promise.resolve(channelLink(channel, timers)) };
   }
-  if (asked === "spdy" && upgradeBytes !== undefined) {
+  if (upgradeProtocol === "spdy" && upgradeBytes !== undefined) {
     const offered = headerValues(request, "x-stream-protocol-version");
     const protocol = offered.length === 0 ? "channel.k8s.io" : choose(offered, remoteCommandProtocols);
     if (protocol === undefined) return negotiationFailure(offered, remoteCommandProtocols);
-    const { response, connection } = upgradeBytes(spdyAnswer(protocol));
-    return { response, link: openSpdyLink(bytesCarrier(connection, streamReadBytes), protocol, options, timers) };
+    const { response, connection } = upgradeBytes(spdyResponseHeaders(protocol));
+    return { response, link: openSpdyLink(byteTransport(connection, streamReadBytes), protocol, options, timers) };
   }
   return { refusal: "an upgrade to a WebSocket or to SPDY/3.1 is needed" };
 }
@@ -100,7 +100,7 @@ export function openPortForward(
   request: Request,
   context: RequestContext,
   target: ForwardTarget,
-): { readonly response: Response; readonly done: Promise<void> } | Refused {
+): { readonly response: Response; readonly done: Promise<void> } | UpgradeRejection {
   const asked = requestedUpgrade(request);
   const { upgradeBytes } = context;
   if (upgradeBytes === undefined || asked === null) {
@@ -111,8 +111,8 @@ export function openPortForward(
     if (offered.length > 0 && !offered.includes(portForwardProtocol)) {
       return negotiationFailure(offered, [portForwardProtocol]);
     }
-    const { response, connection } = upgradeBytes(spdyAnswer(portForwardProtocol));
-    return { response, done: forwardOverSpdy(bytesCarrier(connection, streamReadBytes), target) };
+    const { response, connection } = upgradeBytes(spdyResponseHeaders(portForwardProtocol));
+    return { response, done: forwardOverSpdy(byteTransport(connection, streamReadBytes), target) };
   }
   const offered = headerValues(request, "sec-websocket-protocol");
   const known = [tunnelProtocol, ...forwardChannels];

@@ -1,7 +1,7 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Timers } from "../../platform/mod.ts";
-import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
+import { SpdyConnection, type SpdyStream, type SpdyTransport } from "../../platform/spdy/mod.ts";
 import { opcodes, type ServerWebSocket } from "../../platform/websocket/mod.ts";
 import * as limits from "../limits.ts";
 import type { StreamOptions } from "./exec.ts";
@@ -16,7 +16,7 @@ export const remoteCommandProtocols = [
 ] as const;
 
 /** Tunnels SPDY through the binary messages of a WebSocket (KEP-4006). */
-export function webSocketCarrier(socket: ServerWebSocket): SpdyCarrier {
+export function webSocketCarrier(socket: ServerWebSocket): SpdyTransport {
   return {
     async read() {
       for (let message = await socket.read(); message !== null; message = await socket.read()) {
@@ -49,7 +49,7 @@ class SpdyLink implements StreamLink {
   readonly #timers: Timers;
   readonly #resolveComplete: () => void;
 
-  constructor(carrier: SpdyCarrier, protocol: string, options: StreamOptions, timers: Timers) {
+  constructor(carrier: SpdyTransport, protocol: string, options: StreamOptions, timers: Timers) {
     this.#timers = timers;
     this.#textStatus = protocol !== remoteCommandProtocols[0];
     this.#expected = expectedChannels(protocol, options);
@@ -60,8 +60,8 @@ class SpdyLink implements StreamLink {
   }
 
   async send(message: Uint8Array): Promise<void> {
-    const wanted = this.#textStatus ? withTextStatus(message) : message;
-    if (wanted !== null) await this.#streams.get(wanted[0] ?? channels.close)?.write(wanted.subarray(1));
+    const outgoing = this.#textStatus ? withTextStatus(message) : message;
+    if (outgoing !== null) await this.#streams.get(outgoing[0] ?? channels.close)?.write(outgoing.subarray(1));
   }
 
   /** Ends every stream, and closes the connection if the client has not done so within the linger time. */
@@ -113,21 +113,21 @@ function expectedChannels(protocol: string, options: StreamOptions): ReadonlySet
 
 /** Waits for the client to open its streams. Returns null if it times out or disconnects. */
 export async function openSpdyLink(
-  carrier: SpdyCarrier,
+  carrier: SpdyTransport,
   protocol: string,
   options: StreamOptions,
   timers: Timers,
 ): Promise<StreamLink | null> {
   const link = new SpdyLink(carrier, protocol, options, timers);
-  let gone = false;
+  let isDisconnected = false;
   const ended = link.connection.run().then(() => {
-    gone = true;
+    isDisconnected = true;
     link.onClose();
   });
   const timer = timers.schedule(limits.streamCreationMs, () => link.connection.close());
   await Promise.race([link.complete, ended]);
   timer.cancel();
-  if (gone) return null;
+  if (isDisconnected) return null;
   queueMicrotask(() => link.start());
   return link;
 }

@@ -61,8 +61,8 @@ export function webSocketLink(socket: ServerWebSocket, protocol: ChannelProtocol
     onMessage: () => {},
     onClose: () => {},
     async send(message) {
-      const wanted = protocol.textStatus ? withTextStatus(message) : message;
-      if (wanted !== null) await socket.send(protocol.base64 ? toBase64(wanted) : wanted);
+      const outgoing = protocol.textStatus ? withTextStatus(message) : message;
+      if (outgoing !== null) await socket.send(protocol.base64 ? toBase64(outgoing) : outgoing);
     },
     close: (code, reason) => socket.close(code, reason),
   };

@@ -35,7 +35,7 @@ export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: Manifest
   const { metadata = {}, spec = { containers: [] } } = pod;
   const uid = metadata.uid || contentHash(`${sortedJson(pod)}host:${nodeName}file:${path}`);
   const tolerateNoExecute = { operator: "Exists", effect: "NoExecute" };
-  const made: Pod & KubeObject = {
+  const staticPod: Pod & KubeObject = {
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
@@ -61,11 +61,11 @@ export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: Manifest
     },
     status: { phase: "Pending" },
   };
-  const errors = podRules.validate(made, { now, allowLoopbackEndpoints: false });
+  const errors = podRules.validate(staticPod, { now, allowLoopbackEndpoints: false });
   if (errors.length > 0) throw new ManifestError(`invalid pod: ${aggregateText(errors)}`);
-  const reference = apiObjectReference(made);
+  const reference = apiObjectReference(staticPod);
   if (reference !== null) throw new ManifestError(`static pods may not reference ${reference}`);
-  return made;
+  return staticPod;
 }
 
 function decodePod(bytes: Uint8Array): Pod & KubeObject {
@@ -98,9 +98,9 @@ function parseJsonOrYaml(text: string): { readonly value: unknown } {
  */
 function textOf(bytes: Uint8Array): string {
   const [first = 0, second = 0] = bytes;
-  const isMarked = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-  const isWide = isMarked || (bytes.length >= 2 && (first === 0) !== (second === 0));
-  if (!isWide) return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  const hasBom = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
+  const isUtf16 = hasBom || (bytes.length >= 2 && (first === 0) !== (second === 0));
+  if (!isUtf16) return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   const isBigEndian = first === 0xfe || first === 0;
   return new TextDecoder(isBigEndian ? "utf-16be" : "utf-16le", { fatal: true }).decode(bytes);
 }

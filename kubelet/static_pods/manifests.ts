@@ -19,7 +19,7 @@ export interface ManifestsDeps extends Pick<Platform, "disk" | "clock" | "timers
   readonly onRefused: (path: string, reason: string) => void;
 }
 
-interface Described {
+interface ManifestPod {
   readonly path: string;
   readonly pod: Readonly<PodObject>;
 }
@@ -32,12 +32,12 @@ export class Manifests {
   readonly #config: ManifestsConfig;
   readonly #deps: ManifestsDeps;
   /** The pod that each manifest describes, by its path. */
-  #described = new Map<string, Readonly<PodObject>>();
-  #refused = new Map<string, string>();
+  #podsByPath = new Map<string, Readonly<PodObject>>();
+  #errorsByPath = new Map<string, string>();
   #watch: DiskWatch | null = null;
   #timer: Timer | null = null;
   #reading: Promise<void> | null = null;
-  #again = false;
+  #needsReread = false;
   #stopped = false;
 
   constructor(config: ManifestsConfig, deps: ManifestsDeps) {
@@ -72,15 +72,15 @@ export class Manifests {
   }
 
   #read(): Promise<void> {
-    if (this.#reading !== null) this.#again = true;
+    if (this.#reading !== null) this.#needsReread = true;
     return this.#reading ??= this.#readAll().catch((error) => {
       this.#deps.log.error("cannot read static pods", { directory: this.#config.directory, error: String(error) });
       return false;
     }).then((shouldRetrySoon) => {
       this.#reading = null;
-      const isHurried = shouldRetrySoon || this.#again;
-      this.#again = false;
-      this.#schedule(isHurried ? limits.manifestRetryMs : limits.manifestCheckMs);
+      const shouldRereadSoon = shouldRetrySoon || this.#needsReread;
+      this.#needsReread = false;
+      this.#schedule(shouldRereadSoon ? limits.manifestRetryMs : limits.manifestCheckMs);
     });
   }
 
@@ -89,7 +89,7 @@ export class Manifests {
     const { disk, onPods, onRefused } = this.#deps;
     const { directory } = this.#config;
     const names = (await disk.list(directory)).filter((name) => !name.startsWith("."));
-    const found: Described[] = [];
+    const found: ManifestPod[] = [];
     const refused = new Map<string, string>();
     let shouldRetrySoon = false;
     for (const name of names) {
@@ -100,22 +100,22 @@ export class Manifests {
       } catch (error) {
         refused.set(path, errorMessage(error));
         // Keep the previous pod for one more read, in case the file is only half written.
-        const before = this.#described.get(path);
-        if (before === undefined || this.#refused.has(path)) continue;
+        const before = this.#podsByPath.get(path);
+        if (before === undefined || this.#errorsByPath.has(path)) continue;
         found.push({ path, pod: before });
         shouldRetrySoon = true;
       }
     }
     const pods = found.length === 0 ? [] : await this.#unique(found, refused);
     if (this.#stopped) return false;
-    for (const [path, reason] of refused) if (this.#refused.get(path) !== reason) onRefused(path, reason);
-    this.#refused = refused;
-    this.#described = new Map(pods.map(({ path, pod }) => [path, pod]));
+    for (const [path, reason] of refused) if (this.#errorsByPath.get(path) !== reason) onRefused(path, reason);
+    this.#errorsByPath = refused;
+    this.#podsByPath = new Map(pods.map(({ path, pod }) => [path, pod]));
     onPods(pods.map(({ pod }) => pod));
     return shouldRetrySoon;
   }
 
-  async #unique(found: readonly Described[], refusedPaths: Map<string, string>): Promise<Described[]> {
+  async #unique(found: readonly ManifestPod[], refusedPaths: Map<string, string>): Promise<ManifestPod[]> {
     const { withoutDuplicates } = await loadReader();
     const { pods, refused } = withoutDuplicates(found);
     for (const { path, reason } of refused) refusedPaths.set(path, reason);
@@ -131,7 +131,7 @@ export class Manifests {
     const bytes = await disk.readFile(path);
     const { staticPodOf } = await loadReader();
     const pod = staticPodOf(bytes, { path, nodeName: this.#config.nodeName, now: clock.now() });
-    const before = this.#described.get(path);
+    const before = this.#podsByPath.get(path);
     // If the content is unchanged, keep the old object and its first-seen annotation.
     return before?.metadata?.uid === pod.metadata?.uid && before !== undefined ? before : pod;
   }

@@ -59,13 +59,13 @@ export class StaticPods {
 
   /** Replaces the set of desired pods. */
   set(wanted: readonly Readonly<PodObject>[]): void {
-    const left = new Set(this.#states.values());
+    const unmatched = new Set(this.#states.values());
     for (const pod of wanted) {
       const state = this.#stateOf(pod);
       state.wanted = pod;
-      left.delete(state);
+      unmatched.delete(state);
     }
-    for (const state of left) state.wanted = null;
+    for (const state of unmatched) state.wanted = null;
     for (const state of [...this.#states.values()]) this.#syncWorker(state);
   }
 
@@ -168,13 +168,13 @@ export class StaticPods {
       await this.#deps.timers.sleep(limits.mirrorPauseMs, this.#abort.signal).catch(() => {});
       return true;
     }
-    const made = await client.create<PodObject>(pods, mirrorOf(state.wanted, owner)).catch((error) => {
+    const created = await client.create<PodObject>(pods, mirrorOf(state.wanted, owner)).catch((error) => {
       if (isAlreadyExists(error)) return client.get<PodObject>(pods, name, namespace);
       throw error;
     });
-    if (!isMirrorPod(made)) throw new Error(`another pod has the name ${namespace}/${name}`);
-    state.mirror = made;
-    if (this.#isMirrorCurrent(state)) state.worker?.mirrored(made);
+    if (!isMirrorPod(created)) throw new Error(`another pod has the name ${namespace}/${name}`);
+    state.mirror = created;
+    if (this.#isMirrorCurrent(state)) state.worker?.mirrored(created);
     return true;
   }
 }

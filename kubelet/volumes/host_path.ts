@@ -5,7 +5,7 @@ import { resolveLinks } from "../files.ts";
 import { VolumeError } from "./types.ts";
 
 /** The file kind that each hostPath `type` requires, with upstream's wording for the error. */
-const demands: Readonly<Record<string, { readonly kind: FileKind; readonly words: string }>> = {
+const typeRequirements: Readonly<Record<string, { readonly kind: FileKind; readonly words: string }>> = {
   Directory: { kind: "directory", words: "a directory" },
   DirectoryOrCreate: { kind: "directory", words: "a directory" },
   File: { kind: "file", words: "a file" },
@@ -25,14 +25,14 @@ export async function checkHostPath(disk: Disk, volume: string, source: HostPath
     if (found === null) await makeDirectory(disk, path).catch(() => {});
     return;
   }
-  const demand = demands[type];
-  if (demand === undefined) throw new VolumeError(volume, `${type} is an invalid volume type`);
-  if (found?.kind === demand.kind) return;
+  const requirement = typeRequirements[type];
+  if (requirement === undefined) throw new VolumeError(volume, `${type} is an invalid volume type`);
+  if (found?.kind === requirement.kind) return;
   if (found !== null || !type.endsWith("OrCreate")) {
-    throw new VolumeError(volume, `hostPath type check failed: ${path} is not ${demand.words}`);
+    throw new VolumeError(volume, `hostPath type check failed: ${path} is not ${requirement.words}`);
   }
   try {
-    if (demand.kind === "directory") return await makeDirectory(disk, path);
+    if (requirement.kind === "directory") return await makeDirectory(disk, path);
     (await disk.open(path, { create: true })).close();
     await disk.setMode(path, 0o644);
   } catch (error) {

@@ -27,20 +27,23 @@ export async function giveToGroup(
   options: { readonly readOnly: boolean },
 ): Promise<void> {
   // Iterate with an explicit stack, because a user's tree can be deeper than the call stack allows.
-  const left = [await resolveLinks(disk, path) ?? path];
-  for (let here = left.pop(); here !== undefined; here = left.pop()) {
-    const info = await disk.inspect(here);
+  const pending = [await resolveLinks(disk, path) ?? path];
+  for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+    const info = await disk.inspect(current);
     if (info === null) continue; // The file was removed concurrently.
     // Pin the path, because a pod that uses the volume could swap any component for a symlink to a host file.
-    const slash = here.lastIndexOf("/");
+    const slash = current.lastIndexOf("/");
     if (info.gid !== gid) {
-      await disk.pinned(here.slice(0, slash) || "/", (parent) => disk.setOwner(parent + here.slice(slash), { gid }));
+      await disk.pinned(
+        current.slice(0, slash) || "/",
+        (parent) => disk.setOwner(parent + current.slice(slash), { gid }),
+      );
     }
     if (info.kind === "link") continue;
     const mode = info.mode | neededMode(info, options.readOnly);
     // Changing the group clears the setuid and setgid bits, so the mode is set afterwards.
-    if (info.gid !== gid || mode !== info.mode) await disk.pinned(here, (file) => disk.setMode(file, mode));
-    if (info.kind === "directory") { for (const name of await disk.list(here)) left.push(`${here}/${name}`); }
+    if (info.gid !== gid || mode !== info.mode) await disk.pinned(current, (file) => disk.setMode(file, mode));
+    if (info.kind === "directory") { for (const name of await disk.list(current)) pending.push(`${current}/${name}`); }
   }
 }
 

@@ -49,9 +49,9 @@ export class PodCertificates {
       pod.metadata?.uid ?? "",
       JSON.stringify([volume, source.credentialBundlePath, source.keyPath, source.certificateChainPath]),
     ];
-    const ofPod = this.#slots.get(uid) ?? new Map<string, CertificateState>();
-    const slot = ofPod.get(id) ?? {};
-    this.#slots.set(uid, ofPod.set(id, slot));
+    const podSlots = this.#slots.get(uid) ?? new Map<string, CertificateState>();
+    const slot = podSlots.get(id) ?? {};
+    this.#slots.set(uid, podSlots.set(id, slot));
     if (slot.issued !== undefined && !slot.isStale && this.#deps.clock.now() < slot.issued.refreshAtMs) {
       return slot.issued;
     }
@@ -79,7 +79,7 @@ export class PodCertificates {
     const { client, timers, certificates } = this.#deps;
     if (slot.refusal !== undefined) throw new Error(slot.refusal);
     const { key, request } = slot.next ??= await certificates.makeKey(source.keyType);
-    const name = slot.requestName ??= await this.#ask(pod, source, request);
+    const name = slot.requestName ??= await this.#createRequest(pod, source, request);
     // List instead of get, because a kubelet is authorized to list its own node's requests.
     const own = {
       namespace: pod.metadata?.namespace ?? "",
@@ -111,7 +111,7 @@ export class PodCertificates {
     throw new Error(`credential bundle is not issued yet by ${source.signerName}`);
   }
 
-  async #ask(pod: Readonly<Pod>, source: PodCertificateProjection, stub: Uint8Array): Promise<string> {
+  async #createRequest(pod: Readonly<Pod>, source: PodCertificateProjection, stub: Uint8Array): Promise<string> {
     const { client } = this.#deps;
     const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
     const { nodeName = "", serviceAccountName = "" } = pod.spec ?? {};
@@ -131,9 +131,9 @@ export class PodCertificates {
         ...(userAnnotations === undefined ? {} : { unverifiedUserAnnotations: userAnnotations }),
       },
     };
-    const made = await client.create(podCertificateRequests, request).catch((error) => {
+    const created = await client.create(podCertificateRequests, request).catch((error) => {
       throw isNotFound(error) ? new Error("the feature gate PodCertificateRequest is off") : error;
     });
-    return made.metadata?.name ?? "";
+    return created.metadata?.name ?? "";
   }
 }

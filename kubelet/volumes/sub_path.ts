@@ -14,13 +14,13 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
   const root = await resolveLinks(disk, volume);
   if (root === null) throw new Error(`the volume's directory ${volume} is missing`);
   const mode = (await disk.inspect(root))?.mode ?? 0o755;
-  let here = root;
+  let current = root;
   for (const part of subPath.split("/")) {
     if (part === "" || part === ".") continue;
-    const next = `${here === "/" ? "" : here}/${part}`;
+    const next = `${current === "/" ? "" : current}/${part}`;
     if (await disk.inspect(next) === null) {
       // Pin both paths, because another container could swap either for a symlink between calls.
-      await disk.pinned(here, (parent) => disk.mkdir(`${parent}/${part}`));
+      await disk.pinned(current, (parent) => disk.mkdir(`${parent}/${part}`));
       await disk.pinned(next, (made) => disk.setMode(made, mode));
     }
     const resolved = await resolveLinks(disk, next);
@@ -28,7 +28,7 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
     if (resolved !== root && !resolved.startsWith(`${root}/`)) {
       throw new Error(`subPath ${subPath} leads out of the volume through a symbolic link`);
     }
-    here = resolved;
+    current = resolved;
   }
-  return here;
+  return current;
 }

@@ -5,7 +5,7 @@ import type { RestClient } from "../../client/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 
 /** The fraction of its lifetime after which a token is renewed, as upstream. */
-const renewAfter = 0.8;
+const renewalFraction = 0.8;
 
 export interface IssuedToken {
   readonly token: string;
@@ -33,13 +33,13 @@ export interface Tokens {
 }
 
 export function createTokens(client: RestClient, clock: Clock): Tokens {
-  const known = new Map<string, Map<string, Token>>();
+  const cache = new Map<string, Map<string, Token>>();
   return {
     async get(pod, audience, expirationSeconds) {
       const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-      const ofPod = known.getOrInsertComputed(uid, () => new Map<string, Token>());
+      const podTokens = cache.getOrInsertComputed(uid, () => new Map<string, Token>());
       const key = `${audience}\n${expirationSeconds}`;
-      const found = ofPod.get(key);
+      const found = podTokens.get(key);
       if (found !== undefined && clock.monotonic() < found.renewAtMs) return found.issued;
       const { metadata, status = {} } = await client.createSubresource<TokenResponse>(
         serviceAccounts,
@@ -58,12 +58,12 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
       const { token = "", expirationTimestamp = "" } = status;
       // Both times are the server's, whose clock may differ from this machine's.
       const now = parseTime(metadata?.creationTimestamp ?? "") ?? clock.now();
-      const lifeMs = (parseTime(expirationTimestamp) ?? now + expirationSeconds * 1000) - now;
+      const lifetimeMs = (parseTime(expirationTimestamp) ?? now + expirationSeconds * 1000) - now;
       const issued = { token, expirationTimestamp };
-      ofPod.set(key, { issued, renewAtMs: clock.monotonic() + lifeMs * renewAfter });
+      podTokens.set(key, { issued, renewAtMs: clock.monotonic() + lifetimeMs * renewalFraction });
       return issued;
     },
-    forget: (podUid) => void known.delete(podUid),
-    clear: () => known.clear(),
+    forget: (podUid) => void cache.delete(podUid),
+    clear: () => cache.clear(),
   };
 }

@@ -9,7 +9,7 @@ import type { Clock, Disk } from "../../platform/mod.ts";
 import { hostPathOf } from "../core/csi_paths.ts";
 import type { HostMounts } from "../runtime/host_types.ts";
 import type { NodeCsi } from "./csi/mod.ts";
-import { inlineVolume, type WantedVolume } from "./csi/publish.ts";
+import { type DesiredVolume, inlineVolume } from "./csi/publish.ts";
 import { createDiskMeter } from "../disk_meter.ts";
 import { resolveLinks } from "../files.ts";
 import * as limits from "../limits.ts";
@@ -56,7 +56,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   const meter = createDiskMeter(disk, clock);
   /** Serializes setup per pod, because its containers may start concurrently. */
   const mutex = new KeyedMutex();
-  let stamps = 0;
+  let stampCounter = 0;
 
   function directoryOf(podUid: string): string {
     return `${dataDirectory}/pods/${podUid}`;
@@ -64,9 +64,9 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   /** Returns a unique directory name in upstream's format: `2026_01_31_10_00_00.123000001`. */
   function nextStamp(): string {
-    stamps = (stamps + 1) % 1_000_000;
+    stampCounter = (stampCounter + 1) % 1_000_000;
     const now = new Date(clock.now()).toISOString().replace(/[-:T]/g, "_").replace("Z", "");
-    return now + String(stamps).padStart(6, "0");
+    return now + String(stampCounter).padStart(6, "0");
   }
 
   /** Sets up a pod-scoped volume: emptyDir, configMap, secret, downwardAPI or projected. */
@@ -118,11 +118,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     }
     if (await disk.inspect(directory) !== null) return;
     // Prepare it under a temporary name, so that a crash cannot leave a half-initialized volume.
-    const unfinished = `${directory}..new`;
-    await disk.remove(unfinished, { recursive: true });
-    await disk.mkdir(unfinished);
-    await finish(unfinished);
-    await disk.rename(unfinished, directory);
+    const tempDirectory = `${directory}..new`;
+    await disk.remove(tempDirectory, { recursive: true });
+    await disk.mkdir(tempDirectory);
+    await finish(tempDirectory);
+    await disk.rename(tempDirectory, directory);
   }
 
   async function setUpVolume(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
@@ -161,7 +161,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return await onHost(name, { ...source, path: await inNodeRoot(disk, nodeRoot, path) });
   }
 
-  async function setUpCsi(wanted: Omit<WantedVolume, "tokens">): Promise<ReadyVolume> {
+  async function setUpCsi(wanted: Omit<DesiredVolume, "tokens">): Promise<ReadyVolume> {
     if (csi === undefined) throw new VolumeError(wanted.name, "this node has no CSI drivers");
     const path = await csi.volumes.setUp({ ...wanted, tokens });
     return { kind: wanted.spec.volumeMode === "Block" ? "device" : "path", path, readOnly: wanted.readOnly };
@@ -296,8 +296,8 @@ function projectsStatusFields(pod: Readonly<Pod>): boolean {
  */
 function memorySize(pod: Readonly<Pod>, sizeLimit: string | undefined, context: VolumeContext): number {
   const bounds = [parseInteger(context.allocatable.memory ?? "0"), parseInteger(sizeLimit ?? "0")];
-  const everyLimited = (pod.spec?.containers ?? []).every((each) => each.resources?.limits?.memory !== undefined);
-  const ofPod = podLimits(pod).get("memory");
-  if (ofPod !== undefined && everyLimited) bounds.push(integerValue(ofPod));
+  const allHaveLimits = (pod.spec?.containers ?? []).every((each) => each.resources?.limits?.memory !== undefined);
+  const podLimit = podLimits(pod).get("memory");
+  if (podLimit !== undefined && allHaveLimits) bounds.push(integerValue(podLimit));
   return Math.min(...bounds.filter((each) => each > 0));
 }

@@ -21,16 +21,16 @@ export async function raceTimeout<T, F>(
   promise: Promise<T>,
   onTimeout: () => F,
 ): Promise<T | F> {
-  const late = Promise.withResolvers<F>();
+  const timeout = Promise.withResolvers<F>();
   const timer = timers.schedule(delayMs, () => {
     try {
-      late.resolve(onTimeout());
+      timeout.resolve(onTimeout());
     } catch (error) {
-      late.reject(error);
+      timeout.reject(error);
     }
   });
   try {
-    return await Promise.race([promise, late.promise]);
+    return await Promise.race([promise, timeout.promise]);
   } finally {
     timer.cancel();
   }

@@ -5,11 +5,11 @@ import { methods, schema } from "./messages.ts";
 
 export type CsiMethod = keyof typeof methods;
 export type CsiRequest<M extends CsiMethod> = InputOf<typeof schema, typeof methods[M][1]>;
-export type CsiAnswer<M extends CsiMethod> = MessageOf<typeof schema, typeof methods[M][2]>;
+export type CsiResponse<M extends CsiMethod> = MessageOf<typeof schema, typeof methods[M][2]>;
 
 export interface Csi {
   /** @throws GrpcError, or ProtobufError if the response is malformed */
-  call<M extends CsiMethod>(method: M, request: CsiRequest<M>): Promise<CsiAnswer<M>>;
+  call<M extends CsiMethod>(method: M, request: CsiRequest<M>): Promise<CsiResponse<M>>;
 }
 
 export interface CsiConnection extends Csi {

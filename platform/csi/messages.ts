@@ -147,9 +147,9 @@ export const methods = {
   NodeExpandVolume: ["csi.v1.Node", "NodeExpandVolumeRequest", "Empty"],
 } as const;
 
-export const pluginAbility = { topology: 2 } as const;
+export const pluginCapability = { topology: 2 } as const;
 
-export const controllerAbility = {
+export const controllerCapability = {
   create: 1,
   publish: 2,
   capacity: 4,
@@ -162,7 +162,7 @@ export const controllerAbility = {
   modify: 14,
 } as const;
 
-export const nodeAbility = { stage: 1, expand: 3, countsWriters: 5, mountGroup: 6 } as const;
+export const nodeCapability = { stage: 1, expand: 3, countsWriters: 5, mountGroup: 6 } as const;
 
 interface Pair {
   readonly key: string;

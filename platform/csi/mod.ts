@@ -2,14 +2,14 @@
 export {
   connectCsi,
   type Csi,
-  type CsiAnswer,
   type CsiConnection,
   type CsiHandlers,
   csiInProcess,
   type CsiMethod,
   csiMethods,
   type CsiRequest,
+  type CsiResponse,
 } from "./calls.ts";
 export { describeFailure, hasCode, isFinal } from "./failures.ts";
-export { controllerAbility, fromPairs, nodeAbility, pluginAbility, toPairs } from "./messages.ts";
+export { controllerCapability, fromPairs, nodeCapability, pluginCapability, toPairs } from "./messages.ts";
 export { attachmentName, digestOf } from "./names.ts";

@@ -1,6 +1,6 @@
 import { grpcCode, GrpcError } from "../grpc/mod.ts";
 import type { CsiHandlers } from "./calls.ts";
-import { controllerAbility, fromPairs, nodeAbility, toPairs } from "./messages.ts";
+import { controllerCapability, fromPairs, nodeCapability, toPairs } from "./messages.ts";
 
 export interface TestVolume {
   bytes: number;
@@ -46,7 +46,7 @@ export class StrictDriver {
       GetPluginInfo: async () => ({ name: this.name }),
       GetPluginCapabilities: async () => ({}),
       ControllerGetCapabilities: async () => ({
-        capabilities: Object.values(controllerAbility).map((type) => ({ service: { type } })),
+        capabilities: Object.values(controllerCapability).map((type) => ({ service: { type } })),
       }),
       GetCapacity: async () => ({
         available_capacity: this.volumes.values().reduce((left, { bytes }) => left - bytes, 100 * 2 ** 30),
@@ -118,7 +118,7 @@ export class StrictDriver {
   }
 
   node(node_id: string) {
-    const abilities = [nodeAbility.stage, nodeAbility.expand];
+    const abilities = [nodeCapability.stage, nodeCapability.expand];
     return {
       GetPluginInfo: async () => ({ name: this.name }),
       NodeGetInfo: async () => ({ node_id }),

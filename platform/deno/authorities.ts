@@ -5,12 +5,12 @@ import { NetworkError, type PeerIdentity } from "../mod.ts";
 import { peerOf } from "./tls_server.ts";
 
 /** The identity of a verified client certificate, by the CA that signed it. At most one field is not null. */
-export interface Identified {
+export interface ClientIdentities {
   readonly peer: PeerIdentity | null;
   readonly proxyPeer: PeerIdentity | null;
 }
 
-const anonymous: Identified = { peer: null, proxyPeer: null };
+const anonymous: ClientIdentities = { peer: null, proxyPeer: null };
 
 /**
  * Returns a function that determines whether `ca` or `proxyCa` signed a client certificate. TLS does not report which
@@ -18,10 +18,10 @@ const anonymous: Identified = { peer: null, proxyPeer: null };
  * be signed directly by a root of `proxyCa`. A certificate that matches both CAs, or neither, is anonymous.
  * @throws NetworkError if the two CAs share a root
  */
-export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => Identified {
+export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => ClientIdentities {
   const [roots, proxyRoots] = [certificatesOf(ca), certificatesOf(proxyCa)];
-  const known = new Set(roots.map(({ fingerprint256 }) => fingerprint256));
-  if (proxyRoots.some(({ fingerprint256 }) => known.has(fingerprint256))) {
+  const rootFingerprints = new Set(roots.map(({ fingerprint256 }) => fingerprint256));
+  if (proxyRoots.some(({ fingerprint256 }) => rootFingerprints.has(fingerprint256))) {
     throw new NetworkError("The front proxy CA must differ from the client CA");
   }
   return (socket) => {
@@ -30,7 +30,7 @@ export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => 
     const chain = chainOf(socket);
     const [leaf] = chain;
     const isProxy = leaf !== undefined && isIssuedBy(leaf, proxyRoots);
-    if (isProxy === leadsTo(chain, roots)) return anonymous;
+    if (isProxy === chainsToRoot(chain, roots)) return anonymous;
     return isProxy ? { peer: null, proxyPeer: peer } : { peer, proxyPeer: null };
   };
 }
@@ -58,7 +58,7 @@ function isIssuedBy(certificate: X509Certificate, issuers: readonly X509Certific
   return issuers.some((issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey));
 }
 
-function leadsTo(chain: readonly X509Certificate[], roots: readonly X509Certificate[]): boolean {
+function chainsToRoot(chain: readonly X509Certificate[], roots: readonly X509Certificate[]): boolean {
   for (const [i, certificate] of chain.entries()) {
     if (isIssuedBy(certificate, roots)) return true;
     const issuer = chain[i + 1];
@@ -68,6 +68,6 @@ function leadsTo(chain: readonly X509Certificate[], roots: readonly X509Certific
 }
 
 /** The client behind one connection that the TLS front forwards. */
-export interface Caller extends Identified {
+export interface Caller extends ClientIdentities {
   readonly remoteAddress: string;
 }

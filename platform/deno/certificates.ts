@@ -1,6 +1,6 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
-import type { CertificateFacts, CertificateRequest, KeyPair, PublicKey, SignRequest, Validity } from "../x509.ts";
+import type { CertificateInfo, CertificateRequest, KeyPair, PublicKey, SignRequest, Validity } from "../x509.ts";
 
 /** Matches the PEM block of a certificate request, as Go's pem.Decode does. */
 const requestPem = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]*?)-----END CERTIFICATE REQUEST-----/;
@@ -40,7 +40,7 @@ export async function sign(
     ...wanted.names.uris.map((value) => ({ type: "url", value } as const)),
     ...wanted.names.dnsNames.map((value) => ({ type: "dns", value } as const)),
   ];
-  const signingKey = await authorityKey(authority.key);
+  const signingKey = await importCaKey(authority.key);
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialText(wanted.serial),
     subject: wanted.names === undefined ? request.subjectName : [],
@@ -64,20 +64,20 @@ export async function sign(
 export function selfSigned(host: string, days: number): Promise<KeyPair> {
   const dayMs = 86_400_000;
   // Backdate by a day, for machines whose clocks are behind.
-  return signItself(host, { notBefore: Date.now() - dayMs, notAfter: Date.now() + days * dayMs }, [
+  return createSelfSigned(host, { notBefore: Date.now() - dayMs, notAfter: Date.now() + days * dayMs }, [
     ...usageExtensions(["server auth"]),
     new x509.SubjectAlternativeNameExtension([{ type: "dns", value: host }]),
   ]);
 }
 
-export function makeAuthority(name: string, validity: Validity): Promise<KeyPair> {
-  return signItself(name, validity, [
+export function createCa(name: string, validity: Validity): Promise<KeyPair> {
+  return createSelfSigned(name, validity, [
     new x509.BasicConstraintsExtension(true, 0, true),
     ...usageExtensions(["cert sign"]),
   ]);
 }
 
-async function signItself(name: string, validity: Validity, extensions: x509.Extension[]): Promise<KeyPair> {
+async function createSelfSigned(name: string, validity: Validity, extensions: x509.Extension[]): Promise<KeyPair> {
   const { keys, key, signingAlgorithm } = await generate("ECDSAP256");
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: [{ CN: [name] }],
@@ -120,7 +120,7 @@ function keyTypeOf({ algorithm }: x509.PublicKey): string {
   return algorithm.name === "ECDSA" ? `ECDSA${curve.replace("-", "")}` : (curve || algorithm.name).toUpperCase();
 }
 
-export function read(der: Uint8Array): CertificateFacts | null {
+export function read(der: Uint8Array): CertificateInfo | null {
   // Require DER, because the library would also accept PEM and hex.
   if (der[0] !== 0x30) return null;
   try {
@@ -162,7 +162,7 @@ function alternativeNames(request: x509.Pkcs10CertificateRequest): x509.JsonGene
 }
 
 /** Imports a CA's private key and selects the signing algorithm for its type. */
-async function authorityKey(pem: string): Promise<{ key: CryptoKey; algorithm: { name: string; hash: string } }> {
+async function importCaKey(pem: string): Promise<{ key: CryptoKey; algorithm: { name: string; hash: string } }> {
   const der = x509.PemConverter.decodeFirst(pem);
   const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
   const rsa = { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" };

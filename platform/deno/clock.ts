@@ -10,12 +10,12 @@ export function createClock(): Clock {
 
 export function createTimers(): Timers {
   function schedule(delayMs: number, fn: () => void): { cancel(): void } {
-    let left = Math.max(0, delayMs);
+    let remainingMs = Math.max(0, delayMs);
     let id: ReturnType<typeof setTimeout> | undefined;
     function arm(): void {
-      const step = Math.min(left, maxDelayMs);
-      left -= step;
-      id = setTimeout(left > 0 ? arm : fn, step);
+      const step = Math.min(remainingMs, maxDelayMs);
+      remainingMs -= step;
+      id = setTimeout(remainingMs > 0 ? arm : fn, step);
     }
     arm();
     return { cancel: () => clearTimeout(id) };

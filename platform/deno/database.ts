@@ -10,7 +10,7 @@ const settings = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PR
   PRAGMA temp_store = MEMORY; PRAGMA cache_size = -512`;
 
 export function openDatabase(path: string): Database {
-  function mapped<T>(work: () => T): T {
+  function withMappedErrors<T>(work: () => T): T {
     try {
       return work();
     } catch (cause) {
@@ -19,10 +19,10 @@ export function openDatabase(path: string): Database {
       throw new DiskError(kind, `Cannot use ${path}: ${cause.message}`, { cause });
     }
   }
-  const sqlite = mapped(() => new DatabaseSync(path));
+  const sqlite = withMappedErrors(() => new DatabaseSync(path));
   const statements = new Map<string, StatementSync>();
   const prepared = (sql: string) => statements.getOrInsertComputed(sql, () => sqlite.prepare(sql));
-  const script = (sql: string) => mapped(() => sqlite.exec(sql));
+  const script = (sql: string) => withMappedErrors(() => sqlite.exec(sql));
   try {
     script(settings);
   } catch (error) {
@@ -31,9 +31,10 @@ export function openDatabase(path: string): Database {
   }
   return {
     script,
-    run: (sql, ...parameters) => void mapped(() => prepared(sql).run(...parameters)),
+    run: (sql, ...parameters) => void withMappedErrors(() => prepared(sql).run(...parameters)),
     // The caller is responsible for `Row` matching the statement's columns.
-    rows: <Row>(sql: string, ...parameters: SqlValue[]) => mapped(() => prepared(sql).all(...parameters) as Row[]),
+    rows: <Row>(sql: string, ...parameters: SqlValue[]) =>
+      withMappedErrors(() => prepared(sql).all(...parameters) as Row[]),
     transaction(work) {
       script("BEGIN");
       try {
@@ -44,6 +45,6 @@ export function openDatabase(path: string): Database {
         if (sqlite.isTransaction) script("ROLLBACK");
       }
     },
-    close: () => mapped(() => sqlite.close()),
+    close: () => withMappedErrors(() => sqlite.close()),
   };
 }

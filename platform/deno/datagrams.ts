@@ -1,7 +1,7 @@
 import type { Socket } from "node:dgram";
 import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
-import { ownDatagrams } from "./own_datagrams.ts";
+import { nativeDatagrams } from "./own_datagrams.ts";
 
 /** Returns a Node.js error's code, such as EADDRINUSE. */
 function codeOf(error: unknown): string {
@@ -29,7 +29,7 @@ function socketOf(socket: Socket): DatagramSocket {
 
 /** Uses Deno's UDP sockets if available, and otherwise node:dgram, which is loaded lazily. */
 export function createDatagrams(): Datagrams {
-  return ownDatagrams() ?? {
+  return nativeDatagrams() ?? {
     async bind(address: DatagramAddress, receive): Promise<DatagramSocket> {
       const { createSocket } = await import("node:dgram");
       const socket = createSocket(address.host.includes(":") ? "udp6" : "udp4");

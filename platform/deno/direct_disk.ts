@@ -1,5 +1,5 @@
 import type { Disk } from "../mod.ts";
-import { DenoFile, directoryMode, fileMode, ignoreMissing, inspected, mappedNow } from "./disk.ts";
+import { DenoFile, directoryMode, fileMode, ignoreMissing, toFileInfo, withMappedErrorsSync } from "./disk.ts";
 
 /**
  * Wraps `disk` so that cheap operations on small, cached files run synchronously. They take microseconds, less than a
@@ -10,26 +10,31 @@ export function directDisk(disk: Disk): Disk {
     ...disk,
     async open(path, { create = false, truncate = false }) {
       const options = { read: true, write: true, create, truncate, mode: fileMode };
-      return new DenoFile(path, mappedNow(`open ${path}`, () => Deno.openSync(path, options)));
+      return new DenoFile(path, withMappedErrorsSync(`open ${path}`, () => Deno.openSync(path, options)));
     },
-    readFile: async (path) => mappedNow(`read ${path}`, () => Deno.readFileSync(path)),
-    rename: async (from, to) => mappedNow(`rename ${from} to ${to}`, () => Deno.renameSync(from, to)),
+    readFile: async (path) => withMappedErrorsSync(`read ${path}`, () => Deno.readFileSync(path)),
+    rename: async (from, to) => withMappedErrorsSync(`rename ${from} to ${to}`, () => Deno.renameSync(from, to)),
     async remove(path, options) {
       if (options?.recursive === true) return await disk.remove(path, options);
-      mappedNow(`remove ${path}`, () => orMissing(() => Deno.removeSync(path), undefined));
+      withMappedErrorsSync(`remove ${path}`, () => orMissing(() => Deno.removeSync(path), undefined));
     },
     mkdir: async (path) =>
-      mappedNow(`make directory ${path}`, () => Deno.mkdirSync(path, { recursive: true, mode: directoryMode })),
+      withMappedErrorsSync(
+        `make directory ${path}`,
+        () => Deno.mkdirSync(path, { recursive: true, mode: directoryMode }),
+      ),
     stat: async (path) =>
-      mappedNow(`stat ${path}`, () =>
+      withMappedErrorsSync(`stat ${path}`, () =>
         orMissing(() => {
           const { size, isDirectory } = Deno.statSync(path);
           return { size, isDirectory };
         }, null)),
-    inspect: async (path) => mappedNow(`inspect ${path}`, () => orMissing(() => inspected(Deno.lstatSync(path)), null)),
-    setMode: async (path, mode) => mappedNow(`set the mode of ${path}`, () => Deno.chmodSync(path, mode)),
-    link: async (target, path) => mappedNow(`link ${path} to ${target}`, () => Deno.symlinkSync(target, path)),
-    readLink: async (path) => mappedNow(`read link ${path}`, () => Deno.readLinkSync(path)),
+    inspect: async (path) =>
+      withMappedErrorsSync(`inspect ${path}`, () => orMissing(() => toFileInfo(Deno.lstatSync(path)), null)),
+    setMode: async (path, mode) => withMappedErrorsSync(`set the mode of ${path}`, () => Deno.chmodSync(path, mode)),
+    link: async (target, path) =>
+      withMappedErrorsSync(`link ${path} to ${target}`, () => Deno.symlinkSync(target, path)),
+    readLink: async (path) => withMappedErrorsSync(`read link ${path}`, () => Deno.readLinkSync(path)),
   };
 }
 

@@ -162,10 +162,10 @@ export class DenoFile implements DiskFile {
       this.#unsyncedBytes <= directSyncBytes;
     if (direct) return this.#syncNow();
     return this.#enqueue("sync", async () => {
-      const began = performance.now();
+      const startedAt = performance.now();
       this.#unsyncedBytes = 0;
       await this.#file.syncData();
-      this.#syncTimes.add(performance.now() - began);
+      this.#syncTimes.add(performance.now() - startedAt);
     });
   }
 
@@ -187,7 +187,7 @@ export class DenoFile implements DiskFile {
   }
 }
 
-export function mappedNow<T>(doing: string, work: () => T): T {
+export function withMappedErrorsSync<T>(doing: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
@@ -206,7 +206,7 @@ function createWriteBack(): WriteBack {
 }
 
 function openScratch(directory: string, writeBack: WriteBack): Scratch {
-  const file = mappedNow(`open a scratch file in ${directory}`, () => {
+  const file = withMappedErrorsSync(`open a scratch file in ${directory}`, () => {
     const path = Deno.makeTempFileSync({ dir: directory, prefix: "scratch-", suffix: ".tmp" });
     const opened = Deno.openSync(path, { read: true, write: true });
     Deno.removeSync(path); // Once unlinked, the space is freed when the descriptor closes, even on a crash.
@@ -226,7 +226,7 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
   }
   return {
     append(bytes) {
-      return mappedNow("write a scratch file", () => {
+      return withMappedErrorsSync("write a scratch file", () => {
         file.seekSync(size, Deno.SeekMode.Start);
         for (let at = 0; at < bytes.length;) at += file.writeSync(at === 0 ? bytes : bytes.subarray(at));
         size += bytes.length;
@@ -235,7 +235,7 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
       });
     },
     read(offset, length) {
-      return mappedNow("read a scratch file", () => {
+      return withMappedErrorsSync("read a scratch file", () => {
         file.seekSync(offset, Deno.SeekMode.Start);
         const bytes = shortLivedPool.take(length);
         for (let filled = 0; filled < length;) {
@@ -338,14 +338,14 @@ function kindOfFile(info: Deno.FileInfo): FileInfo["kind"] {
   return info.isBlockDevice ? "blockDevice" : "file";
 }
 
-export function inspected(info: Deno.FileInfo): FileInfo {
+export function toFileInfo(info: Deno.FileInfo): FileInfo {
   const { size, mode, uid, gid } = info;
   return { kind: kindOfFile(info), size, mode: (mode ?? 0) & 0o7777, uid: uid ?? 0, gid: gid ?? 0 };
 }
 
 async function inspect(path: string): Promise<FileInfo | null> {
   try {
-    return inspected(await Deno.lstat(path));
+    return toFileInfo(await Deno.lstat(path));
   } catch (error) {
     ignoreMissing(error);
     return null;
@@ -354,7 +354,7 @@ async function inspect(path: string): Promise<FileInfo | null> {
 
 const pathOnly = 0o12000000; // O_PATH | O_CLOEXEC
 
-async function pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T> {
+async function withPinnedPath<T>(path: string, use: (path: string) => Promise<T>): Promise<T> {
   if (Deno.build.os !== "linux") return await use(path); // Only Linux runs containers that could swap in a symlink.
   const file = await withDiskError(`open ${path}`, async () => (await nodeFiles()).open(path, pathOnly));
   const pin = `/proc/self/fd/${file.fd}`;
@@ -388,7 +388,7 @@ async function tryLock(path: string, shared: boolean, create: boolean): Promise<
 }
 
 function watch(directory: string, changed: () => void): DiskWatch {
-  const watcher = mappedNow(`watch ${directory}`, () => Deno.watchFs(directory, { recursive: false }));
+  const watcher = withMappedErrorsSync(`watch ${directory}`, () => Deno.watchFs(directory, { recursive: false }));
   async function follow(): Promise<void> {
     // Ignore the events caused by reading a file.
     for await (const { kind } of watcher) if (kind !== "access") changed();
@@ -429,7 +429,7 @@ export function createDisk(): Disk {
     setMode: (path, mode) => withDiskError(`set the mode of ${path}`, () => Deno.chmod(path, mode)),
     setOwner: (path, { uid = unchangedId, gid = unchangedId }) =>
       withDiskError(`set the owner of ${path}`, async () => (await nodeFiles()).lchown(path, uid, gid)),
-    pinned,
+    pinned: withPinnedPath,
     link: (target, path) => withDiskError(`link ${path} to ${target}`, () => Deno.symlink(target, path)),
     readLink: (path) => withDiskError(`read link ${path}`, () => Deno.readLink(path)),
     space: (path) =>

@@ -6,7 +6,7 @@ import { errnoOf, type Libc, openLibc } from "./libc.ts";
 /** Linux ABI constants. These have the same values on every architecture that Deno supports. */
 const writeNew = 0o2000301; // O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC
 const readOnly = 0o2000000; // O_RDONLY | O_CLOEXEC
-const noWait = 0o4000; // O_NONBLOCK: opening a FIFO would wait for its writer
+const nonBlocking = 0o4000; // O_NONBLOCK: opening a FIFO would wait for its writer
 const noFollow = 0x100; // AT_SYMLINK_NOFOLLOW
 const removeDirectory = 0x200; // AT_REMOVEDIR
 const basicStats = 0x7ff; // STATX_BASIC_STATS
@@ -198,7 +198,7 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
       return found;
     },
     read(path, offset, length) {
-      const descriptor = libc.openat(root, relative(path), readOnly | noLink | noWait, 0);
+      const descriptor = libc.openat(root, relative(path), readOnly | noLink | nonBlocking, 0);
       if (descriptor < 0) fail("open", path);
       try {
         const bytes = new Uint8Array(length);

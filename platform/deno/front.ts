@@ -2,11 +2,11 @@ import { connect, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { drainMs, lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
 import type { TlsIdentity } from "../mod.ts";
-import { type Caller, type Identified, identifyBy } from "./authorities.ts";
+import { type Caller, type ClientIdentities, identifyBy } from "./authorities.ts";
 import { RequestSplitter } from "./request_splitter.ts";
 import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
-import { type Beginning, readBeginning } from "./upgraded.ts";
+import { type InitialBytes, readInitialBytes } from "./upgraded.ts";
 
 /** The TLS proxy's state for one connection to the backend server. */
 export interface BackendConnection {
@@ -47,7 +47,7 @@ interface Client {
   readonly times: RequestTimes;
 }
 
-export type Upgrading = Beginning & { readonly upgrade: NonNullable<Beginning["upgrade"]> };
+export type Upgrading = InitialBytes & { readonly upgrade: NonNullable<InitialBytes["upgrade"]> };
 
 /**
  * Picks a random source address in 127/8, all of which is loopback on Linux. Another local process cannot predict it,
@@ -68,8 +68,8 @@ function sourceHost(): string {
  */
 class TlsFront {
   readonly #options: FrontOptions;
-  readonly #identify: (socket: TLSSocket) => Identified;
-  readonly #behind = new Map<string, BackendConnection>();
+  readonly #identify: (socket: TLSSocket) => ClientIdentities;
+  readonly #backendConnections = new Map<string, BackendConnection>();
   /** The close time of each recently used source address, oldest first. */
   readonly #quarantine = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
@@ -86,7 +86,7 @@ class TlsFront {
   }
 
   behind(host: string, port: number): BackendConnection | undefined {
-    return this.#behind.get(`${host}:${port}`);
+    return this.#backendConnections.get(`${host}:${port}`);
   }
 
   async destroy(): Promise<void> {
@@ -103,7 +103,7 @@ class TlsFront {
     this.#track(socket);
     const flow = takeFlowControl(socket);
     if (socket.alpnProtocol === "h2") {
-      const served = this.#options.serveHttp2(socket, this.#callerBehind(socket));
+      const served = this.#options.serveHttp2(socket, this.#callerOf(socket));
       this.#http2.set(socket, served);
       if (this.#draining) served.announceEnd();
       return void socket.on("close", () => this.#http2.delete(socket));
@@ -111,15 +111,15 @@ class TlsFront {
     flow.stop();
     const times = new RequestTimes(this.#options.time, () => socket.destroy());
     socket.once("close", () => times.release());
-    void readBeginning(socket, flow).then((begun) => {
+    void readInitialBytes(socket, flow).then((begun) => {
       if (begun === null || socket.destroyed) return void socket.destroy();
-      if (begun.upgrade === null) return this.#dialBack({ socket, flow, times }, maxBackDials, begun.bytes);
+      if (begun.upgrade === null) return this.#dialBackend({ socket, flow, times }, maxBackDials, begun.bytes);
       times.release();
-      this.#options.onUpgrade(socket, flow, { ...begun, upgrade: begun.upgrade }, this.#callerBehind(socket));
+      this.#options.onUpgrade(socket, flow, { ...begun, upgrade: begun.upgrade }, this.#callerOf(socket));
     });
   }
 
-  #callerBehind(socket: TLSSocket): Caller {
+  #callerOf(socket: TLSSocket): Caller {
     const remoteAddress = (socket.remoteAddress ?? "").replace(/^::ffff:/, "");
     return { ...this.#identify(socket), remoteAddress };
   }
@@ -135,9 +135,9 @@ class TlsFront {
       new Promise((resolve) => socket.once("close", resolve))
     );
     for (const served of this.#http2.values()) served.announceEnd();
-    const late = Promise.withResolvers<void>();
-    const timer = setTimeout(late.resolve, drainMs);
-    await Promise.race([Promise.all(gone), late.promise]);
+    const timeout = Promise.withResolvers<void>();
+    const timer = setTimeout(timeout.resolve, drainMs);
+    await Promise.race([Promise.all(gone), timeout.promise]);
     clearTimeout(timer);
   }
 
@@ -152,43 +152,43 @@ class TlsFront {
       if (now - endedAt < sourceQuarantineMs) break;
       this.#quarantine.delete(old);
     }
-    return this.#quarantine.has(source) || this.#behind.has(source);
+    return this.#quarantine.has(source) || this.#backendConnections.has(source);
   }
 
-  #dialBack(client: Client, triesLeft: number, begun: Uint8Array): void {
+  #dialBackend(client: Client, triesLeft: number, begun: Uint8Array): void {
     const { socket } = client;
     const localAddress = sourceHost();
-    const back = connect({ port: this.#options.backPort, host: "127.0.0.1", localAddress, allowHalfOpen: true });
-    this.#track(back);
-    const onEarlyClose = (): void => void back.destroy();
+    const backend = connect({ port: this.#options.backPort, host: "127.0.0.1", localAddress, allowHalfOpen: true });
+    this.#track(backend);
+    const onEarlyClose = (): void => void backend.destroy();
     socket.once("close", onEarlyClose);
-    back.on("error", () => socket.destroy());
-    back.once("connect", () => {
-      const port = back.localPort;
-      if (port === undefined || socket.destroyed) return void (back.destroy(), socket.destroy());
+    backend.on("error", () => socket.destroy());
+    backend.once("connect", () => {
+      const port = backend.localPort;
+      if (port === undefined || socket.destroyed) return void (backend.destroy(), socket.destroy());
       const source = `${localAddress}:${port}`;
       if (this.#quarantined(source)) {
         socket.off("close", onEarlyClose);
         // Redial before closing this connection, or the kernel may assign the same source again.
-        if (triesLeft > 0) this.#dialBack(client, triesLeft - 1, begun);
+        if (triesLeft > 0) this.#dialBackend(client, triesLeft - 1, begun);
         else socket.destroy();
-        return void back.destroy();
+        return void backend.destroy();
       }
-      this.#join(client, back, source, begun);
+      this.#join(client, backend, source, begun);
     });
   }
 
   #join(client: Client, back: Socket, source: string, begun: Uint8Array): void {
     const { socket, times } = client;
     back.setNoDelay(true);
-    this.#behind.set(source, { caller: this.#callerBehind(socket), times });
+    this.#backendConnections.set(source, { caller: this.#callerOf(socket), times });
     let upgrading: Upgrading | null = null;
     back.once("close", () => {
-      this.#behind.delete(source);
+      this.#backendConnections.delete(source);
       this.#quarantine.set(source, performance.now());
       if (upgrading !== null && !socket.destroyed) {
         times.release();
-        return this.#options.onUpgrade(socket, client.flow, upgrading, this.#callerBehind(socket));
+        return this.#options.onUpgrade(socket, client.flow, upgrading, this.#callerOf(socket));
       }
       // Let the last response bytes flush, but disconnect a client that does not read them.
       if (socket.destroyed) return;

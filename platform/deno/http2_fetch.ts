@@ -46,16 +46,16 @@ async function dial(
   { ca, cert, key }: Partial<TlsIdentity>,
   closing: AbortSignal,
 ): Promise<Http2Connection> {
-  const giveUp = new AbortController();
-  const timer = setTimeout(() => giveUp.abort(new Error("the handshake takes too long")), handshakeTimeoutMs);
-  const onClosing = () => giveUp.abort(new Error("the client was closed"));
+  const dialAbort = new AbortController();
+  const timer = setTimeout(() => dialAbort.abort(new Error("the handshake takes too long")), handshakeTimeoutMs);
+  const onClosing = () => dialAbort.abort(new Error("the client was closed"));
   closing.addEventListener("abort", onClosing);
   try {
     const { socket } = await connectTls({
       host: hostname.replace(/^\[|\]$/g, ""),
       port: Number(port || 443),
       tls: { ca, cert, key, ALPNProtocols: ["h2"] },
-      signal: giveUp.signal,
+      signal: dialAbort.signal,
     });
     if (socket.authorized === true && socket.alpnProtocol === "h2") return join(nodeWire(socket), { role: "client" });
     socket.destroy();

@@ -93,19 +93,19 @@ function bufferBody(stream: Http2Stream, expected: number, then: (body: Uint8Arr
 function streamBody(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Array<ArrayBuffer>> {
   const queue: Uint8Array<ArrayBuffer>[] = [];
   let ended = false;
-  let wanted: (() => void) | null = null;
+  let onDataAvailable: (() => void) | null = null;
   stream.onData = (bytes, last) => {
     if (bytes.length > 0) queue.push(bytes.slice());
     ended = last;
-    wanted?.();
+    onDataAvailable?.();
   };
   return new ReadableStream<Uint8Array<ArrayBuffer>>({
     start(controller) {
       reply.onBroken = () => controller.error(new NetworkError("The client has gone"));
     },
     async pull(controller) {
-      if (queue.length === 0 && !ended) await new Promise<void>((resolve) => wanted = resolve);
-      wanted = null;
+      if (queue.length === 0 && !ended) await new Promise<void>((resolve) => onDataAvailable = resolve);
+      onDataAvailable = null;
       const bytes = queue.shift();
       if (bytes !== undefined) {
         stream.taken(bytes.length);
@@ -127,11 +127,11 @@ class Reply {
 
   constructor(stream: Http2Stream) {
     this.#stream = stream;
-    stream.onReset = () => this.#broken();
+    stream.onReset = () => this.#onReset();
   }
 
   /** Cleans up when the stream is reset before the response is complete. */
-  #broken(): void {
+  #onReset(): void {
     this.onBroken();
     this.onBroken = () => {};
     this.#stream.onDrained();
@@ -146,7 +146,7 @@ class Reply {
     // The request body is no longer needed. Ending the response discards any unread part.
     this.onBroken = () => {};
     if (stream.closed) return void response.body?.cancel().catch(() => {});
-    const head = headOf(response);
+    const head = responseFields(response);
     const whole = response instanceof BytesResponse ? response.whole : null;
     const length = whole?.length ?? (response instanceof PartsResponse ? response.length : undefined);
     if (length !== undefined) head.push(["content-length", String(length)]);
@@ -182,7 +182,7 @@ class Reply {
     try {
       for (;;) {
         const { done, value } = await reader.read();
-        if (done) return stream.sendData(nothing, true);
+        if (done) return stream.sendData(noBytes, true);
         stream.sendData(value);
         if (stream.bufferedBytes > http2BufferedBytes) await drained(stream);
         if (stream.closed) return void reader.cancel().catch(() => {});
@@ -194,7 +194,7 @@ class Reply {
   }
 }
 
-const nothing = new Uint8Array(0);
+const noBytes = new Uint8Array(0);
 
 function drained(stream: Http2Stream): Promise<void> {
   if (stream.closed) return Promise.resolve();
@@ -242,7 +242,7 @@ const connectionFields: ReadonlySet<string> = new Set([
   "upgrade",
 ]);
 
-function headOf({ status, headers }: Response): Field[] {
+function responseFields({ status, headers }: Response): Field[] {
   const fields: Field[] = [[":status", String(status)]];
   // Prefer the raw header lines, because iterating over Headers sorts and joins them.
   for (const [given, value] of headerLines(headers) ?? headers) {

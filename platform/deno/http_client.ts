@@ -10,7 +10,7 @@ import {
 import type { Link, LinkFaults } from "../faults/links.ts";
 import { roundTrip } from "../faults/network.ts";
 import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketChannel } from "../mod.ts";
-import { besideProxies } from "./proxies.ts";
+import { withProxyBypass } from "./proxies.ts";
 import { webSocketChannel } from "./web_socket.ts";
 
 /** A client that holds one HTTP/2 connection per host, and its number of active requests. */
@@ -58,7 +58,7 @@ function createClient({ tls, direct }: HttpClientOptions, http2: boolean | "only
     ...(tls?.ca === undefined ? {} : { caCerts: [tls.ca] }),
   };
   const identity = tls?.cert === undefined || tls.key === undefined ? {} : { cert: tls.cert, key: tls.key };
-  return besideProxies(direct === true, () => Deno.createHttpClient({ ...options, ...identity }));
+  return withProxyBypass(direct === true, () => Deno.createHttpClient({ ...options, ...identity }));
 }
 
 /**

@@ -79,9 +79,9 @@ function startServer(
   }
   try {
     const server = Deno.serve({ ...at, signal: controller.signal, onListen: () => {} }, (request, info) => {
-      const behind = lookupCaller(info.remoteAddr);
-      if (behind !== undefined) {
-        const { caller, times } = behind;
+      const backendConnection = lookupCaller(info.remoteAddr);
+      if (backendConnection !== undefined) {
+        const { caller, times } = backendConnection;
         if (times !== undefined) timed(times, info.completed);
         return handle(request, caller, times);
       }

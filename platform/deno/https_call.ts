@@ -23,7 +23,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
   const tcp = url.protocol === "http:" ? undefined : await connectTcp(place.host, place.port, call.signal);
   return await new Promise<Response>((resolve, reject) => {
     call.signal.throwIfAborted();
-    const sent = request({
+    const outgoing = request({
       method: call.method,
       ...place,
       ...tcp && { socket: tcp },
@@ -54,17 +54,17 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
       const stream = Readable.toWeb(answer) as unknown as ReadableStream<Uint8Array<ArrayBuffer>>;
       resolve(new Response(stream, { status, headers }));
     });
-    sent.on("error", reject);
+    outgoing.on("error", reject);
     // Deno 2.9.6 encodes vectored writes as UTF-8, which corrupts non-ASCII header bytes, so disable them.
     if (call.headers.some(([, value]) => /[^\0-\x7f]/.test(value))) {
-      sent.once("socket", (socket) => void Reflect.set(socket, "_writev", null));
+      outgoing.once("socket", (socket) => void Reflect.set(socket, "_writev", null));
     }
-    if (pinned.length === 0) return void sent.end(body ?? undefined);
+    if (pinned.length === 0) return void outgoing.end(body ?? undefined);
     // Send nothing, not even headers, until the server is verified.
-    sent.once("socket", (socket: TLSSocket) =>
+    outgoing.once("socket", (socket: TLSSocket) =>
       socket.once("secureConnect", () => {
-        if (isTrusted(socket, pinned)) sent.end(body ?? undefined);
-        else sent.destroy(new Error(`cannot verify the server's certificate: ${socket.authorizationError}`));
+        if (isTrusted(socket, pinned)) outgoing.end(body ?? undefined);
+        else outgoing.destroy(new Error(`cannot verify the server's certificate: ${socket.authorizationError}`));
       }));
   }).catch((error) => {
     tcp?.destroy();

@@ -75,8 +75,8 @@ function checkHistogram(name: string, samples: Samples): void {
 /** Like {@linkcode parseMetrics}, but also runs `promtool check metrics` if it is installed. */
 export async function checkMetrics(text: string): Promise<Samples> {
   const samples = parseMetrics(text);
-  const complaints = await promtool(text);
-  if (complaints !== null) throw new TypeError(`promtool check metrics: ${complaints}`);
+  const lintErrors = await promtool(text);
+  if (lintErrors !== null) throw new TypeError(`promtool check metrics: ${lintErrors}`);
   return samples;
 }
 

@@ -21,9 +21,9 @@ import { createStreams } from "./streams.ts";
 
 export { keepWritingCounts, type LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
-export { gatherEntropy } from "./entropy.ts";
+export { warmUpEntropy } from "./entropy.ts";
 export { byteConnection } from "./streams.ts";
-export { collectAtRest, forgetStart } from "./process_memory.ts";
+export { collectAtRest, releaseStartupMemory } from "./process_memory.ts";
 
 export interface DenoPlatformOptions {
   /** Runs cheap file operations synchronously. See {@linkcode directDisk}. */
@@ -48,7 +48,7 @@ function writeStderr(line: string): void {
 }
 
 /** The real platform, with handles to inject network and disk faults at run time. */
-export interface DisturbablePlatform {
+export interface FaultInjectablePlatform {
   readonly platform: Platform;
   readonly links: LinkFaults;
   readonly disk: DiskFaults;
@@ -57,7 +57,7 @@ export interface DisturbablePlatform {
 /** @param options.nameOf maps an address to its component, or to null if faults never apply to it */
 export function createDisturbablePlatform(
   options: DenoPlatformOptions & { readonly nameOf: (address: string) => string | null },
-): DisturbablePlatform {
+): FaultInjectablePlatform {
   const real = createDenoPlatform(options);
   const { frames, streams, http } = real.network;
   const links = new LinkFaults({ self: options.component, nameOf: options.nameOf }, real);
@@ -134,7 +134,7 @@ export const certificates: Certificates = {
   notAfter: async (pem) => (await import("./certificates.ts")).notAfter(pem),
   read: async (der) => (await import("./certificates.ts")).read(der),
   makeKey: async (keyType) => await (await import("./certificates.ts")).makeKey(keyType),
-  makeAuthority: async (name, validity) => await (await import("./certificates.ts")).makeAuthority(name, validity),
+  makeAuthority: async (name, validity) => await (await import("./certificates.ts")).createCa(name, validity),
 };
 
 /** Creates a self-signed server certificate that cannot sign other certificates. */

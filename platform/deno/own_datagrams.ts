@@ -13,7 +13,7 @@ type Listen = (at: Deno.NetAddr) => {
 const datagramsPerTurn = 64;
 
 /** Uses Deno's UDP sockets, which cost half as much as node:dgram's. Returns null without --unstable-net. */
-export function ownDatagrams(): Datagrams | null {
+export function nativeDatagrams(): Datagrams | null {
   const listen: Listen | undefined = Reflect.get(Deno, "listenDatagram") as Listen | undefined;
   if (listen === undefined) return null;
   return {
@@ -43,8 +43,10 @@ function socketOf(socket: ReturnType<Listen>, receive: Parameters<Datagrams["bin
     const buffer = new Uint8Array(maxDatagramBytes);
     for (let count = 1; isOpen; count++) {
       // ICMP errors for earlier datagrams surface as socket errors. The socket remains usable.
-      const got = await socket.receive(buffer).catch(() => null);
-      if (got !== null && isOpen) receive(got[0].slice(), { host: got[1].hostname, port: got[1].port });
+      const received = await socket.receive(buffer).catch(() => null);
+      if (received !== null && isOpen) {
+        receive(received[0].slice(), { host: received[1].hostname, port: received[1].port });
+      }
       if (count % datagramsPerTurn === 0) await nextTurn();
     }
   }

@@ -30,8 +30,8 @@ function mayServe({ raw }: X509Certificate): boolean {
 function matchesHost(certificate: X509Certificate, hostname: string): boolean {
   if (isIP(hostname) !== 0) return certificate.checkIP(hostname) !== undefined;
   // As in Go, the common name is ignored.
-  const wanted = [hostname, hostname.replace(/^[^.]+/, "*")].map((name) => `dns:${name.toLowerCase()}`);
-  return (certificate.subjectAltName ?? "").toLowerCase().split(", ").some((name) => wanted.includes(name));
+  const acceptedNames = [hostname, hostname.replace(/^[^.]+/, "*")].map((name) => `dns:${name.toLowerCase()}`);
+  return (certificate.subjectAltName ?? "").toLowerCase().split(", ").some((name) => acceptedNames.includes(name));
 }
 
 /** Whether the server is CA-verified or pinned. Call it after the handshake, which proves possession of the key. */

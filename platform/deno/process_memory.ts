@@ -5,7 +5,7 @@ import { nodeProcess } from "./node_process.ts";
 const settledMs = 2_500;
 const windowMs = 1_000;
 
-export interface ForgetStartOptions {
+export interface ReleaseMemoryOptions {
   /** An additional delay, for a process that stays busy while other components start. */
   readonly othersStartMs?: number;
   /**
@@ -26,14 +26,14 @@ function ownCpuMs(): number {
  * does nothing without `--expose-gc`. A busy process waits until it is idle, because the GC would stall its requests
  * for 200 ms and discard hot code.
  */
-export function forgetStart(timers: Timers, options: ForgetStartOptions = {}): void {
+export function releaseStartupMemory(timers: Timers, options: ReleaseMemoryOptions = {}): void {
   const { othersStartMs = 0, busyShare = 0.025, cpuMs = ownCpuMs } = options;
   const collect: unknown = Reflect.get(globalThis, "gc");
   if (typeof collect !== "function") return;
   timers.schedule(othersStartMs + settledMs - windowMs, () => {
     const before = cpuMs();
     timers.schedule(windowMs, () => {
-      if (cpuMs() - before > busyShare * windowMs) forgetStart(timers, { busyShare, cpuMs });
+      if (cpuMs() - before > busyShare * windowMs) releaseStartupMemory(timers, { busyShare, cpuMs });
       else collect({ type: "major", flavor: "last-resort" });
     });
   });

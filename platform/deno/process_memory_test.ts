@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { VirtualTime } from "../testing.ts";
-import { collectAtRest, forgetStart } from "./process_memory.ts";
+import { collectAtRest, releaseStartupMemory } from "./process_memory.ts";
 
-Deno.test("forgetStart() collects once, when the process is idle; an engine that offers no collection goes on as it is", async () => {
+Deno.test("releaseStartupMemory() collects once, when the process is idle; an engine that offers no collection goes on as it is", async () => {
   const time = new VirtualTime();
   const before = Reflect.get(globalThis, "gc");
   const calls: unknown[] = [];
   try {
     Reflect.set(globalThis, "gc", undefined);
-    forgetStart(time);
+    releaseStartupMemory(time);
     assert.equal(time.pending, 0);
     Reflect.set(globalThis, "gc", (options: unknown) => void calls.push(options));
     let [cpuMs, isBusy] = [0, true];
     // A process on a saturated machine gets little CPU time, however much it has to do.
-    forgetStart(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10 });
+    releaseStartupMemory(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10 });
     await time.advance(10_000);
     assert.deepEqual(calls, []);
     isBusy = false;

@@ -8,7 +8,7 @@ const noProxyVariables = ["NO_PROXY", "no_proxy"] as const;
  * Calls `make` with NO_PROXY extended to loopback hosts or, with `direct`, to all IP addresses. Deno reads proxy
  * settings from the environment when a Deno.HttpClient is created, and has no option to override them.
  */
-export function besideProxies<T>(direct: boolean, make: () => T): T {
+export function withProxyBypass<T>(direct: boolean, make: () => T): T {
   const before = noProxyVariables.map((name) => [name, Deno.env.get(name)] as const);
   const named = before.flatMap(([, value]) => value === undefined || value === "" ? [] : [value]);
   const all = [...named, loopbackHosts, ...(direct ? [allAddresses] : [])].join(",");

@@ -25,10 +25,10 @@ export class RequestSplitter {
   /** The number of body bytes to skip before parsing resumes. */
   #skip = 0;
   /** An incomplete head or line. */
-  #held: Uint8Array = emptyBytes;
+  #partial: Uint8Array = emptyBytes;
 
   push(chunk: Uint8Array): Split {
-    const bytes = this.#held.length === 0 ? chunk : concatBytes([this.#held, chunk]);
+    const bytes = this.#partial.length === 0 ? chunk : concatBytes([this.#partial, chunk]);
     let at = 0;
     while (at < bytes.length && this.#state !== "unknown") {
       const skipped = Math.min(this.#skip, bytes.length - at);
@@ -46,7 +46,7 @@ export class RequestSplitter {
       at += length;
     }
     if (this.#state === "unknown") at = bytes.length;
-    this.#held = at === bytes.length ? emptyBytes : bytes.subarray(at);
+    this.#partial = at === bytes.length ? emptyBytes : bytes.subarray(at);
     return { forward: bytes.subarray(0, at), upgrade: null };
   }
 

@@ -72,10 +72,10 @@ export class RequestTimes {
 
   #check(): void {
     const now = this.#time.clock.monotonic();
-    const left = this.#activeHandlers > 0
+    const remainingMs = this.#activeHandlers > 0
       ? requestHeadMs
       : this.#since + (this.#inHead ? requestHeadMs : idleConnectionMs) - now;
-    if (left <= 0) return this.#onTimeout();
-    this.#timer = this.#time.timers.schedule(Math.min(left, requestHeadMs), () => this.#check());
+    if (remainingMs <= 0) return this.#onTimeout();
+    this.#timer = this.#time.timers.schedule(Math.min(remainingMs, requestHeadMs), () => this.#check());
   }
 }

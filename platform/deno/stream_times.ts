@@ -10,7 +10,7 @@ import type { Time } from "./request_times.ts";
 export class StreamTimes {
   readonly #time: Time;
   readonly #connection: Http2Connection;
-  readonly #gathering = new Map<Http2Stream, number>();
+  readonly #bufferingSince = new Map<Http2Stream, number>();
   #timer: Timer;
   #idleSince: number;
   /** Whether a request arrived since the last check. */
@@ -30,8 +30,8 @@ export class StreamTimes {
 
   /** Marks a stream's body as being read, until the returned function is called. */
   gathering(stream: Http2Stream): () => void {
-    this.#gathering.set(stream, this.#time.clock.monotonic());
-    return () => void this.#gathering.delete(stream);
+    this.#bufferingSince.set(stream, this.#time.clock.monotonic());
+    return () => void this.#bufferingSince.delete(stream);
   }
 
   /** Stops the timeouts when the connection closes. */
@@ -45,9 +45,9 @@ export class StreamTimes {
 
   #check(): void {
     const now = this.#time.clock.monotonic();
-    for (const [stream, since] of [...this.#gathering]) {
+    for (const [stream, since] of [...this.#bufferingSince]) {
       if (now - since < gatheredBodyMs) break; // Entries are ordered oldest first.
-      this.#gathering.delete(stream);
+      this.#bufferingSince.delete(stream);
       stream.reset(errorCode.cancel);
     }
     if (this.#used || this.#connection.streams > 0) this.#idleSince = now;

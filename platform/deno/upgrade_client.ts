@@ -72,24 +72,24 @@ export async function askForUpgrade(conn: ByteConnection, request: Uint8Array): 
   const status = Number(head.first[1]);
   const rest = bytes.slice(length);
   if (status === 101) return { status, headers, connection: bytesOf(conn, rest), text: "" };
-  const text = await readRefusal(conn, headers, rest);
+  const text = await readErrorBody(conn, headers, rest);
   conn.close();
   return { status, headers, connection: null, text };
 }
 
 /** Reads the body of a rejected upgrade, up to its length or EOF. Only the first chunk of a chunked body is read. */
-async function readRefusal(conn: ByteConnection, headers: Headers, begun: Uint8Array): Promise<string> {
-  const announced = Number(headers.get("content-length") ?? maxRefusalBytes);
-  const wanted = Math.min(Number.isFinite(announced) ? announced : 0, maxRefusalBytes);
+async function readErrorBody(conn: ByteConnection, headers: Headers, begun: Uint8Array): Promise<string> {
+  const contentLength = Number(headers.get("content-length") ?? maxRefusalBytes);
+  const bytesToRead = Math.min(Number.isFinite(contentLength) ? contentLength : 0, maxRefusalBytes);
   const buffer = new Uint8Array(readBufferBytes);
   let bytes = begun;
-  while (bytes.length < wanted) {
+  while (bytes.length < bytesToRead) {
     const count = await conn.read(buffer);
     if (count === null) break;
     bytes = concatBytes([bytes, buffer.subarray(0, count)]);
     if (headers.has("transfer-encoding") && bytes.includes(10)) break;
   }
-  const text = fromUtf8(bytes.subarray(0, wanted));
+  const text = fromUtf8(bytes.subarray(0, bytesToRead));
   return headers.has("transfer-encoding") ? text.replace(/^[0-9a-f]+\r\n/i, "").replace(/\r\n.*$/s, "") : text;
 }
 

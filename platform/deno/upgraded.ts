@@ -9,7 +9,7 @@ import { asksForUpgrade, encodeHead, headLength, type HttpHead, parseHead } from
 import type { FlowControl } from "./tls_server.ts";
 
 /** The first bytes of a connection, and their HTTP head if that asks for an upgrade. */
-export interface Beginning {
+export interface InitialBytes {
   readonly bytes: Uint8Array;
   readonly upgrade: HttpHead | null;
 }
@@ -18,7 +18,7 @@ export interface Beginning {
  * Reads the first request's head and pauses the socket. An oversized head counts as no upgrade, so that the backend
  * rejects it. Returns null if the connection closes first.
  */
-export function readBeginning(socket: TLSSocket, flow: FlowControl): Promise<Beginning | null> {
+export function readInitialBytes(socket: TLSSocket, flow: FlowControl): Promise<InitialBytes | null> {
   return new Promise((resolve) => {
     let bytes: Uint8Array = new Uint8Array(0);
     function done(upgrade: HttpHead | null, ended = false): void {

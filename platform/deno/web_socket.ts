@@ -15,7 +15,7 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
   let closed = false;
   let closeWhenOpen: { code: number; reason: string } | null = null;
   /** The events that arrived before the channel could be handed over; null once it has been. */
-  let early: (() => void)[] | null = [];
+  let queuedEvents: (() => void)[] | null = [];
   let handOver: ReturnType<typeof setTimeout> | undefined;
   const channel: WebSocketChannel = {
     get protocol() {
@@ -51,14 +51,14 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
     if (closeWhenOpen !== null) socket.close(closeWhenOpen.code, closeWhenOpen.reason);
   });
   function deliver(event: () => void): void {
-    if (early === null) event();
-    else early.push(event);
+    if (queuedEvents === null) event();
+    else queuedEvents.push(event);
   }
   // Messages can arrive with the handshake, so hold events for one tick until the caller has set its callbacks.
   socket.addEventListener("open", () => {
     handOver = setTimeout(() => {
-      const events = early ?? [];
-      early = null;
+      const events = queuedEvents ?? [];
+      queuedEvents = null;
       for (const event of events) event();
     }, 0);
   });

@@ -49,8 +49,8 @@ export function denoWire(conn: Deno.Conn): Wire {
  * tls_server.ts). Only types are imported from node:tls, so a process without TLS does not load it.
  */
 export function nodeWire(socket: TLSSocket): Wire {
-  let early: Uint8Array[] = [];
-  let deliver = (chunk: Uint8Array): void => void early.push(chunk);
+  let earlyChunks: Uint8Array[] = [];
+  let deliver = (chunk: Uint8Array): void => void earlyChunks.push(chunk);
   let ended = false;
   let failure: Error | undefined;
   let onEnded = (): void => {};
@@ -77,8 +77,8 @@ export function nodeWire(socket: TLSSocket): Wire {
           end();
         }
       };
-      const chunks = early;
-      early = [];
+      const chunks = earlyChunks;
+      earlyChunks = [];
       const endedEarly = ended;
       ended = false;
       for (const chunk of chunks) deliver(chunk);

@@ -47,17 +47,17 @@ function littleEndian(bytes: Uint8Array): number {
 }
 
 class Source {
-  readonly #pieces: AsyncIterator<Uint8Array>;
+  readonly #chunks: AsyncIterator<Uint8Array>;
   #buffer: Uint8Array = new Uint8Array();
 
   constructor(bytes: AsyncIterable<Uint8Array>) {
-    this.#pieces = bytes[Symbol.asyncIterator]();
+    this.#chunks = bytes[Symbol.asyncIterator]();
   }
 
   async has(length: number): Promise<boolean> {
     const parts = [this.#buffer];
     for (let total = this.#buffer.length; total < length;) {
-      const next = await this.#pieces.next();
+      const next = await this.#chunks.next();
       if (next.done) return false;
       parts.push(next.value);
       total += next.value.length;
@@ -74,6 +74,6 @@ class Source {
   }
 
   async close(): Promise<void> {
-    await this.#pieces.return?.();
+    await this.#chunks.return?.();
   }
 }

@@ -2,20 +2,20 @@ import type { Platform, Timer } from "../mod.ts";
 import { heldBytesMax } from "./limits.ts";
 import type { Direction } from "./links.ts";
 
-interface Held {
+interface DelayedItem {
   readonly bytes: number;
   readonly dueAt: number;
   readonly deliver: () => void;
 }
 
 /** The data in flight in one direction of a connection. It is delivered in order, as the link's faults allow. */
-export class Lane {
+export class DelayQueue {
   readonly #direction: Direction;
   readonly #deps: Pick<Platform, "clock" | "timers">;
   readonly #onOverflow: () => void;
   readonly #unsubscribe: () => void;
-  #held: Held[] = [];
-  #heldBytes = 0;
+  #queued: DelayedItem[] = [];
+  #queuedBytes = 0;
   #timer: Timer | null = null;
   #draining = false;
 
@@ -31,18 +31,18 @@ export class Lane {
   }
 
   get heldBytes(): number {
-    return this.#heldBytes;
+    return this.#queuedBytes;
   }
 
   /** Schedules `deliver`. It runs synchronously if the link has no fault and nothing is queued. */
   pass(bytes: number, deliver: () => void): void {
-    if (this.#direction.condition === null && this.#held.length === 0) return deliver();
+    if (this.#direction.condition === null && this.#queued.length === 0) return deliver();
     const now = this.#deps.clock.monotonic();
     // Preserve order: data is never due before earlier data.
-    const dueAt = Math.max(now + this.#direction.drawDelayMs(), this.#held.at(-1)?.dueAt ?? 0);
-    this.#held.push({ bytes, dueAt, deliver });
-    this.#heldBytes += bytes;
-    if (this.#heldBytes > heldBytesMax) return this.#onOverflow();
+    const dueAt = Math.max(now + this.#direction.drawDelayMs(), this.#queued.at(-1)?.dueAt ?? 0);
+    this.#queued.push({ bytes, dueAt, deliver });
+    this.#queuedBytes += bytes;
+    if (this.#queuedBytes > heldBytesMax) return this.#onOverflow();
     this.#drain();
   }
 
@@ -51,8 +51,8 @@ export class Lane {
     this.#unsubscribe();
     this.#timer?.cancel();
     this.#timer = null;
-    this.#held = [];
-    this.#heldBytes = 0;
+    this.#queued = [];
+    this.#queuedBytes = 0;
   }
 
   #drain(): void {
@@ -60,7 +60,7 @@ export class Lane {
     this.#draining = true;
     this.#timer?.cancel();
     this.#timer = null;
-    let next = this.#held[0];
+    let next = this.#queued[0];
     while (next !== undefined && this.#direction.condition?.cut !== true) {
       const waitMs = next.dueAt - this.#deps.clock.monotonic();
       // Once the fault is cleared, delayed data is delivered immediately.
@@ -68,10 +68,10 @@ export class Lane {
         this.#timer = this.#deps.timers.schedule(waitMs, () => this.#drain());
         break;
       }
-      this.#held.shift();
-      this.#heldBytes -= next.bytes;
+      this.#queued.shift();
+      this.#queuedBytes -= next.bytes;
       next.deliver();
-      next = this.#held[0];
+      next = this.#queued[0];
     }
     this.#draining = false;
   }

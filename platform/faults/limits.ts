@@ -1,7 +1,7 @@
 /** The most bytes queued per direction while a link is cut or slow. Exceeding it breaks the connection. */
 export const heldBytesMax = 64 * 1024 * 1024;
 /** The delay caused by a lost segment: Linux's minimum retransmission timeout, as in the simulator. */
-export const resendMs = 200;
+export const retransmitMs = 200;
 /** The longest that closing a connection is deferred while its link is cut. */
 export const lingerMs = 30_000;
 /** The most rules in one table. Partitioning forty components into two halves takes 800. */

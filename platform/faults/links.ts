@@ -1,5 +1,5 @@
 import type { Clock, Millis, Platform, Timers } from "../mod.ts";
-import { resendMs } from "./limits.ts";
+import { retransmitMs } from "./limits.ts";
 
 /** The injected faults of one direction of one link, in the simulator's terms (`platform/sim/links.ts`). */
 export interface LinkCondition {
@@ -49,7 +49,7 @@ export class Direction {
     if (condition === null) return 0;
     const { random } = this.#deps;
     const lost = condition.lossRate > 0 && random.next() < condition.lossRate;
-    return condition.delayMs + condition.jitterMs * random.next() + (lost ? resendMs : 0);
+    return condition.delayMs + condition.jitterMs * random.next() + (lost ? retransmitMs : 0);
   }
 
   /** Waits until one segment would arrive, or rejects on abort. Concurrent calls may resolve in any order. */

@@ -1,5 +1,5 @@
 import { type FrameConnection, type Frames, NetworkError, type Streams } from "../mod.ts";
-import { Lane } from "./lane.ts";
+import { DelayQueue } from "./lane.ts";
 import { lingerMs } from "./limits.ts";
 import type { Link, LinkFaults } from "./links.ts";
 
@@ -11,7 +11,7 @@ export function faultyFrames(frames: Frames, faults: LinkFaults): Frames {
       const link = faults.to(address);
       if (link === null) return await frames.dial(address, options);
       await roundTrip(link, options.signal);
-      return new DisturbedConnection(await frames.dial(address, options), link, faults);
+      return new FaultyConnection(await frames.dial(address, options), link, faults);
     },
   };
 }
@@ -56,15 +56,15 @@ export async function roundTrip(link: Link, signal?: AbortSignal | null): Promis
  * A dialed connection whose frames are subject to the link's faults. A cut also delays the close, so neither side sees
  * the other disconnect. The exception is a process that dies, since the kernel then closes its sockets.
  */
-class DisturbedConnection implements FrameConnection {
+class FaultyConnection implements FrameConnection {
   readonly peer: FrameConnection["peer"];
   readonly remote: string;
   onFrame: (frame: Uint8Array) => void = () => {};
   onClose: (error?: Error) => void = () => {};
   readonly #inner: FrameConnection;
   readonly #faults: LinkFaults;
-  readonly #out: Lane;
-  readonly #in: Lane;
+  readonly #out: DelayQueue;
+  readonly #in: DelayQueue;
   #closed = false;
 
   constructor(inner: FrameConnection, link: Link, faults: LinkFaults) {
@@ -73,8 +73,8 @@ class DisturbedConnection implements FrameConnection {
     this.peer = inner.peer;
     this.remote = inner.remote;
     const overflow = () => this.#ended(new NetworkError(`Connection lost: too much was held back for ${this.remote}`));
-    this.#out = new Lane(link.out, faults, overflow);
-    this.#in = new Lane(link.in, faults, overflow);
+    this.#out = new DelayQueue(link.out, faults, overflow);
+    this.#in = new DelayQueue(link.in, faults, overflow);
     inner.onFrame = (frame) =>
       this.#in.pass(frame.length, () => {
         if (!this.#closed) this.onFrame(frame);

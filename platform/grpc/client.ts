@@ -23,7 +23,7 @@ export interface GrpcClientOptions {
 }
 
 /** The callbacks for the responses of a streaming call. They run synchronously, in order. */
-export interface GrpcAnswers {
+export interface GrpcResponseHandlers {
   onMessage(message: Uint8Array): void;
   /** The final callback. `error` is null if the status is OK. */
   onEnd(error: GrpcError | null): void;
@@ -75,7 +75,7 @@ export class GrpcClient {
   }
 
   /** Starts a streaming call without a deadline. @throws GrpcError if it cannot be started */
-  async stream(path: string, answers: GrpcAnswers, connectTimeoutMs: number): Promise<GrpcClientCall> {
+  async stream(path: string, answers: GrpcResponseHandlers, connectTimeoutMs: number): Promise<GrpcClientCall> {
     return new ClientCall(await this.#connect(connectTimeoutMs), this.#headers(path, null), answers);
   }
 
@@ -128,14 +128,14 @@ export class GrpcClient {
 
 class ClientCall implements GrpcClientCall {
   readonly #stream: Http2Stream;
-  readonly #answers: GrpcAnswers;
+  readonly #handlers: GrpcResponseHandlers;
   readonly #reader = new MessageReader(grpcLimits.responseBytesMax);
   #status = "";
   #ended = false;
-  #over = false;
+  #finished = false;
 
-  constructor(connection: Http2Connection, headers: readonly Field[], answers: GrpcAnswers) {
-    this.#answers = answers;
+  constructor(connection: Http2Connection, headers: readonly Field[], answers: GrpcResponseHandlers) {
+    this.#handlers = answers;
     this.#stream = connection.open(headers, false);
     this.#stream.onHeaders = (fields, ended) => this.#onHeaders(fields, ended);
     this.#stream.onData = (bytes, ended) => this.#onData(bytes, ended);
@@ -148,18 +148,18 @@ class ClientCall implements GrpcClientCall {
   }
 
   send(message: Uint8Array): void {
-    if (!this.#over) this.#stream.sendData(frameMessage(message));
+    if (!this.#finished) this.#stream.sendData(frameMessage(message));
   }
 
   end(): void {
-    if (this.#over || this.#ended) return;
+    if (this.#finished || this.#ended) return;
     this.#ended = true;
     this.#stream.sendData(new Uint8Array(0), true);
   }
 
   cancel(): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#finished) return;
+    this.#finished = true;
     this.#stream.reset(errorCode.cancel);
   }
 
@@ -181,7 +181,7 @@ class ClientCall implements GrpcClientCall {
 
   #onData(bytes: Uint8Array, ended: boolean): void {
     try {
-      this.#reader.push(bytes, (message) => this.#over || this.#answers.onMessage(message));
+      this.#reader.push(bytes, (message) => this.#finished || this.#handlers.onMessage(message));
     } catch (error) {
       if (!(error instanceof GrpcError)) throw error;
       return this.#finish(error);
@@ -191,9 +191,9 @@ class ClientCall implements GrpcClientCall {
   }
 
   #finish(error: GrpcError | null): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#finished) return;
+    this.#finished = true;
     if (!this.#stream.localEnded || error !== null) this.#stream.reset(errorCode.cancel);
-    this.#answers.onEnd(error);
+    this.#handlers.onEnd(error);
   }
 }

@@ -14,7 +14,7 @@ export function frameMessage(message: Uint8Array): Uint8Array {
 export class MessageReader {
   readonly #messageBytesMax: number;
   readonly #prefix = new Uint8Array(prefixBytes);
-  #prefixed = 0;
+  #prefixFilled = 0;
   #message: Uint8Array | null = null;
   #filled = 0;
 
@@ -24,7 +24,7 @@ export class MessageReader {
 
   /** Whether the reader is at a message boundary. */
   get idle(): boolean {
-    return this.#prefixed === 0;
+    return this.#prefixFilled === 0;
   }
 
   /** Calls `onMessage` with a copy of each whole message. @throws GrpcError */
@@ -32,11 +32,11 @@ export class MessageReader {
     let at = 0;
     while (at < bytes.length) {
       if (this.#message === null) {
-        const taken = Math.min(prefixBytes - this.#prefixed, bytes.length - at);
-        this.#prefix.set(bytes.subarray(at, at + taken), this.#prefixed);
-        this.#prefixed += taken;
+        const taken = Math.min(prefixBytes - this.#prefixFilled, bytes.length - at);
+        this.#prefix.set(bytes.subarray(at, at + taken), this.#prefixFilled);
+        this.#prefixFilled += taken;
         at += taken;
-        if (this.#prefixed < prefixBytes) return;
+        if (this.#prefixFilled < prefixBytes) return;
         this.#message = new Uint8Array(this.#length());
         this.#filled = 0;
       }
@@ -47,7 +47,7 @@ export class MessageReader {
       if (this.#filled < this.#message.length) return;
       const whole = this.#message;
       this.#message = null;
-      this.#prefixed = 0;
+      this.#prefixFilled = 0;
       onMessage(whole);
     }
   }

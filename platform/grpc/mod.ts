@@ -1,5 +1,11 @@
 /** A gRPC client and server on our own HTTP/2 (../http2). Messages are opaque bytes at this level. */
-export { type DialHttp2, type GrpcAnswers, GrpcClient, type GrpcClientCall, type GrpcClientOptions } from "./client.ts";
+export {
+  type DialHttp2,
+  GrpcClient,
+  type GrpcClientCall,
+  type GrpcClientOptions,
+  type GrpcResponseHandlers,
+} from "./client.ts";
 export { grpcLimits } from "./limits.ts";
 export {
   type GrpcContext,

@@ -5,25 +5,25 @@ export class TokenBucket {
   readonly #burst: number;
   readonly #perSecond: number;
   readonly #now: () => number;
-  #left: number;
-  #at: number;
+  #tokens: number;
+  #refilledAt: number;
 
   constructor(burst: number, perSecond: number, now: () => number) {
     this.#burst = burst;
     this.#perSecond = perSecond;
     this.#now = now;
-    this.#left = burst;
-    this.#at = now();
+    this.#tokens = burst;
+    this.#refilledAt = now();
   }
 
   /** Takes one token. @throws ConnectionError ENHANCE_YOUR_CALM if none is left */
   spend(): void {
-    if (this.#left < 1) {
+    if (this.#tokens < 1) {
       const now = this.#now();
-      this.#left = Math.min(this.#burst, this.#left + ((now - this.#at) / 1000) * this.#perSecond);
-      this.#at = now;
+      this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#refilledAt) / 1000) * this.#perSecond);
+      this.#refilledAt = now;
     }
-    if (this.#left < 1) throw new ConnectionError(errorCode.enhanceYourCalm, "Too many resets and empty frames");
-    this.#left--;
+    if (this.#tokens < 1) throw new ConnectionError(errorCode.enhanceYourCalm, "Too many resets and empty frames");
+    this.#tokens--;
   }
 }

@@ -17,9 +17,9 @@ import {
 import { HpackDecoder, HpackEncoder, HpackError } from "./hpack.ts";
 import type { Field } from "./hpack_table.ts";
 import { http2Limits } from "./limits.ts";
-import { contentLength, malformed, type MessageKind } from "./messages.ts";
+import { contentLength, malformedReason, type MessageKind } from "./messages.ts";
 import { TokenBucket } from "./allowance.ts";
-import { Outbox } from "./outbox.ts";
+import { WriteQueue } from "./outbox.ts";
 import { Http2Stream, type StreamPort } from "./stream.ts";
 
 export interface Http2Options {
@@ -45,7 +45,7 @@ export interface Http2Options {
 }
 
 const preface = new TextEncoder().encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-const nothing = new Uint8Array(0);
+const noBytes = new Uint8Array(0);
 
 /**
  * The client or server end of an HTTP/2 connection (RFC 9113). It has no socket or timer: input arrives through
@@ -53,16 +53,16 @@ const nothing = new Uint8Array(0);
  */
 export class Http2Connection {
   readonly #options: Http2Options;
-  readonly #server: boolean;
+  readonly #isServer: boolean;
   readonly #reader = new FrameReader();
   readonly #decoder = new HpackDecoder(http2Limits.headerTableBytes);
   readonly #encoder = new HpackEncoder(http2Limits.headerTableBytes);
-  readonly #outbox: Outbox;
+  readonly #outbox: WriteQueue;
   readonly #streams = new Map<number, Http2Stream>();
   /** Streams with data to send, served round-robin. */
   #ready: Http2Stream[] = [];
   readonly #resetByUs = new Set<number>();
-  readonly #nuisance: TokenBucket;
+  readonly #floodLimiter: TokenBucket;
   readonly #port: StreamPort;
   #prefaceLeft: number;
   #settingsSeen = false;
@@ -84,23 +84,23 @@ export class Http2Connection {
 
   constructor(options: Http2Options) {
     this.#options = options;
-    this.#server = options.role === "server";
-    this.#prefaceLeft = this.#server ? preface.length : 0;
-    this.#nextStream = this.#server ? 2 : 1;
-    this.#nuisance = new TokenBucket(
+    this.#isServer = options.role === "server";
+    this.#prefaceLeft = this.#isServer ? preface.length : 0;
+    this.#nextStream = this.#isServer ? 2 : 1;
+    this.#floodLimiter = new TokenBucket(
       options.nuisanceBurst ?? http2Limits.nuisanceBurst,
       http2Limits.nuisancePerSecond,
       options.now,
     );
-    this.#outbox = new Outbox(options.write, () => this.#pump(), (error) => this.#shut(error), options.defer);
+    this.#outbox = new WriteQueue(options.write, () => this.#pump(), (error) => this.#shutDown(error), options.defer);
     this.#port = {
       writeHeaders: (stream, fields, end) => this.#writeHeaders(stream.id, fields, end),
       ready: (stream) => this.#enqueue(stream),
       reset: (stream, code) => this.#reset(stream.id, code),
-      taken: (stream, bytes) => this.#taken(stream, bytes),
+      taken: (stream, bytes) => this.#onConsumed(stream, bytes),
       done: (stream) => this.#done(stream),
     };
-    if (!this.#server) this.#outbox.push(preface);
+    if (!this.#isServer) this.#outbox.push(preface);
     this.#writeSettings();
   }
 
@@ -150,7 +150,7 @@ export class Http2Connection {
 
   /** Called when the transport closes. */
   ended(error?: Error): void {
-    this.#shut(error ?? (this.#streams.size > 0 ? new Error("The connection ended") : null));
+    this.#shutDown(error ?? (this.#streams.size > 0 ? new Error("The connection ended") : null));
   }
 
   /** Sends GOAWAY, and closes once the open streams have finished. */
@@ -198,7 +198,7 @@ export class Http2Connection {
       this.#dispatch(frame);
     } catch (error) {
       if (!(error instanceof StreamFault)) throw error;
-      this.#nuisance.spend();
+      this.#floodLimiter.spend();
       this.#reset(error.streamId, error.code, error.message);
     }
   }
@@ -243,7 +243,7 @@ export class Http2Connection {
     const ended = (frame.flags & flag.endStream) !== 0;
     stream.receiveWindow -= payload.length;
     if (stream.receiveWindow < 0) throw new StreamFault(streamId, errorCode.flowControlError, "The window is used up");
-    if (data.length === 0 && !ended) this.#nuisance.spend();
+    if (data.length === 0 && !ended) this.#floodLimiter.spend();
     stream.receivedBytes += data.length;
     this.#checkLength(stream, ended);
     this.#heldBytes += data.length;
@@ -251,7 +251,7 @@ export class Http2Connection {
     if (this.#heldBytes > http2Limits.heldBytesMax) {
       throw new StreamFault(streamId, errorCode.enhanceYourCalm, "Too much is unread on this connection");
     }
-    this.#taken(stream, payload.length - data.length, 0);
+    this.#onConsumed(stream, payload.length - data.length, 0);
     stream.remoteEnded = ended;
     stream.onData(data, ended);
     if (ended) this.#done(stream);
@@ -312,7 +312,7 @@ export class Http2Connection {
   }
 
   #onNewStream(streamId: number, fields: Field[] | null, end: boolean): void {
-    if (!this.#server || streamId % 2 === 0 || streamId <= this.#lastPeerStream) {
+    if (!this.#isServer || streamId % 2 === 0 || streamId <= this.#lastPeerStream) {
       return void this.#findStream(streamId, "HEADERS");
     }
     this.#lastPeerStream = streamId;
@@ -332,7 +332,7 @@ export class Http2Connection {
 
   #checkFields(streamId: number, fields: Field[] | null, kind: MessageKind): void {
     if (fields === null) throw new StreamFault(streamId, errorCode.enhanceYourCalm, "The header list is too large");
-    const fault = malformed(fields, kind);
+    const fault = malformedReason(fields, kind);
     if (fault !== null) throw new StreamFault(streamId, errorCode.protocolError, fault);
   }
 
@@ -348,8 +348,8 @@ export class Http2Connection {
   }
 
   #isIdle(streamId: number): boolean {
-    const ours = (streamId % 2 === 0) === this.#server;
-    return streamId === 0 || (ours ? streamId >= this.#nextStream : streamId > this.#lastPeerStream);
+    const isLocal = (streamId % 2 === 0) === this.#isServer;
+    return streamId === 0 || (isLocal ? streamId >= this.#nextStream : streamId > this.#lastPeerStream);
   }
 
   #onPriority(frame: Frame): void {
@@ -363,11 +363,11 @@ export class Http2Connection {
   }
 
   #onReset(frame: Frame): void {
-    sized(frame, 4);
+    requireLength(frame, 4);
     if (this.#isIdle(frame.streamId)) {
       throw new ConnectionError(errorCode.protocolError, "RST_STREAM on an idle stream");
     }
-    this.#nuisance.spend();
+    this.#floodLimiter.spend();
     const stream = this.#streams.get(frame.streamId);
     if (stream === undefined) return;
     this.#remove(stream);
@@ -378,12 +378,12 @@ export class Http2Connection {
   #onSettings(frame: Frame): void {
     if (frame.streamId !== 0) throw new ConnectionError(errorCode.protocolError, "SETTINGS on a stream");
     this.#settingsSeen = true;
-    if ((frame.flags & flag.ack) !== 0) return sized(frame, 0);
+    if ((frame.flags & flag.ack) !== 0) return requireLength(frame, 0);
     if (frame.payload.length % 6 !== 0) throw new ConnectionError(errorCode.frameSizeError, "SETTINGS are cut off");
     for (let at = 0; at < frame.payload.length; at += 6) {
       this.#onSetting(readUint32(frame.payload, at) >>> 16, readUint32(frame.payload, at + 2));
     }
-    this.#write(frameType.settings, flag.ack, 0, nothing);
+    this.#write(frameType.settings, flag.ack, 0, noBytes);
     this.#pump();
   }
 
@@ -402,7 +402,7 @@ export class Http2Connection {
           throw new ConnectionError(errorCode.flowControlError, "A window is over 2^31-1");
         }
         for (const stream of this.#streams.values()) {
-          this.#widen(stream, value - this.#peerInitialWindow);
+          this.#growSendWindow(stream, value - this.#peerInitialWindow);
         }
         this.#peerInitialWindow = value;
         return;
@@ -416,7 +416,7 @@ export class Http2Connection {
 
   #onPing(frame: Frame): void {
     if (frame.streamId !== 0) throw new ConnectionError(errorCode.protocolError, "PING on a stream");
-    sized(frame, 8);
+    requireLength(frame, 8);
     if ((frame.flags & flag.ack) === 0) this.#write(frameType.ping, flag.ack, 0, frame.payload);
   }
 
@@ -424,7 +424,7 @@ export class Http2Connection {
     if (frame.streamId !== 0) throw new ConnectionError(errorCode.protocolError, "GOAWAY on a stream");
     if (frame.payload.length < 8) throw new ConnectionError(errorCode.frameSizeError, "GOAWAY is cut off");
     this.#goAwayAt = readUint32(frame.payload, 0) & 0x7fff_ffff;
-    if (!this.#server) {
+    if (!this.#isServer) {
       for (const stream of [...this.#streams.values()]) {
         if (stream.id <= this.#goAwayAt) continue;
         this.#remove(stream);
@@ -436,7 +436,7 @@ export class Http2Connection {
   }
 
   #onWindowUpdate(frame: Frame): void {
-    sized(frame, 4);
+    requireLength(frame, 4);
     const increment = readUint32(frame.payload, 0) & 0x7fff_ffff;
     if (frame.streamId === 0) {
       if (increment === 0) throw new ConnectionError(errorCode.protocolError, "A window grows by 0");
@@ -455,11 +455,11 @@ export class Http2Connection {
     if (stream.sendWindow + increment > http2Limits.windowMax) {
       throw new StreamFault(stream.id, errorCode.flowControlError, "A window is over 2^31-1");
     }
-    this.#widen(stream, increment);
+    this.#growSendWindow(stream, increment);
     this.#pump();
   }
 
-  #widen(stream: Http2Stream, by: number): void {
+  #growSendWindow(stream: Http2Stream, by: number): void {
     stream.sendWindow += by;
     if (stream.sendWindow > http2Limits.windowMax) {
       throw new ConnectionError(errorCode.flowControlError, "A window is over 2^31-1");
@@ -513,7 +513,7 @@ export class Http2Connection {
     return true;
   }
 
-  #taken(stream: Http2Stream, bytes: number, held = bytes): void {
+  #onConsumed(stream: Http2Stream, bytes: number, held = bytes): void {
     this.#heldBytes -= held;
     stream.held -= held;
     stream.receiveWindow += bytes;
@@ -536,10 +536,10 @@ export class Http2Connection {
   #done(stream: Http2Stream): void {
     if (stream.closed || !stream.localEnded) return;
     if (!stream.remoteEnded) {
-      if (!this.#server) return;
+      if (!this.#isServer) return;
       // The response is complete, so tell the client to stop sending its request (RFC 9113 8.1).
       this.#write(frameType.rstStream, 0, stream.id, uint32(errorCode.noError));
-      this.#remember(stream.id);
+      this.#rememberReset(stream.id);
     }
     this.#remove(stream);
     this.#afterRemoval();
@@ -547,7 +547,7 @@ export class Http2Connection {
 
   #reset(streamId: number, code: number, reason = "The stream was reset"): void {
     this.#write(frameType.rstStream, 0, streamId, uint32(code));
-    this.#remember(streamId);
+    this.#rememberReset(streamId);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) return;
     this.#remove(stream);
@@ -555,7 +555,7 @@ export class Http2Connection {
     this.#afterRemoval();
   }
 
-  #remember(streamId: number): void {
+  #rememberReset(streamId: number): void {
     this.#resetByUs.add(streamId);
     if (this.#resetByUs.size <= http2Limits.resetMemory) return;
     for (const oldest of this.#resetByUs) {
@@ -579,7 +579,7 @@ export class Http2Connection {
     const settings: [number, number][] = [
       [setting.initialWindowSize, http2Limits.streamWindowBytes],
       [setting.maxHeaderListSize, http2Limits.headerListBytesMax],
-      this.#server
+      this.#isServer
         ? [setting.maxConcurrentStreams, this.#options.concurrentStreamsMax ?? http2Limits.concurrentStreamsMax]
         : [setting.enablePush, 0],
     ];
@@ -633,10 +633,10 @@ export class Http2Connection {
   #finish(error: Error | null): void {
     if (this.#closed) return;
     this.#outbox.end(this.#options.end);
-    this.#shut(error);
+    this.#shutDown(error);
   }
 
-  #shut(error: Error | null): void {
+  #shutDown(error: Error | null): void {
     if (this.#closed) return;
     this.#closed = true;
     this.#outbox.close(this.#options.end);
@@ -656,7 +656,7 @@ function uint32(value: number): Uint8Array {
   return bytes;
 }
 
-function sized(frame: Frame, bytes: number): void {
+function requireLength(frame: Frame, bytes: number): void {
   if (frame.payload.length === bytes) return;
   throw new ConnectionError(errorCode.frameSizeError, `A frame of type ${frame.type} has ${bytes} bytes`);
 }

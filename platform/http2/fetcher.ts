@@ -39,8 +39,8 @@ export class Http2Fetcher {
         await unlessAborted(this.#dialling ??= this.#connect().finally(() => this.#dialling = null), call.signal);
         continue;
       }
-      const answer = await exchange(connection, call);
-      if (answer !== "refused") return answer;
+      const result = await exchange(connection, call);
+      if (result !== "refused") return result;
     }
     throw new NetworkError("The server takes no request", { notSent: true });
   }
@@ -95,14 +95,14 @@ function exchange(connection: Http2Connection, { fields, body, signal }: Call): 
         isWhole = last;
         if (last) finish();
       };
-      stream.onHeaders = () => stream.onData(nothing, true);
-      if (ended) stream.onData(nothing, true);
+      stream.onHeaders = () => stream.onData(noBytes, true);
+      if (ended) stream.onData(noBytes, true);
     };
     if (body !== null) stream.sendData(body, true);
   });
 }
 
-const nothing = new Uint8Array(0);
+const noBytes = new Uint8Array(0);
 
 interface BodyReader {
   /** @param bytes valid only during the call */

@@ -121,8 +121,8 @@ const staticFields = new FieldMap();
 for (const [i, field] of staticTable.entries()) staticFields.set(field, i + 1);
 const staticNames = new Map([...staticTable].reverse().map(([name], i) => [name, staticTable.length - i]));
 /** Fields that are never indexed, because they are sensitive (RFC 7541 7.1.3) or rarely repeat. */
-const secret: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
-const oneOff: ReadonlySet<string> = new Set([
+const sensitiveHeaders: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
+const unindexedHeaders: ReadonlySet<string> = new Set([
   ":path",
   "grpc-message",
   "grpc-timeout",
@@ -134,7 +134,7 @@ const rememberedBytesMax = 256;
 
 /** Encodes HPACK header blocks for one direction of a connection. */
 export class HpackEncoder {
-  readonly #known = new FieldMap();
+  readonly #dynamicFields = new FieldMap();
   readonly #table: DynamicTable;
   readonly #ownBytesMax: number;
   #smallest: number | null = null;
@@ -144,7 +144,7 @@ export class HpackEncoder {
   constructor(tableBytesMax: number) {
     this.#ownBytesMax = tableBytesMax;
     this.#table = new DynamicTable(tableBytesMax, (field, serial) => {
-      if (this.#known.get(field) === serial) this.#known.delete(field);
+      if (this.#dynamicFields.get(field) === serial) this.#dynamicFields.delete(field);
     });
   }
 
@@ -173,18 +173,19 @@ export class HpackEncoder {
     const [name, value] = field;
     const fixed = staticFields.get(field);
     if (fixed !== undefined) return this.#integer(fixed, 7, 0x80);
-    const serial = this.#known.get(field);
+    const serial = this.#dynamicFields.get(field);
     if (serial !== undefined) return this.#integer(firstDynamic + this.#table.serial - 1 - serial, 7, 0x80);
-    const remember = !secret.has(name) && !oneOff.has(name) && fieldSize(field) <= rememberedBytesMax;
+    const shouldIndex = !sensitiveHeaders.has(name) && !unindexedHeaders.has(name) &&
+      fieldSize(field) <= rememberedBytesMax;
     const index = staticNames.get(name) ?? 0;
-    if (remember) this.#integer(index, 6, 0x40);
-    else this.#integer(index, 4, secret.has(name) ? 0x10 : 0x00);
-    if (index === 0) this.#text(name, remember);
-    this.#text(value, remember);
-    if (!remember) return;
-    this.#known.set(field, this.#table.serial);
+    if (shouldIndex) this.#integer(index, 6, 0x40);
+    else this.#integer(index, 4, sensitiveHeaders.has(name) ? 0x10 : 0x00);
+    if (index === 0) this.#text(name, shouldIndex);
+    this.#text(value, shouldIndex);
+    if (!shouldIndex) return;
+    this.#dynamicFields.set(field, this.#table.serial);
     this.#table.add(field);
-    if (this.#table.get(0) !== field) this.#known.delete(field); // The field was too large for the table.
+    if (this.#table.get(0) !== field) this.#dynamicFields.delete(field); // The field was too large for the table.
   }
 
   /** @param shorten whether to try Huffman coding, which is not worth the CPU for values sent with every request */

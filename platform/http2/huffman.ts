@@ -16,7 +16,7 @@ const lengths: readonly number[] = [
   ...[26, 27, 27, 27, 27, 27, 28, 27, 27, 27, 27, 27, 26, 30],
 ];
 const endOfString = 256;
-const longest = 30;
+const maxCodeLength = 30;
 
 interface Code {
   /** Code of each symbol. */
@@ -29,10 +29,10 @@ interface Code {
   readonly start: Uint32Array;
 }
 
-function canonical(): Code {
+function buildCanonicalCode(): Code {
   const symbols = Uint16Array.from(lengths.keys()).sort((a, b) => at(a) - at(b) || a - b);
   const codes = new Uint32Array(lengths.length);
-  const [first, count, start] = [0, 1, 2].map(() => new Uint32Array(longest + 2)) as [
+  const [first, count, start] = [0, 1, 2].map(() => new Uint32Array(maxCodeLength + 2)) as [
     Uint32Array,
     Uint32Array,
     Uint32Array,
@@ -40,7 +40,7 @@ function canonical(): Code {
   for (const length of lengths) count[length] = (count[length] as number) + 1;
   let code = 0;
   let index = 0;
-  for (let length = 1; length <= longest; length++) {
+  for (let length = 1; length <= maxCodeLength; length++) {
     code *= 2;
     first[length] = code;
     start[length] = index;
@@ -53,7 +53,7 @@ function at(symbol: number): number {
   return lengths[symbol] as number; // There is a length for each of the 257 symbols.
 }
 
-const code = canonical();
+const code = buildCanonicalCode();
 
 /** Returns the length of the output of {@linkcode encodeHuffman} for `text`. */
 export function huffmanLength(text: Uint8Array): number {
@@ -101,7 +101,7 @@ export function decodeHuffman(bytes: Uint8Array): Uint8Array | null {
         out[size++] = symbol;
         word = 0;
         length = 0;
-      } else if (length >= longest) return null;
+      } else if (length >= maxCodeLength) return null;
     }
   }
   if (length > 7 || word !== 2 ** length - 1) return null;

@@ -13,7 +13,7 @@ const requestPseudo: ReadonlySet<string> = new Set([":method", ":scheme", ":path
 export type MessageKind = "request" | "response" | "trailers";
 
 /** Returns the reason why a header list is malformed (RFC 9113 8.2 and 8.3), or null if it is valid. */
-export function malformed(fields: readonly Field[], kind: MessageKind): string | null {
+export function malformedReason(fields: readonly Field[], kind: MessageKind): string | null {
   const pseudo = new Set<string>();
   let regular = false;
   for (const [name, value] of fields) {

@@ -6,7 +6,7 @@ import { http2Limits } from "./limits.ts";
  * The output queue of a connection. Data queued in one event loop turn is coalesced into writes of at most
  * `http2Limits.transportWriteBytes`.
  */
-export class Outbox {
+export class WriteQueue {
   /** The bytes must not be modified until the promise resolves. */
   readonly #write: (bytes: Uint8Array) => Promise<void>;
   readonly #drained: () => void;

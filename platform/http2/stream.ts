@@ -14,7 +14,7 @@ export interface StreamPort {
 }
 
 /** The payload of one DATA frame. */
-export interface Piece {
+export interface DataChunk {
   readonly parts: readonly Uint8Array[];
   readonly length: number;
   readonly end: boolean;
@@ -120,7 +120,7 @@ export class Http2Stream {
    * Internal. Returns up to `bytesMax` bytes for the next DATA frame, or null if there is nothing to send now. Once the
    * queue is empty, it also writes any pending trailers.
    */
-  next(bytesMax: number): Piece | null {
+  next(bytesMax: number): DataChunk | null {
     if (this.#queuedBytes === 0) {
       if (!this.#sendEnded || this.localEnded) return null;
       return this.#writeTrailers() ? null : this.#last({ parts: [], length: 0, end: true });
@@ -132,7 +132,7 @@ export class Http2Stream {
     return this.#sendEnded && this.#trailers === null ? this.#last({ ...piece, end: true }) : piece;
   }
 
-  #take(bytesMax: number): Piece {
+  #take(bytesMax: number): DataChunk {
     const parts: Uint8Array[] = [];
     let length = 0;
     for (; this.#head < this.#queue.length && length < bytesMax;) {
@@ -164,7 +164,7 @@ export class Http2Stream {
     this.#queuedBytes = 0;
   }
 
-  #last(piece: Piece): Piece {
+  #last(piece: DataChunk): DataChunk {
     this.localEnded = true;
     // Finish only after the caller has written the frame.
     queueMicrotask(() => this.#finish());

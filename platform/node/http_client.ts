@@ -81,7 +81,10 @@ async function send(url: string, init: RequestInit, settings: RequestOptions): P
       const empty = status === 204 || status === 304 || init.method === "HEAD";
       if (empty) response.resume();
       resolve(
-        new Response(empty ? null : streamOf(response, signal ?? null, onAbort), { status, headers: flat(headers) }),
+        new Response(empty ? null : streamOf(response, signal ?? null, onAbort), {
+          status,
+          headers: toHeaders(headers),
+        }),
       );
     });
     function onAbort(): void {
@@ -101,7 +104,7 @@ async function send(url: string, init: RequestInit, settings: RequestOptions): P
   });
 }
 
-function flat(headers: IncomingMessage["headers"]): Headers {
+function toHeaders(headers: IncomingMessage["headers"]): Headers {
   const all = new Headers();
   for (const [name, value] of Object.entries(headers)) {
     for (const each of Array.isArray(value) ? value : [value ?? ""]) all.append(name, each);

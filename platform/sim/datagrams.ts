@@ -1,12 +1,12 @@
 import { crc32c } from "../../base/crc32c.ts";
 import { maxDatagramBytes } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, NetworkError } from "../mod.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import type { Links } from "./links.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 interface Bound {
-  readonly life: Life;
+  readonly life: ProcessLifetime;
   readonly receive: (datagram: Uint8Array, from: DatagramAddress) => void;
 }
 
@@ -30,7 +30,7 @@ function keyOf({ host, port }: DatagramAddress): string {
  * Simulates UDP. Datagrams take the link's delay plus jitter, so they can be reordered. They are dropped at the link's
  * loss rate, or if the destination is partitioned, down or unbound on arrival.
  */
-export function createSimDatagrams(life: Life, world: SimDatagramWorld): Datagrams {
+export function createSimDatagrams(life: ProcessLifetime, world: SimDatagramWorld): Datagrams {
   const { sockets, links, scheduler } = world;
 
   function deliver(datagram: Uint8Array, from: DatagramAddress, to: string): void {

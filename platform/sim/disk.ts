@@ -13,7 +13,7 @@ import {
   type Scratch,
 } from "../mod.ts";
 import { DirectoryNode, FileNode, type FileOperation, LinkNode, type Node } from "./disk_state.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 
 /** Disk fault settings, which may be changed at any time. Rates are fractions of calls; times are virtual. */
 export interface DiskFaults {
@@ -101,7 +101,7 @@ export class SimDisk {
   }
 
   /** Returns the {@linkcode Disk} interface for one process. */
-  mount(life: Life): Disk {
+  mount(life: ProcessLifetime): Disk {
     const disk: Disk = {
       open: (path, options) => this.#afterLatency(life, "open", () => this.#open(life, path, options)),
       readFile: (path) => this.#afterLatency(life, "read file", () => this.#readFile(path)),
@@ -134,7 +134,7 @@ export class SimDisk {
         ),
       setOwner: (path, owner) =>
         this.#afterLatency(life, "set owner", () => {
-          const place = this.#place(path);
+          const place = this.#locate(path);
           Object.assign(this.#existing(place.in.entries.get(place.name), path).attributes, owner);
         }),
       pinned: (path, use) => this.#afterLatency(life, "pin", () => this.#requireNoLinks(path)).then(() => use(path)),
@@ -150,8 +150,8 @@ export class SimDisk {
     return disk;
   }
 
-  #tryLock(life: Life, path: string, shared: boolean, create: boolean): DiskLock | null {
-    const place = this.#place(path);
+  #tryLock(life: ProcessLifetime, path: string, shared: boolean, create: boolean): DiskLock | null {
+    const place = this.#locate(path);
     if (create && this.#find(path) === null) place.in.link(place.name, new FileNode());
     const node = this.#file(path);
     const holders = this.#locks.get(node) ?? { shared, count: 0 };
@@ -194,7 +194,7 @@ export class SimDisk {
     };
   }
 
-  #afterLatency<T>(life: Life, label: string, work: () => T, latencyMs = readLatencyMs): Promise<T> {
+  #afterLatency<T>(life: ProcessLifetime, label: string, work: () => T, latencyMs = readLatencyMs): Promise<T> {
     return new Promise((resolve, reject) => {
       life.schedule(latencyMs * (0.5 + this.#random.next()), label, () => {
         try {
@@ -261,13 +261,13 @@ export class SimDisk {
   }
 
   #link(target: string, path: string): void {
-    const place = this.#place(path);
+    const place = this.#locate(path);
     if (place.in.entries.has(place.name)) throw failure("alreadyExists", `Exists: ${path}`);
     place.in.link(place.name, new LinkNode(target));
   }
 
   #readLink(path: string): string {
-    const place = this.#place(path);
+    const place = this.#locate(path);
     const node = this.#existing(place.in.entries.get(place.name), path);
     if (node.kind !== "link") throw failure("io", `Not a link: ${path}`);
     return node.target;
@@ -287,16 +287,16 @@ export class SimDisk {
     return node;
   }
 
-  #place(path: string): { in: DirectoryNode; name: string } {
+  #locate(path: string): { in: DirectoryNode; name: string } {
     const parts = pathParts(path);
     const name = parts.pop();
     if (name === undefined) throw failure("io", `Not a file name: ${path}`);
     return { in: this.#directory(parts.join("/")), name };
   }
 
-  #open(life: Life, path: string, options: { create?: boolean; truncate?: boolean }): DiskFile {
+  #open(life: ProcessLifetime, path: string, options: { create?: boolean; truncate?: boolean }): DiskFile {
     if (this.#find(path) === null && options.create) {
-      const place = this.#place(path);
+      const place = this.#locate(path);
       place.in.link(place.name, new FileNode());
     }
     const node = this.#file(path);
@@ -326,7 +326,7 @@ export class SimDisk {
   }
 
   #rename(from: string, to: string): void {
-    const [source, target] = [this.#place(from), this.#place(to)];
+    const [source, target] = [this.#locate(from), this.#locate(to)];
     const node = source.in.entries.get(source.name);
     if (node === undefined) throw failure("notFound", `No such file: ${from}`);
     const replaced = target.in.entries.get(target.name);
@@ -339,7 +339,7 @@ export class SimDisk {
   #remove(path: string, recursive: boolean): void {
     // If the path is a symbolic link, the link itself is removed.
     if (this.#inspect(path) === null) return;
-    const place = this.#place(path);
+    const place = this.#locate(path);
     const node = place.in.entries.get(place.name);
     if (node?.kind === "directory" && node.entries.size > 0) {
       if (!recursive) throw failure("io", `Directory not empty: ${path}`);
@@ -355,7 +355,7 @@ export class SimDisk {
       const node = this.#find(here);
       if (node !== null && node.kind !== "directory") throw failure("alreadyExists", `Is a file: ${path}`);
       if (node !== null) continue;
-      const place = this.#place(here);
+      const place = this.#locate(here);
       place.in.link(place.name, new DirectoryNode());
     }
   }
@@ -370,7 +370,7 @@ export class SimDisk {
 interface OpenedFile {
   readonly path: string;
   readonly node: FileNode;
-  readonly life: Life;
+  readonly life: ProcessLifetime;
   readonly faults: DiskFaults;
   readonly random: Prng;
   readonly arena: Arena;
@@ -381,7 +381,7 @@ interface OpenedFile {
 class SimFile implements DiskFile {
   readonly path: string;
   readonly #node: FileNode;
-  readonly #life: Life;
+  readonly #lifetime: ProcessLifetime;
   readonly #faults: DiskFaults;
   readonly #random: Prng;
   readonly #arena: Arena;
@@ -391,7 +391,7 @@ class SimFile implements DiskFile {
   constructor({ path, node, life, faults, random, arena, usedBytes }: OpenedFile) {
     this.path = path;
     this.#node = node;
-    this.#life = life;
+    this.#lifetime = life;
     this.#faults = faults;
     this.#random = random;
     this.#arena = arena;
@@ -444,19 +444,19 @@ class SimFile implements DiskFile {
       : this.#faults.capacityBytes - this.#usedBytes();
     // A full disk still accepts writes to preallocated space.
     if (growth === 0 || growth <= freeBytes) return this.#node.apply(operation);
-    const fitting = Math.max(0, operation.bytes.length - (growth - Math.max(0, freeBytes)));
-    this.#node.apply({ ...operation, bytes: operation.bytes.subarray(0, fitting) });
+    const bytesThatFit = Math.max(0, operation.bytes.length - (growth - Math.max(0, freeBytes)));
+    this.#node.apply({ ...operation, bytes: operation.bytes.subarray(0, bytesThatFit) });
     throw failure("noSpace", `Cannot write ${this.path}: no space left on device`);
   }
 
   #queue<T>(label: string, latencyMs: number, work: () => T, operation?: FileOperation): Promise<T> {
     if (this.#closed) return Promise.reject(failure("io", `Cannot ${label} ${this.path}: closed`));
     const node = this.#node;
-    const now = this.#life.nowMs;
+    const now = this.#lifetime.nowMs;
     node.busyUntilMs = Math.max(now, node.busyUntilMs) + latencyMs * (0.5 + this.#random.next());
     if (operation !== undefined) node.inFlight.push(operation);
     return new Promise((resolve, reject) => {
-      this.#life.schedule(node.busyUntilMs - now, label, () => {
+      this.#lifetime.schedule(node.busyUntilMs - now, label, () => {
         if (operation !== undefined) node.inFlight.shift();
         try {
           resolve(work());

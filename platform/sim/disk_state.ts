@@ -50,9 +50,9 @@ function applyOperation(to: GrowingBytes, operation: FileOperation): void {
 }
 
 /** The fate of unsynced operations in a crash. */
-export type Fate = "lost" | "kept" | "mixed";
+export type CrashOutcome = "lost" | "kept" | "mixed";
 
-function drawFate(random: Prng): Fate {
+function drawCrashOutcome(random: Prng): CrashOutcome {
   const draw = random.int(4);
   return draw === 0 ? "lost" : draw === 1 ? "kept" : "mixed";
 }
@@ -126,15 +126,15 @@ export class FileNode {
   }
 
   /** Simulates a crash, after which the surviving content is durable. If `decided` is null, the fate is random. */
-  crash(random: Prng, decided: Fate | null): void {
+  crash(random: Prng, decided: CrashOutcome | null): void {
     const started = this.inFlight[0];
     if (started !== undefined) this.#unsynced.push(started);
     this.inFlight.length = 0;
     this.busyUntilMs = 0;
-    const fate = decided ?? drawFate(random);
+    const outcome = decided ?? drawCrashOutcome(random);
     for (const operation of this.#unsynced) {
-      if (fate === "lost") break;
-      if (fate === "kept") applyOperation(this.#durable, operation);
+      if (outcome === "lost") break;
+      if (outcome === "kept") applyOperation(this.#durable, operation);
       else if (operation.kind === "write") applyTorn(this.#durable, operation.offset, operation.bytes, random);
       else if (random.int(2) === 0) applyOperation(this.#durable, operation);
     }
@@ -203,10 +203,10 @@ export class DirectoryNode {
   }
 
   /** Simulates a crash of this directory and everything below it. `seen` prevents visiting a node twice. */
-  crash(random: Prng, decided: Fate | null, seen: Set<Node> = new Set()): void {
+  crash(random: Prng, decided: CrashOutcome | null, seen: Set<Node> = new Set()): void {
     seen.add(this);
     const before = [...this.entries.values(), ...this.#durable.values()];
-    const fate = decided ?? drawFate(random);
+    const fate = decided ?? drawCrashOutcome(random);
     for (const record of this.#unsynced) {
       if (record.applied || fate === "lost" || (fate === "mixed" && random.int(2) === 0)) continue;
       record.applied = true;

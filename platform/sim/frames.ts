@@ -2,7 +2,7 @@ import { invariant } from "../../base/assert.ts";
 import { maxFrameBytes } from "../limits.ts";
 import type { FrameConnection, Frames, PeerIdentity } from "../mod.ts";
 import { whenOpen } from "./connections.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
 /** The simulated kernel buffers this many bytes for a writer. */
@@ -52,7 +52,7 @@ class SimFrameConnection implements FrameConnection {
   }
 }
 
-export function createSimFrames(life: Life, network: SimNetwork): Frames {
+export function createSimFrames(life: ProcessLifetime, network: SimNetwork): Frames {
   return {
     async dial(address, options) {
       const { tls, signal } = options;

@@ -3,7 +3,7 @@ import { tcpAddress } from "../address.ts";
 import { type Address, type HttpClient, NetworkError, type TlsIdentity, type WebSocketChannel } from "../mod.ts";
 import { Exchange } from "./http_body.ts";
 import type { HttpMessage } from "./http_messages.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 import { SimWebSocket } from "./web_socket.ts";
 
@@ -87,7 +87,7 @@ function openWebSocket(exchange: Exchange, request: Request): Promise<WebSocketC
 }
 
 export function createSimHttpClient(
-  life: Life,
+  life: ProcessLifetime,
   network: SimNetwork,
   options: { tls?: Partial<TlsIdentity>; http2?: boolean | "only"; direct?: boolean },
 ): HttpClient {

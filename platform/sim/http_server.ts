@@ -3,7 +3,7 @@ import { parseAddress } from "../address.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
 import { Exchange } from "./http_body.ts";
 import type { HttpMessage } from "./http_messages.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 import { SimWebSocket } from "./web_socket.ts";
 
@@ -82,7 +82,12 @@ class ServedRequest {
   }
 }
 
-export function serveSimHttp(life: Life, network: SimNetwork, options: HttpServeOptions, log: Log): HttpListener {
+export function serveSimHttp(
+  life: ProcessLifetime,
+  network: SimNetwork,
+  options: HttpServeOptions,
+  log: Log,
+): HttpListener {
   const served = new Set<{ end(): void; endpoint: Endpoint }>();
   const { tls } = options;
   const registered = network.listen(options.address, {

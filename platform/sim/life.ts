@@ -34,11 +34,11 @@ export interface Machine {
   stalledUntilMs: number;
   /** False after a silent crash, when packets to the machine are dropped instead of refused. */
   answering: boolean;
-  life: Life | null;
+  life: ProcessLifetime | null;
 }
 
 /** One run of a process, from start to crash. A crash cancels its tasks, so its pending promises never settle. */
-export class Life {
+export class ProcessLifetime {
   readonly machine: Machine;
   readonly random: Prng;
   /** The number of timers that have neither fired nor been cancelled. */

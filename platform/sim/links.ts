@@ -5,7 +5,7 @@ export interface LinkOptions {
   readonly delayMs: number;
   /** The maximum extra delay, uniformly distributed. */
   readonly jitterMs: number;
-  /** The fraction of segments that are lost. Streams retransmit them after {@linkcode resendMs}. */
+  /** The fraction of segments that are lost. Streams retransmit them after {@linkcode retransmitMs}. */
   readonly lossRate: number;
   /** The fraction of segments that reset their connection instead of arriving. */
   readonly resetRate: number;
@@ -14,13 +14,13 @@ export interface LinkOptions {
 }
 
 /** Linux's minimal retransmission timeout. */
-const resendMs = 200;
+const retransmitMs = 200;
 /** Linux's initial SYN timeout, and its maximum retransmission timeout. */
 export const synResendMs = 1_000;
 const resendMsMax = 120_000;
 
 /** Returns the delay until the next retransmission of data lost `lostMs` ago, with exponential back-off. */
-export function nextResendMs(lostMs: number, initialMs = resendMs): number {
+export function nextResendMs(lostMs: number, initialMs = retransmitMs): number {
   let atMs = initialMs;
   for (let waitMs = initialMs; atMs <= lostMs; atMs += waitMs) waitMs = Math.min(2 * waitMs, resendMsMax);
   return atMs - lostMs;

@@ -2,7 +2,7 @@ import { crc32c } from "../../base/crc32c.ts";
 import { type Address, NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 import { Arena } from "./arena.ts";
 import { readSimCertificate } from "./identity.ts";
-import type { Life, Machine } from "./life.ts";
+import type { Machine, ProcessLifetime } from "./life.ts";
 import { type Links, nextResendMs, synResendMs } from "./links.ts";
 import { Pipe, type PipeWorld } from "./pipe.ts";
 import type { Scheduler, TaskHandle } from "./scheduler.ts";
@@ -12,7 +12,7 @@ export interface ServerTls extends TlsIdentity {
 }
 
 export interface Registration {
-  readonly life: Life;
+  readonly life: ProcessLifetime;
   readonly kind: "frames" | "http" | "streams";
   readonly tls: ServerTls | null;
   readonly accept: (endpoint: Endpoint) => void;
@@ -29,7 +29,7 @@ const fin = Symbol("fin");
 
 /** One end of a connection. Set the callbacks in the same tick in which you receive it. */
 export class Endpoint {
-  readonly life: Life;
+  readonly life: ProcessLifetime;
   readonly peer: PeerIdentity | null;
   readonly remoteIp: string;
   onOpen: () => void = () => {};
@@ -42,17 +42,17 @@ export class Endpoint {
   #in: Pipe | null = null;
   #closed = false;
   #pausedEarly = false;
-  #dropLife: () => void;
+  #unsubscribeFromExit: () => void;
   #scheduler: Scheduler;
   #other: Endpoint | null = null;
   #resetDelay: () => number | null = () => null;
 
-  constructor(life: Life, scheduler: Scheduler, peer: PeerIdentity | null, remoteIp: string) {
+  constructor(life: ProcessLifetime, scheduler: Scheduler, peer: PeerIdentity | null, remoteIp: string) {
     this.life = life;
     this.peer = peer;
     this.remoteIp = remoteIp;
     this.#scheduler = scheduler;
-    this.#dropLife = life.onEnd((silent) => this.#ended(silent));
+    this.#unsubscribeFromExit = life.onEnd((silent) => this.#ended(silent));
   }
 
   get closed(): boolean {
@@ -73,7 +73,7 @@ export class Endpoint {
     out.onDrained = () => {
       if (!this.#closed) this.onDrained();
     };
-    out.onBroken = (reason) => this.#broken(reason);
+    out.onBroken = (reason) => this.#onBroken(reason);
     if (this.#pausedEarly) incoming.pause();
     for (const { payload, bytes } of this.#early.splice(0)) out.send(payload, bytes);
   }
@@ -122,7 +122,7 @@ export class Endpoint {
   #release(): void {
     this.#closed = true;
     this.#early.length = 0;
-    this.#dropLife();
+    this.#unsubscribeFromExit();
   }
 
   #deliver(payload: unknown): void {
@@ -133,7 +133,7 @@ export class Endpoint {
     this.onClose();
   }
 
-  #broken(reason: string): void {
+  #onBroken(reason: string): void {
     this.#in?.close();
     this.#resetOther(reason);
     // This end is already closed if the segment that hit the reset was its FIN.
@@ -210,7 +210,7 @@ export class SimNetwork {
   }
 
   /** Dials `address`. Data sent early is delivered right after the handshake. Failure is reported to `onClose`. */
-  open(life: Life, address: Address, options: OpenOptions): Endpoint {
+  open(life: ProcessLifetime, address: Address, options: OpenOptions): Endpoint {
     const { scheduler, links, dialTimeoutMs } = this.#options;
     const owner = this.#owners.get(address) ?? null;
     const endpoint = new Endpoint(life, scheduler, null, owner?.ip ?? "");
@@ -237,7 +237,7 @@ export class SimNetwork {
   #arrive(endpoint: Endpoint, address: Address, options: OpenOptions, timeout: TaskHandle): void {
     const { scheduler, links } = this.#options;
     const target = this.#listeners.get(address);
-    const back = (run: () => void): void => {
+    const sendReply = (run: () => void): void => {
       const from = target?.life.machine.name ?? this.#owners.get(address)?.name ?? endpoint.life.machine.name;
       const to = endpoint.life.machine.name;
       scheduler.schedule(links.delay(from, to), "dial answer", () => {
@@ -246,13 +246,13 @@ export class SimNetwork {
       });
     };
     const refuse = (why: string): void =>
-      back(() => endpoint.fail(new NetworkError(`Cannot dial ${address}: ${why}`, { notSent: true })));
+      sendReply(() => endpoint.fail(new NetworkError(`Cannot dial ${address}: ${why}`, { notSent: true })));
     if (target === undefined || !target.life.alive) return refuse("connection refused");
     if (target.kind !== options.kind) return refuse(`it speaks ${target.kind}, not ${options.kind}`);
     const verdict = handshake(target.tls, options.tls);
     if ("refusal" in verdict) return refuse(verdict.refusal);
     this.#connect(endpoint, target, verdict.peer);
-    back(() => {
+    sendReply(() => {
       if (!endpoint.closed) endpoint.onOpen();
     });
   }
@@ -262,7 +262,7 @@ export class SimNetwork {
     const accepted = new Endpoint(target.life, scheduler, peer, dialler.life.machine.ip);
     const there = new Pipe(this.#pipes, dialler.life, target.life);
     const back = new Pipe(this.#pipes, target.life, dialler.life);
-    function resetDelay(from: Life, to: Life): () => number | null {
+    function resetDelay(from: ProcessLifetime, to: ProcessLifetime): () => number | null {
       const [a, b] = [from.machine.name, to.machine.name];
       return () => links.blocked(a, b) ? null : links.delay(a, b);
     }
@@ -279,11 +279,15 @@ function handshake(
 ): { peer: PeerIdentity | null } | { refusal: string } {
   if (server === null) return client === null ? { peer: null } : { refusal: "the server speaks no TLS" };
   if (client === null) return { refusal: "the server speaks TLS only" };
-  const shown = readSimCertificate(server.cert);
-  if (shown === null) return { refusal: "the server's certificate is not of the simulated world" };
-  if (shown.ca !== client.ca) return { refusal: "the server's certificate is signed by an unknown authority" };
-  const offered = client.cert === undefined ? null : readSimCertificate(client.cert);
-  const peer = server.clientCertificates !== "none" && offered?.ca === server.ca ? offered.peer : null;
+  const serverCertificate = readSimCertificate(server.cert);
+  if (serverCertificate === null) return { refusal: "the server's certificate is not of the simulated world" };
+  if (serverCertificate.ca !== client.ca) {
+    return { refusal: "the server's certificate is signed by an unknown authority" };
+  }
+  const clientCertificate = client.cert === undefined ? null : readSimCertificate(client.cert);
+  const peer = server.clientCertificates !== "none" && clientCertificate?.ca === server.ca
+    ? clientCertificate.peer
+    : null;
   if (server.clientCertificates === "require" && peer === null) return { refusal: "a client certificate is required" };
   return { peer };
 }

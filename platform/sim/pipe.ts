@@ -1,5 +1,5 @@
 import { Deque } from "../../base/deque.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import { type Links, nextResendMs } from "./links.ts";
 import type { Scheduler } from "./scheduler.ts";
 
@@ -24,8 +24,8 @@ export interface PipeWorld {
  */
 export class Pipe {
   readonly #world: PipeWorld;
-  readonly #from: Life;
-  readonly #to: Life;
+  readonly #from: ProcessLifetime;
+  readonly #to: ProcessLifetime;
   readonly #queue = new Deque<Segment>();
   #lastAt = 0;
   /** The time at which the last queued segment finishes transmitting. */
@@ -42,7 +42,7 @@ export class Pipe {
   /** Called at most once, when the connection breaks. */
   onBroken: (reason: string) => void = () => {};
 
-  constructor(world: PipeWorld, from: Life, to: Life) {
+  constructor(world: PipeWorld, from: ProcessLifetime, to: ProcessLifetime) {
     this.#world = world;
     this.#from = from;
     this.#to = to;
@@ -100,7 +100,7 @@ export class Pipe {
     const { links, scheduler } = this.#world;
     const { from, to } = this.#names();
     const machine = this.#to.machine;
-    if (links.blocked(from, to) || (!this.#to.alive && !machine.answering)) return this.#resendLater();
+    if (links.blocked(from, to) || (!this.#to.alive && !machine.answering)) return this.#scheduleRetransmit();
     this.#stalledSince = null;
     if (!this.#to.alive) return this.#break("connection reset by a restarted peer");
     const late = Math.max(links.cloggedUntil(from, to), machine.stalledUntilMs);
@@ -113,7 +113,7 @@ export class Pipe {
     if (this.#from.alive) this.onDrained();
   }
 
-  #resendLater(): void {
+  #scheduleRetransmit(): void {
     const { scheduler, stallTimeoutMs } = this.#world;
     const lostMs = scheduler.nowMs - (this.#stalledSince ??= scheduler.nowMs);
     if (lostMs >= stallTimeoutMs) return this.#break("timed out");

@@ -1,5 +1,5 @@
 import { type ChildProcess, type ExitStatus, ProcessError, type Processes, type SpawnOptions } from "../mod.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 
 const signalNumbers = { SIGINT: 2, SIGKILL: 9, SIGTERM: 15 } as const;
 
@@ -39,7 +39,7 @@ function output(): Output {
 }
 
 /** Simulates child processes with functions. Spawning an unregistered program fails with `notFound`. */
-export function createSimProcesses(life: Life, programs: ReadonlyMap<string, SimProgram>): Processes {
+export function createSimProcesses(life: ProcessLifetime, programs: ReadonlyMap<string, SimProgram>): Processes {
   let nextPid = 1000;
   return {
     spawn(program, options): ChildProcess {

@@ -19,7 +19,7 @@ export interface TaskHandle {
  * Waits for the next event loop turn, which drains all microtasks. No other macrotasks may be pending while the world
  * runs, so that the seed alone determines the order in which promises settle.
  */
-function turn(): Promise<void> {
+function nextEventLoopTurn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
 }
 
@@ -111,7 +111,7 @@ export class Scheduler {
     this.#running = true;
     try {
       for (;;) {
-        await turn();
+        await nextEventLoopTurn();
         const held = await new Promise<boolean | null>((resolve, reject) => {
           // Run from a macrotask, because microtask checkpoints cannot nest.
           setImmediate(() => {

@@ -2,7 +2,7 @@ import { invariant } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
 import { type ByteConnection, NetworkError, type Streams } from "../mod.ts";
 import { whenOpen } from "./connections.ts";
-import type { Life } from "./life.ts";
+import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
 /** The flow control window: the most bytes in flight, and the most that a reader buffers. */
@@ -95,7 +95,7 @@ class SimByteConnection implements ByteConnection {
   }
 }
 
-export function createSimStreams(life: Life, network: SimNetwork): Streams {
+export function createSimStreams(life: ProcessLifetime, network: SimNetwork): Streams {
   return {
     async dial(address, options) {
       const signal = options?.signal;

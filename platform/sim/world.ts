@@ -9,7 +9,7 @@ import { type DiskFaults, SimDisk } from "./disk.ts";
 import { createSimFrames } from "./frames.ts";
 import { createSimHttpClient } from "./http_client.ts";
 import { serveSimHttp } from "./http_server.ts";
-import { Life, LocalTime, type Machine } from "./life.ts";
+import { LocalTime, type Machine, ProcessLifetime } from "./life.ts";
 import { type LinkOptions, Links } from "./links.ts";
 import { SimNetwork } from "./network.ts";
 import { createSimProcesses, type SimProgram } from "./processes.ts";
@@ -119,7 +119,7 @@ function createSimRandom(random: Prng): Random {
   };
 }
 
-function createSimTimers(life: Life): Timers {
+function createSimTimers(life: ProcessLifetime): Timers {
   function schedule(delayMs: number, fn: () => void): { cancel(): void } {
     let isPending = true;
     function end(): void {
@@ -242,7 +242,7 @@ class SimWorld implements World {
     let platform: Platform | null = null;
     const start = (): Platform => {
       invariant(machine.life === null, `${name} is running already`);
-      machine.life = new Life(machine, scheduler, seeds.fork());
+      machine.life = new ProcessLifetime(machine, scheduler, seeds.fork());
       machine.answering = true;
       platform = this.#createPlatform(machine, machine.life, disk, programs);
       return platform;
@@ -278,7 +278,7 @@ class SimWorld implements World {
 
   #createPlatform(
     machine: Machine,
-    life: Life,
+    life: ProcessLifetime,
     disk: SimDisk,
     programs: ReadonlyMap<string, SimProgram>,
   ): Platform {

@@ -4,7 +4,7 @@ import { HeaderDecoder, HeaderEncoder, type SpdyHeaders } from "./header_block.t
 import { maxDataBytes, maxStreams, maxUnreadBytes } from "./limits.ts";
 
 /** The transport of a connection: a socket, or a WebSocket's binary messages. */
-export interface SpdyCarrier {
+export interface SpdyTransport {
   /** The next bytes; null at the end. */
   read(): Promise<Uint8Array | null>;
   /** Resolves when the buffer can take more. */
@@ -13,7 +13,7 @@ export interface SpdyCarrier {
 }
 
 /** Adapts a raw byte connection as a SPDY transport. `readBytes` is the read buffer size. */
-export function bytesCarrier(connection: ByteConnection, readBytes: number): SpdyCarrier {
+export function byteTransport(connection: ByteConnection, readBytes: number): SpdyTransport {
   const buffer = new Uint8Array(readBytes);
   return {
     async read() {
@@ -112,7 +112,7 @@ export class SpdyStream {
  * @see SPDY Protocol Draft 3.1; kubernetes staging/src/k8s.io/streaming/pkg/httpstream/spdy
  */
 export class SpdyConnection {
-  readonly #carrier: SpdyCarrier;
+  readonly #transport: SpdyTransport;
   readonly #accept: (stream: SpdyStream) => boolean;
   readonly #reader = new FrameReader();
   readonly #decoder = new HeaderDecoder();
@@ -124,8 +124,8 @@ export class SpdyConnection {
   #closed = false;
 
   /** @param accept called on a server with each new stream. It returns false to reject the stream. */
-  constructor(carrier: SpdyCarrier, accept: (stream: SpdyStream) => boolean = () => false) {
-    this.#carrier = carrier;
+  constructor(carrier: SpdyTransport, accept: (stream: SpdyStream) => boolean = () => false) {
+    this.#transport = carrier;
     this.#accept = accept;
   }
 
@@ -144,8 +144,8 @@ export class SpdyConnection {
   /** Processes frames until the peer disconnects or violates the protocol. Never rejects. */
   async run(): Promise<void> {
     try {
-      for (let bytes = await this.#carrier.read(); bytes !== null; bytes = await this.#carrier.read()) {
-        for (const frame of this.#reader.push(bytes)) await this.#take(frame);
+      for (let bytes = await this.#transport.read(); bytes !== null; bytes = await this.#transport.read()) {
+        for (const frame of this.#reader.push(bytes)) await this.#handleFrame(frame);
         while (this.#unread > maxUnreadBytes && !this.#closed) {
           await new Promise<void>((resolve) => void (this.#resumeReading = resolve));
         }
@@ -164,14 +164,14 @@ export class SpdyConnection {
     for (const stream of this.#streams.values()) stream.breakOff();
     this.#streams.clear();
     this.#resumeReading();
-    this.#carrier.close();
+    this.#transport.close();
   }
 
   /** Streams call this to write a frame. */
   async send(frame: Uint8Array): Promise<void> {
     if (this.#closed) return;
     try {
-      await this.#carrier.write(frame);
+      await this.#transport.write(frame);
     } catch {
       this.close();
     }
@@ -188,7 +188,7 @@ export class SpdyConnection {
     this.#streams.delete(id);
   }
 
-  async #take(frame: RawFrame): Promise<void> {
+  async #handleFrame(frame: RawFrame): Promise<void> {
     if (frame.kind === "data") {
       const stream = this.#streams.get(frame.stream);
       if (stream === undefined) return; // The stream was reset while this frame was in flight.

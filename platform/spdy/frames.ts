@@ -64,8 +64,8 @@ function parseFrame(bytes: Uint8Array): RawFrame {
   const flags = view.getUint8(4);
   const payload = bytes.slice(headLength);
   if (uint32 >>> 31 === 0) return { kind: "data", stream: uint32, flags, payload };
-  const spoken = (uint32 >>> 16) & 0x7fff;
-  if (spoken !== version) throw new SpdyError(`version ${spoken} is not spoken`);
+  const peerVersion = (uint32 >>> 16) & 0x7fff;
+  if (peerVersion !== version) throw new SpdyError(`version ${peerVersion} is not spoken`);
   return { kind: "control", type: uint32 & 0xffff, flags, payload };
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
-import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "./connection.ts";
+import { SpdyConnection, type SpdyStream, type SpdyTransport } from "./connection.ts";
 import { adler32, headerDictionary } from "./dictionary.ts";
 import { controlFrame, dataFrame, flagFin, FrameReader, frameTypes, type RawFrame, SpdyError } from "./frames.ts";
 import { HeaderDecoder, HeaderEncoder } from "./header_block.ts";
@@ -183,7 +183,7 @@ Deno.test("FrameReader and HeaderDecoder throw SpdyError or nothing for 4,000 mu
 
 Deno.test("a client's streams reach the server with their headers, and carry data both ways until each half ends", async () => {
   const carriers = [new TransformStream<Uint8Array>(), new TransformStream<Uint8Array>()];
-  const end = (from: number): SpdyCarrier => {
+  const end = (from: number): SpdyTransport => {
     const reader = carriers[from]?.readable.getReader();
     const writer = carriers[1 - from]?.writable.getWriter();
     return {

@@ -33,7 +33,7 @@ export interface SpanSink {
 export function createTracer(
   { clock, random, sink }: { readonly clock: Clock; readonly random: Random; readonly sink: SpanSink },
 ): Tracer {
-  const now = fineTime(clock);
+  const now = highResolutionClock(clock);
   function begin(name: string, kind: SpanKind, traceId: string, parentId: string | null, link?: TraceContext): Span {
     const context: TraceContext = { traceId, spanId: id(random, 8), sampled: true };
     const startedAt = now();
@@ -83,7 +83,7 @@ const stepMs = 20;
  * Returns a clock of epoch milliseconds with fractions, which short spans need. The wall clock is truncated to whole
  * milliseconds, so the largest offset from the monotonic clock seen so far is the most accurate.
  */
-function fineTime(clock: Clock): () => number {
+function highResolutionClock(clock: Clock): () => number {
   let offset = clock.now() - clock.monotonic();
   return () => {
     // Read in this order, so that a pause in between can only underestimate the offset.

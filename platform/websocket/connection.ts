@@ -21,7 +21,7 @@ export class ServerWebSocket {
   readonly #messages: Message[] = [];
   readonly #buffer = new Uint8Array(readBytes);
   #closed = false;
-  #ending: { code: number; reason: string } = { code: 1006, reason: "" };
+  #closeStatus: { code: number; reason: string } = { code: 1006, reason: "" };
 
   constructor(connection: ByteConnection) {
     this.#connection = connection;
@@ -29,7 +29,7 @@ export class ServerWebSocket {
 
   /** The close status, once {@linkcode read} has returned null. 1006 means that there was no close frame. */
   get ending(): { readonly code: number; readonly reason: string } {
-    return this.#ending;
+    return this.#closeStatus;
   }
 
   /** Returns the next text or binary message, or null after a close, disconnect or protocol error. */
@@ -43,7 +43,7 @@ export class ServerWebSocket {
           this.#messages.push(...this.#reader.push(this.#buffer.subarray(0, count)));
           continue;
         }
-        if (message.opcode === opcodes.close) return await this.#answerClose(message.data);
+        if (message.opcode === opcodes.close) return await this.#replyToClose(message.data);
         if (message.opcode === opcodes.ping) await this.#write(encodeMessage(opcodes.pong, message.data));
         if (message.opcode === opcodes.text || message.opcode === opcodes.binary) return message;
       }
@@ -61,16 +61,16 @@ export class ServerWebSocket {
 
   async close(code = 1000, reason = ""): Promise<void> {
     if (this.#closed) return;
-    this.#ending = { code, reason };
+    this.#closeStatus = { code, reason };
     await this.#write(encodeMessage(opcodes.close, concatBytes([Uint8Array.of(code >> 8, code & 255), utf8(reason)])));
     this.#closed = true;
     this.#connection.close();
   }
 
-  async #answerClose(data: Uint8Array): Promise<null> {
+  async #replyToClose(data: Uint8Array): Promise<null> {
     const [high, low] = data;
     const code = high === undefined || low === undefined ? 1005 : (high << 8) | low;
-    if (!this.#closed) this.#ending = { code, reason: fromUtf8(data.subarray(2)) };
+    if (!this.#closed) this.#closeStatus = { code, reason: fromUtf8(data.subarray(2)) };
     await this.#write(encodeMessage(opcodes.close, data.subarray(0, 2)));
     this.#closed = true;
     this.#connection.close();

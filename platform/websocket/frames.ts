@@ -38,10 +38,10 @@ export class MessageReader {
     let rest = this.#pending.length === 0 ? bytes : concatBytes([this.#pending, bytes]);
     const messages: Message[] = [];
     for (;;) {
-      const cut = parseFrame(rest);
-      if (cut === null) break;
-      rest = rest.subarray(cut.length);
-      const message = this.#join(cut.frame);
+      const parsed = parseFrame(rest);
+      if (parsed === null) break;
+      rest = rest.subarray(parsed.length);
+      const message = this.#join(parsed.frame);
       if (message !== null) messages.push(message);
     }
     this.#pending = rest.slice();
@@ -79,11 +79,15 @@ function parseFrame(bytes: Uint8Array): { frame: Frame; length: number } | null 
     throw new WebSocketError(1002, `opcode ${opcode}`);
   }
   if ((second & 0x80) === 0) throw new WebSocketError(1002, "a client's frame is masked");
-  const short = second & 127;
-  const maskAt = short === 126 ? 4 : short === 127 ? 10 : 2;
+  const lengthField = second & 127;
+  const maskAt = lengthField === 126 ? 4 : lengthField === 127 ? 10 : 2;
   if (bytes.length < maskAt + 4) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const size = short === 126 ? view.getUint16(2) : short === 127 ? Number(view.getBigUint64(2)) : short;
+  const size = lengthField === 126
+    ? view.getUint16(2)
+    : lengthField === 127
+    ? Number(view.getBigUint64(2))
+    : lengthField;
   if (size > maxMessageBytes) throw new WebSocketError(1009, "message too long");
   const end = maskAt + 4 + size;
   if (bytes.length < end) return null;

@@ -33,11 +33,11 @@ export function inRanges(cidrs: readonly string[]): (address: string) => boolean
 
 /** Subtracts `holes`, which may overlap, from `whole`. The result is in ascending order. */
 export function spansWithout(whole: Ipv4Range, holes: readonly Ipv4Range[]): Ipv4Range[] {
-  const left: Ipv4Range[] = [];
+  const remaining: Ipv4Range[] = [];
   let first = whole.first;
   for (const hole of holes.toSorted((a, b) => a.first - b.first)) {
-    left.push({ first, last: Math.min(hole.first - 1, whole.last) });
+    remaining.push({ first, last: Math.min(hole.first - 1, whole.last) });
     first = Math.max(first, hole.last + 1);
   }
-  return [...left, { first, last: whole.last }].filter((span) => span.first <= span.last);
+  return [...remaining, { first, last: whole.last }].filter((span) => span.first <= span.last);
 }

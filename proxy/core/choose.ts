@@ -39,13 +39,13 @@ export function choose(choice: Choice, affinity: AffinityMap, random: number, no
       ? candidates.find((each) => endpointKey(each) === known.key)
       : undefined;
     if (same !== undefined) {
-      remember(affinity, key, same, now + route.affinityMs);
+      recordAffinity(affinity, key, same, now + route.affinityMs);
       return same;
     }
   }
   if (route.affinityMs === 0) return candidates[Math.floor(random * candidates.length)] ?? null;
   const chosen = chooseByHash(clientIP, candidates);
-  remember(affinity, key, chosen, now + route.affinityMs);
+  recordAffinity(affinity, key, chosen, now + route.affinityMs);
   return chosen;
 }
 
@@ -64,7 +64,7 @@ function hash(text: string): number {
   return (value ^ value >>> 16) >>> 0;
 }
 
-function remember(affinity: AffinityMap, key: string, endpoint: Endpoint, untilMs: number): void {
+function recordAffinity(affinity: AffinityMap, key: string, endpoint: Endpoint, untilMs: number): void {
   affinity.entries.delete(key);
   affinity.entries.set(key, { key: endpointKey(endpoint), untilMs });
   if (affinity.entries.size <= affinity.bound) return;

@@ -10,8 +10,8 @@ export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: stri
   const routes = new Map<string, Route>();
   for (const pod of pods.toSorted((a, b) => Number(isDeleted(a)) - Number(isDeleted(b)))) {
     const podIP = pod.status?.podIP ?? "";
-    const isOver = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
-    if (podIP === "" || isOver || pod.spec?.hostNetwork === true) continue;
+    const isTerminal = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
+    if (podIP === "" || isTerminal || pod.spec?.hostNetwork === true) continue;
     // Include init containers, since sidecars can have ports too.
     for (const container of [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []]) {
       for (const { hostPort = 0, containerPort, hostIP = "", protocol = "TCP" } of container.ports ?? []) {

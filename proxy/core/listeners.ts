@@ -1,5 +1,5 @@
 import { lowPortOffset } from "../limits.ts";
-import type { Permits } from "./permits.ts";
+import type { ConnectionFilter } from "./permits.ts";
 import type { Endpoint, Route, RouteTable } from "./table.ts";
 
 /** An address to listen on, and the route that serves it. */
@@ -64,8 +64,8 @@ export const loopbackNetwork: NodeNetwork = { nodeOf: () => null, listenPort: ()
 
 /** Returns the ports to try for a binding, best first. Ports below 1024 get a fallback, as they need privileges. */
 export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): number[] {
-  const led = listenPort(ip, port);
-  if (led !== null) return [led];
+  const redirectedPort = listenPort(ip, port);
+  if (redirectedPort !== null) return [redirectedPort];
   return port < 1024 ? [port, port + lowPortOffset] : [port];
 }
 
@@ -73,7 +73,7 @@ export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): nu
 export function permitted(
   endpoints: readonly Endpoint[],
   { route: { protocol }, binding, clientIP }: { route: Route; binding: Binding; clientIP: string },
-  permits: Permits,
+  permits: ConnectionFilter,
 ): readonly Endpoint[] {
   // A client whose source equals the destination address is the machine itself, which is always allowed.
   if (clientIP === binding.ip) return endpoints;

@@ -3,13 +3,13 @@ import type { Connection, LocalNode, Machine, PodRanges } from "../types.ts";
 import { addressNumber, inRanges, isInSpan } from "./addresses.ts";
 import type { Direction, Policies, Ports } from "./policies.ts";
 
-export type Permits = (connection: Connection) => boolean;
+export type ConnectionFilter = (connection: Connection) => boolean;
 
 /**
  * Evaluates NetworkPolicies for traffic through the userspace proxy, which the kernel sees as two separate connections.
  * `kernel/policy_table.ts` implements the same logic as nftables rules.
  */
-export function permitsBy(policies: Policies, machine: Machine, ranges: PodRanges): Permits {
+export function createConnectionFilter(policies: Policies, machine: Machine, ranges: PodRanges): ConnectionFilter {
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);
   // A connection from the machine to one of its own addresses has that address as its source.
@@ -23,9 +23,9 @@ export function permitsBy(policies: Policies, machine: Machine, ranges: PodRange
     const [pod, peer] = direction === "egress" ? [connection.from, connection.to] : [connection.to, connection.from];
     // A pod starts before the API shows its IP. Deny its traffic until then, since its policies are unknown.
     if (!policies.known.has(pod)) return !podSpans.some((span) => isInSpan(addressNumber(pod), span));
-    const own = all.filter(({ group }) => isIn(group, pod));
-    return own.length === 0 ||
-      own.flatMap(({ allows }) => allows).some(({ peers, ports }) =>
+    const selectingPolicies = all.filter(({ group }) => isIn(group, pod));
+    return selectingPolicies.length === 0 ||
+      selectingPolicies.flatMap(({ allows }) => allows).some(({ peers, ports }) =>
         (peers?.some((each) => "group" in each ? isIn(each.group, peer) : isInSpan(addressNumber(peer), each)) ??
           true) &&
         (ports?.some((each) => hasPort(each, connection)) ?? true)

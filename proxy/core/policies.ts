@@ -40,11 +40,11 @@ export interface Policies {
 /** Isolates a group of pods in one direction, except for the traffic in `allows`. */
 export interface Policy {
   readonly group: number;
-  readonly allows: readonly Allowance[];
+  readonly allows: readonly AllowRule[];
 }
 
 /** Allows any of the peers on any of the ports. Null means all. */
-export interface Allowance {
+export interface AllowRule {
   readonly peers: readonly (Ipv4Range | { readonly group: number })[] | null;
   readonly ports: readonly Ports[] | null;
 }
@@ -76,7 +76,7 @@ export function compilePolicies(objects: PolicyObjects): Policies | null {
   return { rules, groups: index.groups, namedPorts: index.namedPorts, known: new Set(index.pods.keys()) };
 }
 
-function peersOf(peer: NetworkPolicyPeer, namespace: string, index: PodIndex): NonNullable<Allowance["peers"]> {
+function peersOf(peer: NetworkPolicyPeer, namespace: string, index: PodIndex): NonNullable<AllowRule["peers"]> {
   const { ipBlock, namespaceSelector, podSelector = {} } = peer;
   if (ipBlock === undefined) return [{ group: index.group(namespaceSelector ?? namespace, podSelector) }];
   const whole = spanOf(ipBlock.cidr);
@@ -125,11 +125,11 @@ class PodIndex {
   /** Returns the index of the group of matching pods. @param where a namespace name or selector */
   group(where: string | LabelSelector, selector: LabelSelector): number {
     return this.#cachedIndexes.getOrInsertComputed(JSON.stringify([where, selector]), () => {
-      const isPicked = compileSelector(selector);
+      const matches = compileSelector(selector);
       const members = this.#namespacesOf(where).flatMap((namespace) =>
         indexKeys(namespace, selector.matchLabels).map((key) => this.#addresses.get(key) ?? [])
           .reduce((fewest, each) => each.length < fewest.length ? each : fewest)
-          .filter((ip) => isPicked(this.pods.get(ip)?.metadata?.labels))
+          .filter((ip) => matches(this.pods.get(ip)?.metadata?.labels))
       );
       return this.groups.push(new Set(members)) - 1;
     });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { NetworkPolicyPeer, Pod } from "../../api/gen/types.ts";
 import { connectionsAmong, evaluate, randomObjects } from "../testing/policies.ts";
-import { permitsBy } from "./permits.ts";
+import { createConnectionFilter } from "./permits.ts";
 import { compilePolicies, type PolicyObjects } from "./policies.ts";
 
 const ranges = {
@@ -15,10 +15,10 @@ const machine = { nodes: [{ name: "n1", address: "10.9.1.1", podCidr: "10.9.1.0/
 function permitsOf(objects: PolicyObjects) {
   const policies = compilePolicies(objects);
   assert.ok(policies !== null);
-  return permitsBy(policies, machine, ranges);
+  return createConnectionFilter(policies, machine, ranges);
 }
 
-Deno.test("permitsBy() agrees with the evaluator on 300 random sets of policies", () => {
+Deno.test("createConnectionFilter() agrees with the evaluator on 300 random sets of policies", () => {
   const addresses = Array.from({ length: 9 }, (_, i) => `10.9.${1 + i % 2}.${2 + i}`);
   const connections = connectionsAmong([...addresses, "192.0.2.7"]);
   let denied = 0;

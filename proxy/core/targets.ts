@@ -13,7 +13,7 @@ export interface Target {
   readonly byNode: ReadonlyMap<string, readonly Endpoint[]> | null;
 }
 
-export interface Shares {
+export interface RouteSplit {
   readonly targets: readonly Target[];
   /** The routes that the userspace proxies still listen for. */
   readonly carried: readonly Route[];
@@ -25,38 +25,38 @@ export interface Shares {
  * hijack the machine's own outbound connections. While new pods are blocked (`holdsPods`) they also handle DNS, because
  * they can delay a query that the kernel would drop.
  */
-export function sharing(
+export function routeSplitter(
   ranges: PodRanges,
-): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => Shares {
+): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => RouteSplit {
   const [isInside, isBalancer] = [inRanges([ranges.clusterCidr, ranges.serviceCidr]), inRanges([ranges.balancerCidr])];
   return (routes, nodes, holdsPods) => {
     const needsProxy = (ip: string) =>
       ip.startsWith("127.") || nodes.some(({ address, isIsolated }) => isIsolated === true && address === ip);
     const targets: Target[] = [];
-    const carried: Route[] = [];
+    const userspaceRoutes: Route[] = [];
     for (const route of routes) {
       const { port, protocol, endpoints } = route;
       const mayWait = holdsPods && protocol === "UDP" && port === dnsPort;
       if (mayWait || route.affinityMs > 0 || endpoints.some(({ ip }) => needsProxy(ip))) {
-        carried.push(route);
+        userspaceRoutes.push(route);
         continue;
       }
       const common = { port, protocol, endpoints, byNode: null, ip: route.clusterIP };
       targets.push({ ...common, byNode: route.internalByNode });
       for (const { name, address } of route.nodePort === 0 ? [] : nodes) {
-        const near = route.externalByNode?.get(name) ?? endpoints;
-        targets.push({ ...common, ip: address, port: route.nodePort, endpoints: near });
+        const localEndpoints = route.externalByNode?.get(name) ?? endpoints;
+        targets.push({ ...common, ip: address, port: route.nodePort, endpoints: localEndpoints });
       }
       for (const ip of route.externalIPs) if (isBalancer(ip) || !isInside(ip)) targets.push({ ...common, ip });
       const externalIPs = route.externalIPs.filter((ip) => !isBalancer(ip));
-      if (externalIPs.length > 0) carried.push({ ...route, clusterIP: "", nodePort: 0, externalIPs });
+      if (externalIPs.length > 0) userspaceRoutes.push({ ...route, clusterIP: "", nodePort: 0, externalIPs });
     }
-    return { targets, carried };
+    return { targets, carried: userspaceRoutes };
   };
 }
 
 /** Assigns addresses to Services. If several claim one address, the first by name wins, regardless of event order. */
-export class Claims {
+export class AddressOwners {
   readonly #byService = new Map<string, readonly string[]>();
   readonly #byAddress = new Map<string, { readonly service: string; readonly target: Target }[]>();
 

@@ -20,17 +20,17 @@ import {
   permitted,
   portsFor,
 } from "../core/listeners.ts";
-import type { Permits } from "../core/permits.ts";
+import type { ConnectionFilter } from "../core/permits.ts";
 import type { Endpoint, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
 export interface DatagramDataplaneDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly datagrams: Datagrams;
   readonly node: NodeNetwork;
-  readonly permits: Permits;
+  readonly permits: ConnectionFilter;
 }
 
-interface Bound {
+interface BoundSocket {
   binding: Binding;
   readonly socket: DatagramSocket;
 }
@@ -57,7 +57,7 @@ export class DatagramDataplane {
   readonly #own: OwnNode | null;
   readonly #deps: DatagramDataplaneDeps;
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
-  readonly #bound = new Map<string, Bound>();
+  readonly #bound = new Map<string, BoundSocket>();
   readonly #flows = new FlowTable<ClientFlow>(limits.maxFlows, limits.flowIdleMs);
   readonly #datagramsTotal: Counter;
   readonly #flowCount: Gauge;
@@ -81,19 +81,19 @@ export class DatagramDataplane {
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
     // Drop flows whose endpoint was removed, so that the client's next datagram picks a new one.
-    const gone = this.#flows.retain((flow) => this.#isCurrent(flow));
-    this.#drop(gone);
-    const since = this.#deps.clock.monotonic() - limits.questionMs;
+    const staleFlows = this.#flows.retain((flow) => this.#isCurrent(flow));
+    this.#drop(staleFlows);
+    const since = this.#deps.clock.monotonic() - limits.dnsQueryRetentionMs;
     // Resend recent queries, since resolvers wait seconds to retry. Clients must restart longer exchanges themselves.
-    for (const { binding, questions, client, openedAt } of gone) {
-      if (openedAt > since) { for (const question of questions ?? []) this.#received(binding, question, client); }
+    for (const { binding, questions, client, openedAt } of staleFlows) {
+      if (openedAt > since) { for (const query of questions ?? []) this.#received(binding, query, client); }
     }
     return this.#mutex.run(() => this.#bindAll());
   }
 
   /** Checks the denied DNS queries again, after the policies have changed. */
   judgeAgain(): void {
-    const since = this.#deps.clock.monotonic() - limits.questionMs;
+    const since = this.#deps.clock.monotonic() - limits.dnsQueryRetentionMs;
     for (const { key, datagram, client, cameAt } of this.#denied.splice(0)) {
       if (cameAt > since) this.#received(key, datagram, client, cameAt);
     }
@@ -121,9 +121,9 @@ export class DatagramDataplane {
 
   async #bindAll(): Promise<void> {
     if (this.#stopped) return;
-    const wanted = bindingsOf(this.#table, this.#own, "UDP");
+    const desired = bindingsOf(this.#table, this.#own, "UDP");
     for (const [key, bound] of [...this.#bound]) {
-      const binding = wanted.get(key);
+      const binding = desired.get(key);
       if (binding !== undefined) {
         bound.binding = binding;
         continue;
@@ -132,7 +132,7 @@ export class DatagramDataplane {
       await bound.socket.close();
     }
     let missing = false;
-    for (const [key, binding] of wanted) {
+    for (const [key, binding] of desired) {
       if (this.#stopped || this.#bound.has(key)) continue;
       const socket = await this.#bind(key, binding);
       if (socket === null) missing = true;
@@ -181,7 +181,7 @@ export class DatagramDataplane {
     }
     if (flow === null) return this.#datagramsTotal.add(1, { outcome: "no_endpoint" });
     this.#datagramsTotal.add(1, { outcome: "forwarded" });
-    if (flow.questions !== null && flow.questions.push(datagram) > limits.maxQuestions) flow.questions = null;
+    if (flow.questions !== null && flow.questions.push(datagram) > limits.maxDeniedQueries) flow.questions = null;
     if (flow.socket !== null) flow.socket.send(datagram, addressOf(flow.endpoint));
     else if (flow.early.length < limits.maxEarlyDatagrams) flow.early.push(datagram);
   }
@@ -222,7 +222,7 @@ export class DatagramDataplane {
   }
 
   /** Opens the flow's socket and sends the datagrams that were queued meanwhile. */
-  async #connect(flow: ClientFlow, bound: Bound): Promise<void> {
+  async #connect(flow: ClientFlow, bound: BoundSocket): Promise<void> {
     const { datagrams, clock, log, node } = this.#deps;
     const wanted = endpointKey(flow.endpoint);
     // A Service IP is local on every machine, so replies from remote pods would never return. Use the node's IP.

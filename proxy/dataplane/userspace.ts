@@ -12,19 +12,19 @@ import {
   permitted,
   portsFor,
 } from "../core/listeners.ts";
-import type { Permits } from "../core/permits.ts";
+import type { ConnectionFilter } from "../core/permits.ts";
 import type { Endpoint, Route, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
 export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly streams: Streams;
   readonly node: NodeNetwork;
-  readonly permits: Permits;
+  readonly permits: ConnectionFilter;
   /** The address from which to connect to an endpoint. Undefined: the kernel chooses. */
   readonly sourceFor?: (endpoint: string) => string | undefined;
 }
 
-interface Bound {
+interface BoundListener {
   binding: Binding;
   readonly listener: StreamListener;
 }
@@ -40,14 +40,14 @@ export class UserspaceDataplane {
   readonly #own: OwnNode | null;
   readonly #deps: DataplaneDeps;
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
-  readonly #bound = new Map<string, Bound>();
+  readonly #bound = new Map<string, BoundListener>();
   readonly #open = new Set<ByteConnection>();
   readonly #connections: Counter;
   /** Addresses that failed to bind, so that each failure is logged only once. */
-  readonly #refused = new Set<string>();
-  readonly #ending = new AbortController();
+  readonly #failedAddresses = new Set<string>();
+  readonly #shutdown = new AbortController();
   /** The number of denied clients that are waiting for a second policy check. */
-  #denied = 0;
+  #deniedCount = 0;
   #table: RouteTable = new Map();
   readonly #mutex = new Mutex();
   #retry: Timer | null = null;
@@ -68,7 +68,7 @@ export class UserspaceDataplane {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#ending.abort();
+    this.#shutdown.abort();
     this.#retry?.cancel();
     await this.#mutex.idle();
     for (const { listener } of this.#bound.values()) await listener.close();
@@ -79,9 +79,9 @@ export class UserspaceDataplane {
   /** Opens the missing listeners, and closes those that the table no longer has. */
   async #listen(): Promise<void> {
     if (this.#stopped) return;
-    const wanted = bindingsOf(this.#table, this.#own, "TCP");
+    const desired = bindingsOf(this.#table, this.#own, "TCP");
     for (const [key, bound] of [...this.#bound]) {
-      const binding = wanted.get(key);
+      const binding = desired.get(key);
       if (binding !== undefined && binding.exclusive === bound.binding.exclusive) {
         bound.binding = binding;
         continue;
@@ -90,9 +90,9 @@ export class UserspaceDataplane {
       this.mapped.delete(key);
       await bound.listener.stopAccepting();
     }
-    for (const key of this.#refused) if (!wanted.has(key)) this.#refused.delete(key);
+    for (const key of this.#failedAddresses) if (!desired.has(key)) this.#failedAddresses.delete(key);
     let retryMs = Infinity;
-    for (const [key, binding] of wanted) {
+    for (const [key, binding] of desired) {
       if (this.#stopped || this.#bound.has(key)) continue;
       const bound = await this.#bind(key, binding);
       if (bound === "taken") retryMs = Math.min(retryMs, limits.electionRetryMs);
@@ -106,7 +106,7 @@ export class UserspaceDataplane {
     this.#retry = this.#deps.timers.schedule(waitMs, () => void this.apply(this.#table));
   }
 
-  async #bind(key: string, binding: Binding): Promise<Bound | "taken" | "refused"> {
+  async #bind(key: string, binding: Binding): Promise<BoundListener | "taken" | "refused"> {
     const { log } = this.#deps;
     const { ip, port, route, exclusive } = binding;
     let reason: unknown;
@@ -128,15 +128,15 @@ export class UserspaceDataplane {
             at: each,
           });
         }
-        this.#refused.delete(key);
+        this.#failedAddresses.delete(key);
         return { binding, listener };
       } catch (error) {
         if (exclusive && error instanceof NetworkError && error.addressInUse) return "taken";
         reason = error;
       }
     }
-    const isFirst = !this.#refused.has(key);
-    this.#refused.add(key);
+    const isFirst = !this.#failedAddresses.has(key);
+    this.#failedAddresses.add(key);
     if (isFirst) log.warn("cannot listen for a service", { service: route, ip, port, error: String(reason) });
     return "refused";
   }
@@ -174,10 +174,10 @@ export class UserspaceDataplane {
     let open = permitted(all, { route, binding, clientIP }, permits);
     if (open.length > 0 || all.length === 0) return open;
     // Wait and check again: the client may be a new pod that the policies do not include yet.
-    if (this.#denied >= limits.maxDeniedWaiting) return "denied";
-    this.#denied++;
-    await timers.sleep(limits.deniedRetryMs, this.#ending.signal).catch(() => {});
-    this.#denied--;
+    if (this.#deniedCount >= limits.maxDeniedWaiting) return "denied";
+    this.#deniedCount++;
+    await timers.sleep(limits.deniedRetryMs, this.#shutdown.signal).catch(() => {});
+    this.#deniedCount--;
     open = permitted(all, { route, binding, clientIP }, permits);
     return open.length > 0 ? open : "denied";
   }

@@ -7,7 +7,7 @@ import { openNetfilter } from "../../platform/deno/netfilter.ts";
 import { serviceAt } from "../testing/objects.ts";
 import { Host } from "../testing/hosts.ts";
 import { connectionsAmong, evaluate, randomObjects } from "../testing/policies.ts";
-import { becomes, World } from "../testing/world.ts";
+import { eventuallyEquals, World } from "../testing/world.ts";
 
 const seeds = Number(Deno.env.get("POLICY_SEEDS") ?? 4);
 
@@ -21,7 +21,7 @@ interface Probe {
 
 /** Until each is answered or not, as it says. Silence is waited for until the open ones, which began later, have their answers. */
 function holds(probes: readonly Probe[]): Promise<void> {
-  return becomes(async () => {
+  return eventuallyEquals(async () => {
     const wrong: string[] = [];
     const ask = (open: boolean, signal: AbortSignal) =>
       Promise.all(
@@ -161,7 +161,7 @@ inOwnNetwork(import.meta.url, () => {
     await t.step("come back when somebody deletes them", async () => {
       const tables = [["sauropod-66-services", "output"], ["sauropod-66-policies", "senders"]] as const;
       commit(socket, tables.flatMap(([table]) => dropTable(table)));
-      await becomes(() => tables.every(([table, chain]) => hasRules(socket, table, chain)), true);
+      await eventuallyEquals(() => tables.every(([table, chain]) => hasRules(socket, table, chain)), true);
       await holds([...toA(c, false), ...toA(b, true)]);
     });
     await t.step("outlive their writer, whose successor knows what has changed since", async () => {
@@ -179,7 +179,7 @@ inOwnNetwork(import.meta.url, () => {
     world.objects.forbidden.add(networkPolicies);
     await world.startProxy(1);
     world.objects.forbidden.clear();
-    await becomes(() => world.problems, ["NetworkPolicies are not enforced: forbidden", ""]);
+    await eventuallyEquals(() => world.problems, ["NetworkPolicies are not enforced: forbidden", ""]);
   });
 
   Deno.test("a kernel that cannot be written to is reported, but only when a policy needs it", async () => {

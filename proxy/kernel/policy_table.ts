@@ -4,7 +4,7 @@ import { podSpanOf } from "../core/permits.ts";
 import { type Direction, directions, type Policies, type Policy, type Ports } from "../core/policies.ts";
 import type { Machine, PodRanges } from "../types.ts";
 
-const { accept, constant, inSet, receiver, sender, value } = nft;
+const { accept, constant, inSet, destinationAddress, sourceAddress, value } = nft;
 
 /** Sets by name, with the keys of their elements. */
 type Sets = Map<string, nft.SetShape & { readonly keys: ReadonlySet<string> }>;
@@ -62,16 +62,19 @@ function onlyIn(these: Sets = new Map(), those: Sets = new Map()): nft.Element[]
 
 function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Machine): Sets {
   const keyOf = (ip: string) => value.address(addressNumber(ip));
-  const addresses = (ips: Iterable<string>) => ({ key: [sender], keys: new Set(Array.from(ips, keyOf)) });
+  const addresses = (ips: Iterable<string>) => ({ key: [sourceAddress], keys: new Set(Array.from(ips, keyOf)) });
   // Put all groups in one set, keyed by index, because the kernel looks up sets by a linear search of their names.
   const numbered = (all: readonly Iterable<string>[]) => ({
-    key: [constant(0), sender],
+    key: [constant(0), sourceAddress],
     keys: new Set(all.flatMap((ips, i) => Array.from(ips, (ip) => value.lot(i) + keyOf(ip)))),
   });
   const sets: Sets = new Map([
     ["machines", addresses(others)],
     // Each address is paired with itself: nftables cannot compare two fields, but it can look up the pair.
-    ["known", { key: [sender, receiver], keys: new Set(Array.from(known, (ip) => keyOf(ip).repeat(2))) }],
+    ["known", {
+      key: [sourceAddress, destinationAddress],
+      keys: new Set(Array.from(known, (ip) => keyOf(ip).repeat(2))),
+    }],
   ]);
   for (const direction of directions) {
     const selected = batchesOf(rules[direction] ?? []).map((batch) =>
@@ -84,7 +87,7 @@ function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Mach
     [...byPod].flatMap(([ip, ports]) => ports.map((port) => value.lot(i) + keyOf(ip) + value.port(port)))
   );
   sets.set("groups", numbered(groups));
-  return sets.set("named-ports", { key: [constant(0), receiver, nft.port], keys: new Set(named) });
+  return sets.set("named-ports", { key: [constant(0), destinationAddress, nft.port], keys: new Set(named) });
 }
 
 /** Groups policies into √n batches. One lookup skips a batch that does not select the pod, for about 2√n in total. */
@@ -99,7 +102,7 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
   const chains = new Map<string, nft.Chain>();
   const hook = (name: string, hook: "prerouting" | "input" | "forward", priority: number, rule: nft.Attribute[]) =>
     chains.set(name, { at: { hook, type: "filter", priority }, rules: [rule] });
-  const fromPod = nft.byLinks("from", nft.linksOf(cluster));
+  const fromPod = nft.byLinks("from", nft.linkPrefixOf(cluster));
   // Drop spoofed source addresses before conntrack, since policies identify pods only by address.
   hook("senders", "prerouting", -300, [...fromPod, ...nft.hasForgedSender(), ...nft.drop()]);
   for (const direction of directions) {
@@ -112,7 +115,7 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
     // When running as root, another member's proxy is a local process, so its connections pass output, not forward.
     const rules = (machine.linkedClusters ?? []).map((cidr) => [
       ...nft.address("from", "in", nft.parseRange(cidr)),
-      ...nft.byLinks("to", nft.linksOf(cluster)),
+      ...nft.byLinks("to", nft.linkPrefixOf(cluster)),
       ...nft.jump("ingress"),
     ]);
     if (rules.length > 0) chains.set("from-members", { at: { hook: "output", type: "filter", priority: -10 }, rules });
@@ -133,7 +136,9 @@ function directionChains(
   policies: readonly Policy[],
   { nodes }: Machine,
 ): Map<string, nft.Chain> {
-  const [pod, peer] = direction === "egress" ? [sender, receiver] : [receiver, sender];
+  const [pod, peer] = direction === "egress"
+    ? [sourceAddress, destinationAddress]
+    : [destinationAddress, sourceAddress];
   const chains = new Map<string, nft.Chain>();
   const portChains = new Map<string, string>();
   const acceptAt = (ports: readonly Ports[]) =>
@@ -146,7 +151,7 @@ function directionChains(
     allows.flatMap(({ peers, ports }) => {
       const verdict = ports === null ? accept() : acceptAt(ports);
       const tests = peers?.map((each) =>
-        "group" in each ? inSet([constant(each.group), peer], "in", "groups") : nft.inSpan(peer, "in", each)
+        "group" in each ? inSet([constant(each.group), peer], "in", "groups") : nft.inRange(peer, "in", each)
       );
       return (tests ?? [[]]).map((test) => [...inSet([constant(group), pod], "in", "groups"), ...test, ...verdict]);
     });
@@ -157,10 +162,10 @@ function directionChains(
   const unknown = inSet([pod, pod], "outside", "known");
   return chains.set(direction, {
     rules: [
-      [...nft.continuesConnection(), ...accept()],
-      [...inSet([sender], "in", "machines"), ...accept()],
-      [...inSet([sender, receiver], "in", "known"), ...accept()], // hairpin traffic
-      ...nodes.map((node) => [...nft.inSpan(pod, "in", podSpanOf(node)), ...unknown, ...nft.drop()]),
+      [...nft.isEstablished(), ...accept()],
+      [...inSet([sourceAddress], "in", "machines"), ...accept()],
+      [...inSet([sourceAddress, destinationAddress], "in", "known"), ...accept()], // hairpin traffic
+      ...nodes.map((node) => [...nft.inRange(pod, "in", podSpanOf(node)), ...unknown, ...nft.drop()]),
       [...inSet([pod], "outside", `isolated-${direction}`), ...accept()],
       ...allowed,
       nft.drop(),
@@ -170,7 +175,7 @@ function directionChains(
 
 function portRule(ports: Ports): nft.Attribute[] {
   const test = "named" in ports
-    ? inSet([constant(ports.named), receiver, nft.port], "in", "named-ports")
-    : nft.inSpan(nft.port, "in", ports);
+    ? inSet([constant(ports.named), destinationAddress, nft.port], "in", "named-ports")
+    : nft.inRange(nft.port, "in", ports);
   return [...nft.ofProtocol(ports.protocol), ...test, ...accept()];
 }

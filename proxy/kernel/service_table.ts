@@ -3,11 +3,11 @@ import { addressNumber, spanOf } from "../core/addresses.ts";
 import { endpointKey } from "../core/choose.ts";
 import { podSpanOf } from "../core/permits.ts";
 import type { Endpoint } from "../core/table.ts";
-import type { Claims, Target } from "../core/targets.ts";
+import type { AddressOwners, Target } from "../core/targets.ts";
 import { maxUnusedMaps } from "../limits.ts";
 import type { LocalNode, PodRanges } from "../types.ts";
 
-const { receiver, sender, value } = nft;
+const { destinationAddress, sourceAddress, value } = nft;
 
 /** The clients that a map applies to: all, local pods (keyed by node), or everything except local pods. */
 type Clients = "all" | "pods" | "others";
@@ -42,7 +42,7 @@ export class ServiceTable {
   }
 
   /** Writes the targets at the `changed` addresses. The first call writes all of them. */
-  write(claims: Claims, changed: Iterable<string>): void {
+  write(claims: AddressOwners, changed: Iterable<string>): void {
     const isFirst = this.#layout === nft.emptyLayout;
     const mapsBefore = this.#maps.size;
     const difference: Difference = { added: isFirst ? podElements(this.#nodes) : [], replaced: [], gone: [] };
@@ -55,17 +55,17 @@ export class ServiceTable {
     }
     // Make before break: add a resized target to its new map before removing it from the old one. Otherwise a packet
     // that is between the two rules would miss both.
-    const making = [
+    const additions = [
       ...nft.changeElements(this.#name, "delete", difference.replaced),
       ...nft.changeElements(this.#name, "add", difference.added),
     ];
-    const made = isFirst || this.#maps.size > mapsBefore ? this.#layOut(making) : making;
+    const made = isFirst || this.#maps.size > mapsBefore ? this.#updateLayout(additions) : additions;
     nft.commit(this.#session, isFirst ? [...nft.emptyTable(this.#name), ...made] : made);
-    const breaking = nft.changeElements(this.#name, "delete", difference.gone);
+    const deletions = nft.changeElements(this.#name, "delete", difference.gone);
     const unused = [...this.#maps].filter(([, { elements }]) => elements === 0);
-    const isCrowded = unused.length > maxUnusedMaps;
-    if (isCrowded) { for (const [name] of unused) this.#maps.delete(name); }
-    nft.commit(this.#session, isCrowded ? this.#layOut(breaking) : breaking);
+    const hasTooManyUnused = unused.length > maxUnusedMaps;
+    if (hasTooManyUnused) { for (const [name] of unused) this.#maps.delete(name); }
+    nft.commit(this.#session, hasTooManyUnused ? this.#updateLayout(deletions) : deletions);
     if (udp.size === 0) return;
     nft.forgetUdpFlows(this.#session, (flow) => udp.get(`${flow.dialled}/UDP`)?.has(flow.answeredBy) === false);
   }
@@ -94,25 +94,26 @@ export class ServiceTable {
 
   /** Builds a target's map elements and adds them to their maps' usage counts. */
   #elementsOf({ ip, protocol, port, endpoints, byNode }: Target): nft.Element[] {
-    const dialled = value.address(addressNumber(ip)) + value.protocol(nft.protocolNumbers[protocol]) + value.port(port);
-    const lots = (clients: Clients, prefix: string, among: readonly Endpoint[]) => {
+    const destinationKey = value.address(addressNumber(ip)) + value.protocol(nft.protocolNumbers[protocol]) +
+      value.port(port);
+    const bucketElements = (clients: Clients, prefix: string, among: readonly Endpoint[]) => {
       const size = among.length;
       const set = `${clients}-${size}`;
       if (size > 0) this.#maps.getOrInsert(set, { clients, size, elements: 0 }).elements += size;
       return among.map((endpoint, lot) => ({
         set,
-        key: prefix + dialled + value.lot(lot),
+        key: prefix + destinationKey + value.lot(lot),
         value: value.address(addressNumber(endpoint.ip)) + value.port(endpoint.port),
       }));
     };
-    if (byNode === null) return lots("all", "", endpoints);
-    const ofPods = this.#nodes.flatMap(({ name, podCidr }) =>
-      lots("pods", value.address(spanOf(podCidr)?.first ?? 0), byNode.get(name) ?? [])
+    if (byNode === null) return bucketElements("all", "", endpoints);
+    const podClientElements = this.#nodes.flatMap(({ name, podCidr }) =>
+      bucketElements("pods", value.address(spanOf(podCidr)?.first ?? 0), byNode.get(name) ?? [])
     );
-    return [...ofPods, ...lots("others", "", endpoints)];
+    return [...podClientElements, ...bucketElements("others", "", endpoints)];
   }
 
-  #layOut(elements: readonly nft.Change[]): nft.Change[] {
+  #updateLayout(elements: readonly nft.Change[]): nft.Change[] {
     const old = this.#layout;
     this.#layout = layoutOf(this.#maps, this.#ranges);
     return nft.changeLayout(this.#name, old, this.#layout, elements);
@@ -143,18 +144,18 @@ const priority = -110;
 
 function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Layout {
   const cluster = nft.parseRange(ranges.clusterCidr);
-  const links = nft.linksOf(cluster);
-  const fromPod = (is: "in" | "outside") => nft.inSet([sender, sender], is, "pods");
-  const sets = new Map<string, nft.SetShape>([["pods", { key: [sender, receiver] }]]);
+  const links = nft.linkPrefixOf(cluster);
+  const fromPod = (is: "in" | "outside") => nft.inSet([sourceAddress, sourceAddress], is, "pods");
+  const sets = new Map<string, nft.SetShape>([["pods", { key: [sourceAddress, destinationAddress] }]]);
   const picks = [...maps].map(([name, { clients, size }]) => {
     const key = [
-      ...clients === "pods" ? [nft.senderBlock] : [],
-      receiver,
+      ...clients === "pods" ? [nft.sourceSubnet] : [],
+      destinationAddress,
       nft.protocol,
       nft.port,
       nft.randomNumber(size),
     ];
-    sets.set(name, { key, value: [receiver, nft.port] });
+    sets.set(name, { key, value: [destinationAddress, nft.port] });
     return [...clients === "all" ? [] : fromPod(clients === "pods" ? "in" : "outside"), ...nft.redirectBy(key, name)];
   });
   const own = nft.ownCidrs(ranges);
@@ -164,7 +165,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
   const ifOurs = (...rest: nft.Attribute[]) =>
     own.map((
       cidr,
-    ) => [...nft.wasRedirected(), ...nft.inSpan(nft.originalDestination, "in", spanOf(cidr) ?? nowhere), ...rest]);
+    ) => [...nft.wasRedirected(), ...nft.inRange(nft.originalDestination, "in", spanOf(cidr) ?? emptyRange), ...rest]);
   const chains = new Map<string, nft.Chain>([
     ["pick", { rules: picks }],
     ["prerouting", {
@@ -176,7 +177,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
     ["forward", {
       at: { hook: "forward", type: "filter", priority: 0 },
       rules: ifOurs(
-        ...nft.beginsConnection(),
+        ...nft.isNewConnection(),
         ...own.flatMap((cidr) => nft.address("from", "outside", nft.parseRange(cidr))),
         ...toOutside,
         ...nft.drop(),
@@ -186,7 +187,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
     ["postrouting", {
       at: { hook: "postrouting", type: "nat", priority: 90 },
       rules: [
-        [...nft.inSet([sender, receiver], "in", "pods"), ...nft.masquerade()],
+        [...nft.inSet([sourceAddress, destinationAddress], "in", "pods"), ...nft.masquerade()],
         [...nft.byLinks("to", "lo\0"), ...nft.accept()],
         ...[ranges.serviceCidr, ranges.balancerCidr].map(nft.parseRange)
           .flatMap((served) => ifOurs(...nft.address("from", "in", served), ...nft.masquerade())),
@@ -198,4 +199,4 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
   return { sets, chains };
 }
 
-const nowhere = { first: 0, last: 0 };
+const emptyRange = { first: 0, last: 0 };

@@ -4,7 +4,7 @@ import type { Gauge, Platform, Timer } from "../../platform/mod.ts";
 import type { NetfilterSocket } from "../../platform/netfilter.ts";
 import { spanOf } from "../core/addresses.ts";
 import type { Policies } from "../core/policies.ts";
-import { Claims, type Target } from "../core/targets.ts";
+import { AddressOwners, type Target } from "../core/targets.ts";
 import * as limits from "../limits.ts";
 import type { Machine, PodRanges } from "../types.ts";
 import { PolicyTable } from "./policy_table.ts";
@@ -27,11 +27,11 @@ export class KernelWriter {
   readonly #hasServices: boolean;
   readonly #deps: WriterDeps;
   readonly #writes: Gauge;
-  readonly #claims = new Claims();
+  readonly #addressOwners = new AddressOwners();
   readonly #changed = new Set<string>();
-  readonly #services: TableState<ServiceTable> = { lack: "Services are not served", ...unwritten };
-  readonly #policies: TableState<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...unwritten };
-  #wanted: { readonly machine: Machine; readonly policies: Policies | null } | null = null;
+  readonly #services: TableState<ServiceTable> = { lack: "Services are not served", ...initialState };
+  readonly #policies: TableState<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...initialState };
+  #desired: { readonly machine: Machine; readonly policies: Policies | null } | null = null;
   #isElected = false;
   #timer: Timer | null = null;
 
@@ -48,14 +48,14 @@ export class KernelWriter {
 
   /** Sets a Service's targets, which take effect at the next {@linkcode write}. */
   setTargets(service: string, targets: readonly Target[]): void {
-    for (const address of this.#claims.set(service, targets)) this.#changed.add(address);
+    for (const address of this.#addressOwners.set(service, targets)) this.#changed.add(address);
   }
 
   /** Writes the tables. An argument that has not changed must be the same object as before. */
   write(machine: Machine, policies: Policies | null): void {
-    if (machine !== this.#wanted?.machine) this.#services.table = this.#policies.table = null;
-    const hasNewPolicies = policies !== this.#wanted?.policies;
-    this.#wanted = { machine, policies };
+    if (machine !== this.#desired?.machine) this.#services.table = this.#policies.table = null;
+    const hasNewPolicies = policies !== this.#desired?.policies;
+    this.#desired = { machine, policies };
     const { clock, timers } = this.#deps;
     this.#timer ??= timers.schedule(alignedDelayMs(clock.now(), limits.kernelCheckMs), () => this.#check());
     if (this.#elect()) {
@@ -67,7 +67,7 @@ export class KernelWriter {
       if (this.#hasServices && (this.#changed.size > 0 || this.#services.table === null)) {
         this.#try(this.#services, true, (socket) => {
           this.#services.table ??= new ServiceTable(socket, this.#ranges, machine.nodes);
-          this.#services.table.write(this.#claims, this.#changed);
+          this.#services.table.write(this.#addressOwners, this.#changed);
         });
       }
     }
@@ -97,7 +97,7 @@ export class KernelWriter {
         if (state.table?.isIntact() === false) state.table = null;
       });
     }
-    if (this.#wanted !== null) this.write(this.#wanted.machine, this.#wanted.policies);
+    if (this.#desired !== null) this.write(this.#desired.machine, this.#desired.policies);
   }
 
   /** Runs `act` and reports failures. @param isNeeded false suppresses the report, if the table is not needed */
@@ -134,4 +134,4 @@ interface TableState<Table> {
   retryAt: number;
 }
 
-const unwritten = { table: null, problem: "", retryAt: -Infinity };
+const initialState = { table: null, problem: "", retryAt: -Infinity };

@@ -47,15 +47,15 @@ export class Host {
 
   /** Starts TCP and UDP servers that reply with their own address and the client's. */
   serve(port: number): void {
-    const says = (to: Deno.Addr) => utf8(`${this.ip} ${"hostname" in to ? to.hostname : ""}`);
+    const replyFor = (to: Deno.Addr) => utf8(`${this.ip} ${"hostname" in to ? to.hostname : ""}`);
     const tcp = this.within(() => Deno.listen({ hostname: this.ip, port }));
     const udp = this.udpSocket(this.ip, port);
     this.#servers.push(tcp, udp);
     void Array.fromAsync(
       tcp,
-      (client) => client.write(says(client.remoteAddr)).catch(() => 0).finally(() => client.close()),
+      (client) => client.write(replyFor(client.remoteAddr)).catch(() => 0).finally(() => client.close()),
     );
-    void Array.fromAsync(udp, ([, from]) => udp.send(says(from), from).catch(() => 0));
+    void Array.fromAsync(udp, ([, from]) => udp.send(replyFor(from), from).catch(() => 0));
   }
 
   close(): void {

@@ -12,7 +12,7 @@ export class Objects {
   readonly #current = new Map<ResourceInfo, Map<string, KubeObject>>();
   /** Listing these resources fails with 403. */
   readonly forbidden: Set<ResourceInfo> = new Set();
-  #grown = Promise.withResolvers<void>();
+  #logChanged = Promise.withResolvers<void>();
 
   readonly client: RestClient = {
     ...createRestClient(() => Promise.reject(new Error("Only lists and watches are served")), {
@@ -50,8 +50,8 @@ export class Objects {
   }
 
   #wake(): void {
-    this.#grown.resolve();
-    this.#grown = Promise.withResolvers();
+    this.#logChanged.resolve();
+    this.#logChanged = Promise.withResolvers();
   }
 
   async *#watch<T>(info: ResourceInfo, { resourceVersion, signal }: WatchOptions): AsyncIterable<WatchChange<T>> {
@@ -59,7 +59,7 @@ export class Objects {
     for (let at = Number(resourceVersion); signal?.aborted !== true;) {
       const entry = this.#log[at];
       if (entry === undefined) {
-        await this.#grown.promise;
+        await this.#logChanged.promise;
         continue;
       }
       at++;

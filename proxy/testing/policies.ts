@@ -28,7 +28,7 @@ export function evaluate(
     return podAt(to)?.spec?.containers.flatMap(({ ports = [] }) => ports)
       .some((each) => each.name === wanted.port && each.protocol === protocol && each.containerPort === port);
   }
-  function lets(type: "Ingress" | "Egress", own: string, other: string) {
+  function isAllowed(type: "Ingress" | "Egress", own: string, other: string) {
     const pod = podAt(own)?.metadata;
     const selecting = policies.filter(({ metadata, spec }) =>
       metadata?.namespace === pod?.namespace && spec?.policyTypes?.includes(type) &&
@@ -44,7 +44,7 @@ export function evaluate(
           : spec?.egress?.some((rule) => allows(rule.to, rule.ports))
       );
   }
-  return from === to || (lets("Egress", from, to) && lets("Ingress", to, from));
+  return from === to || (isAllowed("Egress", from, to) && isAllowed("Ingress", to, from));
 }
 
 function isIn(cidr: string, ip: string): boolean {
@@ -57,26 +57,26 @@ function isIn(cidr: string, ip: string): boolean {
 /** Generates pods at these addresses in three namespaces, with random labels, named ports and policies. */
 export function randomObjects(seed: number, addresses: readonly string[]): PolicyObjects {
   const random = prng(seed);
-  const one = <T>(first: T, ...more: T[]): T => more[random.int(more.length + 1)] ?? first;
+  const oneOf = <T>(first: T, ...more: T[]): T => more[random.int(more.length + 1)] ?? first;
   const upTo = <T>(most: number, make: () => T) => Array.from({ length: random.int(most + 1) }, make);
-  const labels = () => ({ app: one("a", "b") });
+  const labels = () => ({ app: oneOf("a", "b") });
   const selector = () =>
-    one<LabelSelector>({}, { matchLabels: labels() }, {
+    oneOf<LabelSelector>({}, { matchLabels: labels() }, {
       matchExpressions: [{ key: "app", operator: "NotIn", values: ["a"] }],
     });
-  const block = (bits: number) => `${one("192.0.2.7", ...addresses)}/${bits}`;
+  const block = (bits: number) => `${oneOf("192.0.2.7", ...addresses)}/${bits}`;
   const peer = () =>
-    one<NetworkPolicyPeer>(
+    oneOf<NetworkPolicyPeer>(
       { podSelector: selector() },
       { namespaceSelector: selector() },
       { podSelector: selector(), namespaceSelector: selector() },
-      { ipBlock: { cidr: block(one(0, 16, 24)), except: upTo(3, () => block(one(25, 31, 32))) } },
+      { ipBlock: { cidr: block(oneOf(0, 16, 24)), except: upTo(3, () => block(oneOf(25, 31, 32))) } },
     );
   const port = () => ({
-    protocol: one("TCP", "TCP", "UDP", "UDP", "SCTP"),
-    ...one<NetworkPolicyPort>({}, { port: one(8080, 8081) }, { port: one("web", "other") }, {
+    protocol: oneOf("TCP", "TCP", "UDP", "UDP", "SCTP"),
+    ...oneOf<NetworkPolicyPort>({}, { port: oneOf(8080, 8081) }, { port: oneOf("web", "other") }, {
       port: 7000,
-      endPort: one(8079, 8080, 8081),
+      endPort: oneOf(8079, 8080, 8081),
     }),
   });
   const names = ["x", "y", "z"];
@@ -87,16 +87,16 @@ export function randomObjects(seed: number, addresses: readonly string[]): Polic
       spec: {
         containers: [{
           name: "c",
-          ports: [{ name: "web", containerPort: one(8080, 8081), protocol: one("TCP", "UDP") }],
+          ports: [{ name: "web", containerPort: oneOf(8080, 8081), protocol: oneOf("TCP", "UDP") }],
         }],
       },
       status: { podIP },
     })),
     policies: Array.from({ length: 3 + random.int(4) }, (_, i) => ({
-      metadata: { name: `p${i}`, namespace: one("x", "y", "z") },
+      metadata: { name: `p${i}`, namespace: oneOf("x", "y", "z") },
       spec: {
         podSelector: selector(),
-        policyTypes: one(["Ingress"], ["Egress"], ["Ingress", "Egress"]),
+        policyTypes: oneOf(["Ingress"], ["Egress"], ["Ingress", "Egress"]),
         ingress: upTo(2, () => ({ from: upTo(2, peer), ports: upTo(2, port) })),
         egress: upTo(2, () => ({ to: upTo(2, peer), ports: upTo(2, port) })),
       },
@@ -106,6 +106,8 @@ export function randomObjects(seed: number, addresses: readonly string[]): Polic
 
 /** Lists every connection between two addresses, for each protocol and port that {@linkcode randomObjects} uses. */
 export function connectionsAmong(addresses: readonly string[]): Connection[] {
-  const ways = (["TCP", "UDP"] as const).flatMap((protocol) => [8080, 8081].map((port) => ({ protocol, port })));
-  return addresses.flatMap((from) => addresses.flatMap((to) => ways.map((way) => ({ from, to, ...way }))));
+  const protocolPorts = (["TCP", "UDP"] as const).flatMap((protocol) =>
+    [8080, 8081].map((port) => ({ protocol, port }))
+  );
+  return addresses.flatMap((from) => addresses.flatMap((to) => protocolPorts.map((way) => ({ from, to, ...way }))));
 }

@@ -27,7 +27,7 @@ export class World {
   readonly #slice: number;
   readonly #directory = Deno.makeTempDirSync({ prefix: "proxy-" });
   readonly #deps = { launcher: openLauncher(this.#directory), disk: platform.disk };
-  readonly #ends = new AsyncDisposableStack();
+  readonly #disposables = new AsyncDisposableStack();
   #listenPort = (port: number) => port;
   #services = 0;
 
@@ -38,14 +38,14 @@ export class World {
     const [clusterCidr, serviceCidr, balancerCidr] = [this.at("0.0/16"), this.at("192.0/18"), this.at("0.0/24")];
     this.ranges = { clusterCidr, serviceCidr, balancerCidr, hasRelay: false };
     this.nodes = [1, 2].map((n) => ({ name: `n${n}`, address: this.at(`${n}.1`), podCidr: this.at(`${n}.0/24`) }));
-    this.#ends.defer(() => Deno.remove(this.#directory, { recursive: true }));
+    this.#disposables.defer(() => Deno.remove(this.#directory, { recursive: true }));
   }
 
   /** @param slice the second address octet; must be unique per network namespace, since conntrack entries persist */
   static async make(plane: Plane, slice: number): Promise<World> {
     const world = new World(plane, slice);
     if (plane === "loopback") return world;
-    world.#ends.defer(() => createClusterNetwork(world.ranges, world.#deps).tearDown());
+    world.#disposables.defer(() => createClusterNetwork(world.ranges, world.#deps).tearDown());
     for (const { podCidr } of world.nodes) {
       world.#listenPort = (await createPodNetwork({ ...world.ranges, podCidr }, world.#deps).setUp()).listenPort;
     }
@@ -62,7 +62,7 @@ export class World {
     const ip = this.at(`${worker}.${number}`);
     const pod = new Host(ip, `n${worker}`, this.plane === "loopback" ? null : await this.#runSandbox(worker, ip));
     pod.serve(8080);
-    this.#ends.defer(() => pod.close());
+    this.#disposables.defer(() => pod.close());
     return pod;
   }
 
@@ -81,7 +81,7 @@ export class World {
     const proxy = mode === "loopback"
       ? startProxy(config, deps)
       : startProxy({ ...config, network }, { ...deps, kernel: { mode, ranges, open, readMachine, report } });
-    this.#ends.defer(() => proxy.stop());
+    this.#disposables.defer(() => proxy.stop());
     await proxy.ready;
     return proxy;
   }
@@ -103,14 +103,14 @@ export class World {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#ends.disposeAsync();
+    return this.#disposables.disposeAsync();
   }
 
   async #runSandbox(worker: number, ip: string): Promise<number> {
     const { launcher } = this.#deps;
     const network = createPodNetwork({ ...this.ranges, podCidr: this.at(`${worker}.0/24`) }, this.#deps).callsFor(ip);
     const { pid, ended } = await launcher.runSandbox(sandboxSpec(`${this.#directory}/${ip}`, { network }));
-    this.#ends.defer(() => launcher.signal([pid], "SIGKILL").then(() => ended));
+    this.#disposables.defer(() => launcher.signal([pid], "SIGKILL").then(() => ended));
     return pid;
   }
 }
@@ -120,7 +120,7 @@ export function endpointOf({ ip, node }: Host, more: Partial<Endpoint> = {}): En
 }
 
 /** Polls `look` until it returns `expected`, and fails after 15 seconds. */
-export async function becomes<T>(look: () => Promise<T> | T, expected: T): Promise<void> {
+export async function eventuallyEquals<T>(look: () => Promise<T> | T, expected: T): Promise<void> {
   const deadline = performance.now() + 15_000;
   for (;;) {
     await platform.timers.sleep(15);

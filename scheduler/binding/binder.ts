@@ -20,7 +20,7 @@ export interface BinderDeps {
   readonly onSlotFree: () => void;
 }
 
-export interface BindOrder {
+export interface BindRequest {
   readonly pod: PodInfo;
   readonly node: string;
   readonly plugins: readonly BindPlugin[];
@@ -37,8 +37,8 @@ const lookupBackoff = { initialMs: 50, maxMs: 2_000 };
 export class Binder {
   readonly #deps: BinderDeps;
   readonly #running = new Set<Promise<void>>();
-  readonly #waits = new Map<BindOrder, number>();
-  readonly #nominations = new WeakMap<BindOrder, Promise<unknown>>();
+  readonly #waits = new Map<BindRequest, number>();
+  readonly #nominations = new WeakMap<BindRequest, Promise<unknown>>();
 
   constructor(deps: BinderDeps) {
     this.#deps = deps;
@@ -50,7 +50,7 @@ export class Binder {
   }
 
   /** Starts a bind. @param done called once: with null on success, or an error whose `cause` is the plugin's */
-  start(order: BindOrder, done: (error: Error | null) => void): void {
+  start(order: BindRequest, done: (error: Error | null) => void): void {
     const run = this.#bind(order).then((error) => {
       this.#running.delete(run);
       done(error);
@@ -63,7 +63,7 @@ export class Binder {
     while (this.#running.size > 0) await Promise.all(this.#running);
   }
 
-  async #bind(order: BindOrder): Promise<Error | null> {
+  async #bind(order: BindRequest): Promise<Error | null> {
     const { pod, node, plugins } = order;
     const binding: Binding = { pod, node, until: (isDone, timeoutMs) => this.#until(order, isDone, timeoutMs) };
     await this.#deps.settle(pod.uid);
@@ -73,7 +73,7 @@ export class Binder {
         if (work === undefined) continue;
         try {
           await work;
-          requireStanding(order);
+          requireStillValid(order);
         } catch (cause) {
           // No bind was sent, so the pod's resources can be released.
           return failure(title, plugin.name, cause);
@@ -103,12 +103,12 @@ export class Binder {
     }
   }
 
-  async #until(order: BindOrder, isDone: () => boolean, timeoutMs: number): Promise<void> {
+  async #until(order: BindRequest, isDone: () => boolean, timeoutMs: number): Promise<void> {
     adjust(this.#waits, order, 1);
     this.#deps.onSlotFree();
     try {
       for (let waitedMs = 0; !isDone();) {
-        requireStanding(order);
+        requireStillValid(order);
         if (waitedMs >= timeoutMs) throw new Error("context deadline exceeded");
         if (waitedMs >= limits.nominateAfterMs) await this.#nominate(order);
         const delayMs = Math.min(1 + Math.floor(waitedMs / 4), limits.lookMaxMs);
@@ -121,7 +121,7 @@ export class Binder {
   }
 
   /** Sets `nominatedNodeName` on a waiting pod, for autoscalers and the next leader (KEP-5278). The bind clears it. */
-  #nominate(order: BindOrder): Promise<unknown> {
+  #nominate(order: BindRequest): Promise<unknown> {
     const { pod: { name, namespace, uid }, node } = order;
     const body = { metadata: { uid }, status: { nominatedNodeName: node } };
     const written = this.#nominations.getOrInsertComputed(
@@ -159,7 +159,7 @@ function isDefiniteFailure(error: unknown): boolean {
   return wasNotSent(error) || error instanceof ApiError && error.code !== 504 && error.code !== 500;
 }
 
-function requireStanding({ stands }: BindOrder): void {
+function requireStillValid({ stands }: BindRequest): void {
   if (!stands()) throw new Error("the pod is gone, or another scheduler leads");
 }
 

@@ -44,7 +44,7 @@ export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
 
 function reserve(known: Claim, binding: Binding, { client, clock, devices }: DeviceBinderDeps): Promise<void> {
   const decided = devices.inventory.allocationOf(known);
-  return change(known, client, async (claim) => {
+  return updateClaim(known, client, async (claim) => {
     const { finalizers = [], name } = claim.metadata ?? {};
     const { allocation = { ...decided, allocationTimestamp: formatTime(clock.now()) }, reservedFor = [] } =
       claim.status ?? {};
@@ -66,17 +66,20 @@ function reserve(known: Claim, binding: Binding, { client, clock, devices }: Dev
 
 /** Removes an unbound pod from a claim's `reservedFor`, and deallocates the claim if no other pod uses it. */
 export function unreserveClaim(known: Claim, podUid: string, client: RestClient): Promise<void> {
-  return change(known, client, async (claim) => {
+  return updateClaim(known, client, async (claim) => {
     const { reservedFor: all = [] } = claim.status ?? {};
-    const own = all.find(({ uid }) => uid === podUid);
-    if (own !== undefined && (await client.get<Pod>(pods, own.name, claim.metadata?.namespace)).spec?.nodeName) return;
-    const reservedFor = all.filter((each) => each !== own);
+    const ownReservation = all.find(({ uid }) => uid === podUid);
+    if (
+      ownReservation !== undefined &&
+      (await client.get<Pod>(pods, ownReservation.name, claim.metadata?.namespace)).spec?.nodeName
+    ) return;
+    const reservedFor = all.filter((each) => each !== ownReservation);
     const status = reservedFor.length === 0 ? {} : { ...claim.status, reservedFor };
     await client.update(resourceClaims, { ...claim, status }, "status");
   });
 }
 
-async function change(known: Claim, client: RestClient, write: (claim: Claim) => Promise<void>): Promise<void> {
+async function updateClaim(known: Claim, client: RestClient, write: (claim: Claim) => Promise<void>): Promise<void> {
   const { name = "", namespace, uid } = known.metadata ?? {};
   for (let tries = 1;; tries++) {
     const claim = await client.get<Claim>(resourceClaims, name, namespace);
@@ -101,9 +104,9 @@ function isReserved({ status }: Claim, { pod }: Binding): boolean {
 function isReady({ metadata, status }: Claim): boolean {
   return (status?.allocation?.devices?.results ?? []).map((result) => {
     const conditions = status?.devices?.find((each) => deviceId(each) === deviceId(result))?.conditions ?? [];
-    const holds = (type: string) => conditions.some((each) => each.type === type && each.status === "True");
-    const failure = result.bindingFailureConditions?.find(holds);
+    const isConditionTrue = (type: string) => conditions.some((each) => each.type === type && each.status === "True");
+    const failure = result.bindingFailureConditions?.find(isConditionTrue);
     if (failure !== undefined) throw new Error(`claim ${metadata?.name} binding failed: ${failure}`);
-    return result.bindingConditions?.every(holds) ?? true;
+    return result.bindingConditions?.every(isConditionTrue) ?? true;
   }).every(Boolean);
 }

@@ -1,6 +1,6 @@
 import type { Node, PersistentVolume } from "../../api/gen/types.ts";
 import { nodes, persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks, isKeptFor, isReachedFrom } from "../../api/volume_binding.ts";
+import { bindingAnnotations, isKeptFor, isReachedFrom } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { UnboundClaim } from "../core/volume_needs.ts";
 import type { VolumeSources } from "../core/volumes.ts";
@@ -17,7 +17,7 @@ export function volumeBinder(client: RestClient, { claims, volumes, promised }: 
     await client.patch(persistentVolumes, { name: volume.metadata?.name ?? "" }, "merge", {
       metadata: {
         resourceVersion: volume.metadata?.resourceVersion,
-        annotations: { [bindingMarks.byController]: "yes" },
+        annotations: { [bindingAnnotations.byController]: "yes" },
       },
       spec: { claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid, resourceVersion } },
     });
@@ -39,18 +39,18 @@ export function volumeBinder(client: RestClient, { claims, volumes, promised }: 
 
   async function provision({ key, claim }: UnboundClaim, { node, until }: Binding): Promise<void> {
     const { name = "", namespace = "", uid } = claim.metadata ?? {};
-    const metadata = { uid, annotations: { [bindingMarks.selectedNode]: node } };
+    const metadata = { uid, annotations: { [bindingAnnotations.selectedNode]: node } };
     await client.patch(persistentVolumeClaims, { name, namespace }, "merge", { metadata });
     const isBound = () => claims.get(key)?.status?.phase === "Bound";
-    const isMarked = () => claims.get(key)?.metadata?.annotations?.[bindingMarks.selectedNode] === node;
-    await until(() => isBound() || isMarked(), limits.volumeBindMs);
+    const hasSelectedNode = () => claims.get(key)?.metadata?.annotations?.[bindingAnnotations.selectedNode] === node;
+    await until(() => isBound() || hasSelectedNode(), limits.volumeBindMs);
     // A provisioner removes the selected-node annotation to request a different node.
-    await until(() => isBound() || !isMarked(), limits.volumeBindMs);
+    await until(() => isBound() || !hasSelectedNode(), limits.volumeBindMs);
     if (!isBound()) throw new Error(`binding volumes: provisioning failed for PVC "${name}"`);
     // Check the volume's node affinity, since a clone may have been created on its source's node.
-    const made = () => volumes.get(claims.get(key)?.spec?.volumeName ?? "");
-    await until(() => made() !== undefined, limits.volumeBindMs);
-    const volume = made();
+    const provisionedVolume = () => volumes.get(claims.get(key)?.spec?.volumeName ?? "");
+    await until(() => provisionedVolume() !== undefined, limits.volumeBindMs);
+    const volume = provisionedVolume();
     if (volume?.spec?.nodeAffinity !== undefined && !isReachedFrom(volume, await client.get<Node>(nodes, node))) {
       throw new Error(`binding volumes: pv "${volume.metadata?.name}" node affinity doesn't match node "${node}"`);
     }

@@ -56,9 +56,11 @@ export function decide(
     const filterRunner = new FilterRunner(evaluator.profile, snapshot, pod);
     const nodes = rejectedNodes(filterRunner, evaluation, options.explain);
     const { message, plugins } = diagnose(filterRunner, evaluation);
-    const remedy = evaluator.profile.postFilter({ filterRunner, evaluation, random });
-    const more = remedy === undefined || remedy.kind === "preempt" ? "" : ` ${remedy.message}`;
-    return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy };
+    const postFilterResult = evaluator.profile.postFilter({ filterRunner, evaluation, random });
+    const more = postFilterResult === undefined || postFilterResult.kind === "preempt"
+      ? ""
+      : ` ${postFilterResult.message}`;
+    return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy: postFilterResult };
   }
   const { ties } = evaluation;
   const tie = ties > 1 ? random.int(ties) : 0;

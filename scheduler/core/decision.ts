@@ -41,15 +41,15 @@ export function bestNodes(
   const others = count - 1;
   const { length } = snapshot.nodes;
   // A node must beat this score to be listed. If many tie for the best score, the first few end the search.
-  let bar = others > 0 ? -1 : evaluation.best;
-  for (let index = 0; bar < evaluation.best; index++) {
-    index = evaluation.firstAbove(index, bar);
+  let minScore = others > 0 ? -1 : evaluation.best;
+  for (let index = 0; minScore < evaluation.best; index++) {
+    index = evaluation.firstAbove(index, minScore);
     if (index >= length) break;
     if (index === chosen) continue;
     const total = evaluation.score(index);
     best.splice(best.findLastIndex((other) => other.total >= total) + 1, 0, { index, total });
     if (best.length > others) best.pop();
-    bar = best[others - 1]?.total ?? -1;
+    minScore = best[others - 1]?.total ?? -1;
   }
   best.unshift({ index: chosen, total: evaluation.score(chosen) });
   const verdicts: NodeVerdict[] = [];

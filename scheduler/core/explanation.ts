@@ -29,7 +29,7 @@ export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Ex
   const filterRunner = new FilterRunner(profile, snapshot, pod);
   const nodes = snapshot.nodes.toSorted((a, b) => a.name < b.name ? -1 : 1);
   const fits = ({ index }: NodeInfo) => evaluation.reason(index) === 0;
-  const refused = nodes.filter((node) => !fits(node)).map((node) => ({
+  const rejected = nodes.filter((node) => !fits(node)).map((node) => ({
     name: node.name,
     objections: filterRunner.objections(node),
   }));
@@ -42,7 +42,7 @@ export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Ex
       scores: evaluation.scoresOf(node),
     }))
       .sort((a, b) => b.total - a.total),
-    refusing: [...Map.groupBy(refused, ({ objections }) => JSON.stringify(objections)).values()]
+    refusing: [...Map.groupBy(rejected, ({ objections }) => JSON.stringify(objections)).values()]
       .map((alike) => ({ nodes: alike.map(({ name }) => name), objections: alike[0]?.objections ?? [] }))
       .sort((a, b) => a.objections.length - b.objections.length || b.nodes.length - a.nodes.length),
     weights: Object.fromEntries(profile.scores.map(({ name, weight }) => [name, weight])),

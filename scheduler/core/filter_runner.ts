@@ -34,7 +34,7 @@ export class FilterRunner {
    */
   code(node: NodeInfo): number {
     if (this.preselected.nodes?.has(node.name) === false) return outsideCode;
-    return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
+    return this.#firstCode(node) || (this.#withNominatedPods(node, () => this.#firstCode(node)) ?? 0);
   }
 
   /**
@@ -94,19 +94,21 @@ export class FilterRunner {
   }
 
   #reasons(filter: ListedFilter | undefined, node: NodeInfo): readonly string[] {
-    const ask = () => this.#checks().find((each) => each.filter === filter)?.check(node) ?? [];
-    const alone = ask();
-    return alone.length > 0 ? alone : this.#amongNominated(node, ask) ?? alone;
+    const runFilter = () => this.#checks().find((each) => each.filter === filter)?.check(node) ?? [];
+    const reasonsWithoutNominated = runFilter();
+    return reasonsWithoutNominated.length > 0
+      ? reasonsWithoutNominated
+      : this.#withNominatedPods(node, runFilter) ?? reasonsWithoutNominated;
   }
 
   /** Runs `ask` with the node's competing nominated pods added. Returns null if there are none. */
-  #amongNominated<T>(node: NodeInfo, ask: () => T): T | null {
+  #withNominatedPods<T>(node: NodeInfo, ask: () => T): T | null {
     const { snapshot, pod } = this;
     const before = snapshot.nominations.before(pod, node.name);
     if (before.length === 0) return null;
     for (const other of before) snapshot.suppose(node, other, 1);
-    const answer = ask();
+    const result = ask();
     for (const other of before) snapshot.suppose(node, other, -1);
-    return answer;
+    return result;
   }
 }

@@ -1,5 +1,5 @@
 import type { PodInfo } from "./node_info.ts";
-import { type Placement, refused, takeBack } from "./placement.ts";
+import { type Placement, rejectedPlacement, undoPlacement } from "./placement.ts";
 import type { PostFilterResult } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -21,28 +21,30 @@ export function placeGang(
   place: (pod: PodInfo) => Placement,
 ): Placement[] {
   // Remove each member's nomination as it is placed, so that it is not counted twice.
-  const kept = pods.flatMap(({ uid }) => snapshot.nominations.of(uid) ?? []);
-  const restore = () => kept.forEach((each) => snapshot.nominations.set(each));
-  const inTurn = (pod: PodInfo) => {
+  const savedNominations = pods.flatMap(({ uid }) => snapshot.nominations.of(uid) ?? []);
+  const restore = () => savedNominations.forEach((each) => snapshot.nominations.set(each));
+  const placeNext = (pod: PodInfo) => {
     const placement = place(pod);
     if (placement.decision.ok || preemptionOf(placement) !== null) snapshot.nominations.delete(pod.uid);
     return placement;
   };
-  const plain = pods.map(inTurn);
+  const plain = pods.map(placeNext);
   restore();
   if (plain.filter(({ decision }) => decision.ok).length >= needed) {
     // The remaining pods chose their victims independently from the same state, so retry them one at a time.
-    return plain.map((each) => preemptionOf(each) === null ? each : withRemedy(each, { kind: "again", message: "" }));
+    return plain.map((each) =>
+      preemptionOf(each) === null ? each : withPostFilterResult(each, { kind: "again", message: "" })
+    );
   }
-  for (const placement of plain) takeBack(snapshot, placement);
-  const isWaiting = kept.some(({ victims }) => victims.some((uid) => snapshot.pod(uid) !== undefined));
-  const forced = isWaiting || !plain.some(preemptionOf) ? [] : simulatePreemption(snapshot, pods, inTurn);
+  for (const placement of plain) undoPlacement(snapshot, placement);
+  const isWaiting = savedNominations.some(({ victims }) => victims.some((uid) => snapshot.pod(uid) !== undefined));
+  const withPreemption = isWaiting || !plain.some(preemptionOf) ? [] : simulatePreemption(snapshot, pods, placeNext);
   restore();
-  if (forced.filter(preemptionOf).length >= needed) return forced;
+  if (withPreemption.filter(preemptionOf).length >= needed) return withPreemption;
   return plain.map((each) => {
     const message = isWaiting ? waitingMessage : "pod group is unschedulable";
     if (!each.decision.ok && each.decision.remedy?.kind === "deallocate") return each;
-    return withRemedy(each.decision.ok ? refused(each, plugin, message) : each, {
+    return withPostFilterResult(each.decision.ok ? rejectedPlacement(each, plugin, message) : each, {
       kind: isWaiting ? "wait" : "none",
       message,
     });
@@ -62,8 +64,8 @@ function simulatePreemption(
     const placement = place(pod);
     const { decision } = placement;
     if (decision.ok) {
-      undo.push(() => takeBack(snapshot, placement));
-      return withRemedy(refused(placement, plugin, waitingMessage), {
+      undo.push(() => undoPlacement(snapshot, placement));
+      return withPostFilterResult(rejectedPlacement(placement, plugin, waitingMessage), {
         kind: "preempt",
         node: decision.node,
         victims: [],
@@ -88,6 +90,6 @@ function preemptionOf({ decision }: Placement): PostFilterResult & { kind: "pree
   return !decision.ok && decision.remedy?.kind === "preempt" ? decision.remedy : null;
 }
 
-function withRemedy(placement: Placement, remedy: PostFilterResult): Placement {
+function withPostFilterResult(placement: Placement, remedy: PostFilterResult): Placement {
   return placement.decision.ok ? placement : { ...placement, decision: { ...placement.decision, remedy } };
 }

@@ -28,19 +28,19 @@ export function place(snapshot: Snapshot, waiting: PodInfo, evaluator: Evaluator
   });
   if (!decision.ok) return { pod, decision, release: noopRelease };
   const release = evaluator.profile.reserve(pod, must(snapshot.node(decision.node), "it was chosen"), snapshot);
-  if (typeof release !== "function") return refused({ pod, decision }, release.plugin, release.message);
+  if (typeof release !== "function") return rejectedPlacement({ pod, decision }, release.plugin, release.message);
   snapshot.assume(pod, decision.node);
   return { pod, decision, release };
 }
 
 /** Undoes a placement. */
-export function takeBack(snapshot: Snapshot, { pod, decision, release }: Placement): void {
+export function undoPlacement(snapshot: Snapshot, { pod, decision, release }: Placement): void {
   release(false);
   if (decision.ok) snapshot.forget(pod.uid);
 }
 
 /** Turns a successful placement into a rejection by `plugin`. */
-export function refused({ pod, decision }: Omit<Placement, "release">, plugin: string, message: string) {
+export function rejectedPlacement({ pod, decision }: Omit<Placement, "release">, plugin: string, message: string) {
   const { evaluated, feasible, nodes } = decision;
   return {
     pod,

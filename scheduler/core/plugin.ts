@@ -58,7 +58,7 @@ export interface Filter {
 
 /** Why a pod cannot run on the node; empty when it can. */
 export type Check = (node: NodeInfo) => readonly string[];
-export const passes: readonly string[] = [];
+export const noReasons: readonly string[] = [];
 
 /** A filter that needs cluster-wide state. It combines PreFilter and Filter, with their shared state in a closure. */
 export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible"> {
@@ -138,12 +138,12 @@ export function normalized(raw: number, most: number, mode: Score["normalize"]):
 }
 
 export function extremes(values: readonly number[]): { least: number; most: number } {
-  let least = values[0] ?? 0;
-  let most = least;
+  let minValue = values[0] ?? 0;
+  let maxValue = minValue;
   for (let i = 1; i < values.length; i++) {
     const value = values[i] ?? 0;
-    if (value < least) least = value;
-    if (value > most) most = value;
+    if (value < minValue) minValue = value;
+    if (value > maxValue) maxValue = value;
   }
-  return { least, most };
+  return { least: minValue, most: maxValue };
 }

@@ -149,26 +149,26 @@ export class Profile {
   }
 
   postFilter(attempt: FailedAttempt): PostFilterResult | undefined {
-    let remedy: PostFilterResult | undefined;
+    let postFilterResult: PostFilterResult | undefined;
     for (const plugin of this.#plugins.values()) {
-      remedy = plugin.postFilter?.(attempt) ?? remedy;
-      if (remedy !== undefined && remedy.kind !== "none") break;
+      postFilterResult = plugin.postFilter?.(attempt) ?? postFilterResult;
+      if (postFilterResult !== undefined && postFilterResult.kind !== "none") break;
     }
-    return remedy;
+    return postFilterResult;
   }
 
   /** Reserves a node for a pod with all plugins, or with none if one refuses. */
   reserve(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | { plugin: string; message: string } {
-    const held: Release[] = [];
+    const releases: Release[] = [];
     const release: Release = (wasBound) => {
-      while (held.length > 0) held.pop()?.(wasBound);
+      while (releases.length > 0) releases.pop()?.(wasBound);
     };
     for (const plugin of this.#reservers) {
-      const answer = plugin.reserve?.(pod, node, cluster) ?? null;
-      if (typeof answer === "function") held.push(answer);
-      if (typeof answer !== "string") continue;
+      const result = plugin.reserve?.(pod, node, cluster) ?? null;
+      if (typeof result === "function") releases.push(result);
+      if (typeof result !== "string") continue;
       release(false);
-      return { plugin: plugin.name, message: `running Reserve plugin "${plugin.name}": ${answer}` };
+      return { plugin: plugin.name, message: `running Reserve plugin "${plugin.name}": ${result}` };
     }
     return release;
   }

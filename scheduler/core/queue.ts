@@ -88,8 +88,8 @@ export class SchedulingQueue {
   readonly #profile: QueueRules;
   readonly #entries = new Map<string, Entry>();
   readonly #active = new Heap<Item>(before);
-  readonly #backoff = new Heap<Item>(soonest);
-  readonly #errorBackoff = new Heap<Item>(soonest);
+  readonly #backoff = new Heap<Item>(backoffEndsFirst);
+  readonly #errorBackoff = new Heap<Item>(backoffEndsFirst);
   readonly #unschedulable = new Set<Entry>();
   readonly #counts: Record<QueueName | "inFlight", number> = {
     active: 0,
@@ -199,7 +199,7 @@ export class SchedulingQueue {
     if (entry === undefined) {
       entry = take(this.#backoff);
       if (entry === undefined) return undefined;
-      this.#tally("PopFromBackoffQ", "active");
+      this.#countIncoming("PopFromBackoffQ", "active");
     }
     return this.#begin(entry, now);
   }
@@ -303,7 +303,7 @@ export class SchedulingQueue {
     this.#move(entry, entry.backoffUntil > now ? "backoff" : "active", event);
   }
 
-  #tally(event: QueueEvent, place: QueueName): void {
+  #countIncoming(event: QueueEvent, place: QueueName): void {
     let counts = this.#incoming.get(event);
     if (counts === undefined) {
       counts = { active: 0, backoff: 0, unschedulable: 0, gated: 0 };
@@ -314,7 +314,7 @@ export class SchedulingQueue {
 
   /** Moves an entry to a queue. @param event null if upstream's metrics do not count the move */
   #move(entry: Entry, place: QueueName | "inFlight", event: QueueEvent | null): void {
-    if (event !== null && place !== "inFlight") this.#tally(event, place);
+    if (event !== null && place !== "inFlight") this.#countIncoming(event, place);
     this.#counts[entry.place]--;
     this.#counts[place]++;
     entry.place = place;
@@ -353,7 +353,7 @@ function before(a: Item, b: Item): boolean {
   return a.timestamp !== b.timestamp ? a.timestamp < b.timestamp : a.entry.sequence < b.entry.sequence;
 }
 
-function soonest(a: Item, b: Item): boolean {
+function backoffEndsFirst(a: Item, b: Item): boolean {
   return a.backoffUntil !== b.backoffUntil ? a.backoffUntil < b.backoffUntil : before(a, b);
 }
 

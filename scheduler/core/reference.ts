@@ -15,19 +15,19 @@ export function referenceEvaluator(profile: Profile): Evaluator {
 function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluation {
   const filterRunner = new FilterRunner(profile, snapshot, pod);
   const reasons = snapshot.nodes.map((node) => filterRunner.code(node));
-  const fitting = snapshot.nodes.filter((_, index) => reasons[index] === 0);
-  const byPlugin = new Map<NodeInfo, Record<string, number>>(fitting.map((node) => [node, {}]));
+  const feasibleNodes = snapshot.nodes.filter((_, index) => reasons[index] === 0);
+  const byPlugin = new Map<NodeInfo, Record<string, number>>(feasibleNodes.map((node) => [node, {}]));
   for (const { name, weight, prepare } of profile.scores) {
-    const ranks = prepare(pod, snapshot)?.(fitting);
+    const ranks = prepare(pod, snapshot)?.(feasibleNodes);
     if (ranks !== undefined) byPlugin.values().forEach((scores, i) => scores[name] = weight * (ranks[i] ?? 0));
   }
   const scores = snapshot.nodes.map((node) =>
     byPlugin.has(node) ? Object.values(byPlugin.get(node) ?? {}).reduce((a, b) => a + b, 0) : -1
   );
   const best = scores.reduce((a, b) => Math.max(a, b), -1);
-  const winners = fitting.filter((node) => scores[node.index] === best).map((node) => node.index);
+  const winners = feasibleNodes.filter((node) => scores[node.index] === best).map((node) => node.index);
   return {
-    feasible: fitting.length,
+    feasible: feasibleNodes.length,
     best,
     ties: winners.length,
     scoresOf: (node) => byPlugin.get(node) ?? {},

@@ -72,18 +72,22 @@ export class Replayer {
     if (evaluator === undefined) return [];
     const gate = evaluator.profile.gate(first.pod, snapshot);
     if (gate !== null) {
-      this.#note(first, null, gate);
+      this.#recordOutcome(first, null, gate);
       return [first];
     }
-    const one = (pod: PodInfo) => place(snapshot, pod, evaluator, this.#seed);
+    const placeOne = (pod: PodInfo) => place(snapshot, pod, evaluator, this.#seed);
     const needed = shortOfQuorum(snapshot, first);
-    const fellows = needed === 0 ? [] : [...snapshot.groups.members(first.group ?? "")];
-    const pods = [...new Set([first, ...fellows.flatMap((uid) => this.#waiting.get(uid) ?? [])])];
-    for (const { pod, decision, release } of needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one)) {
+    const gangMembers = needed === 0 ? [] : [...snapshot.groups.members(first.group ?? "")];
+    const pods = [...new Set([first, ...gangMembers.flatMap((uid) => this.#waiting.get(uid) ?? [])])];
+    for (
+      const { pod, decision, release } of needed === 0
+        ? pods.map(placeOne)
+        : placeGang(snapshot, pods, needed, placeOne)
+    ) {
       // During playback, the recorded history determines volume and device ownership, so drop the reservation.
       if (!this.#hasEnded) release(true);
-      if (decision.ok) this.#note(pod, decision.node, "");
-      else {this.#note(
+      if (decision.ok) this.#recordOutcome(pod, decision.node, "");
+      else {this.#recordOutcome(
           pod,
           null,
           decision.remedy?.kind === "preempt" ? `it would preempt on ${decision.remedy.node}` : decision.message,
@@ -92,7 +96,7 @@ export class Replayer {
     return pods;
   }
 
-  #note({ uid, key }: PodInfo, would: string | null, reason: string): void {
+  #recordOutcome({ uid, key }: PodInfo, would: string | null, reason: string): void {
     if (would !== null) this.#waiting.delete(uid);
     this.outcomes.set(uid, { pod: key, was: this.outcomes.get(uid)?.was ?? null, would, reason });
   }

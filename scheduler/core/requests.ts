@@ -84,14 +84,14 @@ function addPlain(sum: Sum, requests: Readonly<Record<string, string>> | undefin
 
 function exactRequest(pod: Readonly<Pod>): PodRequest {
   const requests = podRequests(pod);
-  const filled = podRequests(withDefaults(pod));
+  const defaultedRequests = podRequests(withDefaults(pod));
   const amount = (name: string) => {
     const quantity = requests.get(name);
     return quantity === undefined ? 0 : integerValue(quantity);
   };
   const cpu = requests.get("cpu");
-  const nonZeroCpu = filled.get("cpu");
-  const nonZeroMemory = filled.get("memory");
+  const nonZeroCpu = defaultedRequests.get("cpu");
+  const nonZeroMemory = defaultedRequests.get("memory");
   const extended: [string, number][] = [];
   for (const name of [...requests.keys()].sort()) if (isScalarResource(name)) extended.push([name, amount(name)]);
   const plain = {

@@ -110,7 +110,7 @@ export class Snapshot {
     const name = node.metadata?.name ?? "";
     const known = this.#byName.get(name);
     if (known === undefined) return this.#addNode(node, name);
-    if (staticsDiffer(known.node, node)) known.staticVersion = this.#nextStaticVersion();
+    if (staticFieldsDiffer(known.node, node)) known.staticVersion = this.#nextStaticVersion();
     known.node = node;
     known.allocatable = allocatableOf(node);
     this.#setImages(known, node.status?.images);
@@ -131,20 +131,20 @@ export class Snapshot {
   }
 
   removeNode(name: string): void {
-    const gone = this.#byName.get(name);
-    if (gone === undefined) return;
+    const removed = this.#byName.get(name);
+    if (removed === undefined) return;
     this.#byName.delete(name);
-    if (gone.pods.size > 0) this.#podsOnUnknownNodes.set(name, new Set(gone.pods.keys()));
+    if (removed.pods.size > 0) this.#podsOnUnknownNodes.set(name, new Set(removed.pods.keys()));
     const last = must(this.#nodes.pop(), "a known node is in the list");
     this.#nextStaticVersion();
-    for (const pod of gone.pods.values()) this.topologyCounts.record(gone, pod, -1);
-    this.#setImages(gone, []);
-    this.#touch(gone);
-    if (last === gone) return;
+    for (const pod of removed.pods.values()) this.topologyCounts.record(removed, pod, -1);
+    this.#setImages(removed, []);
+    this.#touch(removed);
+    if (last === removed) return;
     // The last node moves into the gap, so that columns stay dense.
-    last.index = gone.index;
+    last.index = removed.index;
     last.staticVersion = this.#staticVersion;
-    this.#nodes[gone.index] = last;
+    this.#nodes[removed.index] = last;
     this.#isSorted = false;
   }
 
@@ -245,7 +245,7 @@ export class Snapshot {
 }
 
 /** Returns whether a node's labels, taints or `unschedulable` differ. Heartbeats change none of these. */
-function staticsDiffer(a: Readonly<Node>, b: Readonly<Node>): boolean {
+function staticFieldsDiffer(a: Readonly<Node>, b: Readonly<Node>): boolean {
   return (a.spec?.unschedulable ?? false) !== (b.spec?.unschedulable ?? false) ||
     JSON.stringify(a.spec?.taints ?? []) !== JSON.stringify(b.spec?.taints ?? []) ||
     !sameLabels(a.metadata?.labels, b.metadata?.labels);

@@ -28,8 +28,8 @@ export class DomainCounts {
   readonly #query: CountQuery;
   readonly #counts: Int32Array;
   /** A histogram of the domains' counts, so that finding the minimum needs no scan of all domains. */
-  readonly #levels = new Map<number, number>();
-  #least: number | null = null;
+  readonly #histogram = new Map<number, number>();
+  #min: number | null = null;
 
   constructor(query: CountQuery, topology: Topology, nodes: readonly NodeInfo[]) {
     this.#query = query;
@@ -37,7 +37,7 @@ export class DomainCounts {
     this.#counts = new Int32Array(topology.size);
     const { includes } = query;
     this.domainCount = includes === undefined ? topology.size : distinctDomains(topology, nodes.filter(includes));
-    this.#levels.set(0, this.domainCount);
+    this.#histogram.set(0, this.domainCount);
   }
 
   /** Returns the count of the node's domain, or -1 if the node is in none. */
@@ -48,7 +48,7 @@ export class DomainCounts {
 
   /** The count of the domain that has the fewest pods. */
   get least(): number {
-    return this.#least ??= Math.min(...this.#levels.keys());
+    return this.#min ??= Math.min(...this.#histogram.keys());
   }
 
   /** Called only by `TopologyCounts`. @param times the number of such pods added to the node; negative if removed */
@@ -59,9 +59,9 @@ export class DomainCounts {
     const before = this.#counts[domain] ?? 0;
     this.#counts[domain] = before + change;
     this.total += change;
-    adjust(this.#levels, before, -1);
-    adjust(this.#levels, before + change, 1);
-    this.#least = null;
+    adjust(this.#histogram, before, -1);
+    adjust(this.#histogram, before + change, 1);
+    this.#min = null;
   }
 }
 
@@ -87,7 +87,7 @@ export function adjust<K>(counts: Map<K, number>, key: K, change: number): numbe
 }
 
 /** Limits the cached counts, since each pod change updates all of them. Evicted ones are recomputed on demand. */
-const talliesMax = 64;
+const cachedCountsMax = 64;
 
 /**
  * Counts matching pods per topology domain. kube-scheduler recounts all pods for each pod that it places. Here each
@@ -96,13 +96,13 @@ const talliesMax = 64;
 export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
   /** Groups of equivalent pods, each with a sample pod and its count per node. */
-  readonly #sorts = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
+  readonly #podClasses = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
   readonly #terms = new Map<string, Term>();
   readonly #sortsWithTerm = new Map<string, number>();
   readonly #claims = new Map<string, number>();
   readonly #topologies = new Map<string, Topology>();
   /** The cached counts, least recently used first. */
-  readonly #tallies = new Map<string, DomainCounts>();
+  readonly #countsCache = new Map<string, DomainCounts>();
   #termsVersion = 0;
 
   /** @param nodes the snapshot's own list */
@@ -126,41 +126,41 @@ export class TopologyCounts {
   }
 
   tally(query: CountQuery): DomainCounts {
-    const tally = this.#tallies.get(query.id) ?? this.#count(query);
-    this.#tallies.delete(query.id);
-    this.#tallies.set(query.id, tally);
+    const tally = this.#countsCache.get(query.id) ?? this.#count(query);
+    this.#countsCache.delete(query.id);
+    this.#countsCache.set(query.id, tally);
     return tally;
   }
 
   /** Records that a pod was added to (1) or removed from (-1) a node. */
   record(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
-    let sort = this.#sorts.get(pod.likeness);
-    if (sort === undefined) {
-      sort = { sample: pod, nodes: new Map() };
-      this.#sorts.set(pod.likeness, sort);
+    let podClass = this.#podClasses.get(pod.likeness);
+    if (podClass === undefined) {
+      podClass = { sample: pod, nodes: new Map() };
+      this.#podClasses.set(pod.likeness, podClass);
       this.#recordTerms(pod, 1);
     }
-    adjust(sort.nodes, node, sign);
-    if (sort.nodes.size === 0) {
-      this.#sorts.delete(pod.likeness);
+    adjust(podClass.nodes, node, sign);
+    if (podClass.nodes.size === 0) {
+      this.#podClasses.delete(pod.likeness);
       this.#recordTerms(pod, -1);
     }
     for (const claim of pod.claims) adjust(this.#claims, claim, sign);
-    for (const tally of this.#tallies.values()) tally.add(pod, node, sign);
+    for (const tally of this.#countsCache.values()) tally.add(pod, node, sign);
   }
 
   /** Clears the cached counts. Call it when nodes or namespaces change. */
   forget(): void {
-    this.#tallies.clear();
+    this.#countsCache.clear();
     this.#topologies.clear();
   }
 
   /** Evicts excess cache entries. Call it only between cycles, since a cycle holds references to its counts. */
   trim(): void {
-    if (this.#topologies.size > talliesMax) this.#topologies.clear();
-    for (const id of this.#tallies.keys()) {
-      if (this.#tallies.size <= talliesMax) return;
-      this.#tallies.delete(id);
+    if (this.#topologies.size > cachedCountsMax) this.#topologies.clear();
+    for (const id of this.#countsCache.keys()) {
+      if (this.#countsCache.size <= cachedCountsMax) return;
+      this.#countsCache.delete(id);
     }
   }
 
@@ -179,7 +179,7 @@ export class TopologyCounts {
     const topology = this.#topologies.get(topologyKey) ?? topologyOf(this.#nodes, topologyKey);
     this.#topologies.set(topologyKey, topology);
     const tally = new DomainCounts(query, topology, this.#nodes);
-    for (const { sample, nodes } of this.#sorts.values()) {
+    for (const { sample, nodes } of this.#podClasses.values()) {
       if (query.counts(sample) !== 0) { for (const [node, times] of nodes) tally.add(sample, node, times); }
     }
     return tally;

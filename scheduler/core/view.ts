@@ -9,7 +9,7 @@ import { Snapshot } from "./snapshot.ts";
 import type { Listers } from "./listers.ts";
 
 /** The callbacks by which the view reports to the log. */
-export interface ViewNotes {
+export interface ViewCallbacks {
   /** Called when an object is skipped for an invalid quantity or selector, which API validation should prevent. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
 }
@@ -19,18 +19,18 @@ export class ClusterView {
   readonly snapshot: Snapshot;
   readonly #queue: SchedulingQueue;
   readonly #isOurs: (schedulerName: string) => boolean;
-  readonly #notes: ViewNotes;
+  readonly #callbacks: ViewCallbacks;
 
   constructor(
     queue: SchedulingQueue,
     isOurs: (schedulerName: string) => boolean,
-    notes: ViewNotes,
+    notes: ViewCallbacks,
     listers?: Listers,
   ) {
     this.snapshot = new Snapshot(listers);
     this.#queue = queue;
     this.#isOurs = isOurs;
-    this.#notes = notes;
+    this.#callbacks = notes;
   }
 
   setNode(old: Readonly<Node> | undefined, node: Readonly<Node>, now: number): void {
@@ -39,7 +39,7 @@ export class ClusterView {
       this.snapshot.setNode(node);
     } catch (error) {
       if (!(error instanceof QuantityError)) throw error;
-      this.#notes.unreadable("Node", name, error.message);
+      this.#callbacks.unreadable("Node", name, error.message);
       this.snapshot.removeNode(name);
       return;
     }
@@ -73,9 +73,9 @@ export class ClusterView {
 
   /** Clears a nomination, and wakes other pods unless this one is bound there. @param nodeName the pod's new node */
   release(uid: string, now: number, nodeName = ""): void {
-    const kept = this.snapshot.nominations.delete(uid);
-    if (kept !== undefined && kept.node !== nodeName) {
-      this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: kept.pod }, now);
+    const removedNomination = this.snapshot.nominations.delete(uid);
+    if (removedNomination !== undefined && removedNomination.node !== nodeName) {
+      this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: removedNomination.pod }, now);
     }
   }
 
@@ -167,7 +167,7 @@ export class ClusterView {
       return podInfo(pod);
     } catch (error) {
       if (!(error instanceof QuantityError || error instanceof SelectorError)) throw error;
-      this.#notes.unreadable("Pod", `${pod.metadata?.namespace}/${pod.metadata?.name}`, error.message);
+      this.#callbacks.unreadable("Pod", `${pod.metadata?.namespace}/${pod.metadata?.name}`, error.message);
       return null;
     }
   }

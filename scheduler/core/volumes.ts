@@ -13,7 +13,7 @@ import { matchesLabelSelector, validateLabelSelector } from "../../api/labels.ts
 import { parseQuantity } from "../../api/quantity.ts";
 import {
   bestVolume,
-  bindingMarks,
+  bindingAnnotations,
   classOf,
   diskLabel,
   isReachedFrom,
@@ -55,7 +55,7 @@ export function noVolumes(): VolumeSources {
   };
 }
 
-const nothing = { reason: null, bound: [], unbound: [], exclusive: [] } satisfies VolumeNeeds;
+const noNeeds = { reason: null, bound: [], unbound: [], exclusive: [] } satisfies VolumeNeeds;
 
 export function withVolumes(pod: PodInfo, sources: VolumeSources): PodInfo {
   return pod.claims.length === 0 ? pod : { ...pod, volumes: volumeNeeds(pod, sources) };
@@ -74,13 +74,13 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
       const reason = isEphemeral
         ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
         : `persistentvolumeclaim "${name}" not found`;
-      return { ...nothing, reason };
+      return { ...noNeeds, reason };
     }
     if (claim.metadata?.deletionTimestamp !== undefined) {
-      return { ...nothing, reason: `persistentvolumeclaim "${name}" is being deleted` };
+      return { ...noNeeds, reason: `persistentvolumeclaim "${name}" is being deleted` };
     }
     if (claim.status?.phase === "Lost") {
-      return { ...nothing, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
+      return { ...noNeeds, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
     }
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     // Require the Bound phase, since the kubelet does not mount a claim before that.
@@ -90,7 +90,7 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
     }
     const storageClass = classes.get(classOf(claim) ?? "");
     if (storageClass === undefined || !waitsForConsumer(storageClass)) {
-      return { ...nothing, reason: "pod has unbound immediate PersistentVolumeClaims" };
+      return { ...noNeeds, reason: "pod has unbound immediate PersistentVolumeClaims" };
     }
     unbound.push(unboundClaim(key, claim, storageClass, sources));
   }
@@ -107,34 +107,36 @@ function unboundClaim(
 ): UnboundClaim {
   const name = classOf(claim) ?? "";
   const taken = new Set(promised.entries().filter(([other]) => other !== key).map(([, { volume }]) => volume));
-  const holdsIt = ({ capacity = "0", maximumVolumeSize = capacity }: Readonly<CSIStorageCapacity>) =>
+  const hasRoomForClaim = ({ capacity = "0", maximumVolumeSize = capacity }: Readonly<CSIStorageCapacity>) =>
     parseQuantity(maximumVolumeSize).nanos >= requestedSize(claim);
   const publishesCapacity = drivers.get(storageClass.provisioner)?.spec?.storageCapacity === true;
   // Without a provisioner, ignore the selected node: it may have run out of volumes and would pin the claim forever.
-  const marked = provisions(storageClass) ? claim.metadata?.annotations?.[bindingMarks.selectedNode] : undefined;
+  const selectedNode = canProvision(storageClass)
+    ? claim.metadata?.annotations?.[bindingAnnotations.selectedNode]
+    : undefined;
   return {
     key,
     claim,
     storageClass,
-    selected: promised.get(key)?.node ?? marked,
+    selected: promised.get(key)?.node ?? selectedNode,
     free: volumes.byIndex("free", name).filter(({ metadata }) => !taken.has(metadata?.name)),
     capacities: publishesCapacity
       ? capacities.byIndex("class", name).filter((each) =>
-        holdsIt(each) && validateLabelSelector(each.nodeTopology, "").length === 0
+        hasRoomForClaim(each) && validateLabelSelector(each.nodeTopology, "").length === 0
       )
       : null,
   };
 }
 
-function provisions({ provisioner }: Readonly<StorageClass>): boolean {
+function canProvision({ provisioner }: Readonly<StorageClass>): boolean {
   return !provisioner.startsWith("kubernetes.io/");
 }
 
-function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {
+function canProvisionOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {
   const { provisioner, allowedTopologies = [] } = storageClass;
   // A joined machine whose kubelet is from an earlier release cannot provision local volumes.
   const lacksDisk = labelOf(node, otherDiskLabel) !== undefined && labelOf(node, diskLabel) === undefined;
-  if (!provisions(storageClass) || (provisioner === localProvisioner && lacksDisk)) return false;
+  if (!canProvision(storageClass) || (provisioner === localProvisioner && lacksDisk)) return false;
   return allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions: all = [] }) =>
       all.length > 0 && all.every(({ key, values = [] }) => values.some((value) => value === labelOf(node, key)))
@@ -158,7 +160,7 @@ export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): strin
   }
   const { name, labels } = node.metadata ?? {};
   for (const [{ storageClass, selected = name, capacities }, volume] of matchVolumes(needs, node)) {
-    if (selected !== name || (volume === undefined && !provisionsOn(storageClass, node))) {
+    if (selected !== name || (volume === undefined && !canProvisionOn(storageClass, node))) {
       return ["node(s) didn't find available persistent volumes to bind"];
     }
     const hasCapacity = capacities?.some(({ nodeTopology }) =>

@@ -1,7 +1,7 @@
 /** Adapts a user plugin to the internal interface. It covers every extension point, since a reload may add some. */
 import type { Binding, BindPlugin } from "../binding/plugin.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { type Check, maxNodeScore, passes, type Plugin, type PostFilterResult } from "../core/plugin.ts";
+import { type Check, maxNodeScore, noReasons, type Plugin, type PostFilterResult } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
 import type { LoadedPlugin } from "./loaded_plugin.ts";
@@ -37,7 +37,7 @@ function throwBadResult(answer: unknown, wanted: string): never {
   throw new Error(`it answered ${String(answer)}, where ${wanted} is wanted`);
 }
 
-function refusal(answer: unknown): string | null {
+function rejectionReason(answer: unknown): string | null {
   if (answer === undefined || answer === null) return null;
   return typeof answer === "string" ? answer || null : throwBadResult(answer, "a reason or nothing");
 }
@@ -53,13 +53,13 @@ function requireSync<T>(answer: T): T {
 export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
   return {
     name: loadedPlugin.settings.name,
-    preEnqueue: (pod) => loadedPlugin.ask("preEnqueue", pod, (it) => refusal(it.preEnqueue?.(pod))) ?? null,
+    preEnqueue: (pod) => loadedPlugin.ask("preEnqueue", pod, (it) => rejectionReason(it.preEnqueue?.(pod))) ?? null,
     queueSort: ({ pod }) => loadedPlugin.ask("queueSort", pod, (it) => number(it.queueSort?.(pod))) ?? null,
     filter: { prepare: (pod, { nodes }) => checkOf(loadedPlugin, pod, nodes), preemptible: () => true },
-    postFilter: ({ filterRunner }) => remedyOf(loadedPlugin, filterRunner.pod, filterRunner.snapshot),
+    postFilter: ({ filterRunner }) => postFilterResultOf(loadedPlugin, filterRunner.pod, filterRunner.snapshot),
     score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(loadedPlugin, pod, nodes) },
     reserve({ pod }, { name }) {
-      return loadedPlugin.ask("reserve", pod, (it) => refusal(it.reserve?.(pod, name))) ??
+      return loadedPlugin.ask("reserve", pod, (it) => rejectionReason(it.reserve?.(pod, name))) ??
         ((wasBound) => wasBound || loadedPlugin.ask("unreserve", pod, (it) => requireSync(it.unreserve?.(pod, name))));
     },
   };
@@ -71,15 +71,15 @@ function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly N
   const answers = loadedPlugin.ask("filter", pod, (it) => {
     const all = toPluginNodes(nodes);
     state = requireSync(it.preFilter?.(pod, all));
-    return all.map((node) => refusal(it.filter?.(pod, node, state)));
+    return all.map((node) => rejectionReason(it.filter?.(pod, node, state)));
   }, nodes.length);
   if (answers === undefined) return null;
   const versions = nodes.map(({ podsVersion }) => podsVersion);
   return (node) => {
     const answer = versions[node.index] === node.podsVersion
       ? answers[node.index]
-      : loadedPlugin.ask("filter", pod, (it) => refusal(it.filter?.(pod, new PluginNode(node), state)), 1);
-    return answer ? [answer] : passes;
+      : loadedPlugin.ask("filter", pod, (it) => rejectionReason(it.filter?.(pod, new PluginNode(node), state)), 1);
+    return answer ? [answer] : noReasons;
   };
 }
 
@@ -97,7 +97,7 @@ function scoresOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly 
   }, nodes.length) ?? [];
 }
 
-function remedyOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapshot): PostFilterResult | null {
+function postFilterResultOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapshot): PostFilterResult | null {
   return loadedPlugin.ask("postFilter", pod, (it): PostFilterResult | null => {
     const answer = requireSync(it.postFilter?.(pod, toPluginNodes(snapshot.nodes)));
     if (!answer?.victims.length) return null;
@@ -118,15 +118,15 @@ export function bindPluginOf(loadedPlugin: LoadedPlugin, onLateFailure: (error: 
     const answer = call(point, binding)?.finally(() => isSettled = true);
     return answer && Promise.all([answer, binding.until(() => isSettled, limits.pluginWaitMs)]).then(() => answer);
   }
-  const refusing = (point: "permit" | "preBind") => (binding: Binding) =>
+  const asBindHook = (point: "permit" | "preBind") => (binding: Binding) =>
     awaited(point, binding)?.then((answer) => {
-      const reason = refusal(answer);
+      const reason = rejectionReason(answer);
       if (reason !== null) throw new Error(reason);
     });
   return {
     name: loadedPlugin.settings.name,
-    permit: refusing("permit"),
-    preBind: refusing("preBind"),
+    permit: asBindHook("permit"),
+    preBind: asBindHook("preBind"),
     bind: (binding) => awaited("bind", binding)?.then((answer) => answer === true),
     postBind: (binding) => void call("postBind", binding)?.catch(onLateFailure),
   };

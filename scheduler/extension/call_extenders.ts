@@ -18,17 +18,22 @@ export async function callExtenders(
 ): Promise<PodInfo> {
   const pod = evaluator.profile.complete(waiting, snapshot);
   const evaluation = evaluator.evaluate(snapshot, pod);
-  const advice = await extenders.advise(pod, snapshot.nodes.filter(({ index }) => evaluation.reason(index) === 0));
-  if (advice.scores.size > 0) return { ...waiting, advice };
-  const open = new Map(snapshot.nodes.filter(({ name }) => !advice.refused.has(name)).map(({ name }) => [name, 0]));
-  const hopeful = { ...pod, advice: { ...advice, scores: open } };
+  const extenderResult = await extenders.advise(
+    pod,
+    snapshot.nodes.filter(({ index }) => evaluation.reason(index) === 0),
+  );
+  if (extenderResult.scores.size > 0) return { ...waiting, advice: extenderResult };
+  const open = new Map(
+    snapshot.nodes.filter(({ name }) => !extenderResult.refused.has(name)).map(({ name }) => [name, 0]),
+  );
+  const optimisticPod = { ...pod, advice: { ...extenderResult, scores: open } };
   for (let proposals = 0; proposals < proposalsMax; proposals++) {
-    const decision = decide(snapshot, hopeful, { evaluator, random: prng(snapshot.version) }, { explain: 0 });
+    const decision = decide(snapshot, optimisticPod, { evaluator, random: prng(snapshot.version) }, { explain: 0 });
     if (decision.ok || decision.remedy?.kind !== "preempt") break;
     const { node, victims: chosen } = decision.remedy;
     const victims = await extenders.victims(pod, must(snapshot.node(node), "it was chosen"), chosen);
-    if (victims !== null) return { ...waiting, advice: { ...advice, preemption: { node, victims } } };
+    if (victims !== null) return { ...waiting, advice: { ...extenderResult, preemption: { node, victims } } };
     open.delete(node);
   }
-  return { ...waiting, advice };
+  return { ...waiting, advice: extenderResult };
 }

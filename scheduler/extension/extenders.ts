@@ -12,8 +12,8 @@ export interface ExtenderDeps {
   readonly log: Log;
 }
 
-const adviceVerbs = ["filterVerb", "prioritizeVerb", "preemptVerb"] as const;
-type Verb = typeof adviceVerbs[number] | "bindVerb";
+const schedulingVerbs = ["filterVerb", "prioritizeVerb", "preemptVerb"] as const;
+type Verb = typeof schedulingVerbs[number] | "bindVerb";
 type Extender = ExtenderSettings & { readonly client: HttpClient };
 
 const defaultTimeoutMs = 5_000;
@@ -36,32 +36,39 @@ export class Extenders {
   }
 
   haveAdviceOn(pod: PodInfo): boolean {
-    return adviceVerbs.some((verb) => this.#with(verb, pod).length > 0);
+    return schedulingVerbs.some((verb) => this.#extendersFor(verb, pod).length > 0);
   }
 
   /** Filters and scores the nodes that passed our plugins. @throws if a filter that is not `ignorable` fails */
   async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<ExtenderResult> {
-    const refused = new Map<string, string>();
-    const left = () => nodes.filter(({ name }) => !refused.has(name));
-    for (const extender of this.#with("filterVerb", pod)) {
-      if (left().length === 0) break;
-      const answer = await this.#ask(extender, "filterVerb", argsOf(extender, pod, left()), extender.ignorable);
+    const rejected = new Map<string, string>();
+    const remainingNodes = () => nodes.filter(({ name }) => !rejected.has(name));
+    for (const extender of this.#extendersFor("filterVerb", pod)) {
+      if (remainingNodes().length === 0) break;
+      const answer = await this.#call(
+        extender,
+        "filterVerb",
+        argsOf(extender, pod, remainingNodes()),
+        extender.ignorable,
+      );
       if (answer === undefined) continue;
       const listed = items(field(field(answer, "nodes"), "items")).map((node) => dig(node, "metadata", "name"));
-      const kept = new Set([...items(field(answer, "nodenames")), ...listed]);
+      const passedNames = new Set([...items(field(answer, "nodenames")), ...listed]);
       const reasons = new Map(
         ["failednodes", "failedandunresolvablenodes"].flatMap((name) => Object.entries(record(field(answer, name)))),
       );
-      for (const { name } of left()) {
-        if (!kept.has(name)) {
-          refused.set(name, text(reasons.get(name)) || `node(s) were left out by ${extender.urlPrefix}`);
+      for (const { name } of remainingNodes()) {
+        if (!passedNames.has(name)) {
+          rejected.set(name, text(reasons.get(name)) || `node(s) were left out by ${extender.urlPrefix}`);
         }
       }
     }
-    const scores = new Map(left().map(({ name }) => [name, 0]));
-    const scorers = scores.size < 2 ? [] : this.#with("prioritizeVerb", pod);
+    const scores = new Map(remainingNodes().map(({ name }) => [name, 0]));
+    const scorers = scores.size < 2 ? [] : this.#extendersFor("prioritizeVerb", pod);
     await Promise.all(scorers.map(async (extender) => {
-      for (const each of items(await this.#ask(extender, "prioritizeVerb", argsOf(extender, pod, left()), true))) {
+      for (
+        const each of items(await this.#call(extender, "prioritizeVerb", argsOf(extender, pod, remainingNodes()), true))
+      ) {
         const [host, score] = [text(field(each, "host")), Math.trunc(Number(field(each, "score")))];
         const before = scores.get(host);
         if (before !== undefined && score > 0) {
@@ -69,13 +76,13 @@ export class Extenders {
         }
       }
     }));
-    return { refused, scores };
+    return { refused: rejected, scores };
   }
 
   /** Returns the victims that the extenders approve, which may differ from `chosen`; null if they reject the node. */
   async victims(pod: PodInfo, node: NodeInfo, chosen: readonly PodInfo[]): Promise<readonly PodInfo[] | null> {
     let victims = chosen;
-    for (const extender of this.#with("preemptVerb", pod)) {
+    for (const extender of this.#extendersFor("preemptVerb", pod)) {
       const { nodeCacheCapable, ignorable } = extender;
       const byNode = {
         [node.name]: {
@@ -84,7 +91,7 @@ export class Extenders {
         },
       };
       const args = { Pod: pod.pod, [nodeCacheCapable ? "NodeNameToMetaVictims" : "NodeNameToVictims"]: byNode };
-      const answer = await this.#ask(extender, "preemptVerb", args, ignorable);
+      const answer = await this.#call(extender, "preemptVerb", args, ignorable);
       if (answer === undefined) continue;
       const named = items(field(field(field(answer, "nodenametometavictims"), node.name), "pods"));
       if (named.length === 0) return null;
@@ -96,14 +103,14 @@ export class Extenders {
   readonly binder: BindPlugin = {
     name: "Extenders",
     bind: ({ pod, node }) => {
-      const [extender] = this.#with("bindVerb", pod);
+      const [extender] = this.#extendersFor("bindVerb", pod);
       const args = { PodName: pod.name, PodNamespace: pod.namespace, PodUID: pod.uid, Node: node };
       return extender &&
-        this.#ask(extender, "bindVerb", args, extender.ignorable).then((answer) => answer !== undefined);
+        this.#call(extender, "bindVerb", args, extender.ignorable).then((answer) => answer !== undefined);
     },
   };
 
-  #with(verb: Verb, { pod: { spec } }: PodInfo): Extender[] {
+  #extendersFor(verb: Verb, { pod: { spec } }: PodInfo): Extender[] {
     const asked = [...spec?.containers ?? [], ...spec?.initContainers ?? []]
       .flatMap(({ resources }) => Object.keys({ ...resources?.requests, ...resources?.limits }));
     return this.#all.filter(({ managedResources: managed = [], [verb]: path }) =>
@@ -112,7 +119,7 @@ export class Extenders {
   }
 
   /** Calls an extender. If `mayFail` is set, returns undefined on failure instead of throwing. */
-  async #ask(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
+  async #call(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
     const url = `${extender.urlPrefix.replace(/\/+$/, "")}/${extender[verb]}`;
     const timeoutMs = extender.httpTimeout || defaultTimeoutMs;
     using deadline = abortAfter(this.#deps.timers, timeoutMs);

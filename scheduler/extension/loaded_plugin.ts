@@ -48,11 +48,11 @@ export class LoadedPlugin {
     const { modules } = this.#deps;
     try {
       const exported = await modules.load(module);
-      const made: unknown = typeof exported === "function"
+      const instance: unknown = typeof exported === "function"
         ? modules.within(limits.pluginCallMs, () => exported(args))
         : exported;
-      if (!isPlugin(made)) throw new Error(`its default export has none of ${points.join(", ")}`);
-      this.#plugin = made;
+      if (!isPlugin(instance)) throw new Error(`its default export has none of ${points.join(", ")}`);
+      this.#plugin = instance;
       this.#cost = { ms: 0, nodes: 0 };
       return this.#failure = null;
     } catch (error) {
@@ -68,9 +68,9 @@ export class LoadedPlugin {
     try {
       return modules.within(limits.pluginCallMs, () => {
         const since = clock.monotonic();
-        const answer = call(plugin);
+        const result = call(plugin);
         if (nodes > 0) this.#cost = { ms: this.#cost.ms + clock.monotonic() - since, nodes: this.#cost.nodes + nodes };
-        return answer;
+        return result;
       });
     } catch (error) {
       this.#plugin = {};

@@ -2,7 +2,7 @@ import { must } from "../../base/assert.ts";
 import { codeAbsent, createScoreEngine, nodeColumns, type ScoreEngine, type ScoreRequest } from "../../asm/mod.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type ListedFilter, outsideCode, type Profile } from "../core/profile.ts";
-import { passes, type Score } from "../core/plugin.ts";
+import { noReasons, type Score } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
 import { balance } from "../plugins/node_resources_balanced_allocation.ts";
@@ -131,7 +131,7 @@ export class Columns {
     const only = this.#profile.preselect(pod, snapshot, "signature").nodes;
     const checks = this.#filters.map(({ code, prepare }) => ({
       code,
-      check: prepare(pod, snapshot) ?? (() => passes),
+      check: prepare(pod, snapshot) ?? (() => noReasons),
     }));
     for (const node of nodes) {
       if (node.staticVersion <= slot.staticVersion) continue;

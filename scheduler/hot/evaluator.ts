@@ -5,7 +5,7 @@ import { normalized } from "../core/plugin.ts";
 import type { Evaluator, Profile } from "../core/profile.ts";
 import { Blocks } from "./blocks.ts";
 import { Columns } from "./columns.ts";
-import { PerNodePlugins, type Share } from "./per_node_plugins.ts";
+import { type NodeScorer, PerNodePlugins } from "./per_node_plugins.ts";
 import { scalarKernel } from "./scalar_kernel.ts";
 
 /** Receives the durations of filtering and scoring, in the unit of `now`. */
@@ -43,7 +43,7 @@ export function hotEvaluator(
       const changed = columns.sync(snapshot);
       if (runners.engine !== columns.engine) runners = runnersOf(columns.engine);
       const { engine, kernel, blocks } = runners;
-      run = last !== null && staticVersion === snapshot.staticVersion && areAlike(last, pod) ? run + 1 : 0;
+      run = last !== null && staticVersion === snapshot.staticVersion && areEquivalent(last, pod) ? run + 1 : 0;
       staticVersion = snapshot.staticVersion;
       if (run < 2) blocks.reset(columns.count, run === 0);
       else for (const index of changed) blocks.changed(index);
@@ -53,14 +53,14 @@ export function hotEvaluator(
       const startedAt = times === null ? 0 : times.now();
       const slot = columns.slot(snapshot, pod);
       blocks.filter(slot, columns.extra(snapshot, pod), pod.request);
-      const wasAsked = perNodePlugins.filter(snapshot, pod, engine, slot);
-      if (wasAsked) blocks.reset(count, true);
+      const ranPerNodeFilters = perNodePlugins.filter(snapshot, pod, engine, slot);
+      if (ranPerNodeFilters) blocks.reset(count, true);
       const feasible = word(resultWords.feasible);
       const filteredAt = times === null ? 0 : times.now();
-      let shares: ReadonlyMap<string, Share> | undefined;
+      let pluginScores: ReadonlyMap<string, NodeScorer> | undefined;
       if (feasible > 0) {
         blocks.score(slot, pod.request, profile.weights);
-        shares = perNodePlugins.score(snapshot, pod, engine);
+        pluginScores = perNodePlugins.score(snapshot, pod, engine);
       } else scores.fill(-1, 0, count);
       if (times !== null) {
         times.filtered(filteredAt - startedAt);
@@ -68,8 +68,8 @@ export function hotEvaluator(
         if (feasible > 0) times.scored(times.now() - filteredAt);
       }
       const best = feasible > 0 ? word(resultWords.best) : -1;
-      const isKernels = !wasAsked && shares?.size === 0;
-      last = isKernels ? pod : null;
+      const isKernelOnly = !ranPerNodeFilters && pluginScores?.size === 0;
+      last = isKernelOnly ? pod : null;
       const isLargeEnough = feasible === 0 && pod.request.extended.length === 0
         ? columns.isLargeEnoughFor(pod.request)
         : null;
@@ -80,7 +80,7 @@ export function hotEvaluator(
         scoresOf(node) {
           const byPlugin: Record<string, number> = {};
           for (const { name, weight, compiles } of profile.scores) {
-            const share = shares?.get(name);
+            const share = pluginScores?.get(name);
             if (share !== undefined) byPlugin[name] = share(node);
             if (compiles === null || compiles.score.applies?.(pod) === false) continue;
             const most = word(compiles.column === "taints" ? resultWords.maxTaints : resultWords.maxAffinity);
@@ -88,7 +88,7 @@ export function hotEvaluator(
           }
           return byPlugin;
         },
-        pick: (tie) => isKernels ? blocks.pick(best, tie) : kernel.pick(count, best, tie),
+        pick: (tie) => isKernelOnly ? blocks.pick(best, tie) : kernel.pick(count, best, tie),
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,
         firstAbove: (from, bar) => engine.firstAbove(count, from, bar),
@@ -100,7 +100,7 @@ export function hotEvaluator(
 }
 
 /** Returns whether the kernel would compute the same results for both pods. */
-function areAlike({ signature, request: a }: PodInfo, { signature: other, request: b }: PodInfo): boolean {
+function areEquivalent({ signature, request: a }: PodInfo, { signature: other, request: b }: PodInfo): boolean {
   return a.cpu === b.cpu && a.memory === b.memory && a.ephemeral === b.ephemeral && a.any === b.any &&
     a.nonZeroCpu === b.nonZeroCpu && a.nonZeroMemory === b.nonZeroMemory &&
     a.extended.length + b.extended.length === 0 && signature === other;

@@ -7,9 +7,9 @@ import type { Snapshot } from "../core/snapshot.ts";
 import { bitsAmongNominated, reasonBits } from "../plugins/shortages.ts";
 
 /** A node's weighted score by one plugin. */
-export type Share = (node: NodeInfo) => number;
+export type NodeScorer = (node: NodeInfo) => number;
 
-const nothing: ReadonlyMap<string, Share> = new Map();
+const noScorers: ReadonlyMap<string, NodeScorer> = new Map();
 
 /**
  * Runs the plugins that have no kernel column, node by node and only for pods that they apply to. Their results are
@@ -32,13 +32,13 @@ export class PerNodePlugins {
   filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): boolean {
     const { nodes, nominations } = snapshot;
     const { reasons } = engine;
-    let wasAsked = this.#preselect(snapshot, pod, reasons);
+    let ranAnyFilter = this.#preselect(snapshot, pod, reasons);
     let isFitFirst = true;
     for (const { prepare, code } of this.#filters) {
       const check = prepare(pod, snapshot);
       if (check === null) continue;
       if (code < this.#fitCode) isFitFirst = false;
-      wasAsked = true;
+      ranAnyFilter = true;
       for (const node of nodes) {
         const before = reasons[node.index] ?? 0;
         // Keep a rejection by an earlier filter, or by PreFilter, which counts as code 0.
@@ -47,7 +47,7 @@ export class PerNodePlugins {
       }
     }
     if (nominations.size > 0) {
-      wasAsked = true;
+      ranAnyFilter = true;
       const filterRunner = new FilterRunner(this.#profile, snapshot, pod);
       const read = snapshot.headroomOf(pod);
       for (const name of nominations.nodes()) {
@@ -57,8 +57,8 @@ export class PerNodePlugins {
         reasons[node.index] = (isFitFirst && bitsAmongNominated(pod, read, node.index)) || filterRunner.code(node);
       }
     }
-    if (wasAsked) sumUp(nodes.length, engine, slot);
-    return wasAsked;
+    if (ranAnyFilter) sumUp(nodes.length, engine, slot);
+    return ranAnyFilter;
   }
 
   /** Applies PreFilter, whose inputs (such as claims) are not in the signature. @returns whether it restricts nodes */
@@ -75,21 +75,21 @@ export class PerNodePlugins {
   }
 
   /** Adds these plugins' scores after the kernel's `score`. @returns a score lookup for each plugin that applied */
-  score(snapshot: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, Share> {
-    let shares: Map<string, Share> | undefined;
-    let fitting: readonly NodeInfo[] | undefined;
+  score(snapshot: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, NodeScorer> {
+    let scorers: Map<string, NodeScorer> | undefined;
+    let feasibleNodes: readonly NodeInfo[] | undefined;
     const { nodes } = snapshot;
     for (const { name, prepare, weight } of this.#scores) {
       const rank = prepare(pod, snapshot);
       if (rank === null) continue;
-      const ranked = fitting ??= result[resultWords.feasible] === nodes.length
+      const ranked = feasibleNodes ??= result[resultWords.feasible] === nodes.length
         ? nodes
         : nodes.filter(({ index }) => reasons[index] === 0);
       const ranks = rank(ranked);
       ranked.forEach(({ index }, i) => scores[index] = (scores[index] ?? 0) + weight * (ranks[i] ?? 0));
-      (shares ??= new Map()).set(name, (node: NodeInfo) => weight * (ranks[ranked.indexOf(node)] ?? 0));
+      (scorers ??= new Map()).set(name, (node: NodeInfo) => weight * (ranks[ranked.indexOf(node)] ?? 0));
     }
-    if (shares === undefined) return nothing;
+    if (scorers === undefined) return noScorers;
     let [best, ties] = [-1, 0];
     for (let index = 0; index < nodes.length; index++) {
       const total = scores[index] ?? -1;
@@ -98,7 +98,7 @@ export class PerNodePlugins {
     }
     result[resultWords.best] = best;
     result[resultWords.ties] = ties;
-    return shares;
+    return scorers;
   }
 }
 

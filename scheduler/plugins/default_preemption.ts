@@ -38,10 +38,10 @@ export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
   return {
     name: "DefaultPreemption",
     postFilter(attempt) {
-      const obstacle = ineligibilityReason(attempt);
-      return obstacle === null
+      const ineligibility = ineligibilityReason(attempt);
+      return ineligibility === null
         ? search(attempt, args)
-        : { kind: "wait", message: `preemption: not eligible due to ${obstacle}.` };
+        : { kind: "wait", message: `preemption: not eligible due to ${ineligibility}.` };
     },
   };
 }
@@ -52,11 +52,11 @@ function ineligibilityReason({ filterRunner, evaluation }: FailedAttempt): strin
   const nomination = snapshot.nominations.of(pod.uid);
   const node = nomination && snapshot.node(nomination.node);
   if (node === undefined || !filterRunner.isPreemptible(evaluation.reason(node.index), node)) return null;
-  const isLeaving = (other: PodInfo) =>
+  const isTerminating = (other: PodInfo) =>
     nomination?.victims.includes(other.uid) ||
     (other.priority < pod.priority && other.isTerminating &&
       podCondition(other.pod, "DisruptionTarget")?.reason === preemptionReason);
-  return node.pods.values().some(isLeaving) ? "a terminating pod on the nominated node" : null;
+  return node.pods.values().some(isTerminating) ? "a terminating pod on the nominated node" : null;
 }
 
 function search({ filterRunner, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): PostFilterResult {
@@ -75,7 +75,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   let best: Candidate | null = null;
   if (eligibleNodes.length === 0 || !snapshot.hasBelow(pod.priority)) adjust(reasons, noVictims, eligibleNodes.length);
   else {
-    let wanted = Math.max(
+    let candidateCount = Math.max(
       Math.floor(eligibleNodes.length * minCandidateNodesPercentage / 100),
       minCandidateNodesAbsolute,
     );
@@ -96,8 +96,8 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
         else tally(found);
         continue;
       }
-      if (best === null || isCheaper(found, best)) best = found;
-      if (--wanted <= 0 && best.harm[0] === 0) break;
+      if (best === null || isBetterCandidate(found, best)) best = found;
+      if (--candidateCount <= 0 && best.harm[0] === 0) break;
     }
     // The reasons are only reported if no candidate was found.
     for (const index of best === null ? unexplainedNodes : []) {
@@ -178,12 +178,12 @@ function selectVictims(
     for (const other of lowerPriorityPods) trial.suppose(other, 1);
     return texts;
   }
-  const guarded = beyondBudgets(lowerPriorityPods, snapshot.listers);
+  const budgetViolators = podsViolatingBudgets(lowerPriorityPods, snapshot.listers);
   const victims: PodInfo[] = [];
   for (
-    const other of guarded.length === 0
+    const other of budgetViolators.length === 0
       ? lowerPriorityPods
-      : [...guarded, ...lowerPriorityPods.filter((each) => !guarded.includes(each))]
+      : [...budgetViolators, ...lowerPriorityPods.filter((each) => !budgetViolators.includes(each))]
   ) {
     trial.suppose(other, 1);
     if (trial.fits()) continue;
@@ -191,32 +191,42 @@ function selectVictims(
     victims.push(other);
   }
   for (const victim of victims) trial.suppose(victim, 1);
-  if (guarded.length > 0) victims.sort((a, b) => lowerPriorityPods.indexOf(a) - lowerPriorityPods.indexOf(b));
-  const foremost = victims[0];
-  if (foremost === undefined) return [noVictims];
-  const broken = victims.filter((each) => guarded.includes(each)).length;
+  if (budgetViolators.length > 0) victims.sort((a, b) => lowerPriorityPods.indexOf(a) - lowerPriorityPods.indexOf(b));
+  const highestPriorityVictim = victims[0];
+  if (highestPriorityVictim === undefined) return [noVictims];
+  const violationCount = victims.filter((each) => budgetViolators.includes(each)).length;
   // Offset the priorities to be non-negative, so that each extra victim increases the sum.
   const priorities = victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0);
-  return { node, victims, harm: [broken, foremost.priority, priorities, victims.length, -foremost.startedAt] };
+  return {
+    node,
+    victims,
+    harm: [
+      violationCount,
+      highestPriorityVictim.priority,
+      priorities,
+      victims.length,
+      -highestPriorityVictim.startedAt,
+    ],
+  };
 }
 
-function isCheaper({ harm }: Candidate, than: Candidate): boolean {
+function isBetterCandidate({ harm }: Candidate, than: Candidate): boolean {
   let at = 0;
   while (at < harm.length - 1 && harm[at] === than.harm[at]) at++;
   return (harm[at] ?? 0) < (than.harm[at] ?? 0);
 }
 
 /** Returns the pods whose eviction would violate a disruption budget, if all pods were evicted in order. */
-function beyondBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
+function podsViolatingBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
   if (pods.every(({ namespace }) => listers.budgets(namespace).length === 0)) return [];
-  const spent = new Map<object, number>();
+  const usedDisruptions = new Map<object, number>();
   return pods.filter(({ namespace, name, pod }) => {
     const exceeded = listers.budgets(namespace).filter((budget) => {
       const selector = lenientSelector(budget.spec?.selector) ?? [];
       const { disruptedPods = {}, disruptionsAllowed = 0 } = budget.status ?? {};
       const isCharged = selector.length > 0 && matchesSelector(selector, pod.metadata?.labels) &&
         !Object.hasOwn(disruptedPods, name);
-      return isCharged && adjust(spent, budget, 1) > disruptionsAllowed;
+      return isCharged && adjust(usedDisruptions, budget, 1) > disruptionsAllowed;
     });
     return exceeded.length > 0;
   });

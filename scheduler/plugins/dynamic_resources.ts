@@ -6,7 +6,7 @@ import type { Claim } from "../core/devices/inventory.ts";
 import { type Choice, DeviceSearch } from "../core/devices/search.ts";
 import { claimsOf, deviceRequestsOf, type DeviceSources, type Subrequest } from "../core/devices/requests.ts";
 import type { PodInfo } from "../core/node_info.ts";
-import { extremes, normalized, passes, type Plugin } from "../core/plugin.ts";
+import { extremes, noReasons, normalized, type Plugin } from "../core/plugin.ts";
 
 /** The API's limit on `firstAvailable` entries. */
 const waysMax = 8;
@@ -21,15 +21,17 @@ interface Needs {
 /** Returns a pod's device requirements, or null if it has no claims. */
 function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   if (!pod.spec?.resourceClaims?.length) return null;
-  const never = (reason: string) => ({ claims: [], deviceRequests: [], on: () => reason });
+  const unsatisfiable = (reason: string) => ({ claims: [], deviceRequests: [], on: () => reason });
   const claims = claimsOf(pod, sources);
-  if (typeof claims === "string") return never(claims);
-  if (claims.some((claim) => othersOn(claim, uid) >= reservationsMax)) return never("resourceclaim in use");
+  if (typeof claims === "string") return unsatisfiable(claims);
+  if (claims.some((claim) => otherConsumerCount(claim, uid) >= reservationsMax)) {
+    return unsatisfiable("resourceclaim in use");
+  }
   const deviceRequests = deviceRequestsOf(
     claims.filter((claim) => sources.inventory.allocationOf(claim) === undefined),
     sources,
   );
-  if (typeof deviceRequests === "string") return never(deviceRequests);
+  if (typeof deviceRequests === "string") return unsatisfiable(deviceRequests);
   const search = new DeviceSearch(deviceRequests, sources);
   const on = (node: Readonly<Node>) =>
     claims.every((claim) => isUsableOn(claim, node, sources))
@@ -38,7 +40,7 @@ function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   return { claims, deviceRequests, on };
 }
 
-function othersOn({ status }: Claim, podUid: string): number {
+function otherConsumerCount({ status }: Claim, podUid: string): number {
   return status?.reservedFor?.filter(({ uid }) => uid !== podUid).length ?? 0;
 }
 
@@ -70,13 +72,13 @@ export const dynamicResources = {
       const needs = needsOf(pod, listers.devices);
       return needs && (({ node }) => {
         const found = needs.on(node);
-        return typeof found === "string" ? [found] : passes;
+        return typeof found === "string" ? [found] : noReasons;
       });
     },
   },
   postFilter({ filterRunner: { pod, snapshot: { listers: { devices }, nodes } } }) {
     const claim = needsOf(pod, devices)?.claims.find((each) =>
-      othersOn(each, pod.uid) === 0 && !devices.inventory.isPromised(each) &&
+      otherConsumerCount(each, pod.uid) === 0 && !devices.inventory.isPromised(each) &&
       nodes.some(({ node }) => !isUsableOn(each, node, devices))
     );
     return claim === undefined
@@ -104,10 +106,10 @@ export const dynamicResources = {
     if (needs === null) return null;
     const found = needs.on(node);
     if (typeof found === "string") return found;
-    const promises = needs.claims.map((claim) =>
+    const assumedAllocations = needs.claims.map((claim) =>
       inventory.promise(claim, inventory.allocationOf(claim) ?? allocationOf(claim, found, name))
     );
-    return () => promises.forEach((end) => end());
+    return () => assumedAllocations.forEach((end) => end());
   },
   hint(_pod, event) {
     if (event.kind === "AssignedPodDelete") return event.pod.pod.spec?.resourceClaims !== undefined;

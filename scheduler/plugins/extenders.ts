@@ -1,4 +1,4 @@
-import { passes, type Plugin } from "../core/plugin.ts";
+import { noReasons, type Plugin } from "../core/plugin.ts";
 
 /** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
 export const extenders = {
@@ -7,7 +7,7 @@ export const extenders = {
     prepare: ({ advice }) =>
       advice &&
       (({ name }) =>
-        advice.scores.has(name) ? passes : [advice.refused.get(name) ?? "node(s) were not approved by extenders"]),
+        advice.scores.has(name) ? noReasons : [advice.refused.get(name) ?? "node(s) were not approved by extenders"]),
   },
   postFilter: ({ filterRunner: { pod: { advice } } }) =>
     advice?.preemption ? { kind: "preempt", ...advice.preemption } : null,

@@ -1,8 +1,8 @@
 import { maxNodeScore, type Plugin } from "../core/plugin.ts";
 
 /** The image size range for scoring. Smaller pulls are negligible; larger ones (per container) are equally slow. */
-const leastBytes = 23 * 1024 * 1024;
-const mostBytes = 1000 * 1024 * 1024;
+const minThresholdBytes = 23 * 1024 * 1024;
+const maxThresholdBytes = 1000 * 1024 * 1024;
 
 /** Prefers nodes that have the pod's images, scaled by how widespread each is, to avoid crowding one node. */
 export const imageLocality = {
@@ -14,7 +14,7 @@ export const imageLocality = {
       const names = [...spec?.initContainers ?? [], ...spec?.containers ?? []]
         .map(({ image = "" }) => image.lastIndexOf(":") > image.lastIndexOf("/") ? image : `${image}:latest`);
       if (!names.some((name) => images.has(name))) return null;
-      const most = mostBytes * names.length;
+      const most = maxThresholdBytes * names.length;
       return (nodes) =>
         nodes.map((node) => {
           let bytes = 0;
@@ -22,7 +22,8 @@ export const imageLocality = {
             bytes += Math.trunc((node.images.get(name) ?? 0) * ((images.get(name) ?? 0) / total));
           }
           return Math.floor(
-            maxNodeScore * (Math.min(Math.max(bytes, leastBytes), most) - leastBytes) / (most - leastBytes),
+            maxNodeScore * (Math.min(Math.max(bytes, minThresholdBytes), most) - minThresholdBytes) /
+              (most - minThresholdBytes),
           );
         });
     },

@@ -2,13 +2,13 @@ import { matchesSelector } from "../../api/labels.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import type { PodInfo } from "../core/node_info.ts";
-import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
+import { type Check, extremes, maxNodeScore, noReasons, type Plugin, type Rank } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { type Term, termMatchesPod } from "../core/terms.ts";
 
-const notTogether = ["node(s) didn't match pod affinity rules"];
-const notApart = ["node(s) didn't match pod anti-affinity rules"];
-const notWanted = ["node(s) didn't satisfy existing pods anti-affinity rules"];
+const affinityMismatch = ["node(s) didn't match pod affinity rules"];
+const antiAffinityMismatch = ["node(s) didn't match pod anti-affinity rules"];
+const existingAntiAffinityConflict = ["node(s) didn't satisfy existing pods anti-affinity rules"];
 
 export interface InterPodAffinityArgs {
   /** The score weight of an existing pod's required affinity term that matches the incoming pod. */
@@ -20,7 +20,7 @@ export interface InterPodAffinityArgs {
 export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
   return {
     name: "InterPodAffinity",
-    filter: { prepare: prepareCheck, preemptible: (_pod, _node, reasons) => reasons() !== notTogether },
+    filter: { prepare: prepareCheck, preemptible: (_pod, _node, reasons) => reasons() !== affinityMismatch },
     score: { weight: 2, prepare: (pod, cluster) => prepareRank(pod, cluster, args) },
     hint,
   };
@@ -30,25 +30,25 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
   if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
   const required = pod.terms.filter(({ kind }) => kind === "together");
   // As upstream, a single existing pod must match all required affinity terms.
-  const together = required.map((term) => countMatchingPods(required, term.topologyKey, cluster));
-  const apart = pod.terms.filter(({ kind }) => kind === "apart").map((term) =>
+  const affinityCounts = required.map((term) => countMatchingPods(required, term.topologyKey, cluster));
+  const antiAffinityCounts = pod.terms.filter(({ kind }) => kind === "apart").map((term) =>
     countMatchingPods([term], term.topologyKey, cluster)
   );
-  const against = termsAbout(pod, cluster).filter(({ kind }) => kind === "apart").map((term) =>
+  const existingAntiAffinityCounts = termsMatching(pod, cluster).filter(({ kind }) => kind === "apart").map((term) =>
     countPodsWithTerm(term, cluster)
   );
-  if (together.length + apart.length + against.length === 0) return null;
+  if (affinityCounts.length + antiAffinityCounts.length + existingAntiAffinityCounts.length === 0) return null;
   const matchesOwnTerms = required.every((term) => termMatchesPod(term, pod.pod, cluster.listers.namespaceLabels));
   return (node) => {
-    for (const tally of together) {
+    for (const tally of affinityCounts) {
       const count = tally.at(node);
       if (count > 0) continue;
       // Allow the first pod of a group with affinity to itself, which has no matching pod yet.
-      if (count < 0 || !matchesOwnTerms || together.some(({ total }) => total > 0)) return notTogether;
+      if (count < 0 || !matchesOwnTerms || affinityCounts.some(({ total }) => total > 0)) return affinityMismatch;
     }
-    for (const tally of apart) if (tally.at(node) > 0) return notApart;
-    for (const tally of against) if (tally.at(node) > 0) return notWanted;
-    return passes;
+    for (const tally of antiAffinityCounts) if (tally.at(node) > 0) return antiAffinityMismatch;
+    for (const tally of existingAntiAffinityCounts) if (tally.at(node) > 0) return existingAntiAffinityConflict;
+    return noReasons;
   };
 }
 
@@ -57,18 +57,18 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   const { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false } = args;
   const own = pod.terms.filter(({ kind }) => kind === "preferred");
   if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
-  const pulls = [
+  const weightedCounts = [
     ...own.map((term) => ({ weight: term.weight, tally: countMatchingPods([term], term.topologyKey, cluster) })),
-    ...termsAbout(pod, cluster).map((term) => ({
+    ...termsMatching(pod, cluster).map((term) => ({
       weight: term.kind === "together" ? hardPodAffinityWeight : term.weight,
       tally: countPodsWithTerm(term, cluster),
     })),
   ].filter(({ weight, tally }) => weight !== 0 && tally.total > 0);
-  if (pulls.length === 0) return null;
+  if (weightedCounts.length === 0) return null;
   return (nodes) => {
     const sums = nodes.map((node) => {
       let sum = 0;
-      for (const { weight, tally } of pulls) if (tally.at(node) > 0) sum += weight * tally.at(node);
+      for (const { weight, tally } of weightedCounts) if (tally.at(node) > 0) sum += weight * tally.at(node);
       return sum;
     });
     const { least, most } = extremes(sums);
@@ -98,7 +98,7 @@ function countPodsWithTerm({ id, topologyKey }: Term, { topologyCounts }: Snapsh
   });
 }
 
-function termsAbout({ pod }: PodInfo, { topologyCounts, listers }: Snapshot): Term[] {
+function termsMatching({ pod }: PodInfo, { topologyCounts, listers }: Snapshot): Term[] {
   return [...topologyCounts.terms.values()].filter((term) => termMatchesPod(term, pod, listers.namespaceLabels));
 }
 

@@ -7,8 +7,8 @@ export const nodeName = {
   name: "NodeName",
   filter: {
     reject(pod, node) {
-      const wanted = pod.pod.spec?.nodeName ?? "";
-      return wanted === "" || wanted === node.name ? [] : [reason];
+      const requestedNode = pod.pod.spec?.nodeName ?? "";
+      return requestedNode === "" || requestedNode === node.name ? [] : [reason];
     },
     sameWords: true,
     compiles: "signature",

@@ -1,17 +1,17 @@
 import type { Node } from "../../api/gen/types.ts";
 import { allocatableOf, type NodeInfo, type PodInfo, type Resources } from "../core/node_info.ts";
 import { maxNodeScore, type Plugin } from "../core/plugin.ts";
-import { fitBits, fitWords, shortages } from "./shortages.ts";
+import { fitBits, fitReasons, shortages } from "./shortages.ts";
 
-const nothing: Resources = { cpu: 0, memory: 0, ephemeral: 0, extended: new Map() };
+const noResources: Resources = { cpu: 0, memory: 0, ephemeral: 0, extended: new Map() };
 
 /** Returns whether the pod would fit on this node if it were empty. */
-function fitsEmpty(pod: PodInfo, node: Readonly<Node>): boolean {
-  return shortages(pod, allocatableOf(node), nothing, 0).length === 0;
+function fitsEmptyNode(pod: PodInfo, node: Readonly<Node>): boolean {
+  return shortages(pod, allocatableOf(node), noResources, 0).length === 0;
 }
 
 /** Returns whether a node update increased a resource that the pod requests. */
-function grew(pod: PodInfo, old: Readonly<Node>, node: Readonly<Node>): boolean {
+function allocatableIncreased(pod: PodInfo, old: Readonly<Node>, node: Readonly<Node>): boolean {
   const before = allocatableOf(old);
   const after = allocatableOf(node);
   const { request } = pod;
@@ -25,7 +25,7 @@ function grew(pod: PodInfo, old: Readonly<Node>, node: Readonly<Node>): boolean 
 }
 
 /** Returns whether an updated pod now requests less of a resource that `pod` requests. */
-function shrank(pod: PodInfo, old: PodInfo, changed: PodInfo): boolean {
+function requestDecreased(pod: PodInfo, old: PodInfo, changed: PodInfo): boolean {
   const { request } = pod;
   const less = (name: "cpu" | "memory" | "ephemeral") => request[name] > 0 && old.request[name] > changed.request[name];
   return less("cpu") || less("memory") || less("ephemeral");
@@ -69,21 +69,21 @@ export const nodeResourcesFit = {
         request.ephemeral <= allocatable.ephemeral &&
         request.extended.every(([name, amount]) => amount <= (allocatable.extended.get(name) ?? 0));
     },
-    compiles: { bits: fitBits, words: fitWords },
+    compiles: { bits: fitBits, words: fitReasons },
   },
   score: { weight: 1, raw: leastAllocated, normalize: "none", compiles: "fit" },
   hint(pod, event) {
     switch (event.kind) {
       case "NodeAdd":
-        return fitsEmpty(pod, event.node);
+        return fitsEmptyNode(pod, event.node);
       case "NodeUpdate":
-        return fitsEmpty(pod, event.node) && grew(pod, event.old, event.node);
+        return fitsEmptyNode(pod, event.node) && allocatableIncreased(pod, event.old, event.node);
       case "AssignedPodDelete":
         return true;
       case "AssignedPodUpdate":
-        return shrank(pod, event.old, event.pod);
+        return requestDecreased(pod, event.old, event.pod);
       case "PodUpdate":
-        return shrank(event.pod, event.old, event.pod);
+        return requestDecreased(event.pod, event.old, event.pod);
       default:
         return false;
     }

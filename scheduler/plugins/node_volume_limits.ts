@@ -1,25 +1,25 @@
 import type { PersistentVolume } from "../../api/gen/types.ts";
 import { classOf } from "../../api/volume_binding.ts";
-import { passes, type Plugin } from "../core/plugin.ts";
+import { noReasons, type Plugin } from "../core/plugin.ts";
 import type { VolumeSources } from "../core/volumes.ts";
 
-const tooMany = ["node(s) exceed max volume count"];
+const volumeLimitReason = ["node(s) exceed max volume count"];
 
 interface Attachable {
   readonly driver: string;
   readonly volumeHandle: string;
 }
 
-function ofVolume(volume: Readonly<PersistentVolume> | undefined): Attachable[] {
+function attachablesOfVolume(volume: Readonly<PersistentVolume> | undefined): Attachable[] {
   return volume?.spec?.csi === undefined ? [] : [volume.spec.csi];
 }
 
 /** Returns a claim's CSI volume. An unbound claim counts as a future volume of its class's driver. */
-function ofClaim(key: string, { claims, volumes, classes }: VolumeSources): Attachable[] {
+function attachablesOfClaim(key: string, { claims, volumes, classes }: VolumeSources): Attachable[] {
   const claim = claims.get(key);
   if (claim === undefined) return [];
   const volume = volumes.get(claim.spec?.volumeName ?? "");
-  if (volume !== undefined) return ofVolume(volume);
+  if (volume !== undefined) return attachablesOfVolume(volume);
   const driver = classes.get(classOf(claim) ?? "")?.provisioner;
   return driver === undefined ? [] : [{ driver, volumeHandle: `for ${key}` }];
 }
@@ -30,19 +30,23 @@ export const nodeVolumeLimits = {
   filter: {
     prepare({ claims }, { listers: { storage } }) {
       if (claims.length === 0) return null;
-      const wanted = claims.flatMap((key) => ofClaim(key, storage));
+      const requestedVolumes = claims.flatMap((key) => attachablesOfClaim(key, storage));
       return ({ name, pods }) => {
         for (const { name: driver, allocatable } of storage.csiNodes.get(name)?.spec?.drivers ?? []) {
           if (allocatable?.count === undefined) continue;
           const handles = (all: readonly Attachable[]) =>
             new Set(all.filter((each) => each.driver === driver).map(({ volumeHandle }) => volumeHandle));
-          const used = handles([...pods.values()].flatMap((pod) => pod.claims).flatMap((key) => ofClaim(key, storage)));
-          if (handles(wanted).isSubsetOf(used)) continue;
+          const used = handles(
+            [...pods.values()].flatMap((pod) => pod.claims).flatMap((key) => attachablesOfClaim(key, storage)),
+          );
+          if (handles(requestedVolumes).isSubsetOf(used)) continue;
           const attached = storage.attachments.byIndex("node", name)
-            .flatMap(({ spec }) => ofVolume(storage.volumes.get(spec.source?.persistentVolumeName ?? "")));
-          if (used.union(handles([...wanted, ...attached])).size > allocatable.count) return tooMany;
+            .flatMap(({ spec }) => attachablesOfVolume(storage.volumes.get(spec.source?.persistentVolumeName ?? "")));
+          if (used.union(handles([...requestedVolumes, ...attached])).size > allocatable.count) {
+            return volumeLimitReason;
+          }
         }
-        return passes;
+        return noReasons;
       };
     },
     sameWords: true,

@@ -4,12 +4,12 @@ import { matchesRequired } from "../../api/node_selector.ts";
 import { distinctDomains, type DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import { labelOf, type NodeInfo, type PodInfo, type Spread } from "../core/node_info.ts";
-import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
+import { type Check, extremes, maxNodeScore, noReasons, type Plugin, type Rank } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { hasUntoleratedTaint } from "./taint_toleration.ts";
 
-const skewed = ["node(s) didn't match pod topology spread constraints"];
-const unlabelled = [`${skewed[0]} (missing required label)`];
+const skewReason = ["node(s) didn't match pod topology spread constraints"];
+const missingLabelReason = [`${skewReason[0]} (missing required label)`];
 const hostname = "kubernetes.io/hostname";
 
 /** The default constraints for pods that have none and belong to a Service or controller. */
@@ -21,11 +21,11 @@ const systemDefaults: readonly TopologySpreadConstraint[] = [
 /** Spreads matching pods evenly across topology domains. @param defaults replace the system defaults @see KEP-895 */
 export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] = systemDefaults): Plugin {
   function constraintsOf(action: string): (pod: PodInfo, cluster: Snapshot) => readonly Spread[] {
-    const otherwise = defaults.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
+    const defaultConstraints = defaults.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
     return (pod, { listers }) => {
       if (pod.spread.length > 0) return pod.spread.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
-      const selector = otherwise.length === 0 ? [] : listers.peersOf(pod);
-      return selector.length === 0 ? [] : otherwise.map((each) => ({ ...each, selector }));
+      const selector = defaultConstraints.length === 0 ? [] : listers.peersOf(pod);
+      return selector.length === 0 ? [] : defaultConstraints.map((each) => ({ ...each, selector }));
     };
   }
   const [hard, soft] = [constraintsOf("DoNotSchedule"), constraintsOf("ScheduleAnyway")];
@@ -33,7 +33,7 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
     name: "PodTopologySpread",
     filter: {
       prepare: (pod, cluster) => prepareCheck(pod, hard(pod, cluster), cluster),
-      preemptible: (_pod, _node, reasons) => reasons() === skewed,
+      preemptible: (_pod, _node, reasons) => reasons() === skewReason,
     },
     score: {
       weight: 2,
@@ -50,16 +50,16 @@ function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Sna
   const keys = constraints.map(({ topologyKey }) => topologyKey);
   const bounds = constraints.map((constraint) => {
     const { maxSkew, minDomains = 1, selector } = constraint;
-    const tally = tallyOf(pod, constraint, keys, cluster);
+    const tally = domainCountsOf(pod, constraint, keys, cluster);
     return { tally, skewLeft: maxSkew - Number(selects(selector, pod)), lacksDomains: tally.domainCount < minDomains };
   });
   return (node) => {
     for (const { tally, skewLeft, lacksDomains } of bounds) {
       const count = tally.at(node);
-      if (count < 0) return unlabelled;
-      if (count - (lacksDomains ? 0 : tally.least) > skewLeft) return skewed;
+      if (count < 0) return missingLabelReason;
+      if (count - (lacksDomains ? 0 : tally.least) > skewLeft) return skewReason;
     }
-    return passes;
+    return noReasons;
   };
 }
 
@@ -72,10 +72,10 @@ function prepareRank(
 ): Rank | null {
   if (constraints.length === 0) return null;
   const keys = needsAllKeys ? constraints.map(({ topologyKey }) => topologyKey) : [];
-  const parts = constraints.map((each) => ({ ...each, tally: tallyOf(pod, each, keys, cluster) }));
-  const takesPart = (node: NodeInfo) => !needsAllKeys || parts.every(({ tally }) => tally.at(node) >= 0);
+  const parts = constraints.map((each) => ({ ...each, tally: domainCountsOf(pod, each, keys, cluster) }));
+  const isEligible = (node: NodeInfo) => !needsAllKeys || parts.every(({ tally }) => tally.at(node) >= 0);
   return (feasible) => {
-    const nodes = feasible.every(takesPart) ? feasible : feasible.filter(takesPart);
+    const nodes = feasible.every(isEligible) ? feasible : feasible.filter(isEligible);
     const weighed = parts.map(({ tally, maxSkew, topologyKey }) => {
       // Nodes without the label form one extra domain. Each pod weighs more when there are more domains.
       const domains = topologyKey === hostname
@@ -83,26 +83,26 @@ function prepareRank(
         : distinctDomains(tally.topology, nodes) + Number(nodes.some((node) => tally.at(node) < 0));
       return { tally, maxSkew, weight: Math.log(domains + 2) };
     });
-    const crowds = nodes.map((node) => {
-      let crowd = 0;
+    const rawScores = nodes.map((node) => {
+      let rawScore = 0;
       for (const { tally, maxSkew, weight } of weighed) {
         const count = tally.at(node);
-        if (count >= 0) crowd += count * weight + (maxSkew - 1);
+        if (count >= 0) rawScore += count * weight + (maxSkew - 1);
       }
-      return Math.round(crowd);
+      return Math.round(rawScore);
     });
-    const { least, most } = extremes(crowds);
+    const { least, most } = extremes(rawScores);
     let next = 0;
     return feasible.map((node) => {
       if (node !== nodes[next]) return 0;
-      const crowd = crowds[next++] ?? 0;
+      const crowd = rawScores[next++] ?? 0;
       return most === 0 ? maxNodeScore : Math.floor(maxNodeScore * (most + least - crowd) / most);
     });
   };
 }
 
 /** Counts the pods that match a constraint. @param keys the labels that a node needs for its pods to count */
-function tallyOf(
+function domainCountsOf(
   pod: PodInfo,
   constraint: Spread,
   keys: readonly string[],

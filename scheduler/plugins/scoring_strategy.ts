@@ -14,16 +14,18 @@ export interface ScoringStrategy {
 }
 
 export function scoreBy({ type, resources, shape }: ScoringStrategy): Score {
-  const weighed = resources.length > 0 ? resources : [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }];
+  const weightedResources = resources.length > 0
+    ? resources
+    : [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }];
   const byCurve = type === "RequestedToCapacityRatio";
   function raw(pod: PodInfo, node: NodeInfo): number {
     let [sum, weights] = [0, 0];
-    for (const { name, weight } of weighed) {
+    for (const { name, weight } of weightedResources) {
       const [requested, capacity] = amounts(name, pod, node);
       if (capacity === 0) continue;
       const utilization = leastRequested(capacity - Math.min(requested, capacity), capacity);
       const score = byCurve
-        ? onCurve(shape, utilization)
+        ? interpolate(shape, utilization)
         : type === "MostAllocated"
         ? utilization
         : leastRequested(requested, capacity);
@@ -45,11 +47,13 @@ function amounts(
   if (name === "cpu") return [nonZero.cpu + request.nonZeroCpu, allocatable.cpu];
   if (name === "memory") return [nonZero.memory + request.nonZeroMemory, allocatable.memory];
   if (name === "ephemeral-storage") return [used.ephemeral + request.ephemeral, allocatable.ephemeral];
-  const asked = request.extended.find(([each]) => each === name)?.[1] ?? 0;
-  return asked === 0 ? [0, 0] : [(used.extended.get(name) ?? 0) + asked, allocatable.extended.get(name) ?? 0];
+  const requestedAmount = request.extended.find(([each]) => each === name)?.[1] ?? 0;
+  return requestedAmount === 0
+    ? [0, 0]
+    : [(used.extended.get(name) ?? 0) + requestedAmount, allocatable.extended.get(name) ?? 0];
 }
 
-function onCurve(shape: ScoringStrategy["shape"], utilization: number): number {
+function interpolate(shape: ScoringStrategy["shape"], utilization: number): number {
   const scale = maxNodeScore / 10;
   const from = shape.findLast((corner) => corner.utilization < utilization);
   const to = shape.find((corner) => corner.utilization >= utilization);

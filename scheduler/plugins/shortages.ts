@@ -80,7 +80,7 @@ export function extendedBits(pod: PodInfo, { allocatable, used }: NodeInfo): num
 }
 
 /** Converts shortage flags to messages. Returns null if several extended resources share a bit. */
-export function fitWords(bits: number, pod: PodInfo): readonly string[] | null {
+export function fitReasons(bits: number, pod: PodInfo): readonly string[] | null {
   if (pod.request.extended.length > extendedBitsMax) return null;
   const short: string[] = [];
   if ((bits & reasonBits.pods) !== 0) short.push(tooManyPods);

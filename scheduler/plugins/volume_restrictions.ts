@@ -1,9 +1,9 @@
 import type { PodInfo } from "../core/node_info.ts";
-import { passes, type Plugin } from "../core/plugin.ts";
+import { noReasons, type Plugin } from "../core/plugin.ts";
 import { disksOf } from "../core/volumes.ts";
 
-const noDisk = ["node(s) had no available disk"];
-const inUse = [
+const diskConflictReason = ["node(s) had no available disk"];
+const claimInUseReason = [
   "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
 ];
 
@@ -11,7 +11,7 @@ function disks({ pod }: PodInfo) {
   return pod.spec?.volumes?.flatMap(disksOf) ?? [];
 }
 
-function clash(a: PodInfo, b: PodInfo): boolean {
+function disksConflict(a: PodInfo, b: PodInfo): boolean {
   return disks(b).some((one) => disks(a).some(({ id, readOnly }) => id === one.id && !(readOnly && one.readOnly)));
 }
 
@@ -27,15 +27,15 @@ export const volumeRestrictions = {
       const hasDisks = disks(pod).length > 0;
       if (exclusive.length === 0 && !hasDisks) return null;
       return ({ pods }) => {
-        if (hasDisks && pods.values().some((other) => clash(pod, other))) return noDisk;
-        return exclusive.some((claim) => topologyCounts.isInUse(claim)) ? inUse : passes;
+        if (hasDisks && pods.values().some((other) => disksConflict(pod, other))) return diskConflictReason;
+        return exclusive.some((claim) => topologyCounts.isInUse(claim)) ? claimInUseReason : noReasons;
       };
     },
     preemptible: () => true,
   },
   hint(pod, event) {
     if (event.kind === "AssignedPodDelete") {
-      return clash(pod, event.pod) || event.pod.claims.some((claim) => pod.claims.includes(claim));
+      return disksConflict(pod, event.pod) || event.pod.claims.some((claim) => pod.claims.includes(claim));
     }
     return event.kind === "StorageChange" || event.kind === "NodeDelete" || event.kind === "NodeAdd";
   },

@@ -1,12 +1,15 @@
 import { labelOf } from "../core/node_info.ts";
-import { passes, type Plugin } from "../core/plugin.ts";
+import { noReasons, type Plugin } from "../core/plugin.ts";
 
-const elsewhere = ["node(s) had no available volume zone"];
+const zoneConflictReason = ["node(s) had no available volume zone"];
 
 /** The volume topology labels, each with the current (non-beta) name that a node may use instead. */
 const labels = ["zone", "region"].flatMap((level) => {
-  const today = `topology.kubernetes.io/${level}`;
-  return [{ key: today, today }, { key: `failure-domain.beta.kubernetes.io/${level}`, today }];
+  const currentLabel = `topology.kubernetes.io/${level}`;
+  return [{ key: currentLabel, today: currentLabel }, {
+    key: `failure-domain.beta.kubernetes.io/${level}`,
+    today: currentLabel,
+  }];
 });
 
 /** Restricts a pod to the zones and regions in its volumes' labels. Nodes without any topology labels always pass. */
@@ -23,11 +26,11 @@ export const volumeZone = {
       );
       if (bounds.length === 0) return null;
       return ({ node }) => {
-        if (labels.every(({ key }) => labelOf(node, key) === undefined)) return passes;
+        if (labels.every(({ key }) => labelOf(node, key) === undefined)) return noReasons;
         const isInside = bounds.every(({ key, today, values }) =>
           values.includes(labelOf(node, key) ?? labelOf(node, today) ?? "")
         );
-        return isInside ? passes : elsewhere;
+        return isInside ? noReasons : zoneConflictReason;
       };
     },
     sameWords: true,

@@ -21,19 +21,23 @@ export interface ReplayRequest {
   readonly withoutNodes: readonly string[];
 }
 
-export interface Replayed {
+export interface ReplayResult {
   readonly from: number;
   readonly to: number;
   readonly pods: readonly Readonly<ReplayedPlacement>[];
 }
 
 /** Replays scheduling since a revision, without writing anything or calling extenders. @throws RangeError */
-export async function replay(request: ReplayRequest, client: RestClient, deps: LoadedPluginDeps): Promise<Replayed> {
+export async function replay(
+  request: ReplayRequest,
+  client: RestClient,
+  deps: LoadedPluginDeps,
+): Promise<ReplayResult> {
   const { from, profiles, seed, gangs, withNodes, withoutNodes } = request;
   const to = Number((await client.list(namespaces, { limit: 1 })).metadata.resourceVersion);
   if (from > to) throw new RangeError(`the cluster is at revision ${to}`);
-  const tape = new RecordedHistory(client, from, to);
-  const lookups = openLookups(tape.open, { whole: profiles.some(needsWholeObjects), podGroups: gangs });
+  const history = new RecordedHistory(client, from, to);
+  const lookups = openLookups(history.open, { whole: profiles.some(needsWholeObjects), podGroups: gangs });
   const snapshot = new Snapshot(lookups.listers);
   const replayer = new Replayer(
     snapshot,
@@ -42,15 +46,15 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: L
   );
 
   const nameOf = ({ metadata }: Readonly<Node>) => metadata?.name ?? "";
-  const supposed = new Set([...withoutNodes, ...withNodes.map(nameOf)]);
+  const overriddenNodes = new Set([...withoutNodes, ...withNodes.map(nameOf)]);
   const unseen = new Set(withoutNodes);
   const setNode = (node: Readonly<Node>) =>
-    supposed.has(nameOf(node)) ? unseen.delete(nameOf(node)) : snapshot.setNode(node);
+    overriddenNodes.has(nameOf(node)) ? unseen.delete(nameOf(node)) : snapshot.setNode(node);
   for (const node of withNodes) snapshot.setNode(node);
   lookups.nodes.subscribe({
     added: setNode,
     updated: (_old, node) => setNode(node),
-    deleted: (node) => supposed.has(nameOf(node)) || snapshot.removeNode(nameOf(node)),
+    deleted: (node) => overriddenNodes.has(nameOf(node)) || snapshot.removeNode(nameOf(node)),
   });
   lookups.pods.subscribe({
     added: (pod) => replayer.setPod(pod),
@@ -64,7 +68,7 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: L
   let hasClaims = false;
   lookups.devices.claims.subscribe({ added: () => hasClaims = true });
 
-  for (const change of await tape.read()) {
+  for (const change of await history.read()) {
     change.play();
     if (hasClaims) await lookups.selectorsLoaded;
   }

@@ -60,8 +60,8 @@ export class BackupWriter {
   #checksum = 0;
   #pairs = 0;
   #leases = 0;
-  #waiting: KeyValue[] = [];
-  #waitingBytes = 0;
+  #pendingPairs: KeyValue[] = [];
+  #pendingBytes = 0;
 
   constructor(file: DiskFile) {
     this.#file = file;
@@ -74,9 +74,9 @@ export class BackupWriter {
 
   async pairs(pairs: readonly KeyValue[]): Promise<void> {
     for (const kv of pairs) {
-      this.#waiting.push(kv);
-      this.#waitingBytes += kv.key.length + kv.value.length;
-      if (this.#waitingBytes >= blockBytes) await this.#flush();
+      this.#pendingPairs.push(kv);
+      this.#pendingBytes += kv.key.length + kv.value.length;
+      if (this.#pendingBytes >= blockBytes) await this.#flush();
     }
   }
 
@@ -91,9 +91,9 @@ export class BackupWriter {
   }
 
   async #flush(): Promise<void> {
-    const pairs = this.#waiting;
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+    const pairs = this.#pendingPairs;
+    this.#pendingPairs = [];
+    this.#pendingBytes = 0;
     this.#pairs += pairs.length;
     if (pairs.length > 0) await this.#block([1, pairs.map(pairFields)]);
   }
@@ -164,8 +164,8 @@ class BackupReader {
       const at = this.#offset;
       const block = await this.#next(blockOf);
       if (block.kind === "end") {
-        if (block.pairs !== pairs || block.leases !== leases) throw this.#damaged(at);
-        if ((await this.#file.readAt(this.#offset, 1)).length > 0) throw this.#damaged(this.#offset);
+        if (block.pairs !== pairs || block.leases !== leases) throw this.#corruptError(at);
+        if ((await this.#file.readAt(this.#offset, 1)).length > 0) throw this.#corruptError(this.#offset);
         return { ...header, pairs, leases, fileBytes: this.#offset };
       }
       if (block.kind === "pairs") pairs += block.pairs.length;
@@ -177,24 +177,24 @@ class BackupReader {
   async #next<T>(decode: (fields: readonly unknown[]) => T): Promise<T> {
     const at = this.#offset;
     const head = await this.#file.readAt(at, blockHeadBytes);
-    if (head.length < blockHeadBytes) throw this.#torn(at + head.length);
+    if (head.length < blockHeadBytes) throw this.#truncatedError(at + head.length);
     const view = new DataView(head.buffer, head.byteOffset, head.length);
     const length = view.getUint32(0);
-    if (length > storeLimits.messageBytesMax) throw this.#damaged(at);
+    if (length > storeLimits.messageBytesMax) throw this.#corruptError(at);
     const payload = await this.#file.readAt(at + blockHeadBytes, length);
-    if (payload.length < length) throw this.#torn(at + blockHeadBytes + payload.length);
+    if (payload.length < length) throw this.#truncatedError(at + blockHeadBytes + payload.length);
     this.#checksum = crc32c(payload, this.#checksum);
-    if (this.#checksum !== view.getUint32(4)) throw this.#damaged(at);
+    if (this.#checksum !== view.getUint32(4)) throw this.#corruptError(at);
     this.#offset = at + blockHeadBytes + length;
     try {
       return decode(unpack(payload));
     } catch (error) {
-      throw error instanceof StoreError ? error : this.#damaged(at, error);
+      throw error instanceof StoreError ? error : this.#corruptError(at, error);
     }
   }
 
   #header(fields: readonly unknown[], at: number): BackupHeader {
-    if (fields[0] !== 0) throw this.#damaged(at);
+    if (fields[0] !== 0) throw this.#corruptError(at);
     if (fields[1] !== formatVersion) {
       const message = `its format is version ${String(fields[1])}, this program reads ${formatVersion}`;
       throw new StoreError("InvalidArgument", `Cannot read ${this.#path}: ${message}`);
@@ -207,14 +207,14 @@ class BackupReader {
     };
   }
 
-  #torn(bytes: number): StoreError {
+  #truncatedError(bytes: number): StoreError {
     return new StoreError(
       "Corrupt",
       `Cannot read ${this.#path}: it ends after ${bytes} bytes, before the snapshot does`,
     );
   }
 
-  #damaged(at: number, cause?: unknown): StoreError {
+  #corruptError(at: number, cause?: unknown): StoreError {
     return new StoreError("Corrupt", `Cannot read ${this.#path}: it is damaged at byte ${at}`, { cause });
   }
 }

@@ -1,5 +1,5 @@
 import type { Disk } from "../../platform/mod.ts";
-import { Directory } from "../directory.ts";
+import { MemberDirectory } from "../directory.ts";
 import { SettledSnapshot } from "../mvcc/snapshot.ts";
 import { votersOnly } from "../raft/configuration.ts";
 import { type KeyValue, type LeaseId, StoreError } from "../types.ts";
@@ -102,7 +102,7 @@ export async function seedMember(
   });
   try {
     const withMembers = async function* () {
-      yield new Directory(configuration).encode();
+      yield new MemberDirectory(configuration).encode();
       yield* parts();
     };
     await storage.snapshots.write(seedPoint, withMembers());

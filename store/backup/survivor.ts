@@ -1,5 +1,5 @@
 import { DiskError } from "../../platform/mod.ts";
-import { Directory } from "../directory.ts";
+import { MemberDirectory } from "../directory.ts";
 import { createMachine } from "../front.ts";
 import { intervalOf } from "../mvcc/interval.ts";
 import { isTombstone } from "../mvcc/key_index.ts";
@@ -47,7 +47,9 @@ async function readContent(location: LogLocation) {
   if (storage === null) throw new StoreError("Corrupt", `Cannot use the log at ${location.directory}: it is missing`);
   const { snapshotData, entries } = storage.restored;
   const { machine, mvcc } = createMachine(decodeCommand);
-  if (snapshotData !== null) machine.restore(new Directory(noConfiguration).restore(snapshotData, noConfiguration));
+  if (snapshotData !== null) {
+    machine.restore(new MemberDirectory(noConfiguration).restore(snapshotData, noConfiguration));
+  }
   for (const { kind, index, data } of entries) if (kind === "command") machine.apply(index, data);
   // Read the index directly, because an active alarm would reject a range request.
   const kvs: KeyValue[] = [];

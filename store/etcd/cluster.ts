@@ -3,11 +3,11 @@ import type { ClusterMember } from "../types.ts";
 import { etcdError } from "./errors.ts";
 import { numberOf } from "./ids.ts";
 import type { Input } from "./messages.ts";
-import { type Facade, unary } from "./service.ts";
+import { type GatewayContext, unary } from "./service.ts";
 
 /** Implements etcdserverpb.Cluster. `clientUrl` returns the URL of a member's gateway, or null if it has none. */
 export function clusterService(
-  { store, headers }: Facade,
+  { store, headers }: GatewayContext,
   clientUrl: (member: ClusterMember) => string | null,
 ): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.Cluster/${name}`;

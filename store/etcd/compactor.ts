@@ -6,7 +6,7 @@ import { etcdLimits } from "./limits.ts";
 /** The key that coordinates kube-apiservers. Its version counts compaction rounds; its value is the last revision. */
 export const compactRevKey = "compact_rev_key";
 
-export interface CompactorParts {
+export interface CompactorDeps {
   readonly store: Pick<Store, "txn" | "compact">;
   readonly timers: Timers;
   readonly log: Log;
@@ -19,7 +19,7 @@ export interface CompactorParts {
  * (k8s.io/apiserver/pkg/storage/etcd3/compact.go). In each round, the apiserver that wins a compare-and-swap on
  * {@linkcode compactRevKey} compacts to the revision that it saw one round earlier.
  */
-export function startCompactor({ store, timers, log, intervalMs = etcdLimits.compactionIntervalMs }: CompactorParts): {
+export function startCompactor({ store, timers, log, intervalMs = etcdLimits.compactionIntervalMs }: CompactorDeps): {
   stop(): void;
 } {
   let round = 0;
@@ -29,10 +29,10 @@ export function startCompactor({ store, timers, log, intervalMs = etcdLimits.com
   let timer: Timer;
 
   const compact = async (): Promise<void> => {
-    const answer = await store.txn(claim(round, revision));
-    const seen = answer.revision;
-    if (!answer.succeeded) {
-      const [there] = answer.responses;
+    const response = await store.txn(compactionTxn(round, revision));
+    const seen = response.revision;
+    if (!response.succeeded) {
+      const [there] = response.responses;
       const kv = there?.kind === "range" ? there.response.kvs[0] : undefined;
       round = kv?.version ?? 0;
     } else {
@@ -66,7 +66,7 @@ export function startCompactor({ store, timers, log, intervalMs = etcdLimits.com
   };
 }
 
-function claim(round: number, revision: number): TxnRequest {
+function compactionTxn(round: number, revision: number): TxnRequest {
   const key = utf8(compactRevKey);
   return {
     compare: [{ key, target: "version", op: "=", value: round }],

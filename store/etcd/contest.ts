@@ -61,7 +61,10 @@ export async function waitForTurn(
 }
 
 /** Returns the current holder, which is the oldest key under `name`. `kv` is null if there is none. */
-export async function holder(store: Store, name: Uint8Array): Promise<{ kv: KeyValue | null; revision: number }> {
+export async function currentHolder(
+  store: Store,
+  name: Uint8Array,
+): Promise<{ kv: KeyValue | null; revision: number }> {
   const key = prefixOf(name);
   const sort = { by: "create", order: "ascend" } as const;
   const { kvs, revision } = await store.range({ key, rangeEnd: prefixEnd(key), sort, limit: 1 });
@@ -101,10 +104,10 @@ export async function follow(
     });
     const abort = () => ended.resolve(null);
     signal.addEventListener("abort", abort, { once: true });
-    const how = await ended.promise;
+    const outcome = await ended.promise;
     signal.removeEventListener("abort", abort);
     watch.cancel();
-    if (how === "seen") return;
-    if (how !== null && how.code !== "Unavailable") throw how;
+    if (outcome === "seen") return;
+    if (outcome !== null && outcome.code !== "Unavailable") throw outcome;
   }
 }

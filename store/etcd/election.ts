@@ -1,13 +1,13 @@
 import { equalBytes, prefixEnd } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod, type GrpcStream } from "../../platform/grpc/mod.ts";
 import type { KeyValue } from "../types.ts";
-import { follow, holder, joinQueue, leaveQueue, prefixOf, waitForTurn } from "./contest.ts";
+import { currentHolder, follow, joinQueue, leaveQueue, prefixOf, waitForTurn } from "./contest.ts";
 import { pairMessage } from "./convert.ts";
 import { etcdCodec, type Message } from "./messages.ts";
-import { type Facade, streamError, unary } from "./service.ts";
+import { type GatewayContext, streamError, unary } from "./service.ts";
 
 /** Implements v3electionpb.Election. */
-export function electionService(facade: Facade): [path: string, method: GrpcMethod][] {
+export function electionService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
   const { store, headers } = facade;
   const path = (name: string) => `/v3electionpb.Election/${name}`;
 
@@ -27,14 +27,16 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
     [
       path("Campaign"),
       unary("CampaignRequest", "CampaignResponse", async ({ name, lease, value }, { signal }) => {
-        const place = await joinQueue(store, name, lease, value);
-        const leader = { name, key: place.key, rev: place.revision, lease: place.lease };
+        const candidate = await joinQueue(store, name, lease, value);
+        const leader = { name, key: candidate.key, rev: candidate.revision, lease: candidate.lease };
         try {
-          if (place.existing !== null && !equalBytes(place.existing.value, value)) await proclaim(leader, value);
-          return { header: headers.at(await waitForTurn(store, name, place, signal)), leader };
+          if (candidate.existing !== null && !equalBytes(candidate.existing.value, value)) {
+            await proclaim(leader, value);
+          }
+          return { header: headers.at(await waitForTurn(store, name, candidate, signal)), leader };
         } catch (error) {
           // If this fails, the lease's expiry deletes the key.
-          await leaveQueue(store, place.key, place.revision).catch(() => {});
+          await leaveQueue(store, candidate.key, candidate.revision).catch(() => {});
           throw error;
         }
       }),
@@ -48,7 +50,7 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
     [
       path("Leader"),
       unary("LeaderRequest", "LeaderResponse", async ({ name }) => {
-        const { kv, revision } = await holder(store, name);
+        const { kv, revision } = await currentHolder(store, name);
         if (kv === null) throw new GrpcError(grpcCode.unknown, "election: no leader");
         return { header: headers.at(revision), kv: pairMessage(kv) };
       }),
@@ -70,17 +72,17 @@ function requireLeaderKey(leader: Message<"LeaderKey"> | undefined): Message<"Le
 }
 
 /** Streams each value of each successive leader, starting with the current one. */
-function observe(call: GrpcStream, { store, headers, log }: Facade): void {
+function observe(call: GrpcStream, { store, headers, log }: GatewayContext): void {
   const send = (kv: KeyValue) =>
     call.send(etcdCodec.encode("LeaderResponse", { header: headers.at(kv.modRevision), kv: pairMessage(kv) }));
 
   async function run(name: Uint8Array): Promise<void> {
     const key = prefixOf(name);
     for (;;) {
-      let { kv, revision } = await holder(store, name);
+      let { kv, revision } = await currentHolder(store, name);
       if (kv === null) {
-        const wanted = { key, rangeEnd: prefixEnd(key), startRevision: revision + 1 };
-        await follow(store, wanted, call.signal, (event) => {
+        const watchRequest = { key, rangeEnd: prefixEnd(key), startRevision: revision + 1 };
+        await follow(store, watchRequest, call.signal, (event) => {
           if (event.type !== "put") return false;
           kv = event.kv;
           revision = event.kv.modRevision;

@@ -73,7 +73,7 @@ class EtcdStore implements Store {
     );
     this.#watches = new EtcdWatches(
       async (answers) => {
-        await this.#learnVersion();
+        await this.#detectVersion();
         return await this.#tryMembers(
           (client, leftMs) => client.stream("/etcdserverpb.Watch/Watch", answers, leftMs),
           true,
@@ -85,8 +85,8 @@ class EtcdStore implements Store {
   }
 
   async range(request: RangeRequest): Promise<RangeResponse> {
-    const refusal = checkRange(request);
-    if (refusal !== null) throw errorOf(refusal);
+    const rejection = checkRange(request);
+    if (rejection !== null) throw errorOf(rejection);
     const types = ["RangeRequest", "RangeResponse"] as const;
     const { answer, bytes } = await this.#call("KV/Range", types, rangeInput(request), { repeatable: true });
     return rangeResponse(answer, 0, bytes > storeLimits.sharedMessageBytesMax);
@@ -252,7 +252,7 @@ class EtcdStore implements Store {
   /**
    * Checks whether progress notifications can be trusted. In older etcds they can overtake events (etcd issue 15220).
    */
-  async #learnVersion(): Promise<void> {
+  async #detectVersion(): Promise<void> {
     const types = ["StatusRequest", "StatusResponse"] as const;
     const { answer } = await this.#call("Maintenance/Status", types, {}, { repeatable: true });
     const [major = 0, minor = 0, patch = 0] = answer.version.split(".").map(Number);

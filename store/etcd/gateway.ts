@@ -8,7 +8,7 @@ import { kvService } from "./kv.ts";
 import { leaseService } from "./lease.ts";
 import { lockService } from "./lock.ts";
 import { maintenanceService } from "./maintenance.ts";
-import type { Facade, Sha256 } from "./service.ts";
+import type { GatewayContext, Sha256 } from "./service.ts";
 import { snapshotService } from "./snapshot.ts";
 import { watchService } from "./watch.ts";
 
@@ -45,7 +45,7 @@ export function createGateway(
   },
 ): Gateway {
   const headers = new Headers({ ...config, ...deps, own: stores.own });
-  const facade: Facade = {
+  const facade: GatewayContext = {
     ...stores,
     ...deps,
     headers,

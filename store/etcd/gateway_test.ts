@@ -5,16 +5,16 @@ import { type Store, StoreError, type WatchRequest, type WatchSink } from "../ty
 import { numberOf } from "./ids.ts";
 import { etcdLimits } from "./limits.ts";
 import type { Input, Message } from "./messages.ts";
-import { type Bench, refusal, withGateway } from "./testing.ts";
+import { errorTextOf, type GatewayFixture, withGateway } from "./testing.ts";
 
 const kv = (name: string) => `/etcdserverpb.KV/${name}`;
 const watchPath = "/etcdserverpb.Watch/Watch";
 const watchTypes = ["WatchRequest", "WatchResponse"] as const;
-const txn = (bench: Bench, request: Input<"TxnRequest">) =>
+const txn = (bench: GatewayFixture, request: Input<"TxnRequest">) =>
   bench.call(kv("Txn"), ["TxnRequest", "TxnResponse"], request);
-const range = (bench: Bench, request: Input<"RangeRequest">) =>
+const range = (bench: GatewayFixture, request: Input<"RangeRequest">) =>
   bench.call(kv("Range"), ["RangeRequest", "RangeResponse"], request);
-const put = (bench: Bench, key: string, value = "v", more: Input<"PutRequest"> = {}) =>
+const put = (bench: GatewayFixture, key: string, value = "v", more: Input<"PutRequest"> = {}) =>
   bench.call(kv("Put"), ["PutRequest", "PutResponse"], { key: utf8(key), value: utf8(value), ...more });
 const all = { key: utf8("/registry/"), range_end: prefixEnd(utf8("/registry/")) };
 const keys = (response: Message<"RangeResponse">) => response.kvs.map((each) => fromUtf8(each.key));
@@ -69,7 +69,7 @@ Deno.test("the gateway sorts and filters as etcd does: a target without an order
     assert.equal(await by({ sort_order: 2, limit: 1 }), "/registry/c");
     const filtered = await range(bench, { ...all, min_mod_revision: 3 });
     assert.deepEqual([keys(filtered), filtered.count], [["/registry/a", "/registry/b"], 3]);
-    assert.equal(await refusal(range(bench, { ...all, sort_order: 9 })), "3 etcdserver: invalid sort option");
+    assert.equal(await errorTextOf(range(bench, { ...all, sort_order: 9 })), "3 etcdserver: invalid sort option");
   });
 });
 
@@ -111,7 +111,7 @@ Deno.test("the gateway refuses in etcd's own words and codes", async () => {
       [bench.grpc.unary("/etcdserverpb.Auth/AuthEnable", utf8(""), 100), "12 unknown service etcdserverpb.Auth"],
       [bench.grpc.unary(kv("RangeStream"), utf8(""), 100), "12 unknown method RangeStream for service etcdserverpb.KV"],
     ];
-    for (const [call, expected] of cases) assert.equal(await refusal(call), expected);
+    for (const [call, expected] of cases) assert.equal(await errorTextOf(call), expected);
   });
 });
 
@@ -325,7 +325,7 @@ Deno.test("Lock: the second waits for the first, and whoever gives up waiting le
     await bench.call("/v3lockpb.Lock/Unlock", ["UnlockRequest", "UnlockResponse"], { key: first.key });
     const second = await waiting;
     assert.notDeepEqual(second.key, first.key);
-    const late = refusal(lock());
+    const late = errorTextOf(lock());
     await settle();
     await bench.world.run(1_001); // the client's deadline
     assert.equal((await late).startsWith("4 "), true);
@@ -340,7 +340,7 @@ Deno.test("Election: a leader proclaims and resigns, the next takes over, an obs
     const campaign = (value: string) =>
       bench.call(path("Campaign"), ["CampaignRequest", "CampaignResponse"], { name: utf8("e"), value: utf8(value) });
     const leader = () => bench.call(path("Leader"), ["LeaderRequest", "LeaderResponse"], { name: utf8("e") });
-    assert.equal(await refusal(leader()), "2 election: no leader");
+    assert.equal(await errorTextOf(leader()), "2 election: no leader");
     const observer = await bench.open(path("Observe"), ["LeaderRequest", "LeaderResponse"]);
     await observer.send({ name: utf8("e") });
     const first = await campaign("one");
@@ -354,7 +354,7 @@ Deno.test("Election: a leader proclaims and resigns, the next takes over, an obs
     await bench.call(path("Resign"), ["ResignRequest", "ResignResponse"], { leader: firstKey });
     await second;
     await settle();
-    assert.equal(await refusal(proclaim(firstKey, "late")), "2 election: not leader");
+    assert.equal(await errorTextOf(proclaim(firstKey, "late")), "2 election: not leader");
     assert.deepEqual(observer.answers.map((answer) => fromUtf8(answer.kv?.value ?? utf8(""))), ["one", "uno", "two"]);
     observer.raw.cancel();
   });

@@ -12,7 +12,7 @@ import type { Input } from "./messages.ts";
 export class Headers {
   readonly memberId: bigint;
   readonly #clusterId: bigint;
-  readonly #own: Store;
+  readonly #localStore: Store;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #log: Log;
@@ -24,7 +24,7 @@ export class Headers {
   constructor(parts: { clusterId: string; memberId: string; own: Store; clock: Clock; timers: Timers; log: Log }) {
     this.memberId = numberOf(parts.memberId);
     this.#clusterId = numberOf(parts.clusterId);
-    this.#own = parts.own;
+    this.#localStore = parts.own;
     this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
@@ -54,7 +54,7 @@ export class Headers {
 
   async #pollStatus(): Promise<void> {
     try {
-      this.saw(await this.#own.status());
+      this.saw(await this.#localStore.status());
     } catch (error) {
       this.#log.debug("this gateway's member does not respond", { error: String(error) });
     }

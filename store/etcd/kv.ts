@@ -10,10 +10,10 @@ import {
   txnMessage,
   txnRequest,
 } from "./convert.ts";
-import { type Facade, unary } from "./service.ts";
+import { type GatewayContext, unary } from "./service.ts";
 
 /** Implements etcdserverpb.KV, except RangeStream, for which clients fall back to Range. */
-export function kvService({ store, headers }: Facade): [path: string, method: GrpcMethod][] {
+export function kvService({ store, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.KV/${name}`;
   return [
     [

@@ -3,10 +3,10 @@ import { StoreError } from "../types.ts";
 import { etcdError } from "./errors.ts";
 import { etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
-import { type Facade, streamError, unary } from "./service.ts";
+import { type GatewayContext, streamError, unary } from "./service.ts";
 
 /** Implements etcdserverpb.Lease. */
-export function leaseService(facade: Facade): [path: string, method: GrpcMethod][] {
+export function leaseService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
   const { store, headers } = facade;
   const path = (name: string) => `/etcdserverpb.Lease/${name}`;
   return [
@@ -50,7 +50,7 @@ export function leaseService(facade: Facade): [path: string, method: GrpcMethod]
 }
 
 /** Sends one response per request, in order. An expired lease gets a TTL of 0 rather than an error. */
-function keepAlive(call: GrpcStream, { store, headers, log }: Facade): void {
+function keepAlive(call: GrpcStream, { store, headers, log }: GatewayContext): void {
   const waiting: bigint[] = [];
   let working = false;
   let ended = false;

@@ -1,25 +1,25 @@
 import { emptyBytes } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod } from "../../platform/grpc/mod.ts";
 import { joinQueue, leaveQueue, waitForTurn } from "./contest.ts";
-import { type Facade, unary } from "./service.ts";
+import { type GatewayContext, unary } from "./service.ts";
 
 /** Implements v3lockpb.Lock, a lock that is held while its lease lives. */
-export function lockService({ store, headers }: Facade): [path: string, method: GrpcMethod][] {
+export function lockService({ store, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
   return [
     [
       "/v3lockpb.Lock/Lock",
       unary("LockRequest", "LockResponse", async ({ name, lease }, { signal }) => {
-        const place = await joinQueue(store, name, lease, emptyBytes);
+        const candidate = await joinQueue(store, name, lease, emptyBytes);
         try {
-          await waitForTurn(store, name, place, signal);
+          await waitForTurn(store, name, candidate, signal);
         } catch (error) {
           // If this fails, the lease's expiry deletes the key.
-          await leaveQueue(store, place.key, place.revision).catch(() => {});
+          await leaveQueue(store, candidate.key, candidate.revision).catch(() => {});
           throw error;
         }
-        const { kvs, revision } = await store.range({ key: place.key });
+        const { kvs, revision } = await store.range({ key: candidate.key });
         if (kvs.length === 0) throw new GrpcError(grpcCode.unknown, "mutex: session is expired");
-        return { header: headers.at(revision), key: place.key };
+        return { header: headers.at(revision), key: candidate.key };
       }),
     ],
     [

@@ -4,10 +4,10 @@ import { etcdError } from "./errors.ts";
 import { hexOf, numberOf } from "./ids.ts";
 import { announcedStorageVersion, announcedVersion } from "./limits.ts";
 import { alarmAction, alarmType, type Input } from "./messages.ts";
-import { type Facade, unary } from "./service.ts";
+import { type GatewayContext, unary } from "./service.ts";
 
 /** Implements etcdserverpb.Maintenance, except Snapshot, for the member behind this gateway. */
-export function maintenanceService({ store, own, headers }: Facade): [path: string, method: GrpcMethod][] {
+export function maintenanceService({ store, own, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.Maintenance/${name}`;
   async function nameOf(id: bigint): Promise<string | undefined> {
     return (await store.membership.list()).find((each) => numberOf(each.id) === id)?.id;
@@ -61,7 +61,7 @@ export function maintenanceService({ store, own, headers }: Facade): [path: stri
           const alarms = await store.alarm({ action: "list" });
           return {
             header: headers.at(),
-            alarms: alarms.filter((each) => wanted(each, memberID, alarm)).map(alarmMessage),
+            alarms: alarms.filter((each) => matchesAlarm(each, memberID, alarm)).map(alarmMessage),
           };
         }
         const kind = kindOf(alarm);
@@ -103,7 +103,7 @@ function alarmMessage({ memberId, kind }: Alarm): Input<"AlarmMember"> {
   return { memberID: numberOf(memberId), alarm: kind === "NoSpace" ? alarmType.noSpace : alarmType.corrupt };
 }
 
-function wanted(alarm: Alarm, memberId: bigint, type: number): boolean {
+function matchesAlarm(alarm: Alarm, memberId: bigint, type: number): boolean {
   const message = alarmMessage(alarm);
   return (type === alarmType.none || type === message.alarm) && (memberId === 0n || memberId === message.memberID);
 }

@@ -7,7 +7,7 @@ import type { Headers } from "./headers.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
 /** The dependencies that all services of the facade share. */
-export interface Facade extends Pick<Platform, "clock" | "timers" | "log"> {
+export interface GatewayContext extends Pick<Platform, "clock" | "timers" | "log"> {
   /** A client of the whole cluster, which uses any available member. */
   readonly store: Store;
   /** A client of this gateway's own member, for per-endpoint calls such as Status. */

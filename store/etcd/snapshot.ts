@@ -7,7 +7,7 @@ import { boltDatabase, boltPairs } from "./bolt.ts";
 import { etcdError } from "./errors.ts";
 import { announcedStorageVersion, etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
-import { type Facade, streamError } from "./service.ts";
+import { type GatewayContext, streamError } from "./service.ts";
 import { revisionKey, SnapshotSpool, uint64 } from "./snapshot_spool.ts";
 
 /**
@@ -15,9 +15,9 @@ import { revisionKey, SnapshotSpool, uint64 } from "./snapshot_spool.ts";
  * restore` accepts, with earlier history marked as compacted. Memory use is a few numbers per pair plus the unsent
  * pages.
  */
-export function snapshotService(facade: Facade): [path: string, method: GrpcMethod][] {
+export function snapshotService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
   let activeSnapshots = 0;
-  const answer = async (call: GrpcStream) => {
+  const handle = async (call: GrpcStream) => {
     // Each snapshot needs as much disk space as the store's data.
     if (activeSnapshots >= etcdLimits.snapshotsMax) throw etcdError("tooManyRequests");
     activeSnapshots++;
@@ -38,12 +38,16 @@ export function snapshotService(facade: Facade): [path: string, method: GrpcMeth
   return [["/etcdserverpb.Maintenance/Snapshot", {
     kind: "stream",
     open(call) {
-      call.onMessage = () => void answer(call).catch((error) => call.end(streamError(error, facade.log)));
+      call.onMessage = () => void handle(call).catch((error) => call.end(streamError(error, facade.log)));
     },
   }]];
 }
 
-async function send(call: GrpcStream, spool: SnapshotSpool, { store, headers, sha256, timers }: Facade): Promise<void> {
+async function send(
+  call: GrpcStream,
+  spool: SnapshotSpool,
+  { store, headers, sha256, timers }: GatewayContext,
+): Promise<void> {
   const { revision } = spool;
   const { bytes, pages } = boltDatabase([
     ...["alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed"].map((name) => ({

@@ -34,8 +34,8 @@ export class SnapshotSpool implements BoltPairs {
         return spool;
       } catch (error) {
         spool.close();
-        const overtaken = error instanceof StoreError && error.code === "Compacted";
-        if (!overtaken || attempt === etcdLimits.snapshotAttempts) throw error;
+        const wasCompacted = error instanceof StoreError && error.code === "Compacted";
+        if (!wasCompacted || attempt === etcdLimits.snapshotAttempts) throw error;
       }
     }
   }

@@ -89,7 +89,7 @@ export function serveEtcd(dataDirectory: string): { readonly endpoint: string; s
   };
 }
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -100,7 +100,7 @@ export async function etcdctl(
   endpoints: readonly string[],
   args: readonly string[],
   options: { readonly stdin?: string; readonly mayFail?: boolean } = {},
-): Promise<Ran> {
+): Promise<CommandResult> {
   const flags = endpoints.length === 0
     ? []
     : [`--endpoints=${endpoints.map((each) => each.replace("tcp:", "http://")).join(",")}`];
@@ -115,9 +115,9 @@ export async function etcdctl(
   if (options.stdin !== undefined) await writer.write(new TextEncoder().encode(options.stdin));
   await writer.close();
   const { code, stdout, stderr } = await child.output();
-  const ran = { code, stdout: new TextDecoder().decode(stdout), stderr: new TextDecoder().decode(stderr) };
-  if (code !== 0 && options.mayFail !== true) throw new Error(`etcdctl ${args.join(" ")}: ${ran.stderr}`);
-  return ran;
+  const result = { code, stdout: new TextDecoder().decode(stdout), stderr: new TextDecoder().decode(stderr) };
+  if (code !== 0 && options.mayFail !== true) throw new Error(`etcdctl ${args.join(" ")}: ${result.stderr}`);
+  return result;
 }
 
 /** Starts an etcdctl command that runs until it is interrupted. */

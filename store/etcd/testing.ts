@@ -8,7 +8,7 @@ import { createGateway } from "./gateway.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
 /** A test fixture with a store, a gateway and a gRPC client, all in one process on virtual time. */
-export interface Bench {
+export interface GatewayFixture {
   readonly world: World;
   readonly store: LocalStore;
   readonly grpc: GrpcClient;
@@ -32,7 +32,7 @@ export interface OpenCall<Q extends MessageName, A extends MessageName> {
 }
 
 export async function withGateway(
-  run: (bench: Bench) => Promise<void>,
+  run: (bench: GatewayFixture) => Promise<void>,
   wrap: (store: LocalStore) => Store = (store) => store,
 ): Promise<void> {
   const world = createWorld({ seed: 1 });
@@ -54,7 +54,7 @@ export async function withGateway(
         ),
     });
   const grpc = clientOf([]);
-  const bench: Bench = {
+  const fixture: GatewayFixture = {
     world,
     store,
     grpc,
@@ -83,14 +83,14 @@ export async function withGateway(
       };
     },
   };
-  await run(bench);
+  await run(fixture);
   grpc.close();
   gateway.close();
   store.close();
 }
 
 /** Awaits a call that should fail, and returns its status code and message, such as `11 etcdserver: ...`. */
-export async function refusal(call: Promise<unknown>): Promise<string> {
+export async function errorTextOf(call: Promise<unknown>): Promise<string> {
   const error = await call.then(() => null, (reason) => reason);
   return error instanceof GrpcError ? `${error.code} ${error.message}` : `no refusal: ${String(error)}`;
 }

@@ -5,10 +5,10 @@ import { endOf, pairMessage } from "./convert.ts";
 import { etcdError, etcdErrors } from "./errors.ts";
 import { etcdLimits } from "./limits.ts";
 import { etcdCodec, eventType, type Input, type Message, watchFilter } from "./messages.ts";
-import type { Facade } from "./service.ts";
+import type { GatewayContext } from "./service.ts";
 
 /** Implements etcdserverpb.Watch. One stream multiplexes any number of watches. */
-export function watchService(facade: Facade): [path: string, method: GrpcMethod][] {
+export function watchService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
   return [["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => void new WatchStream(call, facade) }]];
 }
 
@@ -17,21 +17,21 @@ const noWatch = -1;
 
 class WatchStream {
   readonly #call: GrpcStream;
-  readonly #facade: Facade;
+  readonly #context: GatewayContext;
   readonly #watches = new Map<number, StreamWatch>();
   readonly #requireLeader: boolean;
-  /** The watches that currently have no member. `#leaderless` ends the stream if that lasts. */
-  readonly #lost = new Set<StreamWatch>();
-  #leaderless: Timer | null = null;
+  /** The watches that currently have no member. `#leaderlessTimer` ends the stream if that lasts. */
+  readonly #unserved = new Set<StreamWatch>();
+  #leaderlessTimer: Timer | null = null;
   #nextId = 0;
   /** The watches that the pending progress request is waiting for, or null if there is no request. */
   #awaited: Set<StreamWatch> | null = null;
   #progressAgain = false;
   #progressRevision = Infinity;
 
-  constructor(call: GrpcStream, facade: Facade) {
+  constructor(call: GrpcStream, facade: GatewayContext) {
     this.#call = call;
-    this.#facade = facade;
+    this.#context = facade;
     this.#requireLeader = call.metadata.get("hasleader") === "true";
     call.onMessage = (bytes) => this.#onRequest(etcdCodec.decode("WatchRequest", bytes));
     call.onEnd = () => this.#end();
@@ -56,7 +56,7 @@ class WatchStream {
     }
     if (this.#watches.size >= etcdLimits.watchesPerStreamMax) return refuse(etcdErrors.tooManyRequests[1]);
     const id = request.watch_id === 0 ? this.#freeId() : request.watch_id;
-    const watch = new StreamWatch(id, request, this.#facade, {
+    const watch = new StreamWatch(id, request, this.#context, {
       send: (answer, revision) => this.#send({ ...answer, watch_id: id }, revision),
       sendEvents: (events, revision) => this.#sendEvents(id, request.fragment, events, revision),
       congested: () => this.#call.bufferedBytes > etcdLimits.streamCongestedBytes,
@@ -74,13 +74,13 @@ class WatchStream {
    */
   #setServed(watch: StreamWatch, isServed: boolean): void {
     if (!this.#requireLeader) return;
-    if (isServed) this.#lost.delete(watch);
-    else this.#lost.add(watch);
-    if (this.#lost.size === 0) {
-      this.#leaderless?.cancel();
-      this.#leaderless = null;
+    if (isServed) this.#unserved.delete(watch);
+    else this.#unserved.add(watch);
+    if (this.#unserved.size === 0) {
+      this.#leaderlessTimer?.cancel();
+      this.#leaderlessTimer = null;
     } else {
-      this.#leaderless ??= this.#facade.timers.schedule(etcdLimits.leaderlessMs, () => {
+      this.#leaderlessTimer ??= this.#context.timers.schedule(etcdLimits.leaderlessMs, () => {
         this.#close();
         this.#call.end(etcdError("noLeader"));
       });
@@ -140,7 +140,7 @@ class WatchStream {
   }
 
   #send(answer: Input<"WatchResponse">, revision?: number): void {
-    const header = this.#facade.headers.at(revision);
+    const header = this.#context.headers.at(revision);
     this.#call.send(etcdCodec.encode("WatchResponse", { header, ...answer }));
   }
 
@@ -152,7 +152,7 @@ class WatchStream {
   #close(): void {
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
-    this.#leaderless?.cancel();
+    this.#leaderlessTimer?.cancel();
     this.#awaited = null;
   }
 }
@@ -191,7 +191,7 @@ interface StreamPort {
 class StreamWatch implements WatchSink {
   readonly id: number;
   readonly #request: Message<"WatchCreateRequest">;
-  readonly #facade: Facade;
+  readonly #facade: GatewayContext;
   readonly #port: StreamPort;
   #watch: Watch | null = null;
   #next: number;
@@ -201,7 +201,7 @@ class StreamWatch implements WatchSink {
   #wantsProgress = false;
   #retry: Timer | null = null;
 
-  constructor(id: number, request: Message<"WatchCreateRequest">, facade: Facade, port: StreamPort) {
+  constructor(id: number, request: Message<"WatchCreateRequest">, facade: GatewayContext, port: StreamPort) {
     this.id = id;
     this.#request = request;
     this.#facade = facade;

@@ -66,7 +66,7 @@ export class EtcdWatches {
       requestProgress: () => {
         if (!this.#entries.has(entry.id)) return;
         entry.wantsProgress = true;
-        if (entry.created) this.#askProgress();
+        if (entry.created) this.#requestProgress();
       },
     };
   }
@@ -77,7 +77,7 @@ export class EtcdWatches {
     this.#endAll(new StoreError("Unavailable", "The store was closed"));
   }
 
-  #askProgress(): void {
+  #requestProgress(): void {
     if (this.#progressIsSound()) this.#send({ progress_request: {} });
   }
 
@@ -95,14 +95,14 @@ export class EtcdWatches {
       this.#endAll(new StoreError("Unavailable", text, { cause: error }));
     };
     const call = this.#open({
-      onMessage: (bytes) => this.#onAnswer(etcdCodec.decode("WatchResponse", bytes)),
+      onMessage: (bytes) => this.#onResponse(etcdCodec.decode("WatchResponse", bytes)),
       onEnd: ended,
     });
     call.catch((error) => ended(error));
     return call;
   }
 
-  #onAnswer(answer: Message<"WatchResponse">): void {
+  #onResponse(answer: Message<"WatchResponse">): void {
     const revision = (answer.header?.revision ?? 0) as Revision;
     if (answer.watch_id < 0) {
       for (const entry of [...this.#entries.values()]) if (entry.wantsProgress) this.#progress(entry, revision);
@@ -113,7 +113,7 @@ export class EtcdWatches {
     if (answer.created && !answer.canceled) {
       entry.created = true;
       entry.sink.onCreated?.(revision);
-      if (entry.wantsProgress) this.#askProgress();
+      if (entry.wantsProgress) this.#requestProgress();
       return;
     }
     if (answer.canceled) {

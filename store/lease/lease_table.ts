@@ -167,9 +167,9 @@ export class LeaseTable {
 
   /** Returns up to `limit` expired leases, earliest first, and blocks their renewal. Call it again to retry. */
   expire(nowMs: number, limit: number): LeaseId[] {
-    const over = [...this.#leases.values()].filter((lease) => lease.deadlineMs <= nowMs);
-    over.sort((a, b) => a.deadlineMs - b.deadlineMs || (a.id < b.id ? -1 : 1));
-    const chosen = over.slice(0, limit);
+    const expired = [...this.#leases.values()].filter((lease) => lease.deadlineMs <= nowMs);
+    expired.sort((a, b) => a.deadlineMs - b.deadlineMs || (a.id < b.id ? -1 : 1));
+    const chosen = expired.slice(0, limit);
     for (const lease of chosen) lease.expiring = true;
     return chosen.map((lease) => lease.id);
   }

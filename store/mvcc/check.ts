@@ -1,10 +1,10 @@
 import { storeLimits } from "../limits.ts";
 import type { Operation, RangeRequest, TxnRequest } from "../types.ts";
-import { type Refusal, refuse } from "./command.ts";
+import { type CommandRejection, refuse } from "./command.ts";
 import { contains, type Interval, intervalOf, keyText } from "./interval.ts";
 
 /** Validates a transaction's sizes, empty keys and duplicate keys without reading data. Returns null if it is valid. */
-export function checkTxn(request: TxnRequest): Refusal | null {
+export function checkTxn(request: TxnRequest): CommandRejection | null {
   const bytes = txnBytes(request);
   if (bytes > storeLimits.requestBytesMax) {
     return refuse(
@@ -17,7 +17,7 @@ export function checkTxn(request: TxnRequest): Refusal | null {
   return checkKeys(request.success) ?? checkKeys(request.failure);
 }
 
-export function checkRange(request: RangeRequest): Refusal | null {
+export function checkRange(request: RangeRequest): CommandRejection | null {
   if (request.key.length === 0) return emptyKey();
   if (!isCount(request.limit ?? 0) || !isCount(request.revision ?? 0)) {
     return refuse("InvalidArgument", "Cannot range: limit and revision must be non-negative integers");
@@ -55,23 +55,23 @@ function txnBytes(request: TxnRequest): number {
   return bytes;
 }
 
-function checkShape(request: TxnRequest, budget: number): Refusal | null {
-  const widest = Math.max(request.compare.length, request.success.length, request.failure.length);
-  if (widest > budget) {
+function checkShape(request: TxnRequest, budget: number): CommandRejection | null {
+  const maxBranchLength = Math.max(request.compare.length, request.success.length, request.failure.length);
+  if (maxBranchLength > budget) {
     return refuse(
       "TooManyOperations",
-      `Cannot run transaction: ${widest} operations, at most ${storeLimits.txnOperationsMax} are allowed`,
+      `Cannot run transaction: ${maxBranchLength} operations, at most ${storeLimits.txnOperationsMax} are allowed`,
     );
   }
   for (const compare of request.compare) if (compare.key.length === 0) return emptyKey();
   for (const operation of [...request.success, ...request.failure]) {
-    const refusal = checkOperation(operation, budget - widest);
+    const refusal = checkOperation(operation, budget - maxBranchLength);
     if (refusal !== null) return refusal;
   }
   return null;
 }
 
-function checkOperation(operation: Operation, budget: number): Refusal | null {
+function checkOperation(operation: Operation, budget: number): CommandRejection | null {
   switch (operation.kind) {
     case "range":
       return checkRange(operation.request);
@@ -92,7 +92,7 @@ function checkOperation(operation: Operation, budget: number): Refusal | null {
 }
 
 /** Checks a branch for duplicate keys, with a fast path for the common case of a single operation. */
-function checkKeys(operations: readonly Operation[]): Refusal | null {
+function checkKeys(operations: readonly Operation[]): CommandRejection | null {
   if (operations.length === 0 || (operations.length === 1 && operations[0]?.kind !== "txn")) return null;
   const touched = touchedKeys(operations);
   return "ok" in touched ? touched : null;
@@ -107,7 +107,7 @@ interface Touched {
  * Collects the keys that a branch puts and deletes. A transaction may write a key only once, since all its writes share
  * a revision. The two branches of a nested transaction are exclusive, so both may write the same key.
  */
-function touchedKeys(operations: readonly Operation[]): Touched | Refusal {
+function touchedKeys(operations: readonly Operation[]): Touched | CommandRejection {
   const deletes: Interval[] = [];
   const puts = new Map<string, number>();
   for (const operation of operations) {
@@ -148,10 +148,10 @@ function isCount(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0;
 }
 
-function emptyKey(): Refusal {
+function emptyKey(): CommandRejection {
   return refuse("InvalidArgument", "Cannot use an empty key: a key has at least one byte");
 }
 
-function duplicateKey(): Refusal {
+function duplicateKey(): CommandRejection {
   return refuse("DuplicateKey", "Cannot run transaction: a key is written more than once");
 }

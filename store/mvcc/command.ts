@@ -16,7 +16,7 @@ export type Command =
   };
 
 /** An expected rejection, which the caller converts to a StoreError. */
-export interface Refusal {
+export interface CommandRejection {
   readonly ok: false;
   readonly code: StoreErrorCode;
   readonly message: string;
@@ -28,8 +28,8 @@ export type CommandResult =
   | { readonly ok: true; readonly kind: "leaseGrant"; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly ok: true; readonly kind: "leaseRevoke" | "leaseCheckpoint" | "compact"; readonly revision: Revision }
   | { readonly ok: true; readonly kind: "alarm"; readonly changed: readonly Alarm[] }
-  | Refusal;
+  | CommandRejection;
 
-export function refuse(code: StoreErrorCode, message: string): Refusal {
+export function refuse(code: StoreErrorCode, message: string): CommandRejection {
   return { ok: false, code, message };
 }

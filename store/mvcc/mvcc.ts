@@ -15,7 +15,7 @@ import type {
 } from "../types.ts";
 import { Alarms } from "./alarms.ts";
 import { checkRange, checkTxn, hasPut } from "./check.ts";
-import { type Command, type CommandResult, type Refusal, refuse } from "./command.ts";
+import { type Command, type CommandRejection, type CommandResult, refuse } from "./command.ts";
 import { History, type HistoryEntry } from "./history.ts";
 import { intervalOf, keyText } from "./interval.ts";
 import { isTombstone, KeyIndex, type KeyRecord, liveAt, tombstone } from "./key_index.ts";
@@ -28,7 +28,7 @@ export interface Applied {
   readonly changes: readonly HistoryEntry[];
 }
 
-export type RangeResult = { readonly ok: true; readonly response: RangeResponse } | Refusal;
+export type RangeResult = { readonly ok: true; readonly response: RangeResponse } | CommandRejection;
 
 /** The branches that a transaction's comparisons select, at every depth. They are chosen before any write. */
 interface Path {
@@ -96,8 +96,8 @@ export class Mvcc {
 
   apply(command: Command): Applied {
     this.compactStep(storeLimits.compactionStepEntries);
-    const refusal = this.#checkAlarms(command);
-    if (refusal !== null) return this.#unchanged(refusal);
+    const rejection = this.#checkAlarms(command);
+    if (rejection !== null) return this.#unchanged(rejection);
     switch (command.kind) {
       case "txn":
         return this.#applyTxn(command.request);
@@ -119,7 +119,7 @@ export class Mvcc {
   }
 
   /** Rejects a command as etcd does: all of them under a Corrupt alarm, and those that add data under NoSpace. */
-  #checkAlarms(command: Command): Refusal | null {
+  #checkAlarms(command: Command): CommandRejection | null {
     if (command.kind === "alarm") return null;
     if (this.alarms.has("Corrupt")) return corrupt();
     if (!this.alarms.has("NoSpace")) return null;
@@ -261,12 +261,12 @@ export class Mvcc {
     return { ok: true, kind: "compact", revision: this.#revision };
   }
 
-  #compacted(revision: number): Refusal {
+  #compacted(revision: number): CommandRejection {
     const message = `Revision ${revision} has been compacted: the oldest kept is ${this.#compactRevision}`;
     return { ok: false, code: "Compacted", message, compactRevision: this.#compactRevision };
   }
 
-  #checkRevision(revision: number): Refusal | null {
+  #checkRevision(revision: number): CommandRejection | null {
     if (revision === 0) return null;
     if (revision < this.#compactRevision) return this.#compacted(revision);
     if (revision <= this.#revision) return null;
@@ -274,7 +274,7 @@ export class Mvcc {
   }
 
   #choose(request: TxnRequest): Path {
-    const succeeded = request.compare.every((compare) => this.#holds(compare));
+    const succeeded = request.compare.every((compare) => this.#evaluateCompare(compare));
     const operations = succeeded ? request.success : request.failure;
     const nested: Path[] = [];
     for (const operation of operations) if (operation.kind === "txn") nested.push(this.#choose(operation.request));
@@ -282,7 +282,7 @@ export class Mvcc {
   }
 
   /** Finds every possible failure of the chosen branches before anything is written. */
-  #checkPath(path: Path): Refusal | null {
+  #checkPath(path: Path): CommandRejection | null {
     for (const operation of path.operations) {
       if (operation.kind === "range") {
         const refusal = this.#checkRevision(operation.request.revision ?? 0);
@@ -304,7 +304,7 @@ export class Mvcc {
     return null;
   }
 
-  #holds(compare: Compare): boolean {
+  #evaluateCompare(compare: Compare): boolean {
     let any = false;
     let all = true;
     this.index.forRange(intervalOf(compare.key, compare.rangeEnd), (record) => {
@@ -439,8 +439,8 @@ export class Mvcc {
     const found = filtered ? kvs.length : count;
     if (limit > 0 && kvs.length > limit) kvs.length = limit;
     const more = request.countOnly !== true && limit > 0 && found > limit;
-    const shown = request.keysOnly === true ? kvs.map((kv) => ({ ...kv, value: emptyBytes })) : kvs;
-    return { revision: current, kvs: shown, more, count };
+    const resultKvs = request.keysOnly === true ? kvs.map((kv) => ({ ...kv, value: emptyBytes })) : kvs;
+    return { revision: current, kvs: resultKvs, more, count };
   }
 }
 
@@ -509,10 +509,10 @@ function withinBounds(kv: KeyValue, request: RangeRequest): boolean {
     (maxCreateRevision === 0 || kv.createRevision <= maxCreateRevision);
 }
 
-function corrupt(): Refusal {
+function corrupt(): CommandRejection {
   return refuse("Corrupt", "Cannot serve: the Corrupt alarm is on");
 }
 
-function leaseNotFound(id: bigint): Refusal {
+function leaseNotFound(id: bigint): CommandRejection {
   return refuse("LeaseNotFound", `Cannot find lease ${id}: it expired, was revoked or never was`);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import { storeLimits } from "../limits.ts";
 import type { Compare, Operation, RangeRequest, TxnResponse } from "../types.ts";
-import type { Refusal } from "./command.ts";
+import type { CommandRejection } from "./command.ts";
 import { hashKv } from "./hash_kv.ts";
 import { versionBytes } from "./key_index.ts";
 import { Mvcc } from "./mvcc.ts";
@@ -26,7 +26,7 @@ function run(mvcc: Mvcc, success: Operation[], compare: Compare[] = [], failure:
   return result.response;
 }
 
-function refused(mvcc: Mvcc, success: Operation[]): Refusal {
+function refused(mvcc: Mvcc, success: Operation[]): CommandRejection {
   const before = mvcc.revision;
   const { result, changes } = mvcc.apply({ kind: "txn", request: { compare: [], success, failure: [] } });
   assert.ok(!result.ok);

@@ -22,7 +22,7 @@ export class PlacedVersion implements KeyValue {
   readonly modRevision: Revision;
   readonly version: number;
   readonly lease: LeaseId;
-  #place: OverflowRef | SlabRef;
+  #location: OverflowRef | SlabRef;
 
   constructor(kv: KeyValue, place: SlabRef) {
     this.key = kv.key;
@@ -30,41 +30,41 @@ export class PlacedVersion implements KeyValue {
     this.modRevision = kv.modRevision;
     this.version = kv.version;
     this.lease = kv.lease;
-    this.#place = place;
+    this.#location = place;
   }
 
   get valueLength(): number {
-    return this.#place.length;
+    return this.#location.length;
   }
 
   /** Returns a new copy of the value on every access. */
   get value(): Uint8Array {
-    return this.#place.read();
+    return this.#location.read();
   }
 
   /** See {@linkcode OverflowRef.move}. */
   move(): number {
-    return this.#place instanceof SlabRef ? 0 : this.#place.move();
+    return this.#location instanceof SlabRef ? 0 : this.#location.move();
   }
 
   get inMemory(): boolean {
-    return this.#place instanceof SlabRef;
+    return this.#location instanceof SlabRef;
   }
 
   /** Spills the value to disk. It stays in memory if the write fails. */
   moveTo(overflow: Overflow): void {
-    const from = this.#place;
+    const from = this.#location;
     // The history may still reference a version that compaction has released.
     if (!(from instanceof SlabRef) || !from.held) return;
     const place = overflow.put(from.view());
     if (place === null) return;
-    this.#place = place;
+    this.#location = place;
     from.release();
   }
 
   /** Frees the value after its version was compacted. */
   release(): void {
-    this.#place.release();
+    this.#location.release();
   }
 }
 

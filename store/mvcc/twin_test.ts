@@ -3,7 +3,7 @@ import { compareBytes, emptyBytes, utf8 } from "../../base/bytes.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import type { Compare, KeyValue, Operation, RangeRequest, Revision, TxnRequest } from "../types.ts";
 import { WatchHub } from "../watch/hub.ts";
-import type { CommandResult, Refusal } from "./command.ts";
+import type { CommandRejection, CommandResult } from "./command.ts";
 import { StoreMachine } from "./machine.ts";
 import { TestOverflow } from "../../base/_overflow.ts";
 import { Slabs } from "../../base/slabs.ts";
@@ -263,7 +263,7 @@ function machineOf(mvcc: Mvcc): StoreMachine {
   return new StoreMachine({ mvcc, hub: new WatchHub(mvcc), decode: () => assert.fail(), applied: () => {} });
 }
 
-function shown(result: CommandResult | { ok: true; response: unknown } | Refusal): unknown {
+function shown(result: CommandResult | { ok: true; response: unknown } | CommandRejection): unknown {
   if (!result.ok) return result.code;
   if ("response" in result) return result.response;
   return "revision" in result ? result.revision : null;

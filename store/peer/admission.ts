@@ -2,7 +2,7 @@ import type { PeerIdentity } from "../../platform/mod.ts";
 import { type PeerFrame, protocolVersions } from "./codec.ts";
 
 export type Hello = Extract<PeerFrame, { kind: "hello" }>;
-export type Refusal = Extract<PeerFrame, { kind: "refused" | "superseded" }>;
+export type HelloRejection = Extract<PeerFrame, { kind: "refused" | "superseded" }>;
 
 export interface MemberIdentity {
   readonly clusterId: string;
@@ -14,8 +14,12 @@ export interface MemberIdentity {
  * Returns the frame that rejects a hello, or null if the hello is accepted.
  * @param certificate the sender's verified identity, or null without TLS
  */
-export function refusalOf(hello: Hello, certificate: PeerIdentity | null, self: MemberIdentity): Refusal | null {
-  const refused = (reason: string): Refusal => ({ kind: "refused", reason });
+export function checkHello(
+  hello: Hello,
+  certificate: PeerIdentity | null,
+  self: MemberIdentity,
+): HelloRejection | null {
+  const refused = (reason: string): HelloRejection => ({ kind: "refused", reason });
   if (certificate !== null && certificate.commonName !== hello.from) {
     return refused(`its certificate names ${certificate.commonName}, not ${hello.from}`);
   }

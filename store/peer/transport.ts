@@ -8,7 +8,7 @@ import type {
   SnapshotPoint,
 } from "../raft/messages.ts";
 import { isTcp, type RouteConfig, Routes } from "../routes.ts";
-import { type MemberIdentity, refusalOf } from "./admission.ts";
+import { checkHello, type MemberIdentity } from "./admission.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions, restVersion } from "./codec.ts";
 import { Keepalive } from "./keepalive.ts";
 import { helloTicks, lingerTicks, maxLoggedProblems, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
@@ -245,7 +245,7 @@ export class Transport {
       return connection.close();
     }
     const { from, address } = hello;
-    const refusal = refusalOf(hello, connection.peer, this.#config);
+    const refusal = checkHello(hello, connection.peer, this.#config);
     if (refusal !== null) return this.#refuse(connection, from, refusal);
     const known = this.#peers.get(from);
     if (known === undefined && this.#events.wasRemoved(from)) {
@@ -289,12 +289,12 @@ export class Transport {
    * @return null if there are too many unknown peers, or this one has no valid ID and address
    */
   #addUnknownPeer(id: MemberId, address: Address): Peer | null {
-    const guests = [...this.#peers.values()].filter((peer) => peer.leavingTicks !== null).length;
-    if (id === "" || id === this.#config.id || address === "" || guests >= maxUnknownMembers) return null;
-    const guest = this.#createPeer(id, address);
-    guest.leavingTicks = lingerTicks;
-    this.#peers.set(id, guest);
-    return guest;
+    const unknownPeers = [...this.#peers.values()].filter((peer) => peer.leavingTicks !== null).length;
+    if (id === "" || id === this.#config.id || address === "" || unknownPeers >= maxUnknownMembers) return null;
+    const unknownPeer = this.#createPeer(id, address);
+    unknownPeer.leavingTicks = lingerTicks;
+    this.#peers.set(id, unknownPeer);
+    return unknownPeer;
   }
 
   #receive(from: MemberId, peer: Peer, connection: FrameConnection, bytes: Uint8Array): void {

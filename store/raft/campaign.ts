@@ -52,9 +52,9 @@ function startVoting(state: RaftState, kind: "preVote" | "vote", term: Term, tra
 }
 
 export function stepVoteResponse(state: RaftState, message: VoteResponse): void {
-  const wanted = message.kind === "preVoteAnswer" ? "preCandidate" : "candidate";
+  const expectedRole = message.kind === "preVoteAnswer" ? "preCandidate" : "candidate";
   const term = message.kind === "preVoteAnswer" && message.granted ? state.term + 1 : state.term;
-  if (state.role === wanted && message.term === term) countVote(state, message.from, message.granted);
+  if (state.role === expectedRole && message.term === term) countVote(state, message.from, message.granted);
 }
 
 export function countVote(state: RaftState, from: MemberId, granted: boolean): void {

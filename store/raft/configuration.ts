@@ -36,16 +36,16 @@ export function afterChanges(before: Configuration, changes: readonly Configurat
   let learners = [...before.learners];
   let learnersNext: MemberId[] = [];
   for (const { kind, id } of changes) {
-    const voted = before.voters.includes(id);
+    const wasVoter = before.voters.includes(id);
     learnersNext = learnersNext.filter((other) => other !== id);
-    if (kind !== "addLearner" || !voted) learners = learners.filter((other) => other !== id);
+    if (kind !== "addLearner" || !wasVoter) learners = learners.filter((other) => other !== id);
     if (kind === "addVoter") {
       if (!voters.includes(id)) voters = [...voters, id];
       continue;
     }
     voters = voters.filter((other) => other !== id);
     if (kind === "addLearner") {
-      if (voted) learnersNext = [...learnersNext, id];
+      if (wasVoter) learnersNext = [...learnersNext, id];
       else learners = [...learners, id];
     }
   }
@@ -55,8 +55,8 @@ export function afterChanges(before: Configuration, changes: readonly Configurat
 }
 
 function difference(before: readonly MemberId[], after: readonly MemberId[]): number {
-  const gone = before.filter((id) => !after.includes(id)).length;
-  return gone + after.filter((id) => !before.includes(id)).length;
+  const removedCount = before.filter((id) => !after.includes(id)).length;
+  return removedCount + after.filter((id) => !before.includes(id)).length;
 }
 
 /** Returns the configuration that follows a joint one. */

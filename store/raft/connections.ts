@@ -34,9 +34,9 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   if (!mayCampaign(state)) return;
   const voters = [...new Set([...state.configuration.voters, ...state.configuration.outgoing])];
   const survivors = voters.filter((other) => other !== member);
-  const place = (survivors.indexOf(state.config.id) + state.term) % survivors.length;
-  if (place === 0) return campaign(state);
-  state.soonTicks = state.electionTimer.silentTicks + place * lostLeaderStaggerTicks;
+  const rank = (survivors.indexOf(state.config.id) + state.term) % survivors.length;
+  if (rank === 0) return campaign(state);
+  state.soonTicks = state.electionTimer.silentTicks + rank * lostLeaderStaggerTicks;
 }
 
 /** Called when messages to `member` were dropped. */

@@ -26,7 +26,7 @@ export function stepFromLeader(
       return stepAppend(state, message);
     case "heartbeat":
       state.log.commitTo(message.commit);
-      return answerHeartbeat(state, message.from, message.readSequence);
+      return respondToHeartbeat(state, message.from, message.readSequence);
     case "commit":
       return state.log.commitTo(message.commit);
     case "snapshot":
@@ -74,7 +74,7 @@ function accept(state: RaftState, to: MemberId, match: LogIndex): void {
   state.promises.push({ kind: "appendAccepted", ...envelope(state, to), match });
 }
 
-export function answerHeartbeat(state: RaftState, to: MemberId, readSequence: number): void {
+export function respondToHeartbeat(state: RaftState, to: MemberId, readSequence: number): void {
   const { wantsCommits } = state;
   state.promises.push({ kind: "heartbeatAnswer", ...envelope(state, to), readSequence, wantsCommits });
 }
@@ -86,5 +86,5 @@ export function answerHeartbeat(state: RaftState, to: MemberId, readSequence: nu
 export function wantCommits(state: RaftState, wanted: boolean): void {
   if (wanted === state.wantsCommits) return;
   state.wantsCommits = wanted;
-  if (wanted && state.role === "follower" && state.leader !== null) answerHeartbeat(state, state.leader, 0);
+  if (wanted && state.role === "follower" && state.leader !== null) respondToHeartbeat(state, state.leader, 0);
 }

@@ -15,22 +15,22 @@ class SpilledEntry implements Entry {
   readonly index: LogIndex;
   readonly term: Term;
   readonly kind: Entry["kind"];
-  readonly #place: OverflowRef;
+  readonly #location: OverflowRef;
 
   constructor({ index, term, kind }: Entry, place: OverflowRef) {
     this.index = index;
     this.term = term;
     this.kind = kind;
-    this.#place = place;
+    this.#location = place;
   }
 
   get bytes(): number {
-    return this.#place.length;
+    return this.#location.length;
   }
 
   /** Reads the data from disk on every access. */
   get data(): Uint8Array {
-    return this.#place.read();
+    return this.#location.read();
   }
 
   /** Returns an in-memory copy, for callers that access the data repeatedly. */
@@ -40,7 +40,7 @@ class SpilledEntry implements Entry {
   }
 
   release(): void {
-    this.#place.release();
+    this.#location.release();
   }
 }
 
@@ -58,7 +58,7 @@ export class RaftLog {
   /** Entries up to here are on this member's disk. */
   #stable: LogIndex;
   /** Entries up to here have been returned by `takeCommitted`. */
-  #handed: LogIndex;
+  #deliveredIndex: LogIndex;
   /** A snapshot from the leader that is not on disk yet. No entries are applied until it is. */
   #pendingSnapshot: PendingSnapshot | null = null;
 
@@ -83,7 +83,7 @@ export class RaftLog {
     this.#entries = [...entries];
     this.#stable = this.lastIndex;
     this.#committed = Math.max(base.index, Math.min(committed, this.lastIndex));
-    this.#handed = base.index;
+    this.#deliveredIndex = base.index;
     let expected = base.index;
     for (const entry of entries) invariant(entry.index === ++expected, "restored entries are contiguous");
   }
@@ -104,7 +104,7 @@ export class RaftLog {
     return this.#stable;
   }
   get handed(): LogIndex {
-    return this.#handed;
+    return this.#deliveredIndex;
   }
   get pendingSnapshot(): PendingSnapshot | null {
     return this.#pendingSnapshot;
@@ -166,7 +166,7 @@ export class RaftLog {
   #spillOldEntries(): void {
     if (this.#memory === null) return;
     const { overflow, residentBytes } = this.#memory;
-    const end = Math.min(this.#handed, this.#stable);
+    const end = Math.min(this.#deliveredIndex, this.#stable);
     while (this.#recentBytes > residentBytes && this.#spilledIndex < end) {
       const at = ++this.#spilledIndex - this.#base.index - 1;
       const entry = this.#entries[at] as Entry;
@@ -223,11 +223,11 @@ export class RaftLog {
    */
   takeCommitted(maxEntries: number): readonly Entry[] {
     if (this.#pendingSnapshot !== null) return noEntries;
-    const end = Math.min(this.#committed, this.#handed + maxEntries);
-    if (end <= this.#handed) return noEntries;
-    const taken = this.#entries.slice(this.#handed - this.#base.index, end - this.#base.index);
+    const end = Math.min(this.#committed, this.#deliveredIndex + maxEntries);
+    if (end <= this.#deliveredIndex) return noEntries;
+    const taken = this.#entries.slice(this.#deliveredIndex - this.#base.index, end - this.#base.index);
     this.#spillOldEntries(); // Only entries returned by earlier calls are spilled.
-    this.#handed = end;
+    this.#deliveredIndex = end;
     return taken;
   }
 
@@ -236,7 +236,7 @@ export class RaftLog {
    * campaign, because a stale configuration's quorum might not overlap the newest (etcd-io/raft #469).
    */
   unappliedConfiguration(): LogIndex | null {
-    for (let index = this.#handed + 1; index <= this.#committed; index++) {
+    for (let index = this.#deliveredIndex + 1; index <= this.#committed; index++) {
       if (this.entry(index)?.kind === "config") return index;
     }
     return null;
@@ -267,7 +267,7 @@ export class RaftLog {
     this.#recentBytes = 0;
     this.#committed = point.index;
     this.#stable = point.index;
-    this.#handed = point.index;
+    this.#deliveredIndex = point.index;
     this.#pendingSnapshot = { point, ...content };
   }
 
@@ -279,7 +279,10 @@ export class RaftLog {
   compactTo(index: LogIndex): void {
     if (index <= this.#base.index) return;
     const term = this.termAt(index);
-    invariant(index <= this.#handed && index <= this.#stable && term !== null, "only applied entries are compacted");
+    invariant(
+      index <= this.#deliveredIndex && index <= this.#stable && term !== null,
+      "only applied entries are compacted",
+    );
     for (let i = this.#base.index + 1; i <= index; i++) {
       const entry = this.entry(i);
       if (entry instanceof SpilledEntry) entry.release();

@@ -127,14 +127,14 @@ export class Progress {
 
   /** Records an accepted append. Returns whether `match` increased. */
   accepted(match: LogIndex): boolean {
-    const rose = match > this.#match;
-    if (rose) this.#match = match;
+    const advanced = match > this.#match;
+    if (advanced) this.#match = match;
     this.#next = Math.max(this.#next, match + 1);
     this.#probeSent = false;
     for (let first = this.#inflight.at(0); first !== undefined && first <= match; first = this.#inflight.at(0)) {
       this.#inflight.shift();
     }
-    return rose;
+    return advanced;
   }
 
   /**

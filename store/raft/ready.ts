@@ -40,8 +40,8 @@ function nextSave(state: RaftState): Save | null {
   const { log, term, vote, saved } = state;
   const entries = log.unstable();
   const snapshot = log.pendingSnapshot;
-  const moved = term !== saved.term || vote !== saved.vote;
-  const writes = moved || entries.length > 0 || snapshot !== null;
+  const termOrVoteChanged = term !== saved.term || vote !== saved.vote;
+  const writes = termOrVoteChanged || entries.length > 0 || snapshot !== null;
   if (!writes && state.promises.length === 0) return null;
   const hardState = writes ? { term, vote, commit: log.committed } : null;
   state.saving = { hardState, snapshot, entries, messages: state.promises };

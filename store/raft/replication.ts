@@ -107,10 +107,10 @@ export function stepResponse(state: RaftState, message: AppendAccepted | AppendR
 
 function stepAccepted(state: RaftState, message: AppendAccepted, progress: Progress): void {
   if (message.match > state.log.lastIndex) return; // Invalid: this leader never sent such an index.
-  const rose = progress.accepted(message.match);
+  const advanced = progress.accepted(message.match);
   const caughtUp = progress.state === "snapshot" && progress.match >= progress.snapshotIndex;
   if (progress.state === "probe" || caughtUp) progress.becomeReplicate();
-  if (rose) commitByCounting(state);
+  if (advanced) commitByCounting(state);
   if (state.transferTarget === message.from && progress.match === state.log.lastIndex) {
     sendTimeoutNow(state, message.from);
   }

@@ -1,6 +1,6 @@
 import { unreachable } from "../../base/assert.ts";
 import { campaignAfterPreVote, mayCampaign, stepVoteResponse } from "./campaign.ts";
-import { answerHeartbeat, stepFromLeader } from "./follower.ts";
+import { respondToHeartbeat, stepFromLeader } from "./follower.ts";
 import type { Message } from "./messages.ts";
 import { stepReadIndex } from "./reads.ts";
 import { stepResponse } from "./replication.ts";
@@ -88,7 +88,7 @@ function answerLowerTerm(state: RaftState, message: Message): void {
     case "heartbeat":
     case "commit":
     case "snapshot":
-      return answerHeartbeat(state, message.from, 0);
+      return respondToHeartbeat(state, message.from, 0);
     case "preVote":
       return refusePreVote(state, message.from);
   }

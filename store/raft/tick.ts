@@ -54,10 +54,10 @@ function quorumIsActive(state: RaftState): boolean {
 /** Steps down. In case only the incoming direction is broken, it tells the most up-to-date voter to campaign. */
 function resign(state: RaftState): void {
   let next: MemberId | null = null;
-  let most = 0;
+  let highestMatch = 0;
   for (const [peer, { match }] of state.progress) {
-    if (match <= most || !isVoter(state.configuration, peer)) continue;
-    [next, most] = [peer, match];
+    if (match <= highestMatch || !isVoter(state.configuration, peer)) continue;
+    [next, highestMatch] = [peer, match];
   }
   if (next !== null) sendTimeoutNow(state, next);
   becomeFollower(state, state.term, null);

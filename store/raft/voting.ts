@@ -7,15 +7,15 @@ import { envelope, followsRule, outcome, type RaftState } from "./state.ts";
 
 /** Grants or rejects a vote or pre-vote (paper §5.2, §5.4.1). */
 export function stepVote(state: RaftState, message: VoteMessage): void {
-  const free = state.vote === null && state.leader === null;
-  const future = message.kind === "preVote" && message.term > state.term;
-  const newer = state.log.isUpToDate(message) || !followsRule(state, "voteForNewerLogOnly");
-  const granted = (state.vote === message.from || free || future) && newer;
+  const hasNotVoted = state.vote === null && state.leader === null;
+  const isFutureTerm = message.kind === "preVote" && message.term > state.term;
+  const isLogUpToDate = state.log.isUpToDate(message) || !followsRule(state, "voteForNewerLogOnly");
+  const granted = (state.vote === message.from || hasNotVoted || isFutureTerm) && isLogUpToDate;
   if (message.kind === "preVote") {
     if (!granted) {
       refusePreVote(state, message.from);
       // If the leader is gone and the candidate's log is behind ours, campaign now instead of waiting for our turn.
-      const isSilent = state.leader !== null && state.electionTimer.missing && future;
+      const isSilent = state.leader !== null && state.electionTimer.missing && isFutureTerm;
       if ((state.lostLeader || isSilent) && state.role === "follower") campaign(state);
       return;
     }

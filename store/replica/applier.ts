@@ -1,7 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import type { Entry, Save } from "../raft/messages.ts";
 import { changed, type Requests } from "./requests.ts";
-import type { OwnSnapshots } from "./snapshots.ts";
+import type { Snapshotter } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
@@ -10,9 +10,9 @@ export class Applier<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
   readonly #requests: Requests<R>;
-  readonly #snapshots: OwnSnapshots<R>;
+  readonly #snapshots: Snapshotter<R>;
 
-  constructor(state: ReplicaState, machine: Machine<R>, requests: Requests<R>, snapshots: OwnSnapshots<R>) {
+  constructor(state: ReplicaState, machine: Machine<R>, requests: Requests<R>, snapshots: Snapshotter<R>) {
     this.#state = state;
     this.#machine = machine;
     this.#requests = requests;

@@ -1,4 +1,4 @@
-import { configurationIn, Directory, type MemberAddresses } from "../directory.ts";
+import { configurationIn, type MemberAddresses, MemberDirectory } from "../directory.ts";
 import type { Transport } from "../peer/transport.ts";
 import { membersOf, noConfiguration, votersOnly } from "../raft/configuration.ts";
 import type { Configuration, Entry } from "../raft/messages.ts";
@@ -8,7 +8,7 @@ import type { Storage } from "../wal/open.ts";
 import type { ReplicaConfig, ReplicaDeps } from "./types.ts";
 
 /** The part of the replica's state that a membership change reads. */
-interface Applying {
+interface ApplyContext {
   readonly transport: Transport;
   readonly deps: Pick<ReplicaDeps, "log">;
   readonly tick: number;
@@ -19,23 +19,23 @@ interface Applying {
 export class MemberTable {
   readonly #id: string;
   readonly #config: ReplicaConfig;
-  readonly #directory: Directory;
+  readonly #directory: MemberDirectory;
   /** The addresses from the startup configuration. A logged address change replaces them. */
-  readonly #given: Map<string, MemberAddresses>;
+  readonly #configuredAddresses: Map<string, MemberAddresses>;
   /** The last log index at startup. */
   readonly #restoredIndex: number;
   /** The configuration assumed for a snapshot that has none, because it was written before members could change. */
-  readonly #first: Configuration;
+  readonly #initialConfiguration: Configuration;
   /** If this member was removed, the tick at which it stops. It keeps voting until then. */
   #leavingTick: number | null = null;
 
   constructor(config: ReplicaConfig, { restored, firstConfiguration }: Storage) {
     this.#id = config.id;
     this.#config = config;
-    this.#given = new Map(config.members.map(({ id, ...addresses }) => [id, addresses]));
+    this.#configuredAddresses = new Map(config.members.map(({ id, ...addresses }) => [id, addresses]));
     this.#restoredIndex = restored.entries.at(-1)?.index ?? restored.snapshot.index;
-    this.#first = firstConfiguration ?? configurationAtStart(config);
-    this.#directory = new Directory(this.#first);
+    this.#initialConfiguration = firstConfiguration ?? configurationAtStart(config);
+    this.#directory = new MemberDirectory(this.#initialConfiguration);
   }
 
   get configuration(): Configuration {
@@ -44,7 +44,7 @@ export class MemberTable {
 
   /** Where this member listens. */
   get ownAddresses(): MemberAddresses | undefined {
-    return this.#given.get(this.#id);
+    return this.#configuredAddresses.get(this.#id);
   }
 
   members(): readonly ClusterMember[] {
@@ -56,7 +56,7 @@ export class MemberTable {
    * restart at a new address, but may be stale for remote ones. A Unix socket in the log predates TLS and is ignored.
    */
   #addressesOf(id: string): MemberAddresses | undefined {
-    const [given, logged] = [this.#given.get(id), this.#directory.addresses(id)];
+    const [given, logged] = [this.#configuredAddresses.get(id), this.#directory.addresses(id)];
     if (given === undefined || logged === undefined) return given ?? logged;
     const { tls, localAddresses, movedMembers } = this.#config;
     if (movedMembers?.includes(id)) return given;
@@ -75,12 +75,12 @@ export class MemberTable {
 
   /** Returns the configuration stored in a snapshot. @throws RangeError */
   configurationIn(snapshot: Uint8Array): Configuration {
-    return configurationIn(snapshot, this.#first);
+    return configurationIn(snapshot, this.#initialConfiguration);
   }
 
   /** Loads the members from a snapshot, and returns the state machine's data. @throws RangeError */
   restore(snapshot: Uint8Array): Uint8Array {
-    return this.#directory.restore(snapshot, this.#first);
+    return this.#directory.restore(snapshot, this.#initialConfiguration);
   }
 
   /** Encodes the snapshot prefix, which precedes the state machine's data. */
@@ -89,11 +89,11 @@ export class MemberTable {
   }
 
   /** Applies a committed membership change. */
-  apply({ index, data }: Entry, state: Applying): void {
+  apply({ index, data }: Entry, state: ApplyContext): void {
     const before = this.#directory.configuration;
     const moved = this.#directory.apply(data);
     // An address change after startup overrides the configured address.
-    if (moved !== null && index > this.#restoredIndex) this.#given.delete(moved);
+    if (moved !== null && index > this.#restoredIndex) this.#configuredAddresses.delete(moved);
     this.meet(state.transport);
     const now = this.#directory.configuration;
     state.deps.log.info("members changed", { voters: now.voters.join(" "), learners: now.learners.join(" ") });
@@ -103,7 +103,7 @@ export class MemberTable {
 
   /** Sets the transport's peers: the members, plus the configured ones, which are all that a joining member knows. */
   meet(transport: Transport): void {
-    const ids = new Set([...membersOf(this.#directory.configuration), ...this.#given.keys()]);
+    const ids = new Set([...membersOf(this.#directory.configuration), ...this.#configuredAddresses.keys()]);
     const peers = [...ids].flatMap((id) => {
       const peerAddress = this.#addressesOf(id)?.peerAddress;
       const known = id !== this.#id && peerAddress !== undefined && !this.#directory.wasRemoved(id);

@@ -9,7 +9,7 @@ import { input, type ReplicaState } from "./state.ts";
  * tells its followers, which then stop ticking. Load, a fault or an overdue client request wakes them (docs/adr/0021).
  * Raft's safety does not depend on clocks, so a bug here can only cause delays.
  */
-export class Pace {
+export class Ticker {
   readonly #state: ReplicaState;
   /** Runs everything that counts ticks, except the core. */
   readonly #elapse: (ticks: number) => void;
@@ -24,7 +24,7 @@ export class Pace {
   /** The number of requests since that decision was last made. */
   #requests = 0;
   /** When the leader was last heard. Kept only during a rest. */
-  #heardMs = 0;
+  #leaderHeardAtMs = 0;
 
   constructor(state: ReplicaState, work: { elapse: (ticks: number) => void; tickCore: () => void }) {
     this.#state = state;
@@ -56,7 +56,7 @@ export class Pace {
 
   /** Called for each message from the leader. */
   heardLeader(): void {
-    if (this.#isResting) this.#heardMs = this.#state.deps.clock.monotonic();
+    if (this.#isResting) this.#leaderHeardAtMs = this.#state.deps.clock.monotonic();
   }
 
   /** Called when `from` announces that it will be silent for `ticks` ticks. */
@@ -71,7 +71,7 @@ export class Pace {
   overdue(): void {
     const { raft, config, deps } = this.#state;
     const { clientOverdueMs } = storeLimits;
-    if (this.#isResting && deps.clock.monotonic() - this.#heardMs >= clientOverdueMs) {
+    if (this.#isResting && deps.clock.monotonic() - this.#leaderHeardAtMs >= clientOverdueMs) {
       // Add one tick: without resting, the silence would have begun at the heartbeat before the request.
       raft.leaderOverdue(Math.floor(clientOverdueMs / config.timers.tickMs) + 1);
     }

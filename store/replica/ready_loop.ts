@@ -7,7 +7,7 @@ import type { Applier } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
 import { stuckDiskElections } from "./limits.ts";
 import type { Requests } from "./requests.ts";
-import type { OwnSnapshots } from "./snapshots.ts";
+import type { Snapshotter } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
@@ -17,7 +17,7 @@ export interface ReadyLoopParts<R> {
   readonly requests: Requests<R>;
   readonly applier: Applier<R>;
   readonly leadership: Leadership<R>;
-  readonly snapshots: OwnSnapshots<R>;
+  readonly snapshots: Snapshotter<R>;
 }
 
 /**
@@ -29,7 +29,7 @@ export class ReadyLoop<R> {
   readonly #requests: Requests<R>;
   readonly #applier: Applier<R>;
   readonly #leadership: Leadership<R>;
-  readonly #snapshots: OwnSnapshots<R>;
+  readonly #snapshots: Snapshotter<R>;
   readonly #persistSeconds: Pick<Histogram, "observe">;
   #wakePending = false;
   /** Whether committed entries remain to be applied in a later turn. */
@@ -119,7 +119,7 @@ export class ReadyLoop<R> {
   async #persist(save: Save): Promise<void> {
     const { raft, transport, storage, deps, failpoint, fail } = this.#state;
     this.#savingTicks = 0;
-    const began = deps.clock.monotonic();
+    const startedAt = deps.clock.monotonic();
     try {
       failpoint("beforePersist");
       if (save.snapshot !== null) await storage.snapshots.write(save.snapshot.point, [save.snapshot.data]);
@@ -128,7 +128,7 @@ export class ReadyLoop<R> {
       failpoint("afterPersist");
       this.#savingTicks = null;
       if (this.#state.phase === "stopped") return;
-      const tookMs = deps.clock.monotonic() - began;
+      const tookMs = deps.clock.monotonic() - startedAt;
       const { tickMs, electionTicks } = this.#state.config.timers;
       this.#persistSeconds.observe(tookMs / 1000);
       if (tookMs > tickMs * electionTicks) deps.log.warn("the disk was slow", { tookMs: Math.round(tookMs) });

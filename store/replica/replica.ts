@@ -13,11 +13,11 @@ import { lostForGood, readWatermark, Watermark } from "../wal/watermark.ts";
 import { Applier } from "./applier.ts";
 import { Leadership } from "./leadership.ts";
 import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections, watermarkIntervalMs } from "./limits.ts";
-import { Pace } from "./pace.ts";
+import { Ticker } from "./pace.ts";
 import { ReadyLoop } from "./ready_loop.ts";
 import { Requests } from "./requests.ts";
 import { configurationAtStart, MemberTable } from "./member_table.ts";
-import { OwnSnapshots } from "./snapshots.ts";
+import { Snapshotter } from "./snapshots.ts";
 import { input, type ReplicaState } from "./state.ts";
 import type { Machine, Replica, ReplicaConfig, ReplicaDeps, ReplicaStatus, ReplicaTesting } from "./types.ts";
 
@@ -61,9 +61,9 @@ class RunningReplica<R> implements Replica<R> {
   readonly #state: ReplicaState;
   readonly #requests: Requests<R>;
   readonly #leadership: Leadership<R>;
-  readonly #snapshots: OwnSnapshots<R>;
+  readonly #snapshots: Snapshotter<R>;
   readonly #loop: ReadyLoop<R>;
-  readonly #pace: Pace;
+  readonly #ticker: Ticker;
   readonly #fullListeners = new Set<() => void>();
   readonly #noteListeners = new Set<(from: string, note: Uint8Array) => void>();
   #watermark: Watermark | null = null;
@@ -81,7 +81,7 @@ class RunningReplica<R> implements Replica<R> {
     const memberTable = new MemberTable(config, storage);
     const { snapshot, snapshotData } = storage.restored;
     if (snapshotData !== null) machine.restore(memberTable.restore(snapshotData));
-    if (memberTable.wasRemoved(config.id)) throw removed(config.id, "start");
+    if (memberTable.wasRemoved(config.id)) throw removedError(config.id, "start");
     const { tickMs, electionTicks } = config.timers;
     const state: ReplicaState = this.#state = {
       config,
@@ -102,7 +102,7 @@ class RunningReplica<R> implements Replica<R> {
     };
     this.#requests = new Requests(state);
     this.#leadership = new Leadership(state, this.#requests);
-    this.#snapshots = new OwnSnapshots(state, machine, () => this.diskFull());
+    this.#snapshots = new Snapshotter(state, machine, () => this.diskFull());
     this.#loop = new ReadyLoop(state, {
       machine,
       requests: this.#requests,
@@ -110,11 +110,11 @@ class RunningReplica<R> implements Replica<R> {
       leadership: this.#leadership,
       snapshots: this.#snapshots,
     });
-    this.#pace = new Pace(state, {
+    this.#ticker = new Ticker(state, {
       elapse: (ticks) => this.#elapse(ticks),
       tickCore: () => this.#loop.tickCore(),
     });
-    this.#leadership.onChange(() => this.#pace.wake());
+    this.#leadership.onChange(() => this.#ticker.wake());
   }
 
   #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, memberTable: MemberTable): Transport {
@@ -123,8 +123,8 @@ class RunningReplica<R> implements Replica<R> {
       { frames: deps.network.frames, log: deps.log },
       {
         onMessage: (message) => input(this.#state, () => this.#step(message)),
-        onRest: (member, ticks) => input(this.#state, () => this.#pace.toldToRest(member, ticks)),
-        onWake: () => input(this.#state, () => this.#pace.alert()),
+        onRest: (member, ticks) => input(this.#state, () => this.#ticker.toldToRest(member, ticks)),
+        onWake: () => input(this.#state, () => this.#ticker.alert()),
         onNote: (member, note) => {
           if (this.#state.phase === "stopped") return;
           for (const listener of this.#noteListeners) listener(member, note);
@@ -135,7 +135,7 @@ class RunningReplica<R> implements Replica<R> {
         onSnapshotSent: (member, delivered) =>
           input(this.#state, () => this.#state.raft.snapshotSent(member, delivered)),
         onRemoved: () => input(this.#state, () => this.#leave()),
-        onSuperseded: (by) => this.#fail(superseded(config.id, by)),
+        onSuperseded: (by) => this.#fail(supersededError(config.id, by)),
         wasRemoved: (member) => memberTable.wasRemoved(member),
         configurationIn: (snapshot) => memberTable.configurationIn(snapshot),
         loadSnapshot: (point) => storage.snapshots.read(point),
@@ -159,7 +159,7 @@ class RunningReplica<R> implements Replica<R> {
     const { voters, outgoing } = raft.status().configuration;
     if (voters.length === 1 && outgoing.length === 0) raft.campaign(); // A single voter need not wait for a timeout.
     this.#loop.pump();
-    this.#pace.start();
+    this.#ticker.start();
   }
 
   /**
@@ -189,42 +189,42 @@ class RunningReplica<R> implements Replica<R> {
   #step(message: Message): void {
     const { raft } = this.#state;
     raft.step(message);
-    if (!this.#pace.isResting) return;
-    if (!routineMessages.has(message.kind)) this.#pace.wake();
-    else if (message.from === raft.status().leader) this.#pace.heardLeader();
+    if (!this.#ticker.isResting) return;
+    if (!routineMessages.has(message.kind)) this.#ticker.wake();
+    else if (message.from === raft.status().leader) this.#ticker.heardLeader();
   }
 
   /** Notifies the core of a connection change, which also ends a rest. */
   #connectionChanged(tellCore: () => void): void {
     input(this.#state, () => {
       tellCore();
-      this.#pace.wake();
+      this.#ticker.wake();
     });
   }
 
   #leave(): never {
-    throw removed(this.#state.config.id, "go on");
+    throw removedError(this.#state.config.id, "go on");
   }
 
   // ---- requests ---------------------------------------------------------------------------------------------------
 
   propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
-    this.#pace.requested();
+    this.#ticker.requested();
     return this.#requests.propose(command, onAppended);
   }
 
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void> {
-    this.#pace.wake();
+    this.#ticker.wake();
     return this.#requests.change(changes, context);
   }
 
   readIndex(): Promise<void> {
-    this.#pace.requested();
+    this.#ticker.requested();
     return this.#requests.readIndex();
   }
 
   transferLeadership(target?: string): Promise<void> {
-    this.#pace.wake();
+    this.#ticker.wake();
     return this.#leadership.transfer(target);
   }
 
@@ -266,15 +266,15 @@ class RunningReplica<R> implements Replica<R> {
   }
 
   isResting(): boolean {
-    return this.#pace.isResting;
+    return this.#ticker.isResting;
   }
 
   onRestChange(listener: () => void): () => void {
-    return this.#pace.onChange(listener);
+    return this.#ticker.onChange(listener);
   }
 
   overdue(): void {
-    input(this.#state, () => this.#pace.overdue());
+    input(this.#state, () => this.#ticker.overdue());
   }
 
   onDiskFull(listener: () => void): () => void {
@@ -323,7 +323,7 @@ class RunningReplica<R> implements Replica<R> {
   async #release(why: string, isLost = false): Promise<void> {
     const { transport, storage } = this.#state;
     this.#state.phase = "stopped";
-    this.#pace.stop();
+    this.#ticker.stop();
     this.#snapshots.logMoved();
     this.#requests.failAll(why);
     await transport.close();
@@ -360,11 +360,11 @@ function createCore(
   });
 }
 
-function removed(id: string, what: "start" | "go on"): StoreError {
+function removedError(id: string, what: "start" | "go on"): StoreError {
   return new StoreError("MemberNotFound", `Cannot ${what}: ${id} was removed from the cluster`);
 }
 
-function superseded(id: string, by: string): StoreError {
+function supersededError(id: string, by: string): StoreError {
   const message =
     `Cannot go on: ${by} says that the cluster was recovered or restored without ${id}, which must join again`;
   return new StoreError("MemberNotFound", message);

@@ -14,7 +14,7 @@ export class Requests<R> {
   readonly reads = new ReadWaiters();
   readonly #state: ReplicaState;
   /** Created once, to avoid allocating a closure in every turn of the loop. */
-  readonly #askRaft = (context: number): boolean => this.#state.raft.readIndex(context);
+  readonly #requestReadIndex = (context: number): boolean => this.#state.raft.readIndex(context);
 
   constructor(state: ReplicaState) {
     this.#state = state;
@@ -28,7 +28,7 @@ export class Requests<R> {
       return Promise.reject(new StoreError("TooLarge", message));
     }
     const proposed = state.raft.propose(command);
-    if (!proposed.ok) return Promise.reject(this.#refusal(proposed.reason));
+    if (!proposed.ok) return Promise.reject(this.#rejectionError(proposed.reason));
     onAppended?.(proposed.index, proposed.term);
     return new Promise((resolve, reject) => {
       this.proposals.add(proposed.index, {
@@ -45,7 +45,7 @@ export class Requests<R> {
     const state = this.#state;
     if (state.phase === "stopped") return Promise.reject(notSent("the member has stopped"));
     const proposed = state.raft.proposeChange(changes, context);
-    if (!proposed.ok) return Promise.reject(this.#refusal(proposed.reason));
+    if (!proposed.ok) return Promise.reject(this.#rejectionError(proposed.reason));
     const { index, term } = proposed;
     return new Promise((resolve, reject) => {
       this.proposals.add(index, { term, resolve: () => resolve(), reject, deadlineTick: this.#deadlineTick() });
@@ -70,7 +70,7 @@ export class Requests<R> {
   /** Sends one ReadIndex request for all waiting reads, unless one is already in flight. */
   askForIndex(): void {
     const { tick, config } = this.#state;
-    this.reads.ask(tick, 4 * config.timers.heartbeatTicks, this.#askRaft);
+    this.reads.ask(tick, 4 * config.timers.heartbeatTicks, this.#requestReadIndex);
   }
 
   /** Fails the requests that have timed out. */
@@ -84,7 +84,7 @@ export class Requests<R> {
     this.reads.failAll(notSent(why));
   }
 
-  #refusal(reason: Extract<ProposeChangeResult, { ok: false }>["reason"]): StoreError {
+  #rejectionError(reason: Extract<ProposeChangeResult, { ok: false }>["reason"]): StoreError {
     const { leader } = this.#state.raft.status();
     switch (reason) {
       case "notLeader":

@@ -5,17 +5,17 @@ import type { ReplicaState } from "./state.ts";
 import type { Machine, MachineSnapshot } from "./types.ts";
 
 /** Decides when this member snapshots its state machine, takes the snapshot, and truncates the log. */
-export class OwnSnapshots<R> {
+export class Snapshotter<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
   /** Called when the disk has no space for a snapshot. */
   readonly #onNoSpace: () => void;
   readonly #snapshotEntries: number;
-  #underWay = false;
+  #inProgress = false;
   /** Resolves when the latest snapshot attempt ends. It never rejects. */
-  #taken: Promise<void> = Promise.resolve();
+  #lastAttempt: Promise<void> = Promise.resolve();
   /** The snapshot being written. A snapshot from the leader aborts it. */
-  #taking: MachineSnapshot | null = null;
+  #currentSnapshot: MachineSnapshot | null = null;
   /** Wakes the current snapshot, which waits for the local log to be durable up to its index. */
   #onStable: (() => void) | null = null;
   #entriesSince = 0;
@@ -44,21 +44,21 @@ export class OwnSnapshots<R> {
   takeIfDue(): void {
     const isLong = this.#entriesSince >= this.#snapshotEntries || this.#bytesSince >= snapshotLogBytes;
     const due = isLong && this.#bytesSince >= this.#lastBytes;
-    if (due && !this.#underWay) this.#taken = this.#take();
+    if (due && !this.#inProgress) this.#lastAttempt = this.#take();
   }
 
   /** Takes a snapshot unless nothing was applied since the last one, and deletes recycled WAL segments. */
   async takeNow(): Promise<void> {
-    await this.#taken; // A snapshot in progress may predate this call.
-    if (this.#stopped || this.#underWay) return;
-    if (this.#entriesSince > 0) await (this.#taken = this.#take());
+    await this.#lastAttempt; // A snapshot in progress may predate this call.
+    if (this.#stopped || this.#inProgress) return;
+    if (this.#entriesSince > 0) await (this.#lastAttempt = this.#take());
     if (!this.#stopped) await this.#state.storage.wal.dropRecycled().catch(this.#state.fail);
   }
 
   /** Aborts the current snapshot, because one of `bytes` bytes from the leader is about to replace the state. */
   overtaken(bytes: number): void {
-    this.#taking?.close();
-    this.#taking = null;
+    this.#currentSnapshot?.close();
+    this.#currentSnapshot = null;
     this.#lastBytes = bytes;
     this.#startCounting();
   }
@@ -82,27 +82,27 @@ export class OwnSnapshots<R> {
 
   async #take(): Promise<void> {
     const state = this.#state;
-    this.#underWay = true;
+    this.#inProgress = true;
     try {
       state.failpoint("beforeSnapshot");
       const point = this.#point();
       const members = state.memberTable.encode();
       const snapshot = this.#machine.snapshot();
-      this.#taking = snapshot;
+      this.#currentSnapshot = snapshot;
       this.#startCounting();
       try {
         if (!await this.#tryWrite(point, members, snapshot)) return;
       } finally {
         snapshot.close();
       }
-      this.#taking = null;
+      this.#currentSnapshot = null;
       if (!await this.#stableUpTo(point.index)) return;
       if (state.without !== "markSnapshots") await state.storage.wal.append([{ kind: "snapshotMark", point }]);
       state.failpoint("afterSnapshotMark");
       await this.prune(point);
       if (state.phase === "stopped") return;
       state.raft.compact(point, Math.floor(this.#snapshotEntries * retainedShare));
-      this.#underWay = false;
+      this.#inProgress = false;
     } catch (error) {
       state.fail(error);
     }
@@ -134,14 +134,14 @@ export class OwnSnapshots<R> {
       this.#lastBytes = await this.#state.storage.snapshots.write(point, this.#pacedParts(members, snapshot));
       return true;
     } catch (error) {
-      if (this.#taking !== snapshot) { // A snapshot from the leader aborted it.
-        this.#underWay = false;
+      if (this.#currentSnapshot !== snapshot) { // A snapshot from the leader aborted it.
+        this.#inProgress = false;
         return false;
       }
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
       this.#state.deps.log.warn("no space for a snapshot");
       await this.#state.storage.wal.dropRecycled(); // Free space for the next attempt.
-      this.#underWay = false;
+      this.#inProgress = false;
       this.#onNoSpace();
       return false;
     }

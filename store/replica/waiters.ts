@@ -21,7 +21,7 @@ export class ProposalWaiters<R> {
   add(index: number, proposal: Proposal<R>): void {
     // An earlier proposal at this index was truncated from our log, but its outcome is unknown: another member may
     // still have the entry and commit it (paper figure 8). Only applying a different entry here would rule that out.
-    this.#byIndex.get(index)?.reject(unknown("a newer leader cut the log"));
+    this.#byIndex.get(index)?.reject(unknownOutcomeError("a newer leader cut the log"));
     this.#byIndex.set(index, proposal);
   }
 
@@ -31,7 +31,7 @@ export class ProposalWaiters<R> {
     if (proposal === undefined) return;
     this.#byIndex.delete(index);
     if (proposal.term === term && result !== null) proposal.resolve(result.value);
-    else proposal.reject(replaced());
+    else proposal.reject(replacedError());
   }
 
   /** Rejects the proposals up to `index`, whose outcome is unknown because a snapshot replaced their entries. */
@@ -39,7 +39,7 @@ export class ProposalWaiters<R> {
     for (const [at, proposal] of this.#byIndex) {
       if (at > index) continue;
       this.#byIndex.delete(at);
-      proposal.reject(unknown("a snapshot replaced the log"));
+      proposal.reject(unknownOutcomeError("a snapshot replaced the log"));
     }
   }
 
@@ -54,21 +54,21 @@ export class ProposalWaiters<R> {
     for (const [index, proposal] of this.#byIndex) {
       if (proposal.deadlineTick > nowTick) continue;
       this.#byIndex.delete(index);
-      proposal.reject(unknown("no quorum answered in time"));
+      proposal.reject(unknownOutcomeError("no quorum answered in time"));
     }
   }
 
   failAll(why: string): void {
-    for (const proposal of this.#byIndex.values()) proposal.reject(unknown(why));
+    for (const proposal of this.#byIndex.values()) proposal.reject(unknownOutcomeError(why));
     this.#byIndex.clear();
   }
 }
 
-function replaced(): StoreError {
+function replacedError(): StoreError {
   return new StoreError("NoLeader", "Cannot commit the write: a newer leader replaced it before it took effect");
 }
 
-function unknown(why: string): StoreError {
+function unknownOutcomeError(why: string): StoreError {
   return new StoreError("Unavailable", `Cannot tell whether the write took effect: ${why}`);
 }
 
@@ -85,7 +85,7 @@ interface ReadWaiter {
 export class ReadWaiters {
   /** Reads for which no index has been requested yet. */
   #queued: ReadWaiter[] = [];
-  #asked: { context: number; readonly waiters: ReadWaiter[]; retryTick: number } | null = null;
+  #requested: { context: number; readonly waiters: ReadWaiter[]; retryTick: number } | null = null;
   /** Reads whose index is known but not yet applied. */
   #confirmed: { readonly index: number; readonly waiters: readonly ReadWaiter[] }[] = [];
   #nextContext = 1;
@@ -102,24 +102,24 @@ export class ReadWaiters {
 
   /** Requests an index for the queued reads through `ask`, which returns false if it cannot be sent now. */
   ask(nowTick: number, retryTicks: number, ask: (context: number) => boolean): void {
-    if (this.#asked !== null || this.#queued.length === 0) return;
+    if (this.#requested !== null || this.#queued.length === 0) return;
     const context = this.#nextContext++;
     if (!ask(context)) return;
-    this.#asked = { context, waiters: this.#queued, retryTick: nowTick + retryTicks };
+    this.#requested = { context, waiters: this.#queued, retryTick: nowTick + retryTicks };
     this.#queued = [];
   }
 
   /** Requeues the reads of the request in flight, which may have been lost. */
   again(): void {
-    if (this.#asked === null) return;
-    this.#queued = [...this.#asked.waiters, ...this.#queued];
-    this.#asked = null;
+    if (this.#requested === null) return;
+    this.#queued = [...this.#requested.waiters, ...this.#queued];
+    this.#requested = null;
   }
 
   answered(context: number, index: number, appliedIndex: number): void {
-    if (this.#asked?.context !== context) return; // A stale response; its reads were requeued.
-    this.#confirmed.push({ index, waiters: this.#asked.waiters });
-    this.#asked = null;
+    if (this.#requested?.context !== context) return; // A stale response; its reads were requeued.
+    this.#confirmed.push({ index, waiters: this.#requested.waiters });
+    this.#requested = null;
     this.applied(appliedIndex);
   }
 
@@ -134,26 +134,26 @@ export class ReadWaiters {
   }
 
   tick(nowTick: number): void {
-    if (this.#asked !== null && this.#asked.retryTick <= nowTick) this.again();
-    const late = (waiter: ReadWaiter): boolean => {
+    if (this.#requested !== null && this.#requested.retryTick <= nowTick) this.again();
+    const rejectIfExpired = (waiter: ReadWaiter): boolean => {
       if (waiter.deadlineTick > nowTick) return false;
       this.#size--;
       waiter.reject(new StoreError("NoLeader", "Cannot read: no leader confirmed it in time"));
       return true;
     };
-    this.#queued = this.#queued.filter((waiter) => !late(waiter));
+    this.#queued = this.#queued.filter((waiter) => !rejectIfExpired(waiter));
     if (this.#confirmed.length > 0) {
       this.#confirmed = this.#confirmed.map(({ index, waiters }) => ({
         index,
-        waiters: waiters.filter((waiter) => !late(waiter)),
+        waiters: waiters.filter((waiter) => !rejectIfExpired(waiter)),
       }));
     }
   }
 
   failAll(error: StoreError): void {
-    const groups = [this.#queued, this.#asked?.waiters ?? [], ...this.#confirmed.map((group) => group.waiters)];
+    const groups = [this.#queued, this.#requested?.waiters ?? [], ...this.#confirmed.map((group) => group.waiters)];
     this.#queued = [];
-    this.#asked = null;
+    this.#requested = null;
     this.#confirmed = [];
     this.#size = 0;
     for (const waiter of groups.flat()) waiter.reject(error);

@@ -206,13 +206,13 @@ export class WatchHub {
   }
 
   #eventsFor(watcher: Watcher, { entries, seen }: Batch): readonly StoreEvent[] {
-    const way = (watcher.prevKv ? 1 : 0) | (watcher.noPut ? 2 : 0) | (watcher.noDelete ? 4 : 0);
-    const known = seen.get(way);
+    const filterKey = (watcher.prevKv ? 1 : 0) | (watcher.noPut ? 2 : 0) | (watcher.noDelete ? 4 : 0);
+    const known = seen.get(filterKey);
     if (known !== undefined) return known;
     const events = entries.filter((entry) => wants(watcher, entry)).map((entry) =>
       eventOf(entry.kv, watcher.prevKv ? previousOf(entry, this.#mvcc.compactRevision) : undefined)
     );
-    seen.set(way, events);
+    seen.set(filterKey, events);
     return events;
   }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { dashed, ValueError } from "../../base/values/mod.ts";
+import { kebabCase, ValueError } from "../../base/values/mod.ts";
 import type { Argument } from "../../cli/verb.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
 import type { Flag } from "../../cluster/model/flag_types.ts";
@@ -94,11 +94,11 @@ export function badCommands(test: TestHome): string[][] {
         // Among several values the bad one comes last, since the good one before it must not be acted on.
         return bad[name] === undefined ? value : [...many === true ? value : [], bad[name]];
       });
-      return [...words, ...required.map(([name]) => `--${dashed(name)}=${good[name]}`), ...flags, "--", ...args];
+      return [...words, ...required.map(([name]) => `--${kebabCase(name)}=${good[name]}`), ...flags, "--", ...args];
     };
     const flagged = Object.entries(verb.flags).flatMap(([name, flag]) => {
       const values = flag.value === undefined ? ["maybe"] : badValues(test, title, name, flag);
-      return values.map((value) => line([`--${dashed(name)}=${value}`]));
+      return values.map((value) => line([`--${kebabCase(name)}=${value}`]));
     });
     const given = takes.flatMap(([name, argument]) =>
       badValues(test, title, name, argument).map((value) => line([], { [name]: value }))

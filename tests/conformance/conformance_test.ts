@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { quiet, start, testRandom, type TestServer, VirtualTime } from "../../apiserver/testing.ts";
+import { silentLog, start, testRandom, type TestServer, VirtualTime } from "../../apiserver/testing.ts";
 import { createRestClient } from "../../client/mod.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
@@ -73,7 +73,10 @@ function startControllers(server: TestServer, time: VirtualTime): Component {
     },
     nodeLifecycle: false,
     clusterCaPem: "CA",
-  }, { client, platform: { clock: time, timers: time, random: testRandom(7), log: quiet, metrics: createMetrics() } });
+  }, {
+    client,
+    platform: { clock: time, timers: time, random: testRandom(7), log: silentLog, metrics: createMetrics() },
+  });
 }
 
 function around({ store }: TestServer): Environment {

@@ -9,7 +9,7 @@ import {
 } from "../../cli/npm_tools.ts";
 import { readIsolation } from "../../cluster/host/runtime/choose_runtime.ts";
 import { readTextIfPresent } from "../../cluster/system/files.ts";
-import { tryHost } from "../../cluster/host/runtime/trial.ts";
+import { probeHost } from "../../cluster/host/runtime/trial.ts";
 import { skipIf } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "./harness.ts";
 
@@ -37,7 +37,7 @@ Deno.test("helm installs, upgrades, rolls back and uninstalls a chart; kubectl s
     const { obstacles: [obstacle = null] } = await readIsolation({
       os: Deno.build.os,
       read: readTextIfPresent,
-      tryHost: (isRootless) => tryHost(test.home, { isRootless }),
+      tryHost: (isRootless) => probeHost(test.home, { isRootless }),
     });
     await t.step({
       ...skipIf(obstacle, "the default runtime runs rootless containers"),

@@ -7,10 +7,10 @@ import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { readRequest, readResponse, requestText } from "../../addons/ingress/core/http1.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
-import { isAmbiguous, normalPath } from "../../addons/ingress/core/paths.ts";
+import { isAmbiguous, normalizePath } from "../../addons/ingress/core/paths.ts";
 import { readBulk } from "../../addons/logging/core/bulk.ts";
-import { Refusal } from "../../addons/logging/core/errors.ts";
-import { firstFields, indexDocument } from "../../addons/logging/core/fields.ts";
+import { ElasticsearchError } from "../../addons/logging/core/errors.ts";
+import { indexDocument, initialFields } from "../../addons/logging/core/fields.ts";
 import { entriesOf, readMessage } from "../../addons/logging/core/forward.ts";
 import { decodeValues, ForwardError, ValueSplitter } from "../../addons/logging/core/msgpack.ts";
 import { compileQuery } from "../../addons/logging/core/query.ts";
@@ -55,10 +55,10 @@ import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/host/supervisor/control.ts";
 import { configurable } from "../../cli/up_flags.ts";
 import { readConfiguration } from "../../cluster/compat/config/read.ts";
-import { Reading } from "../../cluster/compat/config/reading.ts";
+import { ConfigReader } from "../../cluster/compat/config/reading.ts";
 import { readSchedulerFormat } from "../../cluster/compat/scheduler/scheduler_format.ts";
 import { CliError } from "../../cluster/system/errors.ts";
-import { addContext, takeContext } from "../../cluster/host/kubeconfig/context_text.ts";
+import { addContext, removeContext } from "../../cluster/host/kubeconfig/context_text.ts";
 import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
@@ -394,7 +394,7 @@ const texts: readonly Target[] = [
       "NodeResourcesFit",
       "scoringStrategy: ",
     ]),
-    (input) => void readSchedulerFormat(`kind: KubeSchedulerConfiguration\nprofiles:\n- ${input}`, new Reading()),
+    (input) => void readSchedulerFormat(`kind: KubeSchedulerConfiguration\nprofiles:\n- ${input}`, new ConfigReader()),
   ),
   target(
     "a cluster's configuration, ours, kind's, k3d's and kwokctl's",
@@ -415,10 +415,10 @@ const texts: readonly Target[] = [
   ),
   target("kubeconfig: a context that came and went leaves the same text", textOf(kubeconfig), (input) => {
     const context = { name: "x-1", server: "https://127.0.0.1:1", ca: "a", cert: "b", key: "c" };
-    const without = takeContext(input, context.name, null);
+    const without = removeContext(input, context.name, null);
     const { text, undo } = addContext(without, context);
-    equal(takeContext(text, context.name, undo), without);
-    takeContext(text, context.name, null);
+    equal(removeContext(text, context.name, undo), without);
+    removeContext(text, context.name, null);
   }, [YamlTextError]),
   target("DNS message: what is read is written, and read again", bytesLike([dnsSample]), (input) => {
     const message = decodeMessage(input);
@@ -447,32 +447,32 @@ const texts: readonly Target[] = [
     readResponse(fromUtf8(input));
   }, [HttpError]),
   target("ingress path", textOf(["/", ".", "%", "%2e", "%2f", "%32", "e", ";"]), (input) => {
-    if (!isAmbiguous(`/${input}`)) equal(normalPath(normalPath(`/${input}`)), normalPath(`/${input}`));
+    if (!isAmbiguous(`/${input}`)) equal(normalizePath(normalizePath(`/${input}`)), normalizePath(`/${input}`));
   }),
   target("Prometheus text", bytesLike([utf8('# TYPE a counter\na{b="c\\n",d="e"} 1e3 12\n')]), (input) => {
     ok(readExposition(fromUtf8(input), 0).every(({ value }) => Number.isFinite(value)));
   }),
   target("log query", textOf(["a", "ns:", "@timestamp:", "now-1d", " ", " AND ", " TO ", ...'()[]"*\\->']), (query) => {
     // Nothing that was typed reaches FTS5 outside of quotes.
-    const { match } = compileQuery({ query_string: { query } }, firstFields(), 0);
+    const { match } = compileQuery({ query_string: { query } }, initialFields(), 0);
     ok(/^("\d+:[^"]*"\*?|[() ]|AND|OR|NOT|all|none)+$/.test(match), match);
-  }, [Refusal]),
+  }, [ElasticsearchError]),
   target(
     "log search",
     fc.tuple(fc.constantFrom(...sampleSearches), fc.array(fc.nat(), { maxLength: 6 }), jsonValue),
     (input) => {
-      const [search, fields] = [new Search(record(planted(...input)), 0), firstFields()];
+      const [search, fields] = [new Search(record(planted(...input)), 0), initialFields()];
       for (const each of sampleDocuments(3)) indexDocument(JSON.stringify(each), fields, 0);
       compileQuery(search.query, fields, 0);
       search.result();
     },
-    [Refusal],
+    [ElasticsearchError],
   ),
   target("log bulk", bytesLike([utf8(bulkOf(sampleDocuments(2)))]), (input) => {
     for (const { source } of readBulk(fromUtf8(input), "a")) {
-      ok(Number.isInteger(indexDocument(source, firstFields(), 0).timeMs));
+      ok(Number.isInteger(indexDocument(source, initialFields(), 0).timeMs));
     }
-  }, [Refusal]),
+  }, [ElasticsearchError]),
   target(
     "forward protocol",
     bytesLike([encodeMsgpack(["t", [[1e9, { a: [1.5, -300, "b"] }]], { chunk: "c" }])]),

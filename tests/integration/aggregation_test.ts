@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Answer, type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
+import { type AnyJson, start, type TestResponse, type TestServer, until } from "../../apiserver/testing.ts";
 import { fromLatin1, fromUtf8, toLatin1, utf8 } from "../../base/bytes.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { callHttps, createDenoPlatform, upgradeHttps } from "../../platform/deno/mod.ts";
@@ -11,7 +11,8 @@ const flunders = "/apis/wardle.example.com/v1alpha1/namespaces/default/flunders"
 const sample = `${services}/v1alpha1.wardle.example.com`;
 const aggregated = { headers: { accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList" } };
 
-const available = ({ body }: Answer): Loose => body.status?.conditions?.find((it: Loose) => it.type === "Available");
+const available = ({ body }: TestResponse): AnyJson =>
+  body.status?.conditions?.find((it: AnyJson) => it.type === "Available");
 
 function startWith(api: SampleApiServer): Promise<TestServer> {
   const user = { name: "browser", uid: "", groups: ["system:masters"] };
@@ -28,7 +29,7 @@ async function register(server: TestServer, api: SampleApiServer): Promise<void>
 }
 
 /** Moves the clock past the next check, and waits for what it finds. */
-async function checked(server: TestServer, afterMs: number, status: string): Promise<Loose> {
+async function checked(server: TestServer, afterMs: number, status: string): Promise<AnyJson> {
   await server.time.advance(afterMs);
   return available(await until(() => server.get(sample), (it) => available(it)?.status === status));
 }
@@ -36,15 +37,15 @@ async function checked(server: TestServer, afterMs: number, status: string): Pro
 Deno.test("every group version that the server serves itself has an APIService that is Local, and definitions' come and go", async () => {
   await using server = await start();
   const { body } = await server.get(services);
-  const core = body.items.find((it: Loose) => it.metadata.name === "v1.");
+  const core = body.items.find((it: AnyJson) => it.metadata.name === "v1.");
   assert.deepEqual(core.spec, { version: "v1", groupPriorityMinimum: 18_000, versionPriority: 1 });
   assert.equal(core.metadata.labels["kube-aggregator.kubernetes.io/automanaged"], "onstart");
   for (const it of body.items) {
     const [condition] = it.status.conditions;
     assert.deepEqual([condition.type, condition.status, condition.reason], ["Available", "True", "Local"]);
   }
-  const groups = (await server.get("/apis")).body.groups.map((it: Loose) => it.name);
-  const named = new Set(body.items.map((it: Loose) => it.spec.group ?? ""));
+  const groups = (await server.get("/apis")).body.groups.map((it: AnyJson) => it.name);
+  const named = new Set(body.items.map((it: AnyJson) => it.spec.group ?? ""));
   assert.deepEqual(groups.filter((it: string) => !named.has(it)), ["apiregistration.k8s.io"]);
   const definition = {
     metadata: { name: "things.example.com" },
@@ -141,7 +142,7 @@ Deno.test("discovery and OpenAPI name what extension apiservers serve, by priori
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
-  const find = ({ body }: Answer) => body.items.find((it: Loose) => it.metadata.name === "wardle.example.com");
+  const find = ({ body }: TestResponse) => body.items.find((it: AnyJson) => it.metadata.name === "wardle.example.com");
   const known = await until(
     () => server.get("/apis", aggregated),
     (it) => find(it)?.versions[0].freshness === "Current",
@@ -240,7 +241,7 @@ Deno.test("a server whose certificate the bundle did not sign gets no user's req
 
 Deno.test("APIServices are refused in upstream's words", async () => {
   await using server = await start();
-  const refused = async (spec: Loose, name = "v1.example.com") => {
+  const refused = async (spec: AnyJson, name = "v1.example.com") => {
     const answer = await server.post(services, { metadata: { name }, spec });
     assert.equal(answer.code, 422);
     return answer.body.message;

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import type { Node, Pod, PodSpec, Taint } from "../../api/gen/types.ts";
 import { dig, items } from "../../api/json_value.ts";
-import { quiet } from "../../apiserver/testing.ts";
+import { silentLog } from "../../apiserver/testing.ts";
 import { createRestClient } from "../../client/mod.ts";
 import {
-  leavingTaint,
   planRound,
   type Round,
   type RoundView,
+  toBeDeletedTaint,
   unneededTaint,
 } from "../../controllers/cloud/core/round.ts";
-import { rememberedTemplate, writeStatus } from "../../controllers/cloud/core/status.ts";
+import { savedTemplate, writeStatus } from "../../controllers/cloud/core/status.ts";
 import { testRandom, VirtualTime } from "../../platform/testing.ts";
-import { startTrials } from "../../scheduler/mod.ts";
+import { startSimulator } from "../../scheduler/mod.ts";
 
 const time = new VirtualTime();
 const timers = { scanMs: 1_000, unneededMs: 10_000, patienceMs: 60_000 };
@@ -23,7 +23,7 @@ const machines = Array.from(
 );
 /** No pod here needs what the API would tell of volumes and the like. */
 const client = createRestClient(() => new Promise(() => {}), { encoding: "json", userAgent: "test" });
-const trials = startTrials({ client, clock: time, timers: time, random: testRandom(1), log: quiet });
+const trials = startSimulator({ client, clock: time, timers: time, random: testRandom(1), log: silentLog });
 
 function node(name: string, taint?: Taint, sinceSeconds = 0): Node {
   return {
@@ -121,15 +121,15 @@ Deno.test("planRound() marks one of two nodes that could take each other's pods,
     plan({ nodes: [node("n0"), node("n1", taint, seconds)], pods: left });
   assert.deepEqual(marks(after()), [`n1 ${unneededTaint.key}`]);
   assert.deepEqual(marks(after(unneededTaint, 9)), []);
-  assert.deepEqual(marks(after(unneededTaint, 10)), [`n1 ${leavingTaint.key}`]);
-  assert.deepEqual([after(leavingTaint).evicted, after(leavingTaint).removed], [both.slice(1), []]);
-  assert.deepEqual(after(leavingTaint, 1, both.slice(0, 1)).removed, ["n1"]);
-  assert.deepEqual(marks(after(leavingTaint, 60)), ["n1 "]);
+  assert.deepEqual(marks(after(unneededTaint, 10)), [`n1 ${toBeDeletedTaint.key}`]);
+  assert.deepEqual([after(toBeDeletedTaint).evicted, after(toBeDeletedTaint).removed], [both.slice(1), []]);
+  assert.deepEqual(after(toBeDeletedTaint, 1, both.slice(0, 1)).removed, ["n1"]);
+  assert.deepEqual(marks(after(toBeDeletedTaint, 60)), ["n1 "]);
 });
 
-Deno.test("rememberedTemplate() reads what writeStatus() wrote, and nothing that was spoilt", () => {
+Deno.test("savedTemplate() reads what writeStatus() wrote, and nothing that was spoilt", () => {
   const [written] = writeStatus(undefined, { min: 0, max: 1, instances: [], vacancies: [], template }, {});
   assert.ok(written?.kind === "create");
-  assert.deepEqual(rememberedTemplate(written.object), template);
-  assert.equal(rememberedTemplate({ data: { allocatable: "pods: many" } }), undefined);
+  assert.deepEqual(savedTemplate(written.object), template);
+  assert.equal(savedTemplate({ data: { allocatable: "pods: many" } }), undefined);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Answer, type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
+import { type AnyJson, start, type TestResponse, type TestServer, until } from "../../apiserver/testing.ts";
 import { postHttps } from "../../platform/deno/mod.ts";
 import { Hook } from "./hook.ts";
 
@@ -8,23 +8,23 @@ const v1 = "/apis/example.com/v1/namespaces/default/hosts";
 const v2 = "/apis/example.com/v2/namespaces/default/hosts";
 
 /** v1 has `hostPort: "h:1"`, v2 has `host` and `port`: upstream's own example. */
-function convert(object: Loose, desired: string): Loose {
+function convert(object: AnyJson, desired: string): AnyJson {
   const { hostPort, host, port, ...rest } = object;
   if (desired === "example.com/v1") return { ...rest, apiVersion: desired, hostPort: `${host}:${port}` };
   const [left = "", right = ""] = String(hostPort).split(":");
   return { ...rest, apiVersion: desired, host: left, port: right };
 }
 
-function openHook(change: (converted: Loose[]) => Loose[] = (it) => it): Promise<Hook> {
+function openHook(change: (converted: AnyJson[]) => AnyJson[] = (it) => it): Promise<Hook> {
   return Hook.open((request) => ({
     result: { status: "Success" },
-    convertedObjects: change(request.objects.map((it: Loose) => convert(it, request.desiredAPIVersion))),
+    convertedObjects: change(request.objects.map((it: AnyJson) => convert(it, request.desiredAPIVersion))),
   }));
 }
 
-function definition(hook: Hook, storage: "v1" | "v2"): Loose {
+function definition(hook: Hook, storage: "v1" | "v2"): AnyJson {
   const text = { type: "string" };
-  const version = (name: string, properties: Loose) => ({
+  const version = (name: string, properties: AnyJson) => ({
     name,
     served: true,
     storage: name === storage,
@@ -51,20 +51,20 @@ function definition(hook: Hook, storage: "v1" | "v2"): Loose {
   };
 }
 
-async function define(server: TestServer, it: Loose): Promise<void> {
+async function define(server: TestServer, it: AnyJson): Promise<void> {
   const made = await server.post(definitions, it);
   assert.equal(made.code, 201, JSON.stringify(made.body));
   await until(() => server.get(v1), ({ code }) => code === 200);
 }
 
-const host = (name: string, hostPort: string): Loose => ({
+const host = (name: string, hostPort: string): AnyJson => ({
   apiVersion: "example.com/v1",
   kind: "Host",
   metadata: { name, labels: { app: name } },
   hostPort,
 });
 
-const names = (list: Answer): string[] => list.body.items.map((it: Loose) => it.metadata.name);
+const names = (list: TestResponse): string[] => list.body.items.map((it: AnyJson) => it.metadata.name);
 
 Deno.test("a conversion webhook shows an object in every version, whichever it was written in", async () => {
   await using server = await start({ postHttps });
@@ -106,10 +106,10 @@ Deno.test("lists in one version hold objects stored in both, are converted once,
   // Until the change is served, what is written is stored as before.
   await until(() => server.post(v1, host("c", "right:3")), ({ code }) => code === 201 || code === 409);
   const ones = await server.get(v1);
-  assert.deepEqual([...new Set(ones.body.items.map((each: Loose) => each.apiVersion))], ["example.com/v1"]);
-  assert.deepEqual(ones.body.items.map((each: Loose) => each.hostPort), ["left:1", "left:2", "right:3"]);
+  assert.deepEqual([...new Set(ones.body.items.map((each: AnyJson) => each.apiVersion))], ["example.com/v1"]);
+  assert.deepEqual(ones.body.items.map((each: AnyJson) => each.hostPort), ["left:1", "left:2", "right:3"]);
   const twos = await server.get(v2);
-  assert.deepEqual(twos.body.items.map((each: Loose) => each.port), ["1", "2", "3"]);
+  assert.deepEqual(twos.body.items.map((each: AnyJson) => each.port), ["1", "2", "3"]);
   const before = hook.asked.length;
   assert.deepEqual(names(await server.get(`${v2}?fieldSelector=host%3Dleft`)), ["a", "b"]);
   assert.deepEqual(names(await server.get(`${v2}?limit=2`)), ["a", "b"]);
@@ -122,7 +122,7 @@ Deno.test("a watch sees changes in its own version, in order", async () => {
   await define(server, definition(hook, "v1"));
   await server.post(v1, host("a", "left:1"));
   const watch = await server.watch(`${v2}?watch=1`);
-  const seen: Loose[] = [await watch.next()];
+  const seen: AnyJson[] = [await watch.next()];
   await server.patch(`${v1}/a`, { hostPort: "left:2" });
   await server.patch(`${v1}/a`, { hostPort: "left:3" });
   await server.delete(`${v1}/a`);
@@ -158,7 +158,7 @@ Deno.test("an object stored under an old version is stored anew by a write that 
 
 Deno.test("a webhook's failures are told in upstream's words; a watch ends with them", async () => {
   await using server = await start({ postHttps });
-  const answers: { change: (it: Loose[]) => Loose[]; words: RegExp }[] = [
+  const answers: { change: (it: AnyJson[]) => AnyJson[]; words: RegExp }[] = [
     {
       change: () => [],
       words: /^conversion webhook for example.com\/v1, Kind=Host returned 0 objects, expected 1$/,

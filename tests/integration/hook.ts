@@ -1,11 +1,11 @@
 import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
-import type { Loose } from "../../apiserver/testing.ts";
+import type { AnyJson } from "../../apiserver/testing.ts";
 import { type CertificateAuthority, createAuthority } from "../../cluster/host/authority/mod.ts";
 
 /** A webhook on a loopback port, over real TLS; `answer` decides, `asked` remembers. */
 export class Hook implements AsyncDisposable {
-  readonly asked: Loose[] = [];
+  readonly asked: AnyJson[] = [];
   readonly authority: CertificateAuthority;
   readonly port: number;
   readonly #server: Deno.HttpServer<Deno.NetAddr>;
@@ -18,7 +18,7 @@ export class Hook implements AsyncDisposable {
 
   /** @param names what its certificate says it is called, besides `hook.default.svc` */
   static async open(
-    answer: (request: Loose) => Loose | Response | Promise<Loose | Response>,
+    answer: (request: AnyJson) => AnyJson | Response | Promise<AnyJson | Response>,
     names: readonly string[] = [],
   ): Promise<Hook> {
     const authority = await createAuthority("hooks");
@@ -29,7 +29,7 @@ export class Hook implements AsyncDisposable {
     });
     const listen = { hostname: "127.0.0.1", port: 0, cert: leaf.cert, key: leaf.key, onListen() {} };
     const server = Deno.serve(listen, async (request) => {
-      const review: Loose = await request.json();
+      const review: AnyJson = await request.json();
       hook.asked.push({ ...review.request, url: request.url });
       const response = await answer(review.request);
       if (response instanceof Response) return response;
@@ -39,7 +39,7 @@ export class Hook implements AsyncDisposable {
     return hook;
   }
 
-  client(path = "/"): Loose {
+  client(path = "/"): AnyJson {
     return { url: `https://127.0.0.1:${this.port}${path}`, caBundle: this.caBundle };
   }
 

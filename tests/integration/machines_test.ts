@@ -5,7 +5,7 @@ import { createRestClient, type RestClient, type Transport } from "../../client/
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { requestCertificate } from "../../cluster/operations/machines/certificates.ts";
 import { startMachineController } from "../../cluster/operations/machines/controller.ts";
-import { announceLeaving, awaitRange, makeNode, requireFreeName } from "../../cluster/operations/machines/node.ts";
+import { announceLeaving, awaitPodCidr, makeNode, requireFreeName } from "../../cluster/operations/machines/node.ts";
 import { leavingAnnotation } from "../../cluster/model/joined.ts";
 import { renewByRequest } from "../../cluster/operations/machines/renewal.ts";
 import { tokenSecret } from "../../cluster/operations/machines/token.ts";
@@ -95,7 +95,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     const far = clientOf(inProcess(server, { commonName: "system:node:far", organizations: ["system:nodes"] }));
     await requireFreeName(guest, "far");
     await makeNode(far, { name: "far", address: "192.168.1.9" }, time);
-    assert.equal(await during(server, () => awaitRange(far, "far", time)), "10.64.237.0/24");
+    assert.equal(await during(server, () => awaitPodCidr(far, "far", time)), "10.64.237.0/24");
     // Interrupted after that, it finds its own name when it comes again, from another address.
     await makeNode(far, { name: "far", address: "192.168.1.2" }, time);
     await admin.create(nodes, { metadata: { name: "worker-1" } });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Loose, start, type TestServer } from "../../apiserver/testing.ts";
+import { type AnyJson, start, type TestServer } from "../../apiserver/testing.ts";
 
 const group = "/apis/admissionregistration.k8s.io/v1";
 const maps = "/api/v1/namespaces/default/configmaps";
@@ -11,7 +11,7 @@ const rule = (...resources: string[]) => ({
   resources,
 });
 
-async function policy(server: TestServer, name: string, spec: Loose, binding: Loose = {}): Promise<void> {
+async function policy(server: TestServer, name: string, spec: AnyJson, binding: AnyJson = {}): Promise<void> {
   const made = await server.post(`${group}/mutatingadmissionpolicies`, {
     metadata: { name },
     spec: {
@@ -31,7 +31,7 @@ async function policy(server: TestServer, name: string, spec: Loose, binding: Lo
 
 const apply = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
 const json = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
-const config = (name: string, data: Loose = {}, more: Loose = {}) => ({ metadata: { name, ...more }, data });
+const config = (name: string, data: AnyJson = {}, more: AnyJson = {}) => ({ metadata: { name, ...more }, data });
 
 Deno.test("an ApplyConfiguration is merged as server-side apply merges, with variables and conditions", async () => {
   await using server = await start();
@@ -56,9 +56,9 @@ Deno.test("an ApplyConfiguration is merged as server-side apply merges, with var
   assert.equal(made.code, 201, JSON.stringify(made.body));
   const { metadata, spec } = made.body;
   assert.deepEqual(metadata.labels, { own: "1", touched: "yes" });
-  assert.deepEqual(spec.initContainers.map((it: Loose) => [it.name, it.restartPolicy]), [["sidecar-p", "Always"]]);
+  assert.deepEqual(spec.initContainers.map((it: AnyJson) => [it.name, it.restartPolicy]), [["sidecar-p", "Always"]]);
   assert.equal(spec.initContainers[0].terminationMessagePath, "/dev/termination-log", "what is added is defaulted");
-  assert.deepEqual(spec.containers.map((it: Loose) => [it.name, it.image, it.env]), [
+  assert.deepEqual(spec.containers.map((it: AnyJson) => [it.name, it.image, it.env]), [
     ["main", "m", [{ name: "E", value: "{x: y}" }]],
     ["other", "o", undefined],
   ]);
@@ -116,7 +116,7 @@ Deno.test("parameters select what is set, one call for each; a missing one denie
 Deno.test("what a mutation may not do is refused in upstream's words, or ignored where the policy says so", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
-  const bad: [string, Loose, RegExp][] = [
+  const bad: [string, AnyJson, RegExp][] = [
     [
       "mismatch",
       apply("Object{metadata: Object.spec{}}"),
@@ -158,7 +158,7 @@ Deno.test("what a mutation may not do is refused in upstream's words, or ignored
 
 Deno.test("policies that cannot be read are not stored; expressions ask the authorizer", async () => {
   await using server = await start();
-  const refused = async (spec: Loose) => {
+  const refused = async (spec: AnyJson) => {
     const answer = await server.post(`${group}/mutatingadmissionpolicies`, {
       metadata: { name: "bad" },
       spec: { matchConstraints: { resourceRules: [rule("configmaps")] }, reinvocationPolicy: "Never", ...spec },

@@ -7,7 +7,7 @@ import { kindsWith } from "../../api/kinds/gated.ts";
 import { stubRequestPem } from "../../api/pod_certificates.ts";
 import * as r from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { admin, quiet, start } from "../../apiserver/testing.ts";
+import { admin, silentLog, start } from "../../apiserver/testing.ts";
 import { createRestClient } from "../../client/mod.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { PodCertificates } from "../../kubelet/volumes/pod_certificates.ts";
@@ -81,7 +81,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
     signing: { certificates, authority },
   }, {
     client: as("system:kube-controller-manager"),
-    platform: { clock: time, timers: time, random: testRandom(1), log: quiet, metrics: createMetrics() },
+    platform: { clock: time, timers: time, random: testRandom(1), log: silentLog, metrics: createMetrics() },
   });
   const warnings: string[] = [];
   let aheadMs = 0;

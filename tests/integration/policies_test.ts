@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseAuditPolicy } from "../../apiserver/mod.ts";
-import { type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
+import { type AnyJson, start, type TestServer, until } from "../../apiserver/testing.ts";
 
 const group = "/apis/admissionregistration.k8s.io/v1";
 const maps = "/api/v1/namespaces/default/configmaps";
@@ -11,7 +11,7 @@ const configMaps = {
   resources: ["configmaps"],
 };
 
-async function policy(server: TestServer, spec: Loose, binding: Loose = {}): Promise<void> {
+async function policy(server: TestServer, spec: AnyJson, binding: AnyJson = {}): Promise<void> {
   const made = await server.post(`${group}/validatingadmissionpolicies`, {
     metadata: { name: "p" },
     spec: { matchConstraints: { resourceRules: [configMaps] }, ...spec },
@@ -24,7 +24,7 @@ async function policy(server: TestServer, spec: Loose, binding: Loose = {}): Pro
   assert.equal(bound.code, 201, JSON.stringify(bound.body));
 }
 
-const config = (name: string, data: Loose = {}, labels: Loose = {}) => ({ metadata: { name, labels }, data });
+const config = (name: string, data: AnyJson = {}, labels: AnyJson = {}) => ({ metadata: { name, labels }, data });
 
 Deno.test("a policy denies in upstream's words, with its variables and messages", async () => {
   await using server = await start();
@@ -121,7 +121,7 @@ Deno.test("types are checked once for each generation; the status says what cann
     ],
   });
   const found = await warnings(1);
-  assert.deepEqual(found.map((it: Loose) => it.fieldRef), [
+  assert.deepEqual(found.map((it: AnyJson) => it.fieldRef), [
     "spec.validations[0].expression",
     "spec.validations[2].expression",
     "spec.validations[3].expression",
@@ -139,8 +139,8 @@ Deno.test("types are checked once for each generation; the status says what cann
 });
 
 Deno.test("what policies note reaches the audit log: annotations, and validations that only audit", async () => {
-  const events: Loose[] = [];
-  const log = { write: (event: Loose) => void events.push(event) };
+  const events: AnyJson[] = [];
+  const log = { write: (event: AnyJson) => void events.push(event) };
   const rules = parseAuditPolicy({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] });
   await using server = await start({ config: { audit: { policy: rules, log } } });
   await policy(server, {
@@ -170,7 +170,7 @@ Deno.test("the update that removes the last finalizer passes validation and poli
   await using server = await start();
   await server.post(maps, { metadata: { name: "held", finalizers: ["example.com/a"] } });
   await server.delete(`${maps}/held`);
-  const release = (more: Loose = {}) => server.patch(`${maps}/held`, { metadata: { finalizers: null, ...more } });
+  const release = (more: AnyJson = {}) => server.patch(`${maps}/held`, { metadata: { finalizers: null, ...more } });
   assert.equal((await release({ labels: { "bad key": "" } })).code, 422);
   await policy(server, { validations: [{ expression: "has(object.metadata.finalizers)" }] });
   assert.equal((await release()).code, 422);

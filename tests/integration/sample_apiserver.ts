@@ -5,7 +5,7 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
-import type { Loose } from "../../apiserver/testing.ts";
+import type { AnyJson } from "../../apiserver/testing.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import type { FrontProxy } from "../../apiserver/mod.ts";
 
@@ -62,7 +62,7 @@ export class SampleApiServer implements AsyncDisposable {
   healthy = true;
   /** False: only the older forms of discovery. */
   aggregated = true;
-  readonly #objects = new Map<string, Loose>();
+  readonly #objects = new Map<string, AnyJson>();
   readonly #watches = new Set<ServerResponse>();
   readonly #server: ReturnType<typeof createServer>;
 
@@ -103,7 +103,7 @@ export class SampleApiServer implements AsyncDisposable {
   }
 
   /** Returns the server's Service, EndpointSlice and APIService. */
-  manifests(): { path: string; object: Loose }[] {
+  manifests(): { path: string; object: AnyJson }[] {
     return [{
       path: "/api/v1/namespaces/default/services",
       object: { metadata: { name: "sample-api" }, spec: { ports: [{ name: "https", port: 7443, targetPort: 443 }] } },
@@ -163,7 +163,7 @@ export class SampleApiServer implements AsyncDisposable {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(request.url ?? "/", "https://sample");
     const socket = request.socket as TLSSocket;
-    const reply = (code: number, body: Loose, type = "application/json") => {
+    const reply = (code: number, body: AnyJson, type = "application/json") => {
       response.writeHead(code, { "content-type": type, "x-sample": "yes" });
       response.end(typeof body === "string" ? body : JSON.stringify(body));
     };
@@ -172,7 +172,7 @@ export class SampleApiServer implements AsyncDisposable {
       path: `${url.pathname}${url.search}`,
       headers: request.headersDistinct,
     });
-    const subject: Loose = socket.getPeerCertificate()?.subject;
+    const subject: AnyJson = socket.getPeerCertificate()?.subject;
     if (socket.authorized !== true || subject?.CN !== "front-proxy-client") return reply(401, { kind: "Status" });
     if (!this.healthy) return reply(500, "broken");
     let body = "";
@@ -189,7 +189,7 @@ export class SampleApiServer implements AsyncDisposable {
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
-    reply: (code: number, body: Loose, type?: string) => void,
+    reply: (code: number, body: AnyJson, type?: string) => void,
   ): void {
     const base = `/apis/${group}/v1alpha1`;
     switch (url.pathname) {

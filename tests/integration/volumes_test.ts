@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
 import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
-import { bindingMarks, diskLabel, isReachedFrom, localProvisioner, otherDiskLabel } from "../../api/volume_binding.ts";
+import {
+  bindingAnnotations,
+  diskLabel,
+  isReachedFrom,
+  localProvisioner,
+  otherDiskLabel,
+} from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { delayVolumeBinding } from "../../cluster/host/addons/addons.ts";
 import { connectLocalVolumes, serveLocalVolumes } from "../../controllers/mod.ts";
@@ -72,7 +78,7 @@ Deno.test("a local volume is made and deleted on its pod's machine, which may be
     volumeBindingMode: "WaitForFirstConsumer",
   });
   await client.create<PersistentVolumeClaim>(persistentVolumeClaims, {
-    metadata: { name: "data", namespace: "default", annotations: { [bindingMarks.selectedNode]: "away" } },
+    metadata: { name: "data", namespace: "default", annotations: { [bindingAnnotations.selectedNode]: "away" } },
     spec: { ...spec, storageClassName: "near" },
   });
   const volumes = () => world.list<PersistentVolume>(persistentVolumes);

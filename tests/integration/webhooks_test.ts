@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
+import { type AnyJson, start, type TestServer, until } from "../../apiserver/testing.ts";
 import { postHttps } from "../../platform/deno/mod.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { Hook } from "./hook.ts";
@@ -9,7 +9,7 @@ import { Hook } from "./hook.ts";
 const group = "/apis/admissionregistration.k8s.io/v1";
 const maps = "/api/v1/namespaces/default/configmaps";
 
-function webhook(clientConfig: Loose, more: Loose = {}): Loose {
+function webhook(clientConfig: AnyJson, more: AnyJson = {}): AnyJson {
   return {
     name: "a.hook.test",
     clientConfig,
@@ -20,16 +20,16 @@ function webhook(clientConfig: Loose, more: Loose = {}): Loose {
   };
 }
 
-async function configure(server: TestServer, kind: "mutating" | "validating", name: string, ...webhooks: Loose[]) {
+async function configure(server: TestServer, kind: "mutating" | "validating", name: string, ...webhooks: AnyJson[]) {
   const answer = await server.post(`${group}/${kind}webhookconfigurations`, { metadata: { name }, webhooks });
   assert.equal(answer.code, 201, JSON.stringify(answer.body));
 }
 
-function patch(...operations: Loose[]): Loose {
+function patch(...operations: AnyJson[]): AnyJson {
   return { allowed: true, patchType: "JSONPatch", patch: encodeBase64(utf8(JSON.stringify(operations))) };
 }
 
-const config = (name: string, data: Loose = {}, labels: Loose = {}) => ({ metadata: { name, labels }, data });
+const config = (name: string, data: AnyJson = {}, labels: AnyJson = {}) => ({ metadata: { name, labels }, data });
 
 Deno.test("mutating webhooks change what is stored, in order, and see what was changed before", async () => {
   await using server = await start({ postHttps });
@@ -162,7 +162,7 @@ Deno.test("only what rules, selectors and conditions match is asked about", asyn
 
 Deno.test("a webhook that cannot be asked: failurePolicy decides; no strange root, redirect or answer is trusted", async () => {
   await using server = await start({ postHttps });
-  let answer: () => Loose | Response = () => ({ allowed: true });
+  let answer: () => AnyJson | Response = () => ({ allowed: true });
   await using hook = await Hook.open(() => answer());
   const stranger = await createAuthority("stranger");
   const wrongRoot = { ...hook.client(), caBundle: encodeBase64(utf8(stranger.cert)) };
@@ -174,7 +174,7 @@ Deno.test("a webhook that cannot be asked: failurePolicy decides; no strange roo
     /^Internal error occurred: failed calling webhook "a.hook.test": failed to call webhook: Post "https:/,
   );
   assert.equal(hook.asked.length, 0);
-  const use = async (more: Loose) => {
+  const use = async (more: AnyJson) => {
     await server.delete(`${group}/validatingwebhookconfigurations/v`);
     await configure(server, "validating", "v", webhook(hook.client(), more));
   };
@@ -226,9 +226,9 @@ Deno.test("a webhook behind a Service is reached at a ready endpoint, under the 
 Deno.test("webhook configurations are refused in upstream's words", async () => {
   await using server = await start({ postHttps });
   const path = `${group}/validatingwebhookconfigurations`;
-  const refused = async (clientConfig: Loose, more: Loose = {}) => {
+  const refused = async (clientConfig: AnyJson, more: AnyJson = {}) => {
     const answer = await server.post(path, { metadata: { name: "v" }, webhooks: [webhook(clientConfig, more)] });
-    return answer.body.details?.causes?.map((it: Loose) => `${it.field}: ${it.message}`) ?? [answer.code];
+    return answer.body.details?.causes?.map((it: AnyJson) => `${it.field}: ${it.message}`) ?? [answer.code];
   };
   assert.deepEqual(await refused({}), [
     "webhooks[0].clientConfig: Required value: exactly one of url or service is required",

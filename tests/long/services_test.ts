@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
-import { becomes } from "../../proxy/testing/world.ts";
+import { eventuallyEquals } from "../../proxy/testing/world.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 /** Two clusters side by side, one of each proxy mode and called so, asked by the machine's own curl, dig, etcd and nft. */
@@ -140,7 +140,10 @@ asRootInOwnNetwork(import.meta.url, () => {
       "dig",
       inBoth(async ({ field, inPod }) => {
         const web = await field("service/web", ".spec.clusterIP");
-        await becomes(() => inPod("client-0", "dig +short +search web; dig +short +search +tcp web"), `${web}\n${web}`);
+        await eventuallyEquals(
+          () => inPod("client-0", "dig +short +search web; dig +short +search +tcp web"),
+          `${web}\n${web}`,
+        );
         const dns = await field("service/kube-dns", ".spec.clusterIP", "-n", "kube-system");
         assert.equal(await test.runs("dig", "+short", `@${dns}`, "web.default.svc.cluster.local"), `${web}\n`);
       }),
@@ -174,7 +177,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         assert.deepEqual(expected.map(({ length }) => length / 2), [2, 1, 1]);
         const all = [...targets.map((ip) => `${ip}:8080`), ...servers].join(" ");
         const script = `for to in ${all}; do curl -sf -m 1.5 -o /dev/null http://$to/healthz && echo $to & done; wait`;
-        await becomes(
+        await eventuallyEquals(
           () => Promise.all(clients.map(async (name) => (await inPod(name, script)).split("\n").sort())),
           expected,
         );
@@ -200,7 +203,10 @@ asRootInOwnNetwork(import.meta.url, () => {
         );
         // The kernel tries no second endpoint: what it loses depends on how fast the machine tells it.
         if (cluster === userspace) assert.ok(during.length >= 990);
-        await becomes(async () => (await answers(address, 100)).filter((name) => name !== "web-2").length, 100);
+        await eventuallyEquals(
+          async () => (await answers(address, 100)).filter((name) => name !== "web-2").length,
+          100,
+        );
       }),
     );
 

@@ -4,7 +4,7 @@
  */
 import { addOnList } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
-import { manualWords } from "../../cli/man_words.ts";
+import { manualText } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
 import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/host/addons/dashboard_page.ts";
 import { bundle, envtestEntries } from "../../cluster/directory/bundle.ts";
@@ -33,8 +33,8 @@ const programs = /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
   const edges = edgesOf(await readGraph(root), root);
-  const started = sourceFiles(root).filter((path) => programs.test(path));
-  const files = filesOf([...libraries, ...started], edges);
+  const entryPoints = sourceFiles(root).filter((path) => programs.test(path));
+  const files = filesOf([...libraries, ...entryPoints], edges);
   const settings = JSON.parse(read("deno.json"));
   const from = (paths: readonly string[]) => edges.filter((edge) => paths.includes(edge.from));
   const problems = packageProblems(JSON.parse(read("package.json")), settings, from(filesOf(libraries, edges)));
@@ -73,7 +73,7 @@ async function build(root: string): Promise<string> {
     "--no-npm",
     "--no-remote",
     "--config=deno.json",
-    ...started.map((path) => path.replace(/ts$/, "js")),
+    ...entryPoints.map((path) => path.replace(/ts$/, "js")),
   );
   await bundleAddOns(root, target);
   await Deno.mkdir(`${target}/${packagedEnvtestBundle}`);
@@ -88,7 +88,7 @@ async function build(root: string): Promise<string> {
       `export default new WebAssembly.Module(Uint8Array.fromBase64("${wasm}"));\n`,
     );
   }
-  await write("sauropod.1", manualPage(verbs, { ...manualWords, version: settings.version }));
+  await write("sauropod.1", manualPage(verbs, { ...manualText, version: settings.version }));
   const id = `${settings.version}-${await digestOf(target)}`;
   await write(buildFile, id);
   return `dist: ${files.length} modules, build ${id}`;

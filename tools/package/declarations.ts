@@ -15,19 +15,19 @@ const compilerOptions: ts.CompilerOptions = {
  * @throws {Error} if an export of `roots` has an inferred type
  */
 export function declarationsOf(roots: readonly string[], read: (path: string) => string): Map<string, string> {
-  const made = new Map<string, string>();
-  const wanted = new Set(roots);
-  for (const fileName of wanted) {
+  const declarations = new Map<string, string>();
+  const pendingFiles = new Set(roots);
+  for (const fileName of pendingFiles) {
     const source = read(fileName);
     const { outputText, diagnostics = [] } = ts.transpileDeclaration(source, { fileName, compilerOptions });
     for (const { messageText, start = 0 } of roots.includes(fileName) ? diagnostics : []) {
       const line = source.slice(0, start).split("\n").length;
       throw new Error(`${fileName}:${line}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`);
     }
-    made.set(fileName, outputText);
+    declarations.set(fileName, outputText);
     for (const [, mentioned = ""] of outputText.matchAll(/\b(?:from |import\()"(\.[^"]+)"/g)) {
-      wanted.add(new URL(mentioned, `file:///${fileName}`).pathname.slice(1));
+      pendingFiles.add(new URL(mentioned, `file:///${fileName}`).pathname.slice(1));
     }
   }
-  return made;
+  return declarations;
 }

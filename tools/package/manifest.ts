@@ -39,17 +39,17 @@ function nameOf(specifier: string): string {
 }
 
 /** The declarations whose comments `kubectl explain` shows. They are a hundredth of their npm package. */
-const explained = "@kubernetes/client-node/dist/gen/models/";
+const modelsSpecifier = "@kubernetes/client-node/dist/gen/models/";
 
 /** Returns deno.json's imports without those only for tests and tools. @param edges the packaged files' imports */
 export function runtimeImports({ imports = {} }: Settings, edges: readonly Edge[]): Record<string, string> {
   const needed = packagesOf(edges);
   const kept = Object.entries(imports).filter(([, target]) => needed.has(nameOf(target)));
-  return { ...Object.fromEntries(kept), [explained]: "./explained/" };
+  return { ...Object.fromEntries(kept), [modelsSpecifier]: "./explained/" };
 }
 
 export async function writeExplanations(write: (path: string, text: string) => Promise<void>): Promise<void> {
-  const models = new URL(import.meta.resolve(`${explained}V1Pod.d.ts`));
+  const models = new URL(import.meta.resolve(`${modelsSpecifier}V1Pod.d.ts`));
   for (const { name } of Deno.readDirSync(new URL(".", models))) {
     if (name.endsWith(".d.ts")) await write(`explained/${name}`, Deno.readTextFileSync(new URL(name, models)));
   }

@@ -144,8 +144,8 @@ export function mayStart(job: Job, running: readonly Job[], cores: number): bool
   if (job.runsAlone || running.some((each) => each.runsAlone)) return false;
   if (job.usesHostAddresses && running.some((each) => each.usesHostAddresses)) return false;
   const isCpuBound = job.kind === "cpuBound";
-  const alike = running.filter((each) => (each.kind === "cpuBound") === isCpuBound).length;
+  const sameKindJobs = running.filter((each) => (each.kind === "cpuBound") === isCpuBound).length;
   const gapFillers = Math.ceil(cores / 2);
-  if (!isCpuBound) return alike < cores;
-  return alike < gapFillers || running.length < cores;
+  if (!isCpuBound) return sameKindJobs < cores;
+  return sameKindJobs < gapFillers || running.length < cores;
 }

@@ -23,10 +23,10 @@ interface PodUsage {
 }
 
 /** Sums pod requests per node. Each update takes constant time, and only four values are stored per pod. */
-export class Census {
+export class NodeUsageTracker {
   readonly #cells = new Map<string, Cell>();
-  readonly #shares = new Map<string, PodUsage>();
-  readonly #changed = new Set<Cell>();
+  readonly #podUsage = new Map<string, PodUsage>();
+  readonly #changedCells = new Set<Cell>();
 
   node({ metadata, spec, status }: Node, isGone: boolean): void {
     const cell = this.#cell(metadata?.name ?? "");
@@ -34,24 +34,24 @@ export class Census {
     cell.state = isGone ? "absent" : !isReady ? "notReady" : spec?.unschedulable ? "cordoned" : "ready";
     const { pods = "0", cpu = "0", memory = "0" } = isGone ? {} : status?.allocatable ?? {};
     cell.allocatable = { pods: parseInteger(pods), cpu: parseMilli(cpu), memory: parseInteger(memory) };
-    this.#changed.add(cell);
+    this.#changedCells.add(cell);
   }
 
   pod(pod: Pod, isGone: boolean): void {
     const key = `${pod.metadata?.namespace}/${pod.metadata?.name}`;
-    const before = this.#shares.get(key);
+    const before = this.#podUsage.get(key);
     if (before !== undefined) this.#count(before, -1);
-    if (isGone || isPodTerminal(pod)) return void this.#shares.delete(key);
+    if (isGone || isPodTerminal(pod)) return void this.#podUsage.delete(key);
     const requests = podRequests(pod);
     const [cpu, memory] = [requests.get("cpu"), requests.get("memory")];
-    const share = {
+    const podUsage = {
       cell: this.#cell(pod.spec?.nodeName ?? ""),
       cpu: cpu === undefined ? 0 : milliValue(cpu),
       memory: memory === undefined ? 0 : integerValue(memory),
       isReady: isPodReady(pod),
     };
-    this.#shares.set(key, share);
-    this.#count(share, 1);
+    this.#podUsage.set(key, podUsage);
+    this.#count(podUsage, 1);
   }
 
   forgetNodes(): void {
@@ -59,14 +59,14 @@ export class Census {
   }
 
   forgetPods(): void {
-    for (const share of this.#shares.values()) this.#count(share, -1);
-    this.#shares.clear();
+    for (const share of this.#podUsage.values()) this.#count(share, -1);
+    this.#podUsage.clear();
   }
 
   /** Returns the cells that changed since the last call. An empty cell is returned once and then dropped. */
   takeChanged(): Cell[] {
-    const changed = [...this.#changed];
-    this.#changed.clear();
+    const changed = [...this.#changedCells];
+    this.#changedCells.clear();
     for (const cell of changed) if (isEmpty(cell)) this.#cells.delete(cell.name);
     return changed;
   }
@@ -83,7 +83,7 @@ export class Census {
     cell.requested.cpu += sign * cpu;
     cell.requested.memory += sign * memory;
     if (!isReady) cell.unready += sign;
-    this.#changed.add(cell);
+    this.#changedCells.add(cell);
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { logCharsMax, logLinesMax } from "../limits.ts";
 import { editable, rebase, replacement } from "./edit.ts";
-import { refusal } from "./guard.ts";
+import { rejectionReason } from "./guard.ts";
 import { logTail, plainText } from "./log_tail.ts";
 import { rolloutsOf } from "./rollout.ts";
 
@@ -21,8 +21,9 @@ Deno.test("replacement() puts back the status and the version that editable() hi
   assert.deepEqual(replacement(editable(current), current), current);
 });
 
-Deno.test("refusal() lets in the page itself, and no other name, port or sandbox", () => {
-  const passes = (host: string, origin: string | null, isLocal = true) => refusal({ host, origin }, isLocal) === null;
+Deno.test("rejectionReason() lets in the page itself, and no other name, port or sandbox", () => {
+  const passes = (host: string, origin: string | null, isLocal = true) =>
+    rejectionReason({ host, origin }, isLocal) === null;
   assert.ok(passes("127.0.0.1:8801", null) && passes("localhost:9", "http://localhost:9"));
   assert.ok(passes("dash.example", "https://dash.example", false));
   assert.ok(!passes("dash.example", "https://other.example", false));

@@ -25,12 +25,12 @@ export interface Versions {
 
 /** Performs a three-way merge. On a conflict `mine` wins and the path is reported. Lists are atomic. */
 export function rebase(versions: Versions): { value: unknown; clashes: string[] } {
-  const clashes: string[] = [];
+  const conflicts: string[] = [];
   function merge({ base, mine, theirs }: Versions, path: readonly string[]): unknown {
     if (equalJson(mine, base) || equalJson(mine, theirs)) return theirs;
     if (equalJson(theirs, base)) return mine;
     if (!isRecord(mine) || !isRecord(theirs)) {
-      clashes.push(path.join("."));
+      conflicts.push(path.join("."));
       return mine;
     }
     return Object.fromEntries(
@@ -40,5 +40,5 @@ export function rebase(versions: Versions): { value: unknown; clashes: string[] 
       }),
     );
   }
-  return { value: merge(versions, []), clashes };
+  return { value: merge(versions, []), clashes: conflicts };
 }

@@ -1,6 +1,6 @@
 /** The request headers by which requests from other sites are recognized and refused. */
 
-export interface Provenance {
+export interface RequestOrigin {
   readonly host: string;
   readonly origin: string | null;
 }
@@ -10,7 +10,7 @@ export interface Provenance {
  * @param isLocal whether the server uses kubeconfig credentials. The host name is then checked too, to stop DNS
  * rebinding. The port is ignored because `ssh -L` changes it.
  */
-export function refusal({ host, origin }: Provenance, isLocal: boolean): string | null {
+export function rejectionReason({ host, origin }: RequestOrigin, isLocal: boolean): string | null {
   if (isLocal && !/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)) {
     return "The dashboard answers only as 127.0.0.1 or localhost";
   }
@@ -22,7 +22,7 @@ export function refusal({ host, origin }: Provenance, isLocal: boolean): string 
  * These headers go on every response. Styles may be inline because the editor and the terminal write their own; they
  * can fetch nothing.
  */
-export const guardHeaders = {
+export const securityHeaders = {
   "content-security-policy": "default-src 'none'; script-src 'self'; connect-src 'self'; img-src 'self'; " +
     "style-src 'self' 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "cross-origin-opener-policy": "same-origin",

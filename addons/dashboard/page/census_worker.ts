@@ -1,17 +1,17 @@
 /** The web worker that watches all nodes and pods and posts the changed cells to the page. */
 import type { Node, Pod } from "../../../api/gen/types.ts";
-import { type Cell, Census } from "../core/census.ts";
+import { type Cell, NodeUsageTracker } from "../core/census.ts";
 import { session } from "./data/api.ts";
-import { follow } from "./data/follow.ts";
+import { listAndWatch } from "./data/follow.ts";
 import { corePath } from "./data/kinds.ts";
 
-export interface CensusOrder {
+export interface UsageRequest {
   readonly session: string;
   readonly namespace: string;
   readonly at: number | null;
 }
 
-export interface CensusNews {
+export interface UsageUpdate {
   readonly cells: readonly Cell[];
   /** The error for each resource: null while loading, "" if there is none. */
   readonly errors: Record<"nodes" | "pods", string | null>;
@@ -19,39 +19,39 @@ export interface CensusNews {
   readonly changesPerSecond: number;
 }
 
-const newsMs = 200;
+const updateIntervalMs = 200;
 
-onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) => {
+onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<UsageRequest>) => {
   session.id = order.session;
-  const census = new Census();
-  const errors: CensusNews["errors"] = { nodes: null, pods: null };
+  const tracker = new NodeUsageTracker();
+  const errors: UsageUpdate["errors"] = { nodes: null, pods: null };
   // This signal never aborts, because the page terminates the whole worker.
   const { signal } = new AbortController();
   let [changes, changesPerSecond, countedAt, lastPosted] = [0, 0, performance.now(), ""];
 
   function postChanges(): void {
-    const [cells, rest] = [census.takeChanged(), { errors, changesPerSecond }];
-    if (cells.length > 0 || lastPosted !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies CensusNews);
+    const [cells, rest] = [tracker.takeChanged(), { errors, changesPerSecond }];
+    if (cells.length > 0 || lastPosted !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies UsageUpdate);
     lastPosted = JSON.stringify(rest);
   }
 
-  void follow<Node>({ path: corePath("nodes"), at }, {
-    reset: () => census.forgetNodes(),
-    put: (node, isGone) => census.node(node, isGone),
+  void listAndWatch<Node>({ path: corePath("nodes"), at }, {
+    reset: () => tracker.forgetNodes(),
+    put: (node, isGone) => tracker.node(node, isGone),
     settled: (error) => errors.nodes = error,
   }, signal);
-  void follow<Pod>({ path: corePath("pods", { namespace }), at }, {
+  void listAndWatch<Pod>({ path: corePath("pods", { namespace }), at }, {
     reset() {
-      census.forgetPods();
+      tracker.forgetPods();
       errors.pods = null;
     },
     put(pod, isGone) {
-      census.pod(pod, isGone);
+      tracker.pod(pod, isGone);
       if (errors.pods !== null) changes++;
     },
     settled: (error) => errors.pods = error,
   }, signal);
-  setInterval(postChanges, newsMs);
+  setInterval(postChanges, updateIntervalMs);
   setInterval(() => {
     const now = performance.now();
     [changesPerSecond, changes, countedAt] = [changes * 1000 / (now - countedAt), 0, now];

@@ -1,6 +1,6 @@
 import { render } from "preact";
 import type { Identity } from "../types.ts";
-import { ask, codeOf, messageOf, session } from "./data/api.ts";
+import { codeOf, fetchJson, messageOf, session } from "./data/api.ts";
 import { Shell } from "./shell/shell.tsx";
 import { SignIn, signIn, signOut } from "./shell/sign_in.tsx";
 import { language } from "./ui/words.ts";
@@ -21,7 +21,7 @@ const key = keyInAddress();
 try {
   if (key !== undefined) history.replaceState(null, "", "#/");
   session.id = localStorage.getItem("session") ?? "";
-  const identity = await (key === undefined ? ask<Identity>("session") : signIn({ key }));
+  const identity = await (key === undefined ? fetchJson<Identity>("session") : signIn({ key }));
   session.onEnded = signOut;
   render(<Shell identity={identity} />, document.body);
 } catch (error) {

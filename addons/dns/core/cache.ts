@@ -18,7 +18,7 @@ export class AnswerCache {
   readonly #settings: CacheSettings;
   readonly #maxBytes: number;
   /** Both maps are in LRU order. */
-  readonly #kept = { success: new Map<string, CacheEntry>(), denial: new Map<string, CacheEntry>() };
+  readonly #entries = { success: new Map<string, CacheEntry>(), denial: new Map<string, CacheEntry>() };
   #bytes = 0;
 
   constructor(settings: CacheSettings, { maxBytes }: CacheBounds) {
@@ -27,19 +27,19 @@ export class AnswerCache {
   }
 
   get size(): number {
-    return this.#kept.success.size + this.#kept.denial.size;
+    return this.#entries.success.size + this.#entries.denial.size;
   }
 
   /** @param stale also return an expired entry, if the settings allow it; used when no upstream responds */
   get(question: Question, { now, dnssecOk, stale = false }: { now: number; dnssecOk: boolean; stale?: boolean }) {
     const key = keyOf(question, dnssecOk);
-    for (const kept of [this.#kept.success, this.#kept.denial]) {
-      const found = kept.get(key);
+    for (const entries of [this.#entries.success, this.#entries.denial]) {
+      const found = entries.get(key);
       if (found === undefined) continue;
       const isExpired = now >= found.expiresAt;
       if (isExpired && !(stale && now < found.expiresAt + this.#settings.staleSeconds * 1000)) continue;
-      kept.delete(key);
-      kept.set(key, found);
+      entries.delete(key);
+      entries.set(key, found);
       return withReducedTtls(found.message, isExpired ? null : Math.floor((now - found.storedAt) / 1000));
     }
     return null;
@@ -61,13 +61,13 @@ export class AnswerCache {
     const seconds = isFailure ? this.#settings.failureSeconds : lifetime(message, isSuccess, rules);
     if (seconds <= 0) return;
     const key = keyOf(question, dnssecOk);
-    this.#drop(this.#kept.success, key);
-    this.#drop(this.#kept.denial, key);
-    const kept = isSuccess ? this.#kept.success : this.#kept.denial;
+    this.#drop(this.#entries.success, key);
+    this.#drop(this.#entries.denial, key);
+    const kept = isSuccess ? this.#entries.success : this.#entries.denial;
     kept.set(key, { message, bytes, storedAt: now, expiresAt: now + seconds * 1000 });
     this.#bytes += bytes;
     while (kept.size > rules.capacity) this.#drop(kept, kept.keys().next().value);
-    for (const each of [this.#kept.denial, this.#kept.success]) {
+    for (const each of [this.#entries.denial, this.#entries.success]) {
       while (this.#bytes > this.#maxBytes && each.size > 0) this.#drop(each, each.keys().next().value);
     }
   }

@@ -84,9 +84,9 @@ export function answerCluster(
   if (rest.length === 0) return noData;
   if (kind === "svc") return answerService(question, { namespace, rest, zone }, view, options);
   const address = podAddress(rest[0] ?? "");
-  const isThere = rest.length === 1 && address !== null &&
+  const podExists = rest.length === 1 && address !== null &&
     (options.pods === "insecure" || (options.pods === "verified" && view.hasPod(namespace, address)));
-  return isThere ? found([addressOf(address)]) : nameError;
+  return podExists ? found([addressOf(address)]) : nameError;
 }
 
 /** Parses a label such as `10-1-2-3`. In IPv6 addresses, dashes replace the colons. */
@@ -137,26 +137,28 @@ function answerService(
   const hostOf = ({ name, cluster }: Endpoint) => options.isClusterSet ? [name, cluster] : [name];
   const nameOf = (endpoint: Endpoint) => [...hostOf(endpoint), ...serviceName];
   if (isHostName) {
-    const named = endpoints.filter((each) => before.every((label, i) => hostOf(each).at(-1 - i) === label));
-    if (named.length === 0) return nameError;
+    const matchingEndpoints = endpoints.filter((each) => before.every((label, i) => hostOf(each).at(-1 - i) === label));
+    if (matchingEndpoints.length === 0) return nameError;
     // `CLUSTER.SERVICE` is an empty non-terminal: it has subdomains but no records.
     if (options.isClusterSet && second === undefined) return noData;
     return type === recordTypes.SRV
-      ? targets(question, endpointTargets(named, nameOf, null), options)
-      : found(named.map(({ address }) => ofType(type, addressRecord(asked, address, ttlSeconds))));
+      ? targets(question, endpointTargets(matchingEndpoints, nameOf, null), options)
+      : found(matchingEndpoints.map(({ address }) => ofType(type, addressRecord(asked, address, ttlSeconds))));
   }
   // In `_http._tcp.web` the protocol is the first label from the right. `_tcp.web` exists if a TCP port matches.
-  const wanted = before.length === 0 ? null : { protocol: first, port: second ?? null };
+  const portQuery = before.length === 0 ? null : { protocol: first, port: second ?? null };
   const all = isHeadless
-    ? endpointTargets(endpoints, nameOf, wanted)
-    : (service.spec?.ports ?? []).filter((port) => matchesPort(port, wanted)).flatMap(({ port }) =>
+    ? endpointTargets(endpoints, nameOf, portQuery)
+    : (service.spec?.ports ?? []).filter((port) => matchesPort(port, portQuery)).flatMap(({ port }) =>
       port === undefined ? [] : [{ port, target: serviceName, addresses }]
     );
-  if (wanted !== null && all.length === 0) return nameError;
-  if (type === recordTypes.SRV && (wanted === null || wanted.port !== null)) return targets(question, all, options);
-  if (wanted !== null) return noData;
-  const own = isHeadless ? [...new Set(endpoints.map(({ address }) => address))] : addresses;
-  return found(own.map((address) => ofType(type, addressRecord(asked, address, ttlSeconds))));
+  if (portQuery !== null && all.length === 0) return nameError;
+  if (type === recordTypes.SRV && (portQuery === null || portQuery.port !== null)) {
+    return targets(question, all, options);
+  }
+  if (portQuery !== null) return noData;
+  const serviceAddresses = isHeadless ? [...new Set(endpoints.map(({ address }) => address))] : addresses;
+  return found(serviceAddresses.map((address) => ofType(type, addressRecord(asked, address, ttlSeconds))));
 }
 
 interface PortQuery {

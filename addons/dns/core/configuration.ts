@@ -9,7 +9,7 @@ import { readRewrite } from "./rewrite.ts";
 import type { ClusterSettings, Fallthrough, HostsSettings, ServerBlock, Settings } from "./settings.ts";
 
 /** The supported directives of a server block, for the message that refuses others. */
-const known =
+const supportedPlugins =
   "errors, log, health, ready, kubernetes, prometheus, forward, cache, loop, reload, loadbalance, hosts, rewrite";
 
 /** @throws {CorefileError} with the line and the unsupported or invalid directive */
@@ -96,7 +96,7 @@ function readBlock({ keys, directives, line }: Block, settings: Mutable<Omit<Set
         block.rewrites = [...block.rewrites, ...readRewrite(directive)];
         break;
       default:
-        throw new CorefileError(directive.line, `"${directive.name}" is not served here; what is: ${known}`);
+        throw new CorefileError(directive.line, `"${directive.name}" is not served here; what is: ${supportedPlugins}`);
     }
   }
   return zones.map((zone) => ({ ...block, zone }));

@@ -10,13 +10,19 @@ const maxSeconds = 86_400;
 export function readCache({ args, block, line, name }: Directive, own: readonly Name[]): CacheSettings {
   const ttl = /^\d+$/.test(args[0] ?? "") ? readNumber(args[0], { args, block, line, name }, maxSeconds) : null;
   const zones = readZones(ttl === null ? args : args.slice(1), line, own);
-  const kept = (seconds: number) => ({
+  const defaultLimits = (seconds: number) => ({
     capacity: limits.maxCachedAnswers,
     maxSeconds: ttl ?? seconds,
     minSeconds: 0,
     disabled: [] as readonly Name[],
   });
-  const cache = { zones, success: kept(3600), denial: kept(1800), failureSeconds: 5, staleSeconds: 0 };
+  const cache = {
+    zones,
+    success: defaultLimits(3600),
+    denial: defaultLimits(1800),
+    failureSeconds: 5,
+    staleSeconds: 0,
+  };
   for (const option of block) {
     const [first, second, third] = option.args;
     if (option.name === "success" || option.name === "denial") {

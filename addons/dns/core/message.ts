@@ -58,7 +58,7 @@ export const recordTypes = {
   ANY: 255,
 } as const;
 
-export const internet = 1;
+export const internetClass = 1;
 
 export const rcodes = {
   noError: 0,

@@ -51,9 +51,11 @@ export function lowerLabel(label: string): string {
 
 /** Returns the labels of `name` that precede `zone`, or null if it lies outside the zone. */
 export function withinZone(name: Name, zone: Name): Name | null {
-  const own = name.length - zone.length;
-  if (own < 0) return null;
-  return zone.every((label, i) => label.toLowerCase() === name[own + i]?.toLowerCase()) ? name.slice(0, own) : null;
+  const relativeLabelCount = name.length - zone.length;
+  if (relativeLabelCount < 0) return null;
+  return zone.every((label, i) => label.toLowerCase() === name[relativeLabelCount + i]?.toLowerCase())
+    ? name.slice(0, relativeLabelCount)
+    : null;
 }
 
 /** Returns the longest of the zones that contain `name`, or null if none does. */

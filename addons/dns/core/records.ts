@@ -1,11 +1,11 @@
 import { addressBytes } from "./addresses.ts";
-import { internet, recordTypes, type ResourceRecord } from "./message.ts";
+import { internetClass, recordTypes, type ResourceRecord } from "./message.ts";
 import type { Name } from "./names.ts";
 
 /** Constructors for resource records. */
 
 function record(name: Name, type: number, ttlSeconds: number, data: ResourceRecord["data"]): ResourceRecord {
-  return { name, type, class: internet, ttlSeconds, data };
+  return { name, type, class: internetClass, ttlSeconds, data };
 }
 
 function numbers(...values: readonly number[]): Uint8Array {

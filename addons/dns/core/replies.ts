@@ -2,7 +2,7 @@ import { maxKeptReplies, plainUdpBytes } from "../limits.ts";
 import { type Message, recordTypes } from "./message.ts";
 
 /** An encoded reply, with caller-defined data that is returned on a cache hit. */
-export interface KeptReply<T> {
+export interface CachedReply<T> {
   readonly bytes: Uint8Array;
   readonly note: T;
 }
@@ -11,15 +11,15 @@ export interface KeptReply<T> {
  * Caches authoritative replies by the bytes of their query. Entries have no TTL: the whole cache is cleared when
  * `version`, which counts changes to the source data, changes.
  */
-export class Replies<T> {
-  readonly #kept = new Map<string, KeptReply<T>>();
+export class ReplyCache<T> {
+  readonly #entries = new Map<string, CachedReply<T>>();
   #version = 0;
 
   /** Returns the cached reply with this query's ID patched in. Its bytes are valid until the next call. */
-  get(query: Uint8Array, version: number): KeptReply<T> | undefined {
-    if (version !== this.#version) this.#kept.clear();
+  get(query: Uint8Array, version: number): CachedReply<T> | undefined {
+    if (version !== this.#version) this.#entries.clear();
     this.#version = version;
-    const reply = query.length > plainUdpBytes ? undefined : this.#kept.get(keyOf(query));
+    const reply = query.length > plainUdpBytes ? undefined : this.#entries.get(keyOf(query));
     if (reply !== undefined) [reply.bytes[0] = 0, reply.bytes[1] = 0] = query;
     return reply;
   }
@@ -29,13 +29,13 @@ export class Replies<T> {
     query: Uint8Array,
     version: number,
     said: Pick<Message, "isAuthoritative" | "answers">,
-    reply: KeptReply<T>,
+    reply: CachedReply<T>,
   ): void {
     // Multiple addresses are shuffled per response, and a CNAME may resolve through an upstream server.
     const isCacheable = said.isAuthoritative && said.answers.length <= 1 && said.answers[0]?.type !== recordTypes.CNAME;
     if (!isCacheable || version !== this.#version || query.length + reply.bytes.length > plainUdpBytes) return;
-    if (this.#kept.size >= maxKeptReplies) this.#kept.clear();
-    this.#kept.set(keyOf(query), { bytes: reply.bytes.slice(), note: reply.note });
+    if (this.#entries.size >= maxKeptReplies) this.#entries.clear();
+    this.#entries.set(keyOf(query), { bytes: reply.bytes.slice(), note: reply.note });
   }
 }
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { aliasRecord, pointerRecord } from "./records.ts";
-import { Replies } from "./replies.ts";
+import { ReplyCache } from "./replies.ts";
 
 const query = Uint8Array.of(1, 2, 7);
 const reply = { bytes: Uint8Array.of(1, 2, 9), note: null };
 const own = { isAuthoritative: true, answers: [] };
 
 Deno.test("Replies repeats a reply with the new id, until anything changes", () => {
-  const replies = new Replies<null>();
+  const replies = new ReplyCache<null>();
   replies.put(query, 0, own, reply);
   assert.deepEqual(replies.get(Uint8Array.of(3, 4, 7), 0)?.bytes, Uint8Array.of(3, 4, 9));
   assert.equal(replies.get(Uint8Array.of(1, 2, 8), 0), undefined);
@@ -19,7 +19,7 @@ Deno.test("Replies repeats a reply with the new id, until anything changes", () 
 Deno.test("Replies keeps nothing that others said, or that has an order", () => {
   const [alias, pointer] = [aliasRecord(["a"], ["b"], 5), pointerRecord(["a"], ["b"], 5)];
   for (const other of [{ isAuthoritative: false }, { answers: [alias] }, { answers: [pointer, pointer] }]) {
-    const replies = new Replies<null>();
+    const replies = new ReplyCache<null>();
     replies.put(query, 0, { ...own, ...other }, reply);
     assert.equal(replies.get(query, 0), undefined);
   }

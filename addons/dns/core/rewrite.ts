@@ -3,7 +3,7 @@ import type { Message, ResourceRecord } from "./message.ts";
 import { type Name, nameKey, parseName } from "./names.ts";
 import type { Rewrite } from "./settings.ts";
 
-const matches = ["exact", "prefix", "suffix", "substring", "regex"] as const;
+const matchTypes = ["exact", "prefix", "suffix", "substring", "regex"] as const;
 
 /** Parses `rewrite [continue|stop] name [MATCH] FROM TO [answer ...]`, on one line or as a block of rules. */
 export function readRewrite(directive: Directive): Rewrite[] {
@@ -12,10 +12,10 @@ export function readRewrite(directive: Directive): Rewrite[] {
     if (args.length > 1) throw new CorefileError(line, "rewrite takes a rule or a block of rules, not both");
     return block.flatMap((rule) => readRewrite({ ...rule, args: [...args, rule.name, ...rule.args] }));
   }
-  const goesOn = args[0] === "continue";
-  const [field, ...rest] = goesOn || args[0] === "stop" ? args.slice(1) : args;
+  const shouldContinue = args[0] === "continue";
+  const [field, ...rest] = shouldContinue || args[0] === "stop" ? args.slice(1) : args;
   if (field !== "name") throw new CorefileError(line, `rewrite "${field ?? ""}" is not served here; what is: name`);
-  const match = matches.find((each) => each === rest[0]);
+  const match = matchTypes.find((each) => each === rest[0]);
   const [from, to, answer] = match === undefined ? rest : rest.slice(1);
   if (from === undefined || to === undefined) {
     throw new CorefileError(line, "rewrite name needs two names: rewrite name exact FROM TO");
@@ -24,7 +24,7 @@ export function readRewrite(directive: Directive): Rewrite[] {
     throw new CorefileError(line, `rewrite name has no "${answer}" here`);
   }
   if (match === "regex") requireSafePattern(from, line);
-  return [{ match: match ?? "exact", from, to, goesOn }];
+  return [{ match: match ?? "exact", from, to, goesOn: shouldContinue }];
 }
 
 const maxRepeats = 3;

@@ -9,7 +9,7 @@ export class MessageError extends Error {
 
 const headerBytes = 12;
 const optBytes = 11;
-const longestPointer = 0x3fff;
+const maxPointerOffset = 0x3fff;
 
 /** The RDATA layout of the types that contain names. A number is a run of that many raw bytes. */
 const layouts = new Map<number, readonly (number | "name")[]>([
@@ -37,8 +37,8 @@ export function decodeMessage(bytes: Uint8Array): Message {
   const [id, flags, asked] = [reader.uint16(), reader.uint16(), reader.uint16()];
   const counts = [reader.uint16(), reader.uint16(), reader.uint16()];
   const bit = (at: number) => (flags >> at & 1) === 1;
-  const promised = counts.reduce((sum, count) => sum + count * optBytes, asked * 5);
-  if (promised > bytes.length - headerBytes) {
+  const minSectionBytes = counts.reduce((sum, count) => sum + count * optBytes, asked * 5);
+  if (minSectionBytes > bytes.length - headerBytes) {
     throw new MessageError("the header counts more records than the message has");
   }
   const questions = times(asked, () => reader.question());
@@ -76,7 +76,7 @@ function ednsOf({ class: udpBytes, ttlSeconds: flags }: ResourceRecord): Edns {
 class Reader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
@@ -84,9 +84,9 @@ class Reader {
   }
 
   #take(length: number): number {
-    const at = this.#at;
+    const at = this.#offset;
     if (at + length > this.#bytes.length) throw new MessageError("the message ends too early");
-    this.#at += length;
+    this.#offset += length;
     return at;
   }
 
@@ -105,10 +105,10 @@ class Reader {
   record(): ResourceRecord {
     const [name, type, recordClass, ttlSeconds] = [this.#name(), this.uint16(), this.uint16(), this.#uint32()];
     const length = this.uint16();
-    const end = this.#at + length;
+    const end = this.#offset + length;
     if (end > this.#bytes.length) throw new MessageError("a record is longer than the message");
     const data = (layouts.get(type) ?? [length]).map((part) => part === "name" ? this.#name() : this.#slice(part));
-    if (this.#at !== end) throw new MessageError("the data of a record has another length than it says");
+    if (this.#offset !== end) throw new MessageError("the data of a record has another length than it says");
     return { name, type, class: recordClass, ttlSeconds, data };
   }
 
@@ -120,7 +120,7 @@ class Reader {
   /** Reads a possibly compressed name. Each pointer must point further back than the last, which rules out loops. */
   #name(): Name {
     const labels: string[] = [];
-    let at = this.#at;
+    let at = this.#offset;
     let before = at;
     let end: number | null = null;
     let length = 1;
@@ -146,7 +146,7 @@ class Reader {
       labels.push(label);
       at += 1 + byte;
     }
-    this.#at = end ?? at + 1;
+    this.#offset = end ?? at + 1;
     return labels;
   }
 }
@@ -158,13 +158,13 @@ class Reader {
 export function encodeMessage(message: Message, maxBytes = 0xffff): Uint8Array {
   const writer = new Writer();
   const { edns } = message;
-  const room = maxBytes - (edns === null ? 0 : optBytes);
+  const availableBytes = maxBytes - (edns === null ? 0 : optBytes);
   writer.skip(headerBytes);
   for (const question of message.questions) writer.question(question);
   let isTruncated = message.isTruncated;
   const counts = [message.answers, message.authorities, message.additionals].map((records, section) => {
     if (isTruncated && section > 0) return 0;
-    const count = writer.records(records, room);
+    const count = writer.records(records, availableBytes);
     if (section < 2 && count < records.length) isTruncated = true;
     return count;
   });
@@ -219,7 +219,7 @@ class Writer {
     }
     for (const label of name) {
       const suffix = suffixes.pop() ?? this.#root;
-      if (compress && suffix.at <= longestPointer) return this.#uint16(0xc000 | suffix.at);
+      if (compress && suffix.at <= maxPointerOffset) return this.#uint16(0xc000 | suffix.at);
       suffix.at = Math.min(suffix.at, this.#bytes.length);
       this.#bytes.push(label.length);
       for (let i = 0; i < label.length; i++) this.#bytes.push(label.charCodeAt(i));

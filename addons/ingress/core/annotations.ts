@@ -17,10 +17,10 @@ export function readAnnotations(
   all: Readonly<Record<string, string>>,
   warn: (reason: string, message: string) => void,
 ) {
-  const unread = new Set(Object.keys(all).filter((key) => key.startsWith(prefix)));
+  const unhandledKeys = new Set(Object.keys(all).filter((key) => key.startsWith(prefix)));
   function read(name: string, form: RegExp, wanted: string): string | undefined {
     const value = all[prefix + name];
-    unread.delete(prefix + name);
+    unhandledKeys.delete(prefix + name);
     if (value === undefined || form.test(value)) return value;
     warn("InvalidAnnotation", `${prefix}${name} is ignored: ${JSON.stringify(value.slice(0, 100))} is not ${wanted}`);
     return undefined;
@@ -60,10 +60,10 @@ export function readAnnotations(
     );
     return settings;
   }
-  for (const key of unread) {
-    const isGuard = accessControlAnnotations.test(key.slice(prefix.length)) && all[key] !== "false";
-    if (isGuard) filters.push({ type: "invalid" });
-    const outcome = isGuard ? "may restrict access, so this Ingress answers 503" : "is ignored";
+  for (const key of unhandledKeys) {
+    const isAccessControl = accessControlAnnotations.test(key.slice(prefix.length)) && all[key] !== "false";
+    if (isAccessControl) filters.push({ type: "invalid" });
+    const outcome = isAccessControl ? "may restrict access, so this Ingress answers 503" : "is ignored";
     warn("UnsupportedAnnotation", `${key} is not supported and ${outcome}`);
   }
   return settings;

@@ -16,9 +16,9 @@ export function endpointsOf(
       if (addressType !== family || !port) continue;
       for (const { addresses: [address], conditions } of endpoints ?? []) {
         if (address === undefined || !mayDial(address)) continue;
-        const place = `${family === "IPv6" ? `[${address}]` : address}:${port}`;
-        if (conditions?.ready !== false) ready.add(place);
-        else if (conditions.serving && conditions.terminating) ending.add(place);
+        const hostPort = `${family === "IPv6" ? `[${address}]` : address}:${port}`;
+        if (conditions?.ready !== false) ready.add(hostPort);
+        else if (conditions.serving && conditions.terminating) ending.add(hostPort);
       }
     }
     if (ready.size + ending.size > 0) return [...ready.size > 0 ? ready : ending];

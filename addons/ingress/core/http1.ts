@@ -32,24 +32,25 @@ export function readRequest(text: string): Http1Request {
   const line = /^(?:\r\n)?([^ ]+) ([^ ]+) HTTP\/1\.([01])\r\n/.exec(text);
   if (line === null) throw new HttpError(400, "this is not HTTP/1.1");
   const [all, method = "", place = "", minor] = line;
-  const isOld = minor === "0";
-  const read = readFields(text.slice(all.length), isOld);
-  if (read.host === null && !isOld) throw new HttpError(400, "the Host header is missing");
+  const isHttp10 = minor === "0";
+  const parsedFields = readFields(text.slice(all.length), isHttp10);
+  if (parsedFields.host === null && !isHttp10) throw new HttpError(400, "the Host header is missing");
   const absolute = place[0] === "/" ? null : /^https?:\/\/([^/?]*)\/?(.*)$/i.exec(place);
-  const { fields, length, isChunked, keepsAlive } = read;
+  const { fields, length, isChunked, keepsAlive } = parsedFields;
   // Never upgrade to h2c, which would let later requests reach the backend without routing.
-  const mayUpgrade = read.upgrade !== "" && !isOld && !isChunked && !length && !/h2|http|tls/i.test(read.upgrade);
+  const mayUpgrade = parsedFields.upgrade !== "" && !isHttp10 && !isChunked && !length &&
+    !/h2|http|tls/i.test(parsedFields.upgrade);
   const request = {
     method,
-    authority: absolute?.[1] ?? read.host ?? "",
+    authority: absolute?.[1] ?? parsedFields.host ?? "",
     target: absolute === null ? place : `/${absolute[2]}`,
     fields,
     length,
-    upgrade: mayUpgrade ? read.upgrade : "",
+    upgrade: mayUpgrade ? parsedFields.upgrade : "",
     isChunked,
     keepsAlive,
-    isOld,
-    expectsContinue: read.expectsContinue && !isOld,
+    isOld: isHttp10,
+    expectsContinue: parsedFields.expectsContinue && !isHttp10,
   };
   checkRequest(request);
   return request;

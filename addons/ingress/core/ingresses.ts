@@ -42,7 +42,7 @@ interface IngressContext {
   readonly warn: (reason: string, message: string) => void;
 }
 
-const toTls: Filter = { type: "redirect", status: 308, scheme: "https" };
+const httpsRedirect: Filter = { type: "redirect", status: 308, scheme: "https" };
 
 /** Adds the HTTP and HTTPS sites that all Ingresses of our classes share. An invalid Ingress never affects another. */
 export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Plan): void {
@@ -52,27 +52,27 @@ export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Pla
     it.metadata?.annotations?.[defaultClassAnnotation] === "true"
   );
   const addresses = lookup.own?.status?.loadBalancer?.ingress?.map(({ ip, hostname }) => ip ? { ip } : { hostname });
-  const served = { loadBalancer: addresses?.length ? { ingress: addresses } : {} };
-  const gathered: HostConfig = { plain: new Map(), secure: new Map(), certificates: new Map() };
+  const ingressStatus = { loadBalancer: addresses?.length ? { ingress: addresses } : {} };
+  const hostConfig: HostConfig = { plain: new Map(), secure: new Map(), certificates: new Map() };
   for (const ingress of oldestFirst(objects.ingresses)) {
     const source = sourceOf(ingresses, ingress);
     const warn = (reason: string, message: string) => void plan.warnings.push({ about: source, reason, message });
-    const named = ingress.metadata?.annotations?.["kubernetes.io/ingress.class"] ?? ingress.spec?.ingressClassName;
-    const itsClass = named === undefined ? defaultClass : classes.get(named);
-    if (itsClass?.spec?.controller === controllerName) {
-      plan.statuses.set(source.uid, () => served);
+    const className = ingress.metadata?.annotations?.["kubernetes.io/ingress.class"] ?? ingress.spec?.ingressClassName;
+    const ingressClass = className === undefined ? defaultClass : classes.get(className);
+    if (ingressClass?.spec?.controller === controllerName) {
+      plan.statuses.set(source.uid, () => ingressStatus);
       isolateErrors(plan, source, () => {
-        addRules(ingress, { source, lookup, warn }, gathered);
-        addCertificates(ingress, { source, lookup, warn }, gathered);
+        addRules(ingress, { source, lookup, warn }, hostConfig);
+        addCertificates(ingress, { source, lookup, warn }, hostConfig);
       });
       continue;
     }
-    plan.statuses.set(source.uid, (status) => equalJson(status, served) ? { loadBalancer: {} } : status);
-    if (itsClass !== undefined) continue;
-    const what = named === undefined ? "no IngressClass is the default" : `IngressClass "${named}" not found`;
+    plan.statuses.set(source.uid, (status) => equalJson(status, ingressStatus) ? { loadBalancer: {} } : status);
+    if (ingressClass !== undefined) continue;
+    const what = className === undefined ? "no IngressClass is the default" : `IngressClass "${className}" not found`;
     warn("IngressClassNotFound", `${what}; there are: ${[...classes.keys()].sort().join(", ") || "none"}`);
   }
-  const { plain, secure, certificates } = gathered;
+  const { plain, secure, certificates } = hostConfig;
   const fallback = lookup.certificate(objects.defaultCertificate);
   if (typeof fallback !== "string") certificates.getOrInsert("", [fallback]);
   for (const [at, port, rules] of [[podPorts.http, 80, plain], [podPorts.https, 443, secure]] as const) {
@@ -110,16 +110,18 @@ function addRules(
     const hasTls = tlsHosts.has(host) || tlsHosts.has(host.replace(/^[^.]+/, "*"));
     const redirects = settings.forcesTls || (settings.redirectsToTls && hasTls);
     gathered.secure.getOrInsert(host, []).push(rule);
-    gathered.plain.getOrInsert(host, []).push(redirects ? { ...rule, action: { ...common, filters: [toTls] } } : rule);
+    gathered.plain.getOrInsert(host, []).push(
+      redirects ? { ...rule, action: { ...common, filters: [httpsRedirect] } } : rule,
+    );
   }
 
-  const rest = spec?.defaultBackend && actionOf(spec.defaultBackend);
+  const defaultAction = spec?.defaultBackend && actionOf(spec.defaultBackend);
   for (const { host = "", http } of spec?.rules?.length ? spec.rules : [{}]) {
     if (appRoot !== undefined) {
       const redirect: Filter = { type: "redirect", status: 302, location: escaped(appRoot) };
       add(host, pathMatch("exact", "/"), { ...common, filters: [redirect] });
     }
-    if (rest) add(host, { type: "rest", value: "" }, rest);
+    if (defaultAction) add(host, { type: "rest", value: "" }, defaultAction);
     for (const path of http?.paths ?? []) {
       try {
         add(host, matchOf(path, settings.usesPatterns, lookup), actionOf(path.backend));
@@ -151,14 +153,17 @@ function addCertificates(
       warn("InvalidCertificateRef", `${certificate}; the default certificate is used`);
       continue;
     }
-    const its = `the certificate of Secret "${key}"`;
+    const certificateLabel = `the certificate of Secret "${key}"`;
     if (certificate.notAfter < lookup.nowMs) {
-      warn("CertificateExpired", `${its} ended ${formatTime(certificate.notAfter)}`);
+      warn("CertificateExpired", `${certificateLabel} ended ${formatTime(certificate.notAfter)}`);
     }
     for (const host of hosts?.length ? hosts : spec?.rules?.flatMap(({ host }) => host ?? []) ?? []) {
       if (!isValidFor(certificate, host)) {
         const names = certificate.names.join(", ") || "no host";
-        warn("InvalidCertificateRef", `${its} is valid for ${names}, not ${host}; the default certificate is used`);
+        warn(
+          "InvalidCertificateRef",
+          `${certificateLabel} is valid for ${names}, not ${host}; the default certificate is used`,
+        );
       } else if (gathered.certificates.getOrInsert(host, [certificate])[0]?.cert !== certificate.cert) {
         warn("Conflicted", `host "${host}" already has another certificate, which takes precedence`);
       }

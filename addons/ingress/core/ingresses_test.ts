@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { podPorts } from "../limits.ts";
 import { ingress, outcome, planOf } from "../testing.ts";
 import { endpointsOf, isSimulatedAddress } from "./endpoints.ts";
-import { normalPath } from "./paths.ts";
+import { normalizePath } from "./paths.ts";
 import type { Plan } from "./plan.ts";
 import { certificateFor } from "./site.ts";
 
@@ -50,11 +50,11 @@ Deno.test("a RuleTable finds what a search of all rules finds: exact, then the l
   );
 });
 
-Deno.test("normalPath() resolves dots as a URL does", () => {
+Deno.test("normalizePath() resolves dots as a URL does", () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom("a", ".", "..", "%2e", ".%2E", "...", "%20")), (segments) => {
       const path = `/${segments.join("/")}`;
-      assert.equal(normalPath(path), new URL(`http://test${path}`).pathname);
+      assert.equal(normalizePath(path), new URL(`http://test${path}`).pathname);
     }),
     { seed: 1, numRuns: 500 },
   );

@@ -5,25 +5,25 @@ import type { PathChange, PathMatch } from "./rule.ts";
  * Normalizes a path (RFC 3986 6.2.2). The result is both matched and forwarded, so that `/open/%2e%2e/closed` cannot
  * match `/open` here and reach `/closed` on the backend.
  */
-export function normalPath(path: string): string {
+export function normalizePath(path: string): string {
   if (!/%|\/\./.test(path)) return path;
   const segments = path.replace(/%[\da-f]{2}/gi, (escape) => {
     const letter = String.fromCharCode(parseInt(escape.slice(1), 16));
     return /[\w.~-]/.test(letter) ? letter : escape.toUpperCase();
   }).split("/").slice(1);
-  const kept: string[] = [];
+  const outputSegments: string[] = [];
   for (const [at, segment] of segments.entries()) {
-    if (segment === "..") kept.pop();
-    if (segment !== "." && segment !== "..") kept.push(segment);
-    else if (at === segments.length - 1) kept.push("");
+    if (segment === "..") outputSegments.pop();
+    if (segment !== "." && segment !== "..") outputSegments.push(segment);
+    else if (at === segments.length - 1) outputSegments.push("");
   }
-  return `/${kept.join("/")}`;
+  return `/${outputSegments.join("/")}`;
 }
 
 /** Returns whether a path has an invalid percent escape, or a `..` that only some servers would treat as traversal. */
 export function isAmbiguous(path: string): boolean {
   return /[%\\;]/.test(path) && (/%(?![\da-f]{2})/i.test(path) ||
-    /(?:\/|\\|%2F|%5C)\.\.(?:$|[/\\;]|%2F|%5C)/.test(normalPath(path)));
+    /(?:\/|\\|%2F|%5C)\.\.(?:$|[/\\;]|%2F|%5C)/.test(normalizePath(path)));
 }
 
 /** Percent-encodes a path from a manifest as it would appear in a request line. */
@@ -33,7 +33,7 @@ export function escaped(text: string): string {
 }
 
 export function pathMatch(type: "exact" | "prefix", written: string): PathMatch {
-  const value = normalPath(escaped(written));
+  const value = normalizePath(escaped(written));
   return { type, value: type === "prefix" ? value.replace(/\/$/, "") : value };
 }
 

@@ -17,7 +17,7 @@ export interface Source {
 }
 
 /** A header or query parameter condition: a string must be equal, and a regex must match. */
-export type Test = readonly [name: string, value: string | RegExp];
+export type ValueMatcher = readonly [name: string, value: string | RegExp];
 
 export type PathMatch =
   /** A prefix consists of whole segments and has no trailing slash, so "" matches every path. */
@@ -29,8 +29,8 @@ export type PathMatch =
 export interface Match {
   readonly path: PathMatch;
   readonly method?: string | undefined;
-  readonly headers: readonly Test[];
-  readonly query: readonly Test[];
+  readonly headers: readonly ValueMatcher[];
+  readonly query: readonly ValueMatcher[];
 }
 
 export interface Action {

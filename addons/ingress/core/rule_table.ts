@@ -1,5 +1,5 @@
 import { type RequestHead, valueOf } from "./message.ts";
-import type { Match, Rule, Test } from "./rule.ts";
+import type { Match, Rule, ValueMatcher } from "./rule.ts";
 
 /**
  * Matches requests against one host's rules in Gateway API precedence, which also suits Ingresses: exact path, regex
@@ -11,7 +11,7 @@ export class RuleTable {
   readonly #exact = new Map<string, Rule[]>();
   readonly #prefixes = new Map<string, Rule[]>();
   readonly #patterns: (readonly [RegExp, Rule])[] = [];
-  #rest: Rule | undefined;
+  #defaultRule: Rule | undefined;
   #longestPrefix = 0;
 
   constructor(rules: readonly Rule[]) {
@@ -19,11 +19,11 @@ export class RuleTable {
     for (const rule of rules.toSorted((a, b) => precedence(a.match, b.match))) {
       const { path, method, headers, query } = rule.match;
       const key = JSON.stringify([path.type, path.value, method, headers.map(String).sort(), query.map(String).sort()]);
-      const by = first.getOrInsert(key, rule);
-      if (by !== rule) {
-        if (by.source !== rule.source) this.hidden.push({ rule, by });
+      const shadowingRule = first.getOrInsert(key, rule);
+      if (shadowingRule !== rule) {
+        if (shadowingRule.source !== rule.source) this.hidden.push({ rule, by: shadowingRule });
       } else if (path.type === "pattern") this.#patterns.push([path.pattern, rule]);
-      else if (path.type === "rest") this.#rest = rule;
+      else if (path.type === "rest") this.#defaultRule = rule;
       else (path.type === "exact" ? this.#exact : this.#prefixes).getOrInsert(path.value, []).push(rule);
       if (path.type === "prefix") this.#longestPrefix = Math.max(this.#longestPrefix, path.value.length);
     }
@@ -32,17 +32,17 @@ export class RuleTable {
   /** @param query the query string including "?", or "" */
   find(head: RequestHead, path: string, query: string): Rule | undefined {
     let parameters: Map<string, string> | undefined;
-    const fits = ({ match }: Rule) =>
+    const matchesRequest = ({ match }: Rule) =>
       (match.method === undefined || match.method === head.method) &&
-      match.headers.every((test) => passes(test, valueOf(head.fields, test[0]))) &&
-      match.query.every((test) => passes(test, (parameters ??= readQuery(query)).get(test[0])));
-    let found = this.#exact.get(path)?.find(fits) ??
-      this.#patterns.find(([pattern, rule]) => pattern.test(path) && fits(rule))?.[1];
+      match.headers.every((test) => matchesValue(test, valueOf(head.fields, test[0]))) &&
+      match.query.every((test) => matchesValue(test, (parameters ??= readQuery(query)).get(test[0])));
+    let found = this.#exact.get(path)?.find(matchesRequest) ??
+      this.#patterns.find(([pattern, rule]) => pattern.test(path) && matchesRequest(rule))?.[1];
     let end = path.length <= this.#longestPrefix ? path.length : path.lastIndexOf("/", this.#longestPrefix);
     for (; found === undefined && end >= 0; end = end === 0 ? -1 : path.lastIndexOf("/", end - 1)) {
-      found = this.#prefixes.get(path.slice(0, end))?.find(fits);
+      found = this.#prefixes.get(path.slice(0, end))?.find(matchesRequest);
     }
-    return found ?? this.#rest;
+    return found ?? this.#defaultRule;
   }
 }
 
@@ -51,7 +51,7 @@ function precedence(a: Match, b: Match): number {
     b.headers.length - a.headers.length || b.query.length - a.query.length;
 }
 
-function passes([, wanted]: Test, value: string | undefined): boolean {
+function matchesValue([, wanted]: ValueMatcher, value: string | undefined): boolean {
   return value !== undefined && (typeof wanted === "string" ? wanted === value : wanted.test(value));
 }
 

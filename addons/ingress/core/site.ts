@@ -1,6 +1,6 @@
 import { type ByHost, covers, findByHost, hostOf, type Wildcards } from "./hosts.ts";
 import type { Field, RequestHead } from "./message.ts";
-import { changedPath, isAmbiguous, normalPath } from "./paths.ts";
+import { changedPath, isAmbiguous, normalizePath } from "./paths.ts";
 import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
 import type { RuleTable } from "./rule_table.ts";
 
@@ -63,26 +63,26 @@ export function certificateFor({ certificates, wildcards }: Site, serverName: st
  * Decides whether a request is forwarded to a backend or answered by the proxy.
  * @param random returns numbers in [0, 1)
  */
-export function decide(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
-  const mark = head.target.indexOf("?");
-  const written = mark < 0 ? head.target : head.target.slice(0, mark);
-  if (isAmbiguous(written)) return { status: 400, message: "the path can be read in two ways" };
-  const query = head.target.slice(written.length);
-  const path = normalPath(written);
+export function routeRequest(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
+  const queryStart = head.target.indexOf("?");
+  const rawPath = queryStart < 0 ? head.target : head.target.slice(0, queryStart);
+  if (isAmbiguous(rawPath)) return { status: 400, message: "the path can be read in two ways" };
+  const query = head.target.slice(rawPath.length);
+  const path = normalizePath(rawPath);
   // Collapse repeated slashes for matching, as most servers do, but forward them unchanged, as some require.
-  const matched = path.includes("//") ? path.replace(/\/+/g, "/") : path;
+  const matchPath = path.includes("//") ? path.replace(/\/+/g, "/") : path;
   const host = hostOf(head.authority);
   const listener = listenerOf(site, host);
   if (listener !== undefined && site.isTls && listener !== listenerOf(site, client.serverName)) {
     return { status: 421, message: "this connection is for another host" };
   }
-  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, matched, query));
+  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, matchPath, query));
   if (rule === undefined) return { status: 404, message: "no route for this host and path" };
 
   const { action, match } = rule;
-  const backend = byWeight(action.backends, random);
+  const backend = pickByWeight(action.backends, random);
   const { method, length, upgrade } = head;
-  const sent = {
+  const upstreamHead = {
     method,
     authority: head.authority,
     target: path + query,
@@ -96,16 +96,18 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
   for (const filter of backend?.filters.length ? [...action.filters, ...backend.filters] : action.filters) {
     switch (filter.type) {
       case "requestHeaders":
-        sent.fields = changedFields(sent.fields, filter);
+        upstreamHead.fields = changedFields(upstreamHead.fields, filter);
         break;
       case "responseHeaders":
         responseChanges.push(filter);
         break;
       case "rewrite":
-        sent.authority = filter.host ?? sent.authority;
-        if (filter.path !== undefined) sent.target = withQuery(changedPath(matched, match.path, filter.path), query);
+        upstreamHead.authority = filter.host ?? upstreamHead.authority;
+        if (filter.path !== undefined) {
+          upstreamHead.target = withQuery(changedPath(matchPath, match.path, filter.path), query);
+        }
         // A capture group may start inside a segment and so produce `..`, as with `/files../secret`.
-        if (/^[^?]*\/\.\.(?:$|[/?\\;%])/.test(sent.target)) {
+        if (/^[^?]*\/\.\.(?:$|[/?\\;%])/.test(upstreamHead.target)) {
           return { rule, status: 400, message: "the path leads upwards" };
         }
         break;
@@ -120,7 +122,7 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
     }
   }
   if (redirect !== undefined) {
-    const to = redirect.path === undefined ? path : changedPath(matched, match.path, redirect.path);
+    const to = redirect.path === undefined ? path : changedPath(matchPath, match.path, redirect.path);
     const location: Field = ["location", redirect.location ?? originOf(redirect, site, host) + withQuery(to, query)];
     return {
       rule,
@@ -131,7 +133,7 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
   }
   if (!backend?.target) return { rule, status: action.invalidStatus, message: "the route has no valid backend" };
   if ((length ?? 0) > action.bodyBytesMax) return { rule, status: 413, message: "the body is too large" };
-  return { rule, target: backend.target, head: sent, mirrors, responseChanges };
+  return { rule, target: backend.target, head: upstreamHead, mirrors, responseChanges };
 }
 
 export function changedFields(fields: readonly Field[], { remove, add }: HeaderChange): readonly Field[] {
@@ -146,9 +148,9 @@ function withQuery(path: string, query: string): string {
   return query !== "" && path.includes("?") ? `${path}&${query.slice(1)}` : path + query;
 }
 
-function byWeight(backends: readonly Backend[], random: () => number): Backend | undefined {
-  let left = backends.length === 1 ? 0 : random() * backends.reduce((sum, { weight }) => sum + weight, 0);
-  return backends.find(({ weight }) => (left -= weight) < 0);
+function pickByWeight(backends: readonly Backend[], random: () => number): Backend | undefined {
+  let remainingWeight = backends.length === 1 ? 0 : random() * backends.reduce((sum, { weight }) => sum + weight, 0);
+  return backends.find(({ weight }) => (remainingWeight -= weight) < 0);
 }
 
 /** Backends trust these headers, so client-supplied ones are dropped. CGI-style servers treat `_` as `-`. */

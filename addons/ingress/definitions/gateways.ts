@@ -2,23 +2,23 @@ import { group } from "../core/gateway/objects.ts";
 import * as s from "./schema.ts";
 
 /** Builds a status schema whose conditions default to Unknown/Pending until a controller sets them. */
-function pending(types: readonly string[], fields: Record<string, s.Schema>): s.Schema {
+function pendingStatus(types: readonly string[], fields: Record<string, s.Schema>): s.Schema {
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
   const conditions = types.map((type) => ({ type, ...waiting, lastTransitionTime: "1970-01-01T00:00:00Z" }));
   return s.withDefault({ conditions }, s.object({ conditions: s.withDefault(conditions, s.conditions), ...fields }));
 }
 
-function texts(maxProperties: number, maxLength: number): s.Schema {
+function stringMap(maxProperties: number, maxLength: number): s.Schema {
   return { type: "object", maxProperties, additionalProperties: s.orEmpty(s.text(maxLength)) };
 }
 
 export const gatewayClass = s.object({
   "spec!": s.object({
-    "controllerName!": s.checked(s.controller, ["self == oldSelf", "Value is immutable"]),
+    "controllerName!": s.withChecks(s.controller, ["self == oldSelf", "Value is immutable"]),
     description: s.orEmpty(s.text(64)),
     parametersRef: s.object({ ...s.localReference, namespace: s.namespace }),
   }),
-  status: pending(["Accepted"], { supportedFeatures: s.list(s.object({ "name!": s.string }), 64, "name") }),
+  status: pendingStatus(["Accepted"], { supportedFeatures: s.list(s.object({ "name!": s.string }), 64, "name") }),
 });
 
 const routeKinds = s.list(s.object({ group: s.withDefault(group, s.apiGroup), "kind!": s.kind }), 8);
@@ -36,7 +36,7 @@ const allowedRoutes = s.object({ kinds: routeKinds, namespaces: s.withDefault({ 
 const tls = s.object({
   mode: s.withDefault("Terminate", s.oneOf("Terminate", "Passthrough")),
   certificateRefs: s.list(s.object(s.referenceTo({ group: "", kind: "Secret" })), 64),
-  options: texts(16, 4096),
+  options: stringMap(16, 4096),
 }, [
   "self.mode != 'Terminate' || has(self.certificateRefs) && size(self.certificateRefs) > 0 || has(self.options)",
   "certificateRefs or options must be specified when mode is Terminate",
@@ -68,11 +68,11 @@ const listener = s.object(
   ],
 );
 
-const alike = `a.port == b.port && a.protocol == b.protocol && ${s.optional("a.hostname")} == ${
+const sameListenerRule = `a.port == b.port && a.protocol == b.protocol && ${s.optional("a.hostname")} == ${
   s.optional("b.hostname")
 }`;
 const addressType = s.withDefault("IPAddress", s.text(253));
-const wantedAddress = s.object({ type: addressType, value: s.orEmpty(s.text(253)) }, [
+const requestedAddress = s.object({ type: addressType, value: s.orEmpty(s.text(253)) }, [
   "self.type != 'IPAddress' || !has(self.value) || isIP(self.value)",
   "value must be an IP address",
 ]);
@@ -86,18 +86,21 @@ const listenerStatus = s.object({
 export const gateway = s.object({
   "spec!": s.object({
     "gatewayClassName!": s.name,
-    "listeners!": s.checked({ ...s.list(listener, 64, "name"), minItems: 1 }, [
-      `self.all(a, self.exists_one(b, ${alike}))`,
+    "listeners!": s.withChecks({ ...s.list(listener, 64, "name"), minItems: 1 }, [
+      `self.all(a, self.exists_one(b, ${sameListenerRule}))`,
       "Combination of port, protocol and hostname must be unique for each listener",
     ]),
-    addresses: s.withDescription("Where it should answer. Absent: the controller chooses.", s.list(wantedAddress, 16)),
+    addresses: s.withDescription(
+      "Where it should answer. Absent: the controller chooses.",
+      s.list(requestedAddress, 16),
+    ),
     infrastructure: s.object({
-      labels: texts(8, 63),
-      annotations: texts(8, 4096),
+      labels: stringMap(8, 63),
+      annotations: stringMap(8, 4096),
       parametersRef: s.object(s.localReference),
     }),
   }),
-  status: pending(["Accepted", "Programmed"], {
+  status: pendingStatus(["Accepted", "Programmed"], {
     addresses: s.list(s.object({ type: addressType, "value!": s.name }), 16),
     listeners: s.list(listenerStatus, 64, "name"),
   }),

@@ -58,13 +58,13 @@ function ruleFields(filter: s.Schema, single: readonly string[][] = []): Record<
   ]);
   const filters = s.withDescription(
     "What is done to a request and its answer.",
-    s.checked(s.list(filter, 16), ...checks),
+    s.withChecks(s.list(filter, 16), ...checks),
   );
-  const weighted = backendRef({ weight: s.withDefault(1, s.integer(0, 1_000_000)), filters });
+  const weightedBackendRef = backendRef({ weight: s.withDefault(1, s.integer(0, 1_000_000)), filters });
   return {
     name: s.domain,
     filters,
-    backendRefs: s.withDescription("Where requests go, by weight.", s.list(weighted, 16)),
+    backendRefs: s.withDescription("Where requests go, by weight.", s.list(weightedBackendRef, 16)),
   };
 }
 
@@ -74,7 +74,7 @@ function route(rules: s.Schema): s.Schema {
   const same = (field: string) => `${s.optional(`a.${field}`)} == ${s.optional(`b.${field}`)}`;
   const overlap = `a.name == b.name && a.kind == b.kind && a.group == b.group && ${same("__namespace__")} && ` +
     "(!has(a.sectionName) || !has(b.sectionName) || a.sectionName == b.sectionName)";
-  const parentRefs = s.checked(s.list(parentRef, 32), [
+  const parentRefs = s.withChecks(s.list(parentRef, 32), [
     `self.all(a, self.exists_one(b, ${overlap}))`,
     "sectionName must be specified and unique when parentRefs includes 2 or more references to the same parent",
   ]);
@@ -88,7 +88,7 @@ function route(rules: s.Schema): s.Schema {
   });
 }
 
-const everyPath = { type: "PathPrefix", value: "/" };
+const rootPrefixMatch = { type: "PathPrefix", value: "/" };
 const orPattern = (rule: string) => `self.type == 'RegularExpression' || ${rule}`;
 const path = s.object(
   {
@@ -106,7 +106,7 @@ const path = s.object(
   ],
 );
 const httpMatch = s.object({
-  path: s.withDefault(everyPath, path),
+  path: s.withDefault(rootPrefixMatch, path),
   method: s.oneOf("GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"),
   headers: valueMatches(4096),
   queryParams: valueMatches(1024),
@@ -119,9 +119,11 @@ const timeouts = s.object({ request: duration, backendRequest: duration }, [
 ]);
 
 function replacesPrefix(owner: string): string {
-  const does = (filter: string) =>
+  const replacesPrefixIn = (filter: string) =>
     `has(f.${filter}) && has(f.${filter}.path) && has(f.${filter}.path.replacePrefixMatch)`;
-  return `has(${owner}.filters) && ${owner}.filters.exists(f, ${does("urlRewrite")} || ${does("requestRedirect")})`;
+  return `has(${owner}.filters) && ${owner}.filters.exists(f, ${replacesPrefixIn("urlRewrite")} || ${
+    replacesPrefixIn("requestRedirect")
+  })`;
 }
 
 const httpFilter = s.union({
@@ -131,7 +133,7 @@ const httpFilter = s.union({
 });
 const httpRule = s.object({
   ...ruleFields(httpFilter, [["RequestRedirect", "URLRewrite"]]),
-  matches: s.withDefault([{ path: everyPath }], s.list(httpMatch, 64)),
+  matches: s.withDefault([{ path: rootPrefixMatch }], s.list(httpMatch, 64)),
   timeouts,
 }, [
   "!has(self.backendRefs) || size(self.backendRefs) == 0 || !has(self.filters) || " +
@@ -143,7 +145,7 @@ const httpRule = s.object({
   "With path.replacePrefixMatch, exactly one PathPrefix match must be specified",
 ]);
 
-export const httpRoute = route(s.withDefault([{ matches: [{ path: everyPath }] }], s.list(httpRule, 16)));
+export const httpRoute = route(s.withDefault([{ matches: [{ path: rootPrefixMatch }] }], s.list(httpRule, 16)));
 
 const word = "[A-Za-z_][A-Za-z_0-9]*";
 const grpcMethod = s.object(

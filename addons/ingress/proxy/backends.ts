@@ -6,7 +6,7 @@ import { Http1Pool } from "./upstream_http1.ts";
 import { Http2Pool } from "./upstream_http2.ts";
 import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
 import type { Watchdog } from "./watchdog.ts";
-import { Wire } from "./wire.ts";
+import { BufferedConnection } from "./wire.ts";
 
 export interface BackendDeps extends Pick<Platform, "timers" | "network"> {
   readonly tls: TlsStreams;
@@ -23,7 +23,7 @@ interface Endpoint {
 }
 
 /** The endpoints of one target, used round-robin. */
-interface Group {
+interface EndpointGroup {
   readonly target: Target;
   endpoints: readonly Endpoint[];
   turn: number;
@@ -35,7 +35,7 @@ const idempotent: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRAC
 /** Load-balances requests over the endpoints of Services. */
 export class Backends {
   /** The endpoint groups of each Service that has been requested and has endpoints. */
-  readonly #groups = new Map<string, Group[]>();
+  readonly #groups = new Map<string, EndpointGroup[]>();
   readonly #deps: BackendDeps;
   readonly #watchdog: Watchdog;
 
@@ -59,17 +59,17 @@ export class Backends {
 
   /** Sends a request, retrying on another endpoint only if it was not processed or is idempotent. @throws HttpError */
   async send(target: Target, head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
-    for (const tried: Endpoint[] = [];;) {
-      const endpoint = this.#choose(target, tried);
+    for (const triedEndpoints: Endpoint[] = [];;) {
+      const endpoint = this.#choose(target, triedEndpoints);
       if (endpoint === undefined) throw new HttpError(503, "the backend has no ready endpoints");
       try {
-        return await endpoint.pool.send(head, body, call, tried.length > 0);
+        return await endpoint.pool.send(head, body, call, triedEndpoints.length > 0);
       } catch (error) {
         if (call.failure !== undefined) throw call.failure;
         const kind = error instanceof NoResponseError ? error.kind : null;
-        const isHarmless = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
-        const isSafe = kind === "unreached" || (isHarmless && body instanceof Uint8Array);
-        if (tried.push(endpoint) < limits.attemptsMax && isSafe) continue;
+        const isRetryableFailure = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
+        const mayRetry = kind === "unreached" || (isRetryableFailure && body instanceof Uint8Array);
+        if (triedEndpoints.push(endpoint) < limits.attemptsMax && mayRetry) continue;
         this.#logFailure(endpoint, target, error);
         throw new HttpError(502, kind === null ? "the backend's answer is invalid" : "the backend did not answer");
       }
@@ -79,24 +79,24 @@ export class Backends {
   /** Logs a backend failure, rate-limited per endpoint. */
   #logFailure(endpoint: Endpoint, { service }: Target, error: unknown): void {
     if (endpoint.quietUntil > this.#watchdog.now) return;
-    endpoint.quietUntil = this.#watchdog.now + limits.shunMs;
+    endpoint.quietUntil = this.#watchdog.now + limits.ejectionMs;
     this.#deps.log.warn("backend request failed", { service, endpoint: endpoint.place, error: String(error) });
   }
 
   #choose(target: Target, tried: readonly Endpoint[]): Endpoint | undefined {
     const group = this.#groupOf(target);
     const { endpoints } = group;
-    let shunned: Endpoint | undefined;
+    let ejectedEndpoint: Endpoint | undefined;
     for (let left = endpoints.length; left > 0; left--) {
       const endpoint = endpoints[group.turn = (group.turn + 1) % endpoints.length];
       if (endpoint === undefined || tried.includes(endpoint)) continue;
       if (endpoint.shunnedUntil <= this.#watchdog.now) return endpoint;
-      shunned ??= endpoint;
+      ejectedEndpoint ??= endpoint;
     }
-    return shunned ?? endpoints[group.turn];
+    return ejectedEndpoint ?? endpoints[group.turn];
   }
 
-  #groupOf(target: Target): Group {
+  #groupOf(target: Target): EndpointGroup {
     const { service, portName, isHttp2, isTls } = target;
     const known = this.#groups.get(service)
       ?.find(({ target: it }) => it.portName === portName && it.isHttp2 === isHttp2 && it.isTls === isTls);
@@ -110,17 +110,17 @@ export class Backends {
   #endpoint(place: string, { isHttp2, isTls }: Target): Endpoint {
     const { network, tls, timers } = this.#deps;
     const watchdog = this.#watchdog;
-    async function dial(): Promise<Wire> {
-      const attempt = new AbortController();
-      const timer = timers.schedule(limits.connectMs, () => attempt.abort(new Error("no connection in time")));
-      const [address, options] = [`tcp:${place}`, { signal: attempt.signal, alpn: isHttp2 ? "h2" : "http/1.1" }];
+    async function dial(): Promise<BufferedConnection> {
+      const dialAbort = new AbortController();
+      const timer = timers.schedule(limits.connectMs, () => dialAbort.abort(new Error("no connection in time")));
+      const [address, options] = [`tcp:${place}`, { signal: dialAbort.signal, alpn: isHttp2 ? "h2" : "http/1.1" }];
       try {
-        return new Wire(
+        return new BufferedConnection(
           await (isTls ? tls.dialUnverified(address, options) : network.streams.dial(address, options)),
           watchdog,
         );
       } catch (error) {
-        endpoint.shunnedUntil = watchdog.now + limits.shunMs;
+        endpoint.shunnedUntil = watchdog.now + limits.ejectionMs;
         throw new NoResponseError("unreached", String(error));
       } finally {
         timer.cancel();

@@ -21,7 +21,7 @@ export interface ProxyResponse {
 }
 
 /** The handler and the settings that serve a client's connection. */
-export interface Serving {
+export interface ServerContext {
   /** Handles a request. Never rejects because of a client's or a backend's behaviour. */
   handle(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse>;
   readonly watchdog: Watchdog;

@@ -2,17 +2,17 @@ import { concatBytes } from "../../../base/bytes.ts";
 import type { Counter, Platform } from "../../../platform/mod.ts";
 import { HttpError, type RequestHead } from "../core/message.ts";
 import type { Source, Target } from "../core/rule.ts";
-import { changedFields, type Client, decide, type Forward, type Reply, type Site } from "../core/site.ts";
+import { changedFields, type Client, type Forward, type Reply, routeRequest, type Site } from "../core/site.ts";
 import * as limits from "../limits.ts";
 import type { Backends } from "./backends.ts";
 import { type Body, type BodyStream, Call, clientGone, type ProxyResponse } from "./call.ts";
-import { answerOf } from "./reply.ts";
+import { responseOf } from "./reply.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 type ForwarderDeps = Pick<Platform, "timers" | "random" | "metrics">;
 
 const noSource: Source = { apiVersion: "", kind: "", namespace: "", name: "", uid: "" };
-const tooMany: Reply = { status: 503, message: "too many requests are under way" };
+const overloadedReply: Reply = { status: 503, message: "too many requests are under way" };
 /** The maximum timer delay. A larger one would fire immediately. */
 const timerMsMax = 2 ** 31 - 1;
 
@@ -26,7 +26,7 @@ export class Forwarder {
   readonly #requests: Counter;
   readonly #series = new WeakMap<Source, Map<number, Pick<Counter, "add">>>();
   readonly #random = () => this.#deps.random.next();
-  readonly #leave = () => void this.underWay--;
+  readonly #onRequestEnd = () => void this.underWay--;
 
   constructor(backends: Backends, watchdog: Watchdog, deps: ForwarderDeps) {
     this.#backends = backends;
@@ -39,8 +39,10 @@ export class Forwarder {
   }
 
   async handle(site: Site, client: Client, head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
-    const decision = ++this.underWay > limits.callsMax ? tooMany : decide(site, head, client, this.#random);
-    call.onEnd(this.#leave);
+    const decision = ++this.underWay > limits.callsMax
+      ? overloadedReply
+      : routeRequest(site, head, client, this.#random);
+    call.onEnd(this.#onRequestEnd);
     if ("status" in decision) return this.#reply(decision, head);
     const { rule, target, responseChanges } = decision;
     const { timeoutMs, silenceMs } = rule.action;
@@ -50,8 +52,8 @@ export class Forwarder {
     if (timer !== null) call.onEnd(() => timer.cancel());
     if (body instanceof Uint8Array) this.#mirror(decision, body);
     try {
-      const sent = body instanceof Uint8Array ? body : this.#monitorBody(body, decision, call);
-      const response = await this.#backends.send(target, decision.head, sent, call);
+      const upstreamBody = body instanceof Uint8Array ? body : this.#monitorBody(body, decision, call);
+      const response = await this.#backends.send(target, decision.head, upstreamBody, call);
       if (call.failure !== undefined) throw call.failure;
       if (response.tunnel !== undefined) timer?.cancel();
       call.touch();
@@ -69,7 +71,7 @@ export class Forwarder {
 
   #reply(reply: Reply, to: RequestHead): ProxyResponse {
     this.#count(reply.rule?.source ?? noSource, reply.status);
-    return answerOf(reply, to);
+    return responseOf(reply, to);
   }
 
   #count(source: Source, status: number): void {

@@ -2,7 +2,7 @@ import { fieldsText, readChunkSize, readFields } from "../core/http1.ts";
 import { type Field, HttpError } from "../core/message.ts";
 import { chunkLineBytesMax, headBytesMax } from "../limits.ts";
 import type { BodyStream, Call } from "./call.ts";
-import type { Wire } from "./wire.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** Streams an HTTP/1.1 body, reading from the connection only on demand. */
 export class Http1Body implements BodyStream {
@@ -12,33 +12,33 @@ export class Http1Body implements BodyStream {
   onStart: (() => Promise<void>) | null = null;
   /** Called as soon as the last byte has been read from the connection. */
   onComplete: () => void = () => {};
-  readonly #wire: Wire;
+  readonly #wire: BufferedConnection;
   readonly #isChunked: boolean;
   /** The bytes that remain of the body, or of the current chunk. */
-  #left: number;
+  #remainingBytes: number;
   #hadChunk = false;
 
   /** @param length a positive length, or Infinity to read until the connection closes */
-  constructor(wire: Wire, length: number | "chunked") {
+  constructor(wire: BufferedConnection, length: number | "chunked") {
     this.#wire = wire;
     this.#isChunked = length === "chunked";
-    this.#left = length === "chunked" ? 0 : length;
+    this.#remainingBytes = length === "chunked" ? 0 : length;
   }
 
   async read(): Promise<Uint8Array | null> {
     if (this.onStart !== null) await this.onStart();
     this.onStart = null;
-    if (!this.isComplete && this.#left === 0) await this.#nextChunk();
+    if (!this.isComplete && this.#remainingBytes === 0) await this.#nextChunk();
     if (this.isComplete) return null;
     const wire = this.#wire;
     while (wire.buffered === 0) {
       if (await wire.fill()) continue;
-      if (this.#left === Infinity && !wire.isClosed && !wire.isBroken) return null;
-      throw brokenOff();
+      if (this.#remainingBytes === Infinity && !wire.isClosed && !wire.isBroken) return null;
+      throw truncatedBodyError();
     }
-    const bytes = wire.take(this.#left);
-    this.#left -= bytes.length;
-    if (this.#left === 0 && !this.#isChunked) this.#complete();
+    const bytes = wire.take(this.#remainingBytes);
+    this.#remainingBytes -= bytes.length;
+    if (this.#remainingBytes === 0 && !this.#isChunked) this.#complete();
     return bytes;
   }
 
@@ -47,8 +47,8 @@ export class Http1Body implements BodyStream {
       throw new HttpError(400, "a chunk is longer than it says");
     }
     this.#hadChunk = true;
-    this.#left = readChunkSize(await this.#line(chunkLineBytesMax));
-    if (this.#left > 0) return;
+    this.#remainingBytes = readChunkSize(await this.#line(chunkLineBytesMax));
+    if (this.#remainingBytes > 0) return;
     let text = "";
     for (let line = ""; line !== "\r\n"; text += line) line = await this.#line(headBytesMax - text.length);
     this.trailers = readFields(text, false).fields;
@@ -59,7 +59,7 @@ export class Http1Body implements BodyStream {
     for (;;) {
       const line = this.#wire.takeText("line", bytesMax);
       if (line !== null) return line;
-      if (!await this.#wire.fill()) throw brokenOff();
+      if (!await this.#wire.fill()) throw truncatedBodyError();
     }
   }
 
@@ -69,12 +69,17 @@ export class Http1Body implements BodyStream {
   }
 }
 
-function brokenOff(): HttpError {
+function truncatedBodyError(): HttpError {
   return new HttpError(400, "the body breaks off");
 }
 
 /** Writes a body. If it is truncated, the final chunk is omitted so that the peer can detect that. */
-export async function sendBody(wire: Wire, body: BodyStream, isChunked: boolean, call: Call): Promise<void> {
+export async function sendBody(
+  wire: BufferedConnection,
+  body: BodyStream,
+  isChunked: boolean,
+  call: Call,
+): Promise<void> {
   for (let bytes = await body.read(); bytes !== null; bytes = await body.read()) {
     await (isChunked ? wire.send(`${bytes.length.toString(16)}\r\n`, bytes, "\r\n") : wire.send("", bytes));
     call.touch();

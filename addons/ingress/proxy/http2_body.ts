@@ -3,16 +3,19 @@ import { Http2Connection, type Http2Options, type Http2Stream } from "../../../p
 import { type Field, type Head, hopFields, HttpError, valueOf } from "../core/message.ts";
 import { bufferBytes } from "../limits.ts";
 import type { Body, BodyStream, Call } from "./call.ts";
-import type { Wire } from "./wire.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** Sets up the part of an HTTP/2 connection that client and server share. */
 
-export function http2Over(wire: Wire, options: Omit<Http2Options, "write" | "end">): Http2Connection {
+export function createHttp2Connection(
+  wire: BufferedConnection,
+  options: Omit<Http2Options, "write" | "end">,
+): Http2Connection {
   return new Http2Connection({ ...options, write: (bytes) => wire.connection.write(bytes), end: () => wire.close() });
 }
 
 /** Feeds received bytes to the HTTP/2 connection until the wire closes. */
-export async function feed(wire: Wire, connection: Http2Connection): Promise<void> {
+export async function readLoop(wire: BufferedConnection, connection: Http2Connection): Promise<void> {
   do connection.receive(wire.take(Infinity)); while (await wire.fill());
   connection.ended();
 }
@@ -43,7 +46,7 @@ export function isEmpty(body: Body): boolean {
 export class Http2Body implements BodyStream {
   trailers: readonly Field[] = [];
   readonly #stream: Http2Stream;
-  readonly #pieces = new Deque<{ readonly bytes: Uint8Array; length: number }>();
+  readonly #chunks = new Deque<{ readonly bytes: Uint8Array; length: number }>();
   /** The last queued buffer. Small frames are appended to it, since a buffer each would cost 100 times their size. */
   #last: { readonly bytes: Uint8Array; length: number } | undefined;
   #state: "open" | "complete" | "broken" = "open";
@@ -52,24 +55,24 @@ export class Http2Body implements BodyStream {
   constructor(stream: Http2Stream, call: Call) {
     this.#stream = stream;
     stream.onData = (bytes, ended) => {
-      if (bytes.length > 0) this.#keep(bytes);
-      this.#become(ended ? "complete" : "open");
+      if (bytes.length > 0) this.#enqueue(bytes);
+      this.#setState(ended ? "complete" : "open");
     };
     stream.onHeaders = (fields) => {
       this.trailers = endToEnd(fields);
-      this.#become("complete");
+      this.#setState("complete");
     };
     call.onEnd(() => this.breakOff());
   }
 
   /** Marks the body as truncated unless it is complete: a server may reset the stream after a full response. */
   breakOff(): void {
-    this.#become("broken");
+    this.#setState("broken");
   }
 
   async read(): Promise<Uint8Array | null> {
     for (;;) {
-      const piece = this.#pieces.shift();
+      const piece = this.#chunks.shift();
       if (piece !== undefined) {
         if (piece === this.#last) this.#last = undefined;
         if (!this.#stream.closed) this.#stream.taken(piece.length);
@@ -81,17 +84,17 @@ export class Http2Body implements BodyStream {
     }
   }
 
-  #keep(bytes: Uint8Array): void {
+  #enqueue(bytes: Uint8Array): void {
     let last = this.#last;
     if (last === undefined || last.length + bytes.length > last.bytes.length) {
       last = { bytes: new Uint8Array(Math.max(bytes.length, last === undefined ? 0 : bufferBytes)), length: 0 };
-      this.#pieces.push(this.#last = last);
+      this.#chunks.push(this.#last = last);
     }
     last.bytes.set(bytes, last.length);
     last.length += bytes.length;
   }
 
-  #become(state: "open" | "complete" | "broken"): void {
+  #setState(state: "open" | "complete" | "broken"): void {
     if (this.#state === "open") this.#state = state;
     this.#wake();
   }

@@ -8,7 +8,7 @@ import { type BackendDeps, Backends } from "./backends.ts";
 import { Forwarder } from "./forwarder.ts";
 import { serveClient } from "./serve_http1.ts";
 import { Watchdog } from "./watchdog.ts";
-import { Wire } from "./wire.ts";
+import { BufferedConnection } from "./wire.ts";
 
 export type ProxyDeps = BackendDeps & Pick<Platform, "clock" | "random" | "metrics">;
 
@@ -28,7 +28,7 @@ export class HttpProxy {
   readonly #forwarder: Forwarder;
   readonly #boundPorts = new Map<number, BoundPort>();
   #connections = 0;
-  #isEnding = false;
+  #isShuttingDown = false;
 
   constructor(host: string, deps: ProxyDeps) {
     this.#host = host;
@@ -62,7 +62,7 @@ export class HttpProxy {
 
   /** Keeps serving for the lameduck period while asking clients to reconnect, then waits for in-flight requests. */
   async drain(): Promise<void> {
-    this.#isEnding = true;
+    this.#isShuttingDown = true;
     await this.#deps.timers.sleep(limits.lameduckMs);
     await Promise.all(this.#boundPorts.values().map(({ listener }) => listener?.stopAccepting()));
     await poll(
@@ -82,22 +82,23 @@ export class HttpProxy {
     const { network, tls } = this.#deps;
     const bound: BoundPort = { site, isClosed: false };
     const address = tcpAddress(this.#host, port);
-    const accept = (connection: ByteConnection, serverName = "") => void this.#serveOne(bound, connection, serverName);
+    const accept = (connection: ByteConnection, serverName = "") =>
+      void this.#serveConnection(bound, connection, serverName);
     const options = { alpn: ["h2", "http/1.1"], certificateFor: (name: string) => certificateFor(bound.site, name) };
     bound.listener =
       await (site.isTls ? tls.listen(address, options, accept) : network.streams.listen(address, {}, accept));
     this.#boundPorts.set(port, bound);
   }
 
-  async #serveOne(bound: BoundPort, connection: ByteConnection, serverName: string): Promise<void> {
+  async #serveConnection(bound: BoundPort, connection: ByteConnection, serverName: string): Promise<void> {
     if (this.#connections >= limits.connectionsMax) return connection.close();
     this.#connections++;
     const client = { address: connection.remote.replace(/^tcp:\[?|\]?:\d+$/g, ""), serverName };
-    const wire = new Wire(connection, this.#watchdog);
+    const wire = new BufferedConnection(connection, this.#watchdog);
     try {
       await serveClient(wire, {
         watchdog: this.#watchdog,
-        isEnding: () => this.#isEnding || bound.isClosed,
+        isEnding: () => this.#isShuttingDown || bound.isClosed,
         handle: (head, body, call) => this.#forwarder.handle(bound.site, client, head, body, call),
       });
     } catch (error) {

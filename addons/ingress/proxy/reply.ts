@@ -7,7 +7,7 @@ import type { ProxyResponse } from "./call.ts";
 const grpcCodes: Readonly<Record<number, string>> = { 400: "13", 404: "12", 413: "8", 504: "4" };
 
 /** Builds the proxy's own response, as text or a gRPC status. @param to the request, if it could be parsed */
-export function answerOf(
+export function responseOf(
   { status, message, fields = [] }: Reply,
   to?: RequestHead,
 ): ProxyResponse & { body: Uint8Array } {

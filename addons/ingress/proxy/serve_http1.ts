@@ -3,18 +3,18 @@ import { splice } from "../../../platform/mod.ts";
 import { type Http1Request, readRequest, responseText } from "../core/http1.ts";
 import { hasNoBody, HttpError } from "../core/message.ts";
 import * as limits from "../limits.ts";
-import { Call, clientGone, type ProxyResponse, type Serving } from "./call.ts";
+import { Call, clientGone, type ProxyResponse, type ServerContext } from "./call.ts";
 import { Http1Body, sendBody } from "./http1_body.ts";
-import { answerOf } from "./reply.ts";
+import { responseOf } from "./reply.ts";
 import { serveHttp2 } from "./serve_http2.ts";
-import type { Wire } from "./wire.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** The start of the HTTP/2 client preface, with or without TLS. */
 const http2Preface = "PRI * HTTP/2.0\r\n\r\n";
 const continueResponse = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
 
 /** Serves a client's requests sequentially. The caller closes the connection afterwards. @throws NetworkError */
-export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
+export async function serveClient(wire: BufferedConnection, serving: ServerContext): Promise<void> {
   for (let isFirst = true;; isFirst = false) {
     wire.closeIn(limits.clientIdleMs);
     let head: Http1Request;
@@ -25,7 +25,7 @@ export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
       head = readRequest(text);
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
-      const refusal = answerOf(error);
+      const refusal = responseOf(error);
       await wire.send(responseText(refusal.head, false, "close"), refusal.body);
       break;
     }
@@ -39,7 +39,7 @@ export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
 }
 
 /** Serves one request and returns whether the connection can be reused. */
-async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): Promise<boolean> {
+async function serveRequest(wire: BufferedConnection, head: Http1Request, serving: ServerContext): Promise<boolean> {
   const call = new Call(serving.watchdog);
   const length = head.isChunked ? "chunked" : head.length ?? 0;
   const body = length !== "chunked" && length <= wire.buffered ? wire.take(length) : new Http1Body(wire, length);

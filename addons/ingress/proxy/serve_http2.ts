@@ -2,15 +2,15 @@ import { emptyBytes } from "../../../base/bytes.ts";
 import { errorCode, type Http2Stream } from "../../../platform/http2/mod.ts";
 import { checkRequest, type Field, HttpError, type RequestHead, valueOf } from "../core/message.ts";
 import { clientIdleMs, streamsMax } from "../limits.ts";
-import { type Body, Call, clientGone, type ProxyResponse, type Serving } from "./call.ts";
-import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
-import { answerOf } from "./reply.ts";
-import type { Wire } from "./wire.ts";
+import { type Body, Call, clientGone, type ProxyResponse, type ServerContext } from "./call.ts";
+import { createHttp2Connection, fieldsOf, headOf, Http2Body, isEmpty, readLoop, sendData } from "./http2_body.ts";
+import { responseOf } from "./reply.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** Serves an HTTP/2 client until its connection closes. @param begun the bytes already read from the connection */
-export async function serveHttp2(wire: Wire, begun: Uint8Array, serving: Serving): Promise<void> {
+export async function serveHttp2(wire: BufferedConnection, begun: Uint8Array, serving: ServerContext): Promise<void> {
   let inFlight = 0;
-  const connection = http2Over(wire, {
+  const connection = createHttp2Connection(wire, {
     role: "server",
     now: () => serving.watchdog.now,
     concurrentStreamsMax: streamsMax,
@@ -23,19 +23,19 @@ export async function serveHttp2(wire: Wire, begun: Uint8Array, serving: Serving
     },
   });
   connection.receive(begun);
-  await feed(wire, connection);
+  await readLoop(wire, connection);
 }
 
 async function serveStream(
   stream: Http2Stream,
   fields: readonly Field[],
   ended: boolean,
-  serving: Serving,
+  serving: ServerContext,
 ): Promise<void> {
   const call = new Call(serving.watchdog);
   stream.onReset = () => call.end(clientGone);
   try {
-    const { head, body } = await answerTo(fields, ended ? emptyBytes : new Http2Body(stream, call), call, serving);
+    const { head, body } = await responseTo(fields, ended ? emptyBytes : new Http2Body(stream, call), call, serving);
     if (!call.isOver) call.onEnd(() => call.failure && stream.reset(errorCode.internalError));
     stream.sendHeaders([[":status", String(head.status)], ...fieldsOf(head)], isEmpty(body));
     if (!isEmpty(body)) await sendData(stream, body, call);
@@ -47,11 +47,11 @@ async function serveStream(
   }
 }
 
-function answerTo(
+function responseTo(
   all: readonly Field[],
   body: Body,
   call: Call,
-  serving: Serving,
+  serving: ServerContext,
 ): ProxyResponse | Promise<ProxyResponse> {
   try {
     const { fields, length } = headOf(all);
@@ -66,7 +66,7 @@ function answerTo(
     checkRequest(head);
     return serving.handle(head, body, call);
   } catch (error) {
-    if (error instanceof HttpError) return answerOf(error);
+    if (error instanceof HttpError) return responseOf(error);
     throw error;
   }
 }

@@ -3,15 +3,15 @@ import { hasNoBody, type RequestHead } from "../core/message.ts";
 import { backendIdleMs, headBytesMax } from "../limits.ts";
 import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
 import { Http1Body, sendBody } from "./http1_body.ts";
-import type { Wire } from "./wire.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** The HTTP/1.1 connections to one endpoint. */
 export class Http1Pool {
   /** Idle connections, used LIFO: the newest is the least likely to be stale, and surplus ones time out. */
-  readonly #idle: Wire[] = [];
-  readonly #dial: () => Promise<Wire>;
+  readonly #idle: BufferedConnection[] = [];
+  readonly #dial: () => Promise<BufferedConnection>;
 
-  constructor(dial: () => Promise<Wire>) {
+  constructor(dial: () => Promise<BufferedConnection>) {
     this.#dial = dial;
   }
 
@@ -33,19 +33,19 @@ export class Http1Pool {
         else throw new NoResponseError("lost", "it closed the connection");
         continue;
       }
-      const read = readResponse(text);
-      if (read.status === 101) {
-        if (request.upgrade === "" || read.upgrade === "") {
+      const parsedHead = readResponse(text);
+      if (parsedHead.status === 101) {
+        if (request.upgrade === "" || parsedHead.upgrade === "") {
           throw new Error("it switched protocols without an upgrade request");
         }
-        return { head: read, body: wire.take(0), tunnel: wire.rest(() => call.touch()) };
+        return { head: parsedHead, body: wire.take(0), tunnel: wire.rest(() => call.touch()) };
       }
-      if (read.status < 200) continue;
+      if (parsedHead.status < 200) continue;
       // Outside a 101 response, an Upgrade header is only an offer (Apache sends one).
-      const head = read.upgrade === "" ? read : { ...read, upgrade: "" };
+      const head = parsedHead.upgrade === "" ? parsedHead : { ...parsedHead, upgrade: "" };
       const release = () => {
         isReleased = head.keepsAlive && isSent && wire.buffered === 0;
-        if (isReleased) this.#keep(wire);
+        if (isReleased) this.#returnToPool(wire);
       };
       const length = hasNoBody(request.method, head.status) ? 0 : head.isChunked ? "chunked" : head.length ?? Infinity;
       if (length !== "chunked" && length <= wire.buffered) {
@@ -59,7 +59,7 @@ export class Http1Pool {
     }
   }
 
-  #takeIdle(): Wire | undefined {
+  #takeIdle(): BufferedConnection | undefined {
     for (;;) {
       const wire = this.#idle.pop();
       wire?.closeIn(Infinity);
@@ -68,7 +68,7 @@ export class Http1Pool {
   }
 
   /** Pools an idle connection. It is closed if the backend sends anything, so that stray bytes reach no client. */
-  #keep(wire: Wire): void {
+  #returnToPool(wire: BufferedConnection): void {
     while (this.#idle[0]?.isClosed) this.#idle.shift();
     this.#idle.push(wire);
     wire.closeIn(backendIdleMs);
@@ -76,7 +76,7 @@ export class Http1Pool {
   }
 }
 
-function send(wire: Wire, head: RequestHead, body: Body, call: Call): Promise<void> {
+function send(wire: BufferedConnection, head: RequestHead, body: Body, call: Call): Promise<void> {
   if (body instanceof Uint8Array) return wire.send(requestText(head, false), body);
   const isChunked = head.length === null;
   return wire.send(requestText(head, isChunked)).then(() => sendBody(wire, body, isChunked, call));

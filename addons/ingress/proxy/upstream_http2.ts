@@ -3,28 +3,28 @@ import { errorCode, type Http2Connection, http2Limits, type Http2Stream } from "
 import { hasNoBody, type RequestHead, valueOf } from "../core/message.ts";
 import { backendIdleMs } from "../limits.ts";
 import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
-import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
+import { createHttp2Connection, fieldsOf, headOf, Http2Body, isEmpty, readLoop, sendData } from "./http2_body.ts";
 import type { Watchdog } from "./watchdog.ts";
-import type { Wire } from "./wire.ts";
+import type { BufferedConnection } from "./wire.ts";
 
 /** Limits streams so that their windows fit in the connection's buffer and slow clients get no other stream reset. */
 const callsMax = Math.floor(http2Limits.heldBytesMax / http2Limits.streamWindowBytes);
 
-interface Link {
-  readonly wire: Wire;
+interface PooledConnection {
+  readonly wire: BufferedConnection;
   readonly connection: Http2Connection;
   calls: number;
 }
 
 /** The HTTP/2 connections to one endpoint. */
 export class Http2Pool {
-  readonly #links = new Set<Link>();
-  readonly #dial: () => Promise<Wire>;
+  readonly #connections = new Set<PooledConnection>();
+  readonly #dial: () => Promise<BufferedConnection>;
   readonly #scheme: string;
   readonly #watchdog: Watchdog;
-  #opening: Promise<Link> | null = null;
+  #opening: Promise<PooledConnection> | null = null;
 
-  constructor(dial: () => Promise<Wire>, scheme: string, watchdog: Watchdog) {
+  constructor(dial: () => Promise<BufferedConnection>, scheme: string, watchdog: Watchdog) {
     this.#dial = dial;
     this.#scheme = scheme;
     this.#watchdog = watchdog;
@@ -32,7 +32,9 @@ export class Http2Pool {
 
   /** Sends a request and resolves when the response head arrives. */
   async send(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
-    let found = this.#links.values().find((it) => it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed);
+    let found = this.#connections.values().find((it) =>
+      it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed
+    );
     while (found === undefined || found.calls >= callsMax) {
       found = await (this.#opening ??= this.#open().finally(() => this.#opening = null));
     }
@@ -48,7 +50,7 @@ export class Http2Pool {
       ["te", "trailers"],
       ...fieldsOf(head),
     ], isEmpty(body));
-    const response = answerOn(stream, head.method, call);
+    const response = receiveResponse(stream, head.method, call);
     call.onEnd(() => {
       stream.reset();
       if (--link.calls === 0) link.wire.closeIn(backendIdleMs);
@@ -57,17 +59,21 @@ export class Http2Pool {
     return await response;
   }
 
-  async #open(): Promise<Link> {
+  async #open(): Promise<PooledConnection> {
     const wire = await this.#dial();
     wire.closeIn(backendIdleMs);
-    const link = { wire, connection: http2Over(wire, { role: "client", now: () => this.#watchdog.now }), calls: 0 };
-    this.#links.add(link);
-    void feed(wire, link.connection).then(() => this.#links.delete(link));
+    const link = {
+      wire,
+      connection: createHttp2Connection(wire, { role: "client", now: () => this.#watchdog.now }),
+      calls: 0,
+    };
+    this.#connections.add(link);
+    void readLoop(wire, link.connection).then(() => this.#connections.delete(link));
     return link;
   }
 }
 
-function answerOn(stream: Http2Stream, method: string, call: Call): Promise<ProxyResponse> {
+function receiveResponse(stream: Http2Stream, method: string, call: Call): Promise<ProxyResponse> {
   return new Promise((resolve, reject) => {
     stream.onReset = (code, why) =>
       reject(new NoResponseError(code === errorCode.refusedStream ? "refused" : "lost", why));

@@ -5,7 +5,7 @@ import { bufferBytes, headBytesMax } from "../limits.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 /** A connection with a buffer in each direction. It is closed at its deadline. */
-export class Wire {
+export class BufferedConnection {
   deadline = Infinity;
   isClosed = false;
   readonly connection: ByteConnection;
@@ -15,7 +15,7 @@ export class Wire {
   #start = 0;
   #end = 0;
   /** The number of buffered bytes already searched for a terminator, so that a slow head is scanned only once. */
-  #searched = 0;
+  #searchedBytes = 0;
   #filling: Promise<boolean> | null = null;
 
   constructor(connection: ByteConnection, watchdog: Watchdog) {
@@ -46,11 +46,11 @@ export class Wire {
     } else if (buffered > 0 && this.#start > 0) this.#in.copyWithin(0, this.#start, this.#end);
     this.#start = 0;
     this.#end = buffered;
-    const room = buffered === 0 ? this.#in : this.#in.subarray(buffered);
-    return this.#filling = this.connection.read(room).then(this.#filled, this.#broken);
+    const freeSpace = buffered === 0 ? this.#in : this.#in.subarray(buffered);
+    return this.#filling = this.connection.read(freeSpace).then(this.#onRead, this.#onReadError);
   }
 
-  readonly #filled = (count: number | null): boolean => {
+  readonly #onRead = (count: number | null): boolean => {
     if (count === null) return false;
     this.#filling = null;
     this.#end += count;
@@ -60,7 +60,7 @@ export class Wire {
   /** Whether the connection ended with an error instead of EOF. */
   isBroken = false;
 
-  readonly #broken = (): boolean => {
+  readonly #onReadError = (): boolean => {
     this.isBroken = true;
     return false;
   };
@@ -68,7 +68,7 @@ export class Wire {
   /** Removes up to `bytesMax` bytes from the buffer and returns a copy. */
   take(bytesMax: number): Uint8Array {
     const count = Math.min(bytesMax, this.buffered);
-    this.#searched = 0;
+    this.#searchedBytes = 0;
     return count === 0 ? emptyBytes : this.#in.slice(this.#start, this.#start += count);
   }
 
@@ -76,15 +76,15 @@ export class Wire {
   takeText(what: "line" | "head", bytesMax: number): string | null {
     const [bytes, start] = [this.#in, this.#start];
     const end = Math.min(this.#end, start + bytesMax);
-    for (let at = start + this.#searched; at < end; at++) {
+    for (let at = start + this.#searchedBytes; at < end; at++) {
       if (bytes[at] !== 10) continue;
       if (at === start || bytes[at - 1] !== 13) throw new HttpError(400, "a line does not end with CRLF");
       if (what === "head" && (at - 2 < start || bytes[at - 2] !== 10)) continue;
-      this.#searched = 0;
+      this.#searchedBytes = 0;
       return toLatin1(bytes.subarray(start, this.#start = at + 1));
     }
-    this.#searched = end - start;
-    if (this.#searched >= bytesMax) throw new HttpError(431, `the ${what} is too long`);
+    this.#searchedBytes = end - start;
+    if (this.#searchedBytes >= bytesMax) throw new HttpError(431, `the ${what} is too long`);
     return null;
   }
 

@@ -26,10 +26,10 @@ export type CollectorDeps = Pick<Platform, "clock" | "timers" | "random" | "netw
 
 /** Starts a collector that ships container logs and forwarded records to an output. */
 export function startCollector(config: CollectorConfig, deps: CollectorDeps): Component {
-  const stopping = new AbortController();
-  const shipper = new Shipper(config.output, stopping.signal, deps);
+  const shutdown = new AbortController();
+  const shipper = new Shipper(config.output, shutdown.signal, deps);
   const fieldSelector = config.node === "" ? "spec.nodeName!=" : `spec.nodeName=${config.node}`;
-  const pods = createInformer<Pod>(deps.client, kinds.pods, { fieldSelector, transform: slim }, deps);
+  const pods = createInformer<Pod>(deps.client, kinds.pods, { fieldSelector, transform: slimPod }, deps);
   const followers = new Map<string, Follower>();
   let positions: Positions | undefined;
   let listener: Listener | undefined;
@@ -38,35 +38,35 @@ export function startCollector(config: CollectorConfig, deps: CollectorDeps): Co
   function follow(pod: Readonly<Pod>, { known }: Positions): void {
     if (pod.metadata?.annotations?.[excludeAnnotation] === "true") return;
     for (const [key, status] of containersOf(pod)) {
-      const begin = () => new Follower(key, { ...deps, shipper, positions: known, stopped: stopping.signal });
+      const begin = () => new Follower(key, { ...deps, shipper, positions: known, stopped: shutdown.signal });
       followers.getOrInsertComputed(key, begin).update({ pod, status });
     }
   }
 
-  function leave(pod: Readonly<Pod>): void {
+  function unfollow(pod: Readonly<Pod>): void {
     for (const [key] of containersOf(pod)) followers.get(key)?.end().then(() => followers.delete(key));
   }
 
-  function keepSaving(kept: Positions): void {
-    timer = deps.timers.schedule(limits.savePositionsMs, () => keepSaving(kept));
+  function scheduleSave(kept: Positions): void {
+    timer = deps.timers.schedule(limits.savePositionsMs, () => scheduleSave(kept));
     for (const key of kept.known.keys()) if (!followers.has(key)) kept.known.delete(key);
     void kept.save();
   }
 
   async function start(): Promise<void> {
-    const kept = positions = await openPositions(config.directory, deps);
+    const openedPositions = positions = await openPositions(config.directory, deps);
     if (config.forward !== null) listener = await serveForward(config.forward, { ...deps, shipper });
     pods.subscribe({
-      added: (pod) => follow(pod, kept),
+      added: (pod) => follow(pod, openedPositions),
       updated(old, pod) {
-        if (old.metadata?.uid !== pod.metadata?.uid) leave(old);
-        follow(pod, kept);
+        if (old.metadata?.uid !== pod.metadata?.uid) unfollow(old);
+        follow(pod, openedPositions);
       },
-      deleted: leave,
+      deleted: unfollow,
     });
     pods.start();
     await pods.synced;
-    keepSaving(kept);
+    scheduleSave(openedPositions);
   }
 
   return {
@@ -76,10 +76,10 @@ export function startCollector(config: CollectorConfig, deps: CollectorDeps): Co
       timer?.cancel();
       await listener?.close();
       // Drain the queue first, because records forwarded without acknowledgement would otherwise be lost.
-      const drainTimer = deps.timers.schedule(limits.drainMs, () => stopping.abort());
+      const drainTimer = deps.timers.schedule(limits.drainMs, () => shutdown.abort());
       await shipper.idle();
       drainTimer.cancel();
-      stopping.abort();
+      shutdown.abort();
       await Promise.all(followers.values().map((each) => each.end()));
       await positions?.save();
     },
@@ -91,7 +91,7 @@ function containersOf({ metadata, status }: Readonly<Pod>) {
 }
 
 /** Strips a pod to the fields that the collector needs, and merges all container statuses into one list. */
-function slim({ metadata, spec, status }: Pod): Pod {
+function slimPod({ metadata, spec, status }: Pod): Pod {
   const { managedFields: _managed, annotations, ...kept } = metadata ?? {};
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
   return {

@@ -28,27 +28,27 @@ export class Follower {
   /** The latest container state, or null once the pod is deleted. */
   #container: Container | null = null;
   /** The read position, which is ahead of the stored position. */
-  #read: Position;
+  #readPosition: Position;
   /** The container state at the time its log was last read to the end. */
-  #finished = "";
+  #finishedState = "";
   #isWorking = false;
-  #working = Promise.resolve();
+  #loopPromise = Promise.resolve();
 
   constructor(key: string, deps: FollowerDeps) {
     this.#key = key;
     this.#deps = deps;
-    this.#read = deps.positions.get(key) ?? { timeMs: 0, run: 0 };
+    this.#readPosition = deps.positions.get(key) ?? { timeMs: 0, run: 0 };
   }
 
   update(container: Container): void {
     this.#container = container;
-    if (!this.#isWorking) this.#working = this.#work();
+    if (!this.#isWorking) this.#loopPromise = this.#work();
   }
 
   /** Stops following, and waits for the current response because it holds the container's last lines. */
   async end(): Promise<void> {
     this.#container = null;
-    await this.#working;
+    await this.#loopPromise;
   }
 
   async #work(): Promise<void> {
@@ -59,12 +59,12 @@ export class Follower {
       const { restartCount: run = 0, state, lastState } = container.status;
       const ended = state?.running ? null : state?.terminated ?? lastState?.terminated;
       const now = JSON.stringify([run, ended]);
-      if (ended === undefined || (ended !== null && now === this.#finished)) break;
+      if (ended === undefined || (ended !== null && now === this.#finishedState)) break;
       try {
-        if (run > this.#read.run) await this.#readLog(container, "previous");
-        this.#read = { ...this.#read, run };
+        if (run > this.#readPosition.run) await this.#readLog(container, "previous");
+        this.#readPosition = { ...this.#readPosition, run };
         await this.#readLog(container, "follow");
-        [this.#finished, failures] = [now, 0];
+        [this.#finishedState, failures] = [now, 0];
       } catch (error) {
         // Warn only on repeated failures, because a container exits before its status shows it.
         if (++failures === 3) {
@@ -79,7 +79,7 @@ export class Follower {
   async #readLog({ pod, status }: Container, which: "previous" | "follow"): Promise<void> {
     const query = new URLSearchParams({ container: status.name, timestamps: "true", [which]: "true" });
     // sinceTime has one-second resolution, so some lines are read twice.
-    if (this.#read.timeMs > 0) query.set("sinceTime", formatTime(this.#read.timeMs));
+    if (this.#readPosition.timeMs > 0) query.set("sinceTime", formatTime(this.#readPosition.timeMs));
     const path = `/api/v1/namespaces/${pod.metadata?.namespace}/pods/${pod.metadata?.name}/log?${query}`;
     const response = await this.#deps.transport(path, {
       method: "GET",
@@ -102,7 +102,7 @@ export class Follower {
   async #ship(entries: readonly Entry[]): Promise<void> {
     const last = entries.at(-1);
     if (last === undefined) return;
-    const position = this.#read = { ...this.#read, timeMs: last.timeMs };
+    const position = this.#readPosition = { ...this.#readPosition, timeMs: last.timeMs };
     await this.#deps.shipper.ship(entries, () => this.#deps.positions.set(this.#key, position));
   }
 }

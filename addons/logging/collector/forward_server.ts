@@ -29,12 +29,16 @@ const readBytes = 64 * 1024;
 /** Serves Fluentd's forward protocol. A chunk is acknowledged once the output has stored it. */
 export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps): Promise<Listener> {
   /** The bytes buffered for each connection that have not reached the shipper yet. */
-  const held = new Map<ByteConnection, number>();
+  const bufferedBytes = new Map<ByteConnection, number>();
 
   async function* valuesOf(connection: ByteConnection): AsyncGenerator<unknown> {
     const [splitter, buffer] = [new ValueSplitter(), new Uint8Array(readBytes)];
-    for (let count; (count = await connection.read(buffer)) !== null; held.set(connection, splitter.heldBytes)) {
-      if (held.values().reduce((sum, each) => sum + each, count) > limits.forwardHeldBytesMax) {
+    for (
+      let count;
+      (count = await connection.read(buffer)) !== null;
+      bufferedBytes.set(connection, splitter.heldBytes)
+    ) {
+      if (bufferedBytes.values().reduce((sum, each) => sum + each, count) > limits.forwardHeldBytesMax) {
         throw new ForwardError("too many large messages at once");
       }
       for (const bytes of splitter.push(buffer.subarray(0, count))) yield* decodeValues(bytes);
@@ -42,19 +46,19 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
   }
 
   async function serveConnection(connection: ByteConnection): Promise<void> {
-    const writes = new Mutex();
-    let unwritten = 0;
+    const writeMutex = new Mutex();
+    let pendingReplies = 0;
     function send(reply: Reply): Promise<void> {
-      if (++unwritten > limits.forwardUnreadAcksMax) connection.close();
-      return writes.run(() => connection.write(encodeReply(reply))).then(() => void unwritten--, () => {});
+      if (++pendingReplies > limits.forwardUnreadAcksMax) connection.close();
+      return writeMutex.run(() => connection.write(encodeReply(reply))).then(() => void pendingReplies--, () => {});
     }
     const values = valuesOf(connection);
     if (sharedKey !== "") {
       const timer = deps.timers.schedule(limits.handshakeMs, () => connection.close());
-      const isKnown = await shakeHands({ sharedKey, nonce: deps.random.uuid() }, values, send).finally(() =>
+      const isAuthenticated = await handshake({ sharedKey, nonce: deps.random.uuid() }, values, send).finally(() =>
         timer.cancel()
       );
-      if (!isKnown) return;
+      if (!isAuthenticated) return;
     }
     for await (const value of values) {
       const message = readMessage(value);
@@ -71,19 +75,19 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
   }
 
   return deps.network.streams.listen(address, {}, (connection) => {
-    if (held.size >= limits.forwardConnectionsMax) return connection.close();
-    held.set(connection, 0);
+    if (bufferedBytes.size >= limits.forwardConnectionsMax) return connection.close();
+    bufferedBytes.set(connection, 0);
     serveConnection(connection).catch((error) => {
       deps.log.warn("forward protocol connection failed", { from: connection.remote, error: String(error) });
     }).finally(() => {
-      held.delete(connection);
+      bufferedBytes.delete(connection);
       connection.close();
     });
   });
 }
 
 /** Runs the shared key handshake. Returns false if the peer sends nothing, as probes do. @throws ForwardError */
-async function shakeHands(
+async function handshake(
   { sharedKey, nonce }: { sharedKey: string; nonce: string },
   values: AsyncGenerator<unknown>,
   send: (reply: Reply) => Promise<void>,

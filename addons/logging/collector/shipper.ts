@@ -21,7 +21,7 @@ interface Batch {
 }
 
 /** The bytes that an entry adds to a request beside its text and its origin. */
-const overhead = 160;
+const entryOverhead = 160;
 
 /** Sends entries in order, one batch at a time, retrying until it is accepted. New entries form the next batch. */
 export class Shipper {
@@ -29,7 +29,7 @@ export class Shipper {
   readonly #deps: Deps;
   readonly #stopped: AbortSignal;
   readonly #queue: Batch[] = [];
-  #working: Promise<void> | null = null;
+  #loopPromise: Promise<void> | null = null;
   #progress = Promise.withResolvers<void>();
 
   constructor(output: Output, stopped: AbortSignal, deps: Deps) {
@@ -44,16 +44,16 @@ export class Shipper {
    * @param stored called once the output has stored these and all earlier entries
    */
   async ship(entries: readonly Entry[], stored: () => void): Promise<void> {
-    const each = overhead + JSON.stringify(entries[0]?.origin.fields ?? {}).length;
+    const each = entryOverhead + JSON.stringify(entries[0]?.origin.fields ?? {}).length;
     for (const entry of entries) this.#batchWithRoom(each + entry.text.length).entries.push(entry);
     this.#batchWithRoom(0).whenStored.push(stored);
-    this.#working ??= this.#work();
+    this.#loopPromise ??= this.#work();
     while (this.#queue.length * limits.batchLengthMax > limits.queueLengthMax) await this.#progress.promise;
   }
 
   /** Resolves when all entries are stored, or have been abandoned after the stop signal. */
   async idle(): Promise<void> {
-    await this.#working;
+    await this.#loopPromise;
   }
 
   #batchWithRoom(length: number): Batch {
@@ -71,7 +71,7 @@ export class Shipper {
       this.#progress = Promise.withResolvers();
       if (await this.#deliver(batch.entries)) batch.whenStored.forEach((stored) => stored());
     }
-    this.#working = null;
+    this.#loopPromise = null;
   }
 
   /** Sends entries with retries. Returns false if the shipper was stopped first. */
@@ -94,15 +94,15 @@ export class Shipper {
 
   async #send(entries: readonly Entry[]): Promise<DeliveryResult> {
     const { protocol, transport } = this.#output;
-    const attempt = new AbortController();
-    const abort = () => attempt.abort(new Error("no answer in time"));
+    const sendAbort = new AbortController();
+    const abort = () => sendAbort.abort(new Error("no answer in time"));
     const timer = this.#deps.timers.schedule(limits.sendTimeoutMs, abort);
     this.#stopped.addEventListener("abort", abort);
     try {
       const body = utf8(protocol.body(entries, this.#deps.clock.now()));
       if (body.length > limits.sendBytesMax && entries.length > 1) return await this.#sendHalves(entries);
       const headers = { "content-type": protocol.contentType };
-      const response = await transport(protocol.path, { method: "POST", headers, body, signal: attempt.signal });
+      const response = await transport(protocol.path, { method: "POST", headers, body, signal: sendAbort.signal });
       const answer = await readUpTo(response.body, limits.bulkBytesMax);
       if (response.status === 413) return await this.#sendHalves(entries);
       return protocol.verdict(entries, response.status, answer === null ? "" : fromUtf8(answer));

@@ -2,8 +2,18 @@ import { dig, type Json, numberOrZero, record } from "../../../api/json_value.ts
 import * as limits from "../limits.ts";
 import type { Field, Fields, FieldType, Line, Span, Value } from "../types.ts";
 import { calendarUnit, dateMath, dateOptions, dateText, intervalMs, spanAround } from "./dates.ts";
-import { countOf, illegal, listOf, objectOf, oneOf, onlyEntry, Refusal, textOf, unreadable } from "./errors.ts";
-import { firstFields, isString, wholeField } from "./fields.ts";
+import {
+  countOf,
+  ElasticsearchError,
+  illegalArgument,
+  listOf,
+  objectOf,
+  oneOf,
+  onlyEntry,
+  parsingError,
+  textOf,
+} from "./errors.ts";
+import { initialFields, isString, wholeField } from "./fields.ts";
 import type { Filter } from "./filter.ts";
 import { compileQuery } from "./query.ts";
 
@@ -32,20 +42,25 @@ export function readAggregations(given: unknown, nowMs: number): Aggregator {
   function counter(max: number): () => void {
     let count = 0;
     return () => {
-      if (++count > max) throw new Refusal(400, "too_many_buckets_exception", `more than ${max} buckets or values`);
+      if (++count > max) {
+        throw new ElasticsearchError(400, "too_many_buckets_exception", `more than ${max} buckets or values`);
+      }
     };
   }
   return readAll(given, { nowMs, hold: counter(limits.heldValuesMax), show: counter(limits.bucketsMax) }, 0)();
 }
 
 function readAll(given: unknown, context: Context, depth: number): AggregatorFactory {
-  if (depth > limits.depthMax) throw illegal(`aggregations may be ${limits.depthMax} levels deep`);
+  if (depth > limits.depthMax) throw illegalArgument(`aggregations may be ${limits.depthMax} levels deep`);
   const named = Object.entries(objectOf(given ?? {}, "aggs"))
     .map(([name, each]) => ({ name, begin: readOne(objectOf(each, name), context, depth) }));
-  return () => together(named, context);
+  return () => combineAggregators(named, context);
 }
 
-function together(named: readonly { name: string; begin: AggregatorFactory }[], context: Context): Aggregator {
+function combineAggregators(
+  named: readonly { name: string; begin: AggregatorFactory }[],
+  context: Context,
+): Aggregator {
   named.forEach(context.hold);
   const all = named.map(({ name, begin }) => ({ name, aggregator: begin() }));
   return {
@@ -60,10 +75,10 @@ function readOne(
   depth: number,
 ): AggregatorFactory {
   const [kind, body] = onlyEntry(rest, "aggregation");
-  const beginInner = readAll(aggregations, context, depth + 1);
+  const createInner = readAll(aggregations, context, depth + 1);
   function bucket(): Bucket {
     context.hold();
-    const inner = beginInner();
+    const inner = createInner();
     let result: Json | undefined;
     return {
       count: 0,
@@ -94,7 +109,7 @@ function readOne(
       const named = Object.entries(objectOf(objectOf(body, kind, kind).filters, kind))
         .map(([name, query]) => ({ name, begin: filtered(query, bucket, context) }));
       return () => {
-        const { add, result } = together(named, context);
+        const { add, result } = combineAggregators(named, context);
         return { add, result: () => ({ buckets: result() }) };
       };
     }
@@ -109,7 +124,7 @@ function readOne(
     case "stats":
       return statistics(new Column(objectOf(body, kind, "field"), "numbers"), kind);
     default:
-      throw unreadable(`the aggregation [${kind}] is not supported`);
+      throw parsingError(`the aggregation [${kind}] is not supported`);
   }
 }
 
@@ -124,7 +139,9 @@ class Column {
     const name = textOf(given.field, "field");
     this.#find = (fields) => {
       const field = wholeField(fields, name);
-      if (field && wanted === "numbers" && isString(field)) throw illegal(`[${name}] is neither a number nor a date`);
+      if (field && wanted === "numbers" && isString(field)) {
+        throw illegalArgument(`[${name}] is neither a number nor a date`);
+      }
       this.type = field?.type ?? this.type;
       return field;
     };
@@ -155,7 +172,9 @@ function terms(given: Json, bucket: () => Bucket, inner: Json): AggregatorFactor
     const [by, direction] = onlyEntry(each, "order");
     const sign = oneOf(direction, "order", ["asc", "desc"]) === "asc" ? 1 : -1;
     const [name = "", part] = by.split(".");
-    if (by !== "_key" && by !== "_count" && !Object.hasOwn(inner, name)) throw illegal(`cannot order by [${by}]`);
+    if (by !== "_key" && by !== "_count" && !Object.hasOwn(inner, name)) {
+      throw illegalArgument(`cannot order by [${by}]`);
+    }
     const metric = (result: Json) => numberOrZero(dig(result, name, part ?? "value") ?? dig(result, name, "doc_count"));
     const rank = ([key, it]: Keyed) => by === "_key" ? key : by === "_count" ? it.count : metric(it.result());
     return (a: Keyed, b: Keyed) => sign * compareValues(rank(a), rank(b));
@@ -188,31 +207,31 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): A
   const calendar = calendarUnit(textOf(given.calendar_interval ?? given.interval ?? "", "calendar_interval"));
   const unit = calendar ?? intervalMs(given.fixed_interval ?? given.interval ?? "0s", "fixed_interval");
   if (unit === 0) {
-    throw illegal("[date_histogram] needs a fixed_interval such as 30s, or a calendar_interval such as 1d");
+    throw illegalArgument("[date_histogram] needs a fixed_interval such as 30s, or a calendar_interval such as 1d");
   }
-  const least = countOf(given.min_doc_count ?? 0, "min_doc_count");
+  const minDocCount = countOf(given.min_doc_count ?? 0, "min_doc_count");
   // Lines arrive in time order, so most fall in the same interval as the previous one.
   let span: Span = { from: 1, to: 0 };
-  const around = (ms: number) => ms >= span.from && ms <= span.to ? span : span = spanAround(ms, unit, dates.zone);
+  const spanOf = (ms: number) => ms >= span.from && ms <= span.to ? span : span = spanAround(ms, unit, dates.zone);
   const bounds = Object.values(objectOf(given.extended_bounds ?? {}, "extended_bounds", "min max"))
-    .map((each) => around(dateMath(textOf(each, "extended_bounds"), nowMs, dates)).from);
+    .map((each) => spanOf(dateMath(textOf(each, "extended_bounds"), nowMs, dates)).from);
   const isNumeric = String(given.format).startsWith("epoch_");
   const keyText = (key: number) => isNumeric ? String(key / dates.numberMs) : dateText(key, dates.zone);
   return () => {
     const buckets = new Map<number, Bucket>();
     return {
       add(line) {
-        const keys = column.of(line).map((each) => around(Math.floor(Number(each))).from);
+        const keys = column.of(line).map((each) => spanOf(Math.floor(Number(each))).from);
         for (const key of keys.length > 1 ? new Set(keys) : keys) buckets.getOrInsertComputed(key, bucket).add(line);
       },
       result() {
-        const ends = least > 0 ? [] : [...buckets.keys(), ...bounds].sort(compareValues);
-        for (let key = ends[0] ?? 1; key <= (ends.at(-1) ?? 0); key = around(key).to + 1) {
+        const ends = minDocCount > 0 ? [] : [...buckets.keys(), ...bounds].sort(compareValues);
+        for (let key = ends[0] ?? 1; key <= (ends.at(-1) ?? 0); key = spanOf(key).to + 1) {
           // result() counts against the bucket limit, which stops this loop on a huge range with a tiny interval.
           buckets.getOrInsertComputed(key, bucket).result();
         }
-        const shown = [...buckets].filter(([, { count }]) => count >= least).sort(([a], [b]) => a - b);
-        return { buckets: shown.map(([key, it]) => ({ key_as_string: keyText(key), key, ...it.result() })) };
+        const visibleBuckets = [...buckets].filter(([, { count }]) => count >= minDocCount).sort(([a], [b]) => a - b);
+        return { buckets: visibleBuckets.map(([key, it]) => ({ key_as_string: keyText(key), key, ...it.result() })) };
       },
     };
   };
@@ -222,12 +241,12 @@ function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): Agg
   const filters = new Map<Fields, Filter>();
   const compile = (fields: Fields) => compileQuery(query, fields, nowMs);
   // Compile once up front, so that an invalid query is reported even if no line matches.
-  compile(firstFields());
+  compile(initialFields());
   return () => {
-    const passed = bucket();
+    const matchedBucket = bucket();
     return {
-      add: (line) => filters.getOrInsertComputed(line.fields, compile).test(line) ? passed.add(line) : undefined,
-      result: () => passed.result(),
+      add: (line) => filters.getOrInsertComputed(line.fields, compile).test(line) ? matchedBucket.add(line) : undefined,
+      result: () => matchedBucket.result(),
     };
   };
 }

@@ -1,6 +1,6 @@
 import type { Json } from "../../../api/json_value.ts";
 import { bulkDocumentsMax } from "../limits.ts";
-import { illegal, objectOf, oneOf, onlyEntry, parseObject, Refusal, textOf } from "./errors.ts";
+import { ElasticsearchError, illegalArgument, objectOf, oneOf, onlyEntry, parseObject, textOf } from "./errors.ts";
 
 export interface Write {
   readonly action: "create" | "index" | "update" | "delete";
@@ -11,13 +11,13 @@ export interface Write {
 }
 
 /** The stored document's sequence number, or the error. */
-export type BulkItemResult = number | Refusal;
+export type BulkItemResult = number | ElasticsearchError;
 
 export const oneShard = { total: 1, successful: 1, failed: 0 };
 
 /** Parses a `_bulk` body but not its documents, so that an invalid one fails only its own item. @throws Refusal */
 export function readBulk(body: string, defaultIndex: string): Write[] {
-  if (!body.endsWith("\n")) throw illegal("a bulk request must end with a newline");
+  if (!body.endsWith("\n")) throw illegalArgument("a bulk request must end with a newline");
   const writes: Write[] = [];
   let at = 0;
   const nextLine = () => body.slice(at, (at = body.indexOf("\n", at) + 1) - 1);
@@ -28,20 +28,24 @@ export function readBulk(body: string, defaultIndex: string): Write[] {
     const [verb, target] = onlyEntry(parseObject(line, what), what);
     const action = oneOf(verb, what, ["create", "index", "update", "delete"]);
     const { _index = defaultIndex, _id = null, pipeline } = objectOf(target, what);
-    if (pipeline) throw illegal("ingest pipelines are not supported");
-    if (action !== "delete" && at === body.length) throw illegal(`[${what}] has no document`);
+    if (pipeline) throw illegalArgument("ingest pipelines are not supported");
+    if (action !== "delete" && at === body.length) throw illegalArgument(`[${what}] has no document`);
     const id = _id === null ? null : textOf(_id, "_id");
     writes.push({ action, index: textOf(_index, "_index"), id, source: action === "delete" ? "" : nextLine() });
-    if (writes.length > bulkDocumentsMax) throw illegal(`a bulk request may have ${bulkDocumentsMax} documents`);
+    if (writes.length > bulkDocumentsMax) {
+      throw illegalArgument(`a bulk request may have ${bulkDocumentsMax} documents`);
+    }
   }
   return writes;
 }
 
 /** @throws Refusal */
 export function checkWrite({ action, id }: Write): void {
-  if (action === "update" || action === "delete") throw illegal(`cannot [${action}] a document: logs are append-only`);
+  if (action === "update" || action === "delete") {
+    throw illegalArgument(`cannot [${action}] a document: logs are append-only`);
+  }
   if (id !== null && (!/^\P{C}{1,512}$/u.test(id) || arrivalOfId(id) !== null)) {
-    throw illegal("[_id] must have 1 to 512 printable characters, and not be ~ with a number");
+    throw illegalArgument("[_id] must have 1 to 512 printable characters, and not be ~ with a number");
   }
 }
 
@@ -55,7 +59,7 @@ export function arrivalOfId(id: string): number | null {
 }
 
 export function itemOf({ index: _index, id }: Write, outcome: BulkItemResult): Json {
-  if (outcome instanceof Refusal) {
+  if (outcome instanceof ElasticsearchError) {
     return { _index, _id: id, status: outcome.status, error: { type: outcome.type, reason: outcome.message } };
   }
   const _id = id ?? idOfArrival(outcome);

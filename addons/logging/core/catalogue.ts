@@ -2,8 +2,8 @@ import { dig, type Json, record } from "../../../api/json_value.ts";
 import { namesMax } from "../limits.ts";
 import type { Field, Fields } from "../types.ts";
 import { intervalMs } from "./dates.ts";
-import { countOf, illegal, listOf, objectOf, Refusal, textOf } from "./errors.ts";
-import { firstFields, flatten, readMapping, withTypes } from "./fields.ts";
+import { countOf, ElasticsearchError, illegalArgument, listOf, objectOf, textOf } from "./errors.ts";
+import { flatten, initialFields, readMapping, withTypes } from "./fields.ts";
 import { wildcard } from "./words.ts";
 
 /** The store's metadata: indices, templates and lifecycle policies. */
@@ -31,7 +31,7 @@ export interface Catalogue {
   nextArrival: number;
 }
 
-interface Stored extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
+interface StoredCatalogue extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
   readonly format: number;
   readonly indices: [string, Omit<Index, "fields"> & { fields: [string, Field][] }][];
   readonly shelves: Partial<Record<SettingsKind, [string, Json][]>>;
@@ -39,7 +39,7 @@ interface Stored extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
 
 /** @param text the stored catalogue, or null for a new store */
 export function readCatalogue(text: string | null): Catalogue {
-  const { format, indices, shelves, ...counters }: Stored = text === null
+  const { format, indices, shelves, ...counters }: StoredCatalogue = text === null
     ? { format: 1, indices: [], shelves: {}, nextIndex: 1, nextArrival: 0 }
     : JSON.parse(text);
   if (format !== 1) throw new Error(`Cannot read logs of format ${format}: they are of a newer program`);
@@ -62,18 +62,18 @@ export function catalogueText(catalogue: Catalogue): string {
 export function addIndex(catalogue: Catalogue, name: string, given: Json | null): Index {
   if (!/^(?![-_+]|\.\.?$)[^\p{Lu}\p{C}\s\\/*?"<>|,#:]{1,255}$/u.test(name)) {
     const rule = 'must be in lower case, not begin with - _ +, and have none of \\ / * ? " < > | , # : or blanks';
-    throw new Refusal(400, "invalid_index_name_exception", `Invalid index name [${name}]: ${rule}`);
+    throw new ElasticsearchError(400, "invalid_index_name_exception", `Invalid index name [${name}]: ${rule}`);
   }
   if (catalogue.indices.has(name)) {
-    throw new Refusal(400, "resource_already_exists_exception", `index [${name}] already exists`);
+    throw new ElasticsearchError(400, "resource_already_exists_exception", `index [${name}] already exists`);
   }
-  if (catalogue.indices.size >= namesMax) throw illegal(`the store may have ${namesMax} indices`);
-  const fitting = (kind: SettingsKind, rank: string) =>
+  if (catalogue.indices.size >= namesMax) throw illegalArgument(`the store may have ${namesMax} indices`);
+  const matchingTemplates = (kind: SettingsKind, rank: string) =>
     [...catalogue.shelves[kind].values()].filter((each) => patternsOf(each).some((fits) => fits(name)))
       .sort((a, b) => Number(a[rank] ?? 0) - Number(b[rank] ?? 0));
   // Apply the highest-priority composable template, or else all matching legacy templates.
-  const composable = fitting("_index_template", "priority").at(-1);
-  const layers = [...composable ? [record(composable.template)] : fitting("_template", "order"), given ?? {}];
+  const composable = matchingTemplates("_index_template", "priority").at(-1);
+  const layers = [...composable ? [record(composable.template)] : matchingTemplates("_template", "order"), given ?? {}];
   const index = { name, ...definitionOf(layers), number: catalogue.nextIndex++, isImplicit: given === null };
   catalogue.indices.set(name, index);
   return index;
@@ -82,11 +82,11 @@ export function addIndex(catalogue: Catalogue, name: string, given: Json | null)
 /** Merges mappings and settings. Later layers override earlier ones. */
 function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy"> {
   if (layers.some(({ aliases }) => Object.keys(record(aliases)).length > 0)) {
-    throw illegal("[aliases] are not supported");
+    throw illegalArgument("[aliases] are not supported");
   }
   const settings = new Map(layers.flatMap((each) => [...flatten(record(each.settings))]));
   return {
-    fields: withTypes(firstFields(), new Map(layers.flatMap(({ mappings }) => readMapping(mappings)))),
+    fields: withTypes(initialFields(), new Map(layers.flatMap(({ mappings }) => readMapping(mappings)))),
     policy: String((settings.get("index.lifecycle.name") ?? settings.get("lifecycle.name"))?.[0] ?? ""),
   };
 }
@@ -94,7 +94,7 @@ function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy">
 /** Validates and stores a template or policy, so that it cannot make later writes fail. */
 export function putSettings({ shelves }: Catalogue, kind: SettingsKind, name: string, body: Json): void {
   if (shelves[kind].size >= namesMax && !shelves[kind].has(name)) {
-    throw illegal(`[${kind}] may have ${namesMax} entries`);
+    throw illegalArgument(`[${kind}] may have ${namesMax} entries`);
   }
   // This throws if the body is nested too deeply to be serialized again.
   flatten(body);
@@ -103,8 +103,8 @@ export function putSettings({ shelves }: Catalogue, kind: SettingsKind, name: st
     deletesAfterMs(body);
     return void shelves[kind].set(name, body);
   }
-  if (patternsOf(body).length === 0) throw illegal("[index_patterns] is missing");
-  if (listOf(body.composed_of).length > 0) throw illegal("[composed_of] is not supported");
+  if (patternsOf(body).length === 0) throw illegalArgument("[index_patterns] is missing");
+  if (listOf(body.composed_of).length > 0) throw illegalArgument("[composed_of] is not supported");
   for (const rank of ["priority", "order"]) countOf(body[rank] ?? 0, rank);
   definitionOf([kind === "_template" ? body : objectOf(body.template ?? {}, "template")]);
   shelves[kind].set(name, { ...body, index_patterns: listOf(body.index_patterns) });
@@ -122,12 +122,12 @@ export function deletesAfterMs(policy: Json | undefined): number | undefined {
 export function findIndices({ indices }: Catalogue, names: string, mayMiss: boolean): Index[] {
   const found = new Set<Index>();
   for (const name of (names === "" || names === "_all" ? "*" : names).split(",", namesMax)) {
-    const removes = name.startsWith("-");
-    if (!mayMiss && !removes && !name.includes("*") && !indices.has(name)) {
-      throw new Refusal(404, "index_not_found_exception", `no such index [${name}]`);
+    const isExclusion = name.startsWith("-");
+    if (!mayMiss && !isExclusion && !name.includes("*") && !indices.has(name)) {
+      throw new ElasticsearchError(404, "index_not_found_exception", `no such index [${name}]`);
     }
-    const fits = wildcard(removes ? name.slice(1) : name);
-    for (const index of indices.values()) if (fits(index.name)) found[removes ? "delete" : "add"](index);
+    const matchesName = wildcard(isExclusion ? name.slice(1) : name);
+    for (const index of indices.values()) if (matchesName(index.name)) found[isExclusion ? "delete" : "add"](index);
   }
   return [...found];
 }

@@ -33,8 +33,8 @@ const stamp = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d
  */
 export class ContainerLog {
   readonly #origin: Origin;
-  readonly #idStart: string;
-  #held = "";
+  readonly #idPrefix: string;
+  #partialLine = "";
   /** Whether the buffered text continues a line that was too long. */
   #isContinuation = false;
   #stamp = "";
@@ -44,23 +44,23 @@ export class ContainerLog {
   /** @param key the pod's uid and the container's name */
   constructor(key: string, origin: Origin) {
     this.#origin = origin;
-    this.#idStart = key.slice(0, 8) + checksum(key);
+    this.#idPrefix = key.slice(0, 8) + checksum(key);
   }
 
   push(text: string): Entry[] {
     const entries: Entry[] = [];
-    const all = this.#held + text;
+    const all = this.#partialLine + text;
     for (let at = 0;;) {
-      const feed = all.indexOf("\n", at);
-      const isLong = (feed < 0 ? all.length : feed) - at > lineLengthMax;
-      if (feed < 0 && !isLong) {
-        this.#held = all.slice(at);
+      const newlineIndex = all.indexOf("\n", at);
+      const isLong = (newlineIndex < 0 ? all.length : newlineIndex) - at > lineLengthMax;
+      if (newlineIndex < 0 && !isLong) {
+        this.#partialLine = all.slice(at);
         return entries;
       }
       // Do not split a surrogate pair.
       const end = isLong
         ? at + lineLengthMax - ((all.codePointAt(at + lineLengthMax - 1) ?? 0) > 0xffff ? 1 : 0)
-        : feed;
+        : newlineIndex;
       const entry = this.#entryOf(all.slice(at, end));
       if (entry !== null) entries.push(entry);
       this.#isContinuation = isLong;
@@ -70,7 +70,7 @@ export class ContainerLog {
 
   /** Flushes the last line, which may lack a newline. */
   end(): Entry[] {
-    return this.#held === "" ? [] : this.push("\n");
+    return this.#partialLine === "" ? [] : this.push("\n");
   }
 
   #entryOf(line: string): Entry | null {
@@ -88,7 +88,7 @@ export class ContainerLog {
     const text = line.slice(this.#isContinuation ? 0 : this.#stamp.length, line.endsWith("\r") ? -1 : undefined);
     const [timeMs, nanos] = [this.#secondMs + Math.floor(this.#nanos / 1e6), this.#nanos % 1e6];
     // The time comes first, so that new IDs are adjacent in the store's index.
-    const id = `${timeMs.toString(36)}${this.#idStart}-${nanos.toString(36)}-${checksum(text)}`;
+    const id = `${timeMs.toString(36)}${this.#idPrefix}-${nanos.toString(36)}-${checksum(text)}`;
     return { id, timeMs, nanos, text, fields: fieldsOf(text), origin: this.#origin };
   }
 }
@@ -115,11 +115,15 @@ const levelInText =
 function fieldsOf(message: string): Json {
   const json = message.startsWith("{") ? tryJson(message) : {};
   // Convert values to strings, so that two programs cannot conflict over a field's type.
-  const simple = Object.entries(json).filter(([key, value]) => key !== "" && typeof value !== "object")
+  const scalarEntries = Object.entries(json).filter(([key, value]) => key !== "" && typeof value !== "object")
     .map(([key, value]) => [key, String(value)] as const);
-  if (simple.length > 0) {
-    const level = simple.find(([key]) => /^((log\.)?level|lvl|severity)$/.test(key))?.[1] ?? "";
-    return { message, level: levels.get(level.toLowerCase()), json: withoutDots(simple.slice(0, lineFieldsMax)) };
+  if (scalarEntries.length > 0) {
+    const level = scalarEntries.find(([key]) => /^((log\.)?level|lvl|severity)$/.test(key))?.[1] ?? "";
+    return {
+      message,
+      level: levels.get(level.toLowerCase()),
+      json: withoutDots(scalarEntries.slice(0, lineFieldsMax)),
+    };
   }
   const levelMatches = message.slice(0, 120).matchAll(levelInText).map((found) =>
     levels.get(found.slice(1).join("").toLowerCase())

@@ -1,5 +1,5 @@
 import type { Span } from "../types.ts";
-import { illegal, textOf } from "./errors.ts";
+import { illegalArgument, textOf } from "./errors.ts";
 
 /** Parses dates as Elasticsearch does: ISO 8601, epoch time and date math. */
 
@@ -18,17 +18,20 @@ export interface DateOptions {
   readonly roundsUp: boolean;
 }
 
-export const plainDates: DateOptions = { zone: "UTC", numberMs: 1, roundsUp: false };
+export const defaultDateOptions: DateOptions = { zone: "UTC", numberMs: 1, roundsUp: false };
 
 export function dateOptions({ format = "epoch_millis", time_zone = "UTC" }: Record<string, unknown>): DateOptions {
   const names = textOf(format, "format").split("||");
-  if (!names.every((each) => formats.test(each))) throw illegal(`the date format [${format}] is not supported`);
-  const zone = inCalendar(`time zone`, () => zoned(0, textOf(time_zone, "time_zone").replace(/^Z$/, "UTC")).timeZoneId);
+  if (!names.every((each) => formats.test(each))) throw illegalArgument(`the date format [${format}] is not supported`);
+  const zone = catchDateError(
+    `time zone`,
+    () => zoned(0, textOf(time_zone, "time_zone").replace(/^Z$/, "UTC")).timeZoneId,
+  );
   return { zone, numberMs: names.includes("epoch_second") ? 1000 : 1, roundsUp: false };
 }
 
 /** Parses a date into milliseconds since the epoch. Returns NaN if it is invalid. */
-export function readDate(text: string, { zone, numberMs, roundsUp }: DateOptions = plainDates): number {
+export function readDate(text: string, { zone, numberMs, roundsUp }: DateOptions = defaultDateOptions): number {
   if (/^-?\d{1,16}(\.\d+)?$/.test(text)) return Math.floor(Number(text) * numberMs);
   const [whole, time = "", offset] = iso.exec(text) ?? [];
   if (whole === undefined) return NaN;
@@ -47,11 +50,13 @@ export function dateMath(text: string, nowMs: number, options: DateOptions): num
   const [, anchor, math] = /^(?:now|([^|]+)\|\|)((?:[+-]\d{0,9}[yMwdhHms]|\/[yMwdhHms]){0,8})$/.exec(text) ?? [];
   let at = math === undefined ? readDate(text, options) : nowMs;
   if (anchor !== undefined) at = readDate(anchor, { ...options, roundsUp: false });
-  if (Number.isNaN(at)) throw illegal(`failed to parse date [${text}]`);
+  if (Number.isNaN(at)) throw illegalArgument(`failed to parse date [${text}]`);
   for (const [, sign, count, letter = ""] of (math ?? "").replaceAll("H", "h").matchAll(/(.)(\d*)(.)/g)) {
     const unit = calendarUnit(`1${letter}`) ?? "";
     const moved = () => zoned(at, options.zone).add({ [`${unit}s`]: Number(`${sign}${count || 1}`) }).epochMilliseconds;
-    at = sign === "/" ? spanAround(at, unit, options.zone)[options.roundsUp ? "to" : "from"] : inCalendar(text, moved);
+    at = sign === "/"
+      ? spanAround(at, unit, options.zone)[options.roundsUp ? "to" : "from"]
+      : catchDateError(text, moved);
   }
   return at;
 }
@@ -67,14 +72,14 @@ const msPerUnit = new Map([["ms", 1], ["s", 1e3], ["m", 6e4], ["h", 36e5], ["d",
 export function intervalMs(value: unknown, what: string): number {
   const [, count, unit = ""] = /^(\d{1,9})([a-z]+)$/.exec(textOf(value, what)) ?? [];
   const ms = msPerUnit.get(unit);
-  if (ms === undefined) throw illegal(`[${what}] must be a time such as 30s or 7d, not [${value}]`);
+  if (ms === undefined) throw illegalArgument(`[${what}] must be a time such as 30s or 7d, not [${value}]`);
   return Number(count) * ms;
 }
 
 /** Returns the interval that contains `ms`. @param unit a calendar unit, or a length in milliseconds of local time */
 export function spanAround(ms: number, unit: string | number, zone: string): Span {
   if (unit === "hour" || unit === "minute" || unit === "second") unit = intervalMs(`1${unit[0]}`, unit);
-  return inCalendar("date", () => {
+  return catchDateError("date", () => {
     const at = zoned(ms, zone);
     if (typeof unit === "number") return fixedSpan(at, unit);
     let first = at.toPlainDate();
@@ -102,17 +107,17 @@ function fixedSpan(at: Temporal.ZonedDateTime, lengthMs: number): Span {
 
 export function dateText(ms: number, zone = "UTC"): string {
   const options = { timeZoneName: "never", fractionalSecondDigits: 3 } as const;
-  return inCalendar("date", () => zoned(Math.floor(ms), zone).toString(options).replace("+00:00", "Z"));
+  return catchDateError("date", () => zoned(Math.floor(ms), zone).toString(options).replace("+00:00", "Z"));
 }
 
 function zoned(ms: number, zone: string): Temporal.ZonedDateTime {
   return Temporal.Instant.fromEpochMilliseconds(ms).toZonedDateTimeISO(zone);
 }
 
-function inCalendar<T>(what: string, work: () => T): T {
+function catchDateError<T>(what: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw error instanceof RangeError ? illegal(`cannot use [${what}]: ${error.message}`) : error;
+    throw error instanceof RangeError ? illegalArgument(`cannot use [${what}]: ${error.message}`) : error;
   }
 }

@@ -1,8 +1,8 @@
 import { isRecord, type Json } from "../../../api/json_value.ts";
 
 /** An error with the HTTP status and error type that Elasticsearch clients expect. */
-export class Refusal extends Error {
-  override readonly name = "Refusal";
+export class ElasticsearchError extends Error {
+  override readonly name = "ElasticsearchError";
   readonly status: number;
   readonly type: string;
 
@@ -18,29 +18,29 @@ export class Refusal extends Error {
   }
 }
 
-export function illegal(reason: string): Refusal {
-  return new Refusal(400, "illegal_argument_exception", reason);
+export function illegalArgument(reason: string): ElasticsearchError {
+  return new ElasticsearchError(400, "illegal_argument_exception", reason);
 }
 
-export function unreadable(reason: string): Refusal {
-  return new Refusal(400, "parsing_exception", reason);
+export function parsingError(reason: string): ElasticsearchError {
+  return new ElasticsearchError(400, "parsing_exception", reason);
 }
 
 /** Returns a thrown Refusal as a value, for batch items that fail individually. */
-export function orRefusal<T>(work: () => T): T | Refusal {
+export function resultOrError<T>(work: () => T): T | ElasticsearchError {
   try {
     return work();
   } catch (error) {
-    if (error instanceof Refusal) return error;
+    if (error instanceof ElasticsearchError) return error;
     throw error;
   }
 }
 
 /** @param known the allowed keys, space-separated. Ignoring an unknown key would silently give wrong results. */
 export function objectOf(value: unknown, what: string, known?: string): Json {
-  if (!isRecord(value)) throw unreadable(`[${what}] must be an object`);
+  if (!isRecord(value)) throw parsingError(`[${what}] must be an object`);
   const other = known && Object.keys(value).find((key) => !known.split(" ").includes(key));
-  if (other !== undefined) throw unreadable(`[${what}] does not support [${other}]`);
+  if (other !== undefined) throw parsingError(`[${what}] does not support [${other}]`);
   return value;
 }
 
@@ -48,31 +48,31 @@ export function parseObject(text: string, what: string): Json {
   try {
     return objectOf(JSON.parse(text), what);
   } catch (error) {
-    throw error instanceof SyntaxError ? unreadable(`[${what}] is not JSON: ${error.message}`) : error;
+    throw error instanceof SyntaxError ? parsingError(`[${what}] is not JSON: ${error.message}`) : error;
   }
 }
 
 export function onlyEntry(value: unknown, what: string): [string, unknown] {
   const [first, second] = Object.entries(objectOf(value, what));
-  if (first === undefined || second !== undefined) throw unreadable(`[${what}] must have exactly one key`);
+  if (first === undefined || second !== undefined) throw parsingError(`[${what}] must have exactly one key`);
   return first;
 }
 
 export function textOf(value: unknown, what: string): string {
   if (["string", "number", "boolean"].includes(typeof value)) return String(value);
-  throw unreadable(`[${what}] must be a string, a number or a boolean`);
+  throw parsingError(`[${what}] must be a string, a number or a boolean`);
 }
 
 export function countOf(value: unknown, what: string): number {
   const text = textOf(value, what);
-  if (!/^\d{1,15}$/.test(text)) throw illegal(`[${what}] must be a whole number, not [${text}]`);
+  if (!/^\d{1,15}$/.test(text)) throw illegalArgument(`[${what}] must be a whole number, not [${text}]`);
   return Number(text);
 }
 
 export function oneOf<const T extends string>(value: unknown, what: string, choices: readonly T[]): T {
   const text = textOf(value, what).toLowerCase();
   const found = choices.find((each) => each === text);
-  if (found === undefined) throw illegal(`[${what}] must be one of [${choices.join(", ")}], not [${text}]`);
+  if (found === undefined) throw illegalArgument(`[${what}] must be one of [${choices.join(", ")}], not [${text}]`);
   return found;
 }
 

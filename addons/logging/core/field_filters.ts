@@ -2,9 +2,9 @@ import type { Json } from "../../../api/json_value.ts";
 import { tokenLengthMax } from "../limits.ts";
 import type { Field, Fields, Line, Value } from "../types.ts";
 import { dateMath, dateOptions } from "./dates.ts";
-import { Refusal, textOf } from "./errors.ts";
+import { ElasticsearchError, textOf } from "./errors.ts";
 import { arrivalField, isString, timeField, valueOf } from "./fields.ts";
-import { everything, type Filter, filterOf, nothing } from "./filter.ts";
+import { type Filter, filterOf, matchAll, matchNone } from "./filter.ts";
 import { tokenOf, unescaped, wildcard, wordsOf } from "./words.ts";
 
 /** This module builds the filters on a single field. */
@@ -20,20 +20,20 @@ export interface Scope {
 export function term(field: Field, text: string, scope: Scope): Filter {
   scope.spend(1);
   if (field.type === "date") return range(field, { gte: text, lte: text }, scope);
-  const wanted = typed(field, text);
-  const test = someTerm(field, (each) => each === wanted);
+  const termValue = typedValue(field, text);
+  const test = someTerm(field, (each) => each === termValue);
   if (isIndexed(field, scope)) {
-    return filterOf(test, `"${tokenOf(field, String(wanted))}"`, text.length < tokenLengthMax);
+    return filterOf(test, `"${tokenOf(field, String(termValue))}"`, text.length < tokenLengthMax);
   }
   // Narrow the search with the full-text index, which holds the words of `NAME.keyword`.
-  const words = field.id < 0 ? nothing : phrase(field, text, false, scope);
-  return words === nothing ? filterOf(test) : filterOf(test, words.match);
+  const words = field.id < 0 ? matchNone : phrase(field, text, false, scope);
+  return words === matchNone ? filterOf(test) : filterOf(test, words.match);
 }
 
 /** @param isOpen treat the last word as a prefix */
 export function phrase(field: Field, text: string, isOpen: boolean, scope: Scope): Filter {
   const words = wordsOf(text);
-  if (words.length === 0) return nothing;
+  if (words.length === 0) return matchNone;
   scope.spend(words.length);
   const wanted = ` ${words.join(" ")}${isOpen ? "" : " "}`;
   return filterOf(
@@ -71,7 +71,7 @@ export function range(field: Field, given: Json, { nowMs }: Scope): Filter {
   const [gt, gte, lt, lte] = ["gt", "gte", "lt", "lte"].map((key) => {
     if (bounds[key] === undefined || bounds[key] === null) return undefined;
     const text = textOf(bounds[key], key);
-    if (field.type !== "date") return typed(field, text);
+    if (field.type !== "date") return typedValue(field, text);
     return dateMath(text, nowMs, { ...dateOptions(given), roundsUp: key === "gt" || key === "lte" });
   });
   const test = someTerm(field, (each) =>
@@ -82,7 +82,7 @@ export function range(field: Field, given: Json, { nowMs }: Scope): Filter {
     from: Math.max(Math.floor(Number(gt ?? -Infinity)) + 1, Math.ceil(Number(gte ?? -Infinity))),
     to: Math.min(Math.ceil(Number(lt ?? Infinity)) - 1, Math.floor(Number(lte ?? Infinity))),
   };
-  return { ...everything, test, ...field.id === timeField.id ? { time: span } : { arrivals: span } };
+  return { ...matchAll, test, ...field.id === timeField.id ? { time: span } : { arrivals: span } };
 }
 
 function someTerm(field: Field, holds: (term: Value) => boolean): (line: Line) => boolean {
@@ -93,14 +93,14 @@ function isIndexed({ id, name, type }: Field, { fields }: Scope): boolean {
   return id >= 0 && fields.get(name)?.type === type;
 }
 
-function typed(field: Field, text: string): Value {
+function typedValue(field: Field, text: string): Value {
   const value = valueOf(field.type === "long" ? "double" : field.type, text);
   if (Number.isNaN(value)) throw wrongType(field, text);
   return value;
 }
 
-function wrongType({ name, type }: Field, text: string): Refusal {
-  return new Refusal(
+function wrongType({ name, type }: Field, text: string): ElasticsearchError {
+  return new ElasticsearchError(
     400,
     "query_shard_exception",
     `field [${name}] of type [${type}] cannot be matched with [${text}]`,

@@ -2,8 +2,8 @@ import { isRecord, type Json } from "../../../api/json_value.ts";
 import * as limits from "../limits.ts";
 import type { Field, Fields, FieldType, Value } from "../types.ts";
 import { allTime, readDate } from "./dates.ts";
-import { illegal, objectOf, parseObject, Refusal, textOf } from "./errors.ts";
-import { everyLine, tokenOf, wordsOf } from "./words.ts";
+import { ElasticsearchError, illegalArgument, objectOf, parseObject, textOf } from "./errors.ts";
+import { matchAllToken, tokenOf, wordsOf } from "./words.ts";
 
 /** Field mappings and document indexing. */
 
@@ -23,9 +23,9 @@ const aliases = new Map([
   ["node", "kubernetes.host"],
 ]);
 /** These fields are indexed even after the field limit is reached. */
-const essential = new Set([...aliases.values(), "message", "level", "tag"]);
+const essentialFields = new Set([...aliases.values(), "message", "level", "tag"]);
 
-export function firstFields(): Map<string, Field> {
+export function initialFields(): Map<string, Field> {
   return new Map([timeField, namespaceField].map((each) => [each.name, each]));
 }
 
@@ -41,7 +41,7 @@ export function findField(fields: Fields, name: string): Field | undefined {
 /** Looks up a field for sorting or aggregation, and rejects analyzed text fields. */
 export function wholeField(fields: Fields, name: string): Field | undefined {
   const field = findField(fields, name);
-  if (field?.type === "text") throw illegal(`[${name}] is text: sort and aggregate by [${name}.keyword]`);
+  if (field?.type === "text") throw illegalArgument(`[${name}] is text: sort and aggregate by [${name}.keyword]`);
   return field;
 }
 
@@ -81,24 +81,24 @@ export function valueOf(type: FieldType, given: Scalar): Value {
   return type === "long" ? Math.trunc(number) : number;
 }
 
-export interface Indexed {
+export interface IndexedDocument {
   readonly timeMs: number;
   /** The tokens to index, separated by spaces. */
   readonly tokens: string;
 }
 
 /** Tokenizes a document and adds its new fields to `fields`, unless it is rejected. Its time defaults to `nowMs`. */
-export function indexDocument(source: string, fields: Map<string, Field>, nowMs: number): Indexed {
+export function indexDocument(source: string, fields: Map<string, Field>, nowMs: number): IndexedDocument {
   if (source.length > limits.documentLengthMax) {
     throw malformed(`a document may have ${limits.documentLengthMax} characters`);
   }
   const added: Field[] = [];
-  let [timeMs, tokens] = [Math.floor(nowMs), everyLine];
+  let [timeMs, tokens] = [Math.floor(nowMs), matchAllToken];
   for (const [name, values] of flatten(parseObject(source, "document"))) {
     let field = fields.get(name);
     if (field === undefined) {
       const id = fields.size + added.length;
-      if (id >= limits.fieldsMax && !essential.has(name)) continue;
+      if (id >= limits.fieldsMax && !essentialFields.has(name)) continue;
       added.push(field = { name, id, type: guessType(name, values[0]) });
     }
     for (const given of values) {
@@ -108,7 +108,7 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
       else if (field.type === "text") {
         for (const word of wordsOf(String(value))) tokens += ` ${tokenOf(field, word)}`;
         // Insert a separator token so that a phrase cannot match across values.
-        if (values.length > 1) tokens += ` ${everyLine}`;
+        if (values.length > 1) tokens += ` ${matchAllToken}`;
       } else if (field.type !== "date") tokens += ` ${tokenOf(field, String(value))}`;
     }
   }
@@ -135,16 +135,22 @@ const mappedTypes: readonly (readonly [FieldType, RegExp])[] = [
 
 /** Returns the field names and types in a mapping's `properties`. */
 export function readMapping(mapping: unknown, path: readonly string[] = []): [string, FieldType][] {
-  if (path.length > limits.depthMax) throw illegal(`a mapping may be ${limits.depthMax} levels deep`);
+  if (path.length > limits.depthMax) throw illegalArgument(`a mapping may be ${limits.depthMax} levels deep`);
   const { type = "object", properties = {} } = objectOf(mapping ?? {}, "mappings");
   const name = path.join(".");
-  if (name.length > limits.fieldNameMax) throw illegal(`a field's name may have ${limits.fieldNameMax} characters`);
+  if (name.length > limits.fieldNameMax) {
+    throw illegalArgument(`a field's name may have ${limits.fieldNameMax} characters`);
+  }
   if (type === "object" || type === "flattened") {
     return Object.entries(objectOf(properties, "properties")).flatMap(([key, it]) => readMapping(it, [...path, key]));
   }
   const found = mappedTypes.find(([, names]) => names.test(textOf(type, "type")));
   if (found !== undefined) return [[name, found[0]]];
-  throw new Refusal(400, "mapper_parsing_exception", `the type [${type}] of field [${name}] is not supported`);
+  throw new ElasticsearchError(
+    400,
+    "mapper_parsing_exception",
+    `the type [${type}] of field [${name}] is not supported`,
+  );
 }
 
 /** Returns a copy of `fields` with `types` added. Throws if an existing field's type would change. */
@@ -152,9 +158,13 @@ export function withTypes(fields: Fields, types: Iterable<readonly [string, Fiel
   const all = new Map(fields);
   for (const [name, type] of types) {
     const field = all.getOrInsert(name, { name, type, id: all.size });
-    if (field.type !== type) throw illegal(`mapper [${name}] cannot be changed from type [${field.type}] to [${type}]`);
+    if (field.type !== type) {
+      throw illegalArgument(`mapper [${name}] cannot be changed from type [${field.type}] to [${type}]`);
+    }
   }
-  if (all.size > Math.max(fields.size, limits.fieldsMax)) throw illegal(`an index may have ${limits.fieldsMax} fields`);
+  if (all.size > Math.max(fields.size, limits.fieldsMax)) {
+    throw illegalArgument(`an index may have ${limits.fieldsMax} fields`);
+  }
   return all;
 }
 
@@ -172,6 +182,6 @@ export function writeMapping(fields: Fields): Mapping {
   return root;
 }
 
-function malformed(reason: string): Refusal {
-  return new Refusal(400, "document_parsing_exception", reason);
+function malformed(reason: string): ElasticsearchError {
+  return new ElasticsearchError(400, "document_parsing_exception", reason);
 }

@@ -1,7 +1,7 @@
 import { depthMax } from "../limits.ts";
 import type { Line, Span } from "../types.ts";
 import { allTime } from "./dates.ts";
-import { everyLine } from "./words.ts";
+import { matchAllToken } from "./words.ts";
 
 type Test = (line: Line) => boolean;
 
@@ -21,38 +21,38 @@ export interface Filter {
 
 const allArrivals: Span = { from: 0, to: Infinity };
 
-export const everything: Filter = {
+export const matchAll: Filter = {
   test: () => true,
-  match: everyLine,
+  match: matchAllToken,
   time: allTime,
   arrivals: allArrivals,
   rest: null,
 };
-export const nothing: Filter = { ...everything, test: () => false, match: "none" };
+export const matchNone: Filter = { ...matchAll, test: () => false, match: "none" };
 
 /** @param match must find a superset of the lines that pass `test` @param isExact it finds exactly those lines */
-export function filterOf(test: Test, match = everyLine, isExact = false): Filter {
-  return { ...everything, test, match, rest: isExact ? null : test };
+export function filterOf(test: Test, match = matchAllToken, isExact = false): Filter {
+  return { ...matchAll, test, match, rest: isExact ? null : test };
 }
 
 export function allOf(filters: readonly Filter[]): Filter {
-  if (filters.includes(nothing)) return nothing;
-  if (filters.length < 2) return filters[0] ?? everything;
-  const matches = filters.map(({ match }) => match).filter((each) => each !== everyLine);
-  const rests = filters.flatMap(({ rest }) => rest ?? []);
+  if (filters.includes(matchNone)) return matchNone;
+  if (filters.length < 2) return filters[0] ?? matchAll;
+  const matches = filters.map(({ match }) => match).filter((each) => each !== matchAllToken);
+  const residualTests = filters.flatMap(({ rest }) => rest ?? []);
   return {
     test: (line) => filters.every(({ test }) => test(line)),
-    match: matches.length === 0 ? everyLine : `(${matches.join(" AND ")})`,
+    match: matches.length === 0 ? matchAllToken : `(${matches.join(" AND ")})`,
     time: filters.map(({ time }) => time).reduce(overlap),
     arrivals: filters.map(({ arrivals }) => arrivals).reduce(overlap),
-    rest: rests.length === 0 ? null : (line) => rests.every((rest) => rest(line)),
+    rest: residualTests.length === 0 ? null : (line) => residualTests.every((rest) => rest(line)),
   };
 }
 
 export function anyOf(given: readonly Filter[], atLeast = 1): Filter {
-  const filters = given.filter((each) => each !== nothing);
-  if (atLeast <= 0) return everything;
-  if (atLeast >= filters.length) return atLeast === filters.length ? allOf(filters) : nothing;
+  const filters = given.filter((each) => each !== matchNone);
+  if (atLeast <= 0) return matchAll;
+  if (atLeast >= filters.length) return atLeast === filters.length ? allOf(filters) : matchNone;
   function test(line: Line): boolean {
     let passed = 0;
     return filters.some((each) => each.test(line) && ++passed === atLeast);
@@ -66,14 +66,14 @@ export function anyOf(given: readonly Filter[], atLeast = 1): Filter {
 
 export function not(filter: Filter): Filter {
   const test = (line: Line) => !filter.test(line);
-  return isMatchAlone(filter) ? filterOf(test, `(${everyLine} NOT ${filter.match})`, true) : filterOf(test);
+  return isMatchAlone(filter) ? filterOf(test, `(${matchAllToken} NOT ${filter.match})`, true) : filterOf(test);
 }
 
 /** Falls back to a full scan if the filter is nested too deeply: FTS5's parser handles about 30 parentheses. */
-export function shallow(filter: Filter): Filter {
+export function limitDepth(filter: Filter): Filter {
   let depth = 0;
   const isDeep = filter.match.match(/[()]/g)?.some((each) => (depth += each === "(" ? 1 : -1) > depthMax);
-  return isDeep ? { ...filter, match: everyLine, rest: filter.test } : filter;
+  return isDeep ? { ...filter, match: matchAllToken, rest: filter.test } : filter;
 }
 
 export function overlap(a: Span, b: Span): Span {

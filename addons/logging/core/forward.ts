@@ -37,7 +37,7 @@ export function readMessage(value: unknown): ForwardMessage | null {
   };
 }
 
-export interface Sending {
+export interface MessageContext {
   readonly tag: string;
   /** An ID that stays the same when the message is resent. */
   readonly id: string;
@@ -47,7 +47,7 @@ export interface Sending {
 }
 
 /** @throws ForwardError */
-export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowMs }: Sending): Entry[] {
+export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowMs }: MessageContext): Entry[] {
   const origin = { prefix: "fluentd", fields: { tag }, labels: { tag } };
   return events.map((event, at) => {
     const [when, given] = items(event);

@@ -2,7 +2,7 @@ import { isRecord, type Json } from "../../../api/json_value.ts";
 import { depthMax, fieldsMax } from "../limits.ts";
 import type { Field, Line, Value } from "../types.ts";
 import { dateText } from "./dates.ts";
-import { illegal, listOf, objectOf, textOf } from "./errors.ts";
+import { illegalArgument, listOf, objectOf, textOf } from "./errors.ts";
 import { wildcard } from "./words.ts";
 
 /** Returns a function that formats a hit according to the search's `_source`, `fields` and related options. */
@@ -12,43 +12,45 @@ export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["
     ? objectOf(_source, "_source", "includes excludes")
     : { includes: typeof _source === "boolean" ? [] : _source, excludes: [] };
   const [wanted, unwanted] = [patternsOf(includes), patternsOf(excludes)];
-  const listed = [...listOf(request.fields), ...listOf(request.docvalue_fields)]
+  const requestedFields = [...listOf(request.fields), ...listOf(request.docvalue_fields)]
     .map((each) => isRecord(each) ? each : { field: each });
-  const isListed = patternsOf(listed.map(({ field }) => field));
+  const isListed = patternsOf(requestedFields.map(({ field }) => field));
 
   /** Applies the `_source` includes and excludes. Returns undefined if nothing remains. */
   function filterSource(value: unknown, path: readonly string[], isInside: boolean): unknown {
     const name = path.join(".");
     if (path.length > depthMax || unwanted.some((is) => is(name))) return undefined;
-    const isWanted = isInside || wanted.some((is) => is(name));
-    if (typeof value !== "object" || value === null || JsonText.isRawJSON(value)) return isWanted ? value : undefined;
-    const left = Object.entries(value)
-      .map(([key, each]) => [key, filterSource(each, Array.isArray(value) ? path : [...path, key], isWanted)])
+    const isIncluded = isInside || wanted.some((is) => is(name));
+    if (typeof value !== "object" || value === null || JsonText.isRawJSON(value)) return isIncluded ? value : undefined;
+    const includedEntries = Object.entries(value)
+      .map(([key, each]) => [key, filterSource(each, Array.isArray(value) ? path : [...path, key], isIncluded)])
       .filter(([, each]) => each !== undefined);
-    if (left.length === 0 && !isWanted) return undefined;
-    return Array.isArray(value) ? left.map(([, each]) => each) : Object.fromEntries(left);
+    if (includedEntries.length === 0 && !isIncluded) return undefined;
+    return Array.isArray(value) ? includedEntries.map(([, each]) => each) : Object.fromEntries(includedEntries);
   }
 
   function fieldsOf(line: Line): Json {
     return Object.fromEntries(
       line.fields.values().flatMap((field) => {
-        const asked = listed[isListed.findLastIndex((is) => is(field.name))];
-        const values = asked === undefined ? [] : line.values(field).map((each) => shown(each, field, asked.format));
+        const fieldRequest = requestedFields[isListed.findLastIndex((is) => is(field.name))];
+        const values = fieldRequest === undefined
+          ? []
+          : line.values(field).map((each) => formatValue(each, field, fieldRequest.format));
         return values.length === 0 ? [] : [[field.name, values]];
       }),
     );
   }
 
-  const isWhole = wanted.length + unwanted.length === 0;
+  const isUnfiltered = wanted.length + unwanted.length === 0;
   const sourceOf = (text: string) =>
-    isWhole ? parseLossless(text) : filterSource(parseLossless(text), [], wanted.length === 0) ?? {};
+    isUnfiltered ? parseLossless(text) : filterSource(parseLossless(text), [], wanted.length === 0) ?? {};
   return (line, { id, source }) => ({
     _index: line.index,
     _id: id,
     ...request.version === true ? { _version: 1 } : {},
     ...request.seq_no_primary_term === true ? { _seq_no: line.arrival, _primary_term: 1 } : {},
     ..._source === false ? {} : { _source: sourceOf(source) },
-    ...listed.length === 0 ? {} : { fields: fieldsOf(line) },
+    ...requestedFields.length === 0 ? {} : { fields: fieldsOf(line) },
   });
 }
 
@@ -65,12 +67,12 @@ function parseLossless(source: string): unknown {
   );
 }
 
-function shown(value: Value, { type }: Field, format: unknown): unknown {
+function formatValue(value: Value, { type }: Field, format: unknown): unknown {
   if (type === "date") return format === "epoch_millis" ? String(value) : dateText(Number(value));
   return type === "boolean" ? value === 1 : value;
 }
 
 function patternsOf(names: unknown): ((name: string) => boolean)[] {
-  if (listOf(names).length > fieldsMax) throw illegal(`a search may name ${fieldsMax} fields`);
+  if (listOf(names).length > fieldsMax) throw illegalArgument(`a search may name ${fieldsMax} fields`);
   return listOf(names).map((each) => wildcard(textOf(each, "fields")));
 }

@@ -57,7 +57,7 @@ export class ValueSplitter {
   #length = 0;
   /** The offset of the next value's header, which may lie beyond the bytes received. */
   #at = 0;
-  #missing = 1;
+  #pendingValues = 1;
 
   get heldBytes(): number {
     return this.#length;
@@ -72,15 +72,15 @@ export class ValueSplitter {
     let bytes = this.#buffer.subarray(0, this.#length + piece.length);
     const values: Uint8Array[] = [];
     for (;;) {
-      if (this.#missing === 0 && this.#at <= bytes.length) {
+      if (this.#pendingValues === 0 && this.#at <= bytes.length) {
         values.push(bytes.subarray(0, this.#at));
-        [bytes, this.#at, this.#missing] = [bytes.subarray(this.#at), 0, 1];
+        [bytes, this.#at, this.#pendingValues] = [bytes.subarray(this.#at), 0, 1];
       }
       const head = headAt(bytes, this.#at);
       if (head === null) break;
       this.#at = head.end;
-      this.#missing += head.children - 1;
-      if (this.#at + this.#missing > forwardBytesMax) {
+      this.#pendingValues += head.children - 1;
+      if (this.#at + this.#pendingValues > forwardBytesMax) {
         throw new ForwardError(`a message may have ${forwardBytesMax} bytes`);
       }
     }

@@ -26,7 +26,7 @@ const elasticsearch: Protocol = {
   path: "/_bulk",
   contentType: "application/x-ndjson",
   body(entries, nowMs) {
-    const endings = new Map<Origin, string>();
+    const originSuffixes = new Map<Origin, string>();
     const times = new Map<number, string>();
     const timeText = (ms: number) => times.getOrInsertComputed(ms, () => new Date(ms).toISOString());
     return entries.map(({ id, timeMs, nanos, fields, origin }) => {
@@ -34,14 +34,14 @@ const elasticsearch: Protocol = {
       const isPlausible = timeMs > nowMs - 90 * dayMs && timeMs < nowMs + dayMs;
       const index = `${origin.prefix}-${timeText(isPlausible ? timeMs : nowMs).slice(0, 10).replaceAll("-", ".")}`;
       const own = JSON.stringify({ "@timestamp": `${timeText(timeMs).slice(0, -1)}${sixDigits(nanos)}Z`, ...fields });
-      const ending = endings.getOrInsertComputed(origin, () => JSON.stringify(origin.fields).slice(1));
-      return `{"create":{"_index":"${index}","_id":${JSON.stringify(id)}}}\n${own.slice(0, -1)},${ending}\n`;
+      const originSuffix = originSuffixes.getOrInsertComputed(origin, () => JSON.stringify(origin.fields).slice(1));
+      return `{"create":{"_index":"${index}","_id":${JSON.stringify(id)}}}\n${own.slice(0, -1)},${originSuffix}\n`;
     }).join("");
   },
   verdict(entries, status, answer) {
     const results = status === 200 ? items(dig(JSON.parse(answer), "items")) : [];
     if (results.length !== entries.length) throw failure(status, answer);
-    const again: Entry[] = [];
+    const retryEntries: Entry[] = [];
     let { refused, reason } = allStored;
     for (const [at, entry] of entries.entries()) {
       const code = numberOrZero(dig(results[at], "create", "status"));
@@ -49,9 +49,9 @@ const elasticsearch: Protocol = {
       reason ||= JSON.stringify(results[at]).slice(0, 500);
       const next = code === 400 ? simplified(entry) : entry;
       if (next === null) refused++;
-      else again.push(next);
+      else retryEntries.push(next);
     }
-    return { again, refused, reason };
+    return { again: retryEntries, refused, reason };
   },
 };
 

@@ -1,10 +1,20 @@
 import { isRecord, type Json } from "../../../api/json_value.ts";
 import { clausesMax, depthMax } from "../limits.ts";
 import type { Field, Fields } from "../types.ts";
-import { illegal, listOf, objectOf, oneOf, onlyEntry, orRefusal, Refusal, textOf, unreadable } from "./errors.ts";
+import {
+  ElasticsearchError,
+  illegalArgument,
+  listOf,
+  objectOf,
+  oneOf,
+  onlyEntry,
+  parsingError,
+  resultOrError,
+  textOf,
+} from "./errors.ts";
 import { exists, pattern, phrase, range, type Scope, term } from "./field_filters.ts";
 import { findField, idField } from "./fields.ts";
-import { allOf, anyOf, everything, type Filter, not, nothing, shallow } from "./filter.ts";
+import { allOf, anyOf, type Filter, limitDepth, matchAll, matchNone, not } from "./filter.ts";
 import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
 import { wildcard, wordsOf } from "./words.ts";
 
@@ -14,16 +24,16 @@ import { wildcard, wordsOf } from "./words.ts";
  */
 export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
   let clauses = 0;
-  function spend(more: number): void {
+  function countClauses(more: number): void {
     if ((clauses += more) > clausesMax) {
-      throw illegal(`a query may have ${clausesMax} clauses: name the fields to search`);
+      throw illegalArgument(`a query may have ${clausesMax} clauses: name the fields to search`);
     }
   }
-  return shallow(compile(query, { fields, nowMs, spend }, 0));
+  return limitDepth(compile(query, { fields, nowMs, spend: countClauses }, 0));
 }
 
 function compile(query: unknown, scope: Scope, depth: number): Filter {
-  if (depth > depthMax) throw illegal(`a query may be ${depthMax} levels deep`);
+  if (depth > depthMax) throw illegalArgument(`a query may be ${depthMax} levels deep`);
   scope.spend(1);
   const [kind, body] = onlyEntry(query, "query");
   const options = (known: string, of = body) => objectOf(of, kind, `${known} boost _name`);
@@ -39,9 +49,9 @@ function compile(query: unknown, scope: Scope, depth: number): Filter {
 
   switch (kind) {
     case "match_all":
-      return everything;
+      return matchAll;
     case "match_none":
-      return nothing;
+      return matchNone;
     case "bool": {
       const given = options("must filter should must_not minimum_should_match adjust_pure_negative");
       const must = [...inner(given.must), ...inner(given.filter)];
@@ -54,7 +64,7 @@ function compile(query: unknown, scope: Scope, depth: number): Filter {
         "value",
         "case_insensitive",
         (field, text, { case_insensitive }) =>
-          case_insensitive === true ? pattern(field, literal(text), true, scope) : term(field, text, scope),
+          case_insensitive === true ? pattern(field, escapeWildcards(text), true, scope) : term(field, text, scope),
       );
     case "terms": {
       const { boost: _boost, _name, ...rest } = objectOf(body, kind);
@@ -69,7 +79,7 @@ function compile(query: unknown, scope: Scope, depth: number): Filter {
         "value",
         "case_insensitive rewrite",
         (field, text, { case_insensitive }) =>
-          pattern(field, kind === "prefix" ? `${literal(text)}*` : text, case_insensitive === true, scope),
+          pattern(field, kind === "prefix" ? `${escapeWildcards(text)}*` : text, case_insensitive === true, scope),
       );
     case "exists":
       return inFields([options("field").field], {}, scope, exists);
@@ -103,18 +113,20 @@ function compile(query: unknown, scope: Scope, depth: number): Filter {
       return ofExpression(parseQueryString(textOf(given.query, "query"), operator), { ...given, operator }, scope);
     }
     default:
-      throw unreadable(`the query [${kind}] is not supported`);
+      throw parsingError(`the query [${kind}] is not supported`);
   }
 }
 
 function ofExpression(expression: Expression, given: Json, scope: Scope): Filter {
   scope.spend(1);
   if (expression.kind === "group") {
-    const those = (occur: Clause["occur"]) =>
+    const clausesWith = (occur: Clause["occur"]) =>
       expression.clauses.filter((each) => each.occur === occur).map((each) =>
         ofExpression(each.expression, given, scope)
       );
-    return expression.clauses.length === 0 ? nothing : bool(those("must"), those("should"), those("must_not"));
+    return expression.clauses.length === 0
+      ? matchNone
+      : bool(clausesWith("must"), clausesWith("should"), clausesWith("must_not"));
   }
   const names = listOf(expression.field ?? given.fields ?? given.default_field);
   const inEach = (make: (field: Field) => Filter) => inFields(names, given, scope, make);
@@ -124,13 +136,13 @@ function ofExpression(expression: Expression, given: Json, scope: Scope): Filter
   const { kind, text } = expression;
   if (expression.field === "_exists_") return inFields([text], given, scope, exists);
   if (kind !== "pattern") return inEach((field) => match(field, text, { ...given, type: kind }, scope));
-  if (text === "*") return (names[0] ?? "*") === "*" ? everything : inEach(exists);
+  if (text === "*") return (names[0] ?? "*") === "*" ? matchAll : inEach(exists);
   return inEach((field) => pattern(field, field.type === "text" ? text.toLowerCase() : text, false, scope));
 }
 
 function bool(must: Filter[], should: Filter[], mustNot: Filter[], minimum: unknown = 0): Filter {
   const atLeast = Math.max(requiredMatches(minimum, should.length), must.length === 0 && should.length > 0 ? 1 : 0);
-  return allOf([...must, anyOf(should, atLeast), ...mustNot.map(not)].filter((each) => each !== everything));
+  return allOf([...must, anyOf(should, atLeast), ...mustNot.map(not)].filter((each) => each !== matchAll));
 }
 
 function terms(field: Field, values: unknown, scope: Scope): Filter {
@@ -149,9 +161,9 @@ function match(field: Field, text: string, given: Json, scope: Scope): Filter {
 /** Matches in any of the named fields, or in all if none is named. Wildcard matches of the wrong type are skipped. */
 function inFields(names: readonly unknown[], { lenient }: Json, scope: Scope, make: (field: Field) => Filter): Filter {
   function tryIn(field: Field): Filter {
-    const filter = orRefusal(() => make(field));
+    const filter = resultOrError(() => make(field));
     scope.spend(0);
-    return filter instanceof Refusal ? nothing : filter;
+    return filter instanceof ElasticsearchError ? matchNone : filter;
   }
   return anyOf((names.length === 0 ? ["*"] : names).flatMap((each) => {
     scope.spend(1);
@@ -161,19 +173,21 @@ function inFields(names: readonly unknown[], { lenient }: Json, scope: Scope, ma
     // An object exists when one of its fields does.
     const isNamed = wildcard(make === exists && !name.includes("*") ? `${name}.*` : name);
     // Skip date fields: a number would also parse as a date and force a full scan.
-    const fits = ({ name, type }: Field) => isNamed(name) && (type !== "date" || make === exists);
-    return [...scope.fields.values()].filter(fits).map(tryIn);
+    const matchesField = ({ name, type }: Field) => isNamed(name) && (type !== "date" || make === exists);
+    return [...scope.fields.values()].filter(matchesField).map(tryIn);
   }));
 }
 
 /** Evaluates a `minimum_should_match` value such as `2`, `-1` or `75%`. */
 function requiredMatches(minimum: unknown, of: number): number {
   const [, minus, number, percent] = /^(-?)(\d+)(%?)$/.exec(textOf(minimum, "minimum_should_match")) ?? [];
-  if (number === undefined) throw illegal(`[minimum_should_match] must be a number or a percentage, not [${minimum}]`);
+  if (number === undefined) {
+    throw illegalArgument(`[minimum_should_match] must be a number or a percentage, not [${minimum}]`);
+  }
   const count = percent ? Math.floor(of * Number(number) / 100) : Number(number);
   return minus ? of - count : count;
 }
 
-function literal(text: string): string {
+function escapeWildcards(text: string): string {
   return text.replace(/[*?\\]/g, "\\$&");
 }

@@ -1,5 +1,5 @@
 import { depthMax } from "../limits.ts";
-import { Refusal } from "./errors.ts";
+import { ElasticsearchError } from "./errors.ts";
 import { unescaped } from "./words.ts";
 
 /** Lucene's query syntax: `ns:web AND (level:error OR "timed out") -pod:canary-* status:>=500`. */
@@ -14,17 +14,17 @@ export interface Clause {
   readonly expression: Expression;
 }
 
-const bare = String.raw`(?:\\.|[^\s\\()\[\]{}":^~!/])+`;
+const bareTerm = String.raw`(?:\\.|[^\s\\()\[\]{}":^~!/])+`;
 const bound = String.raw`("[^"]*"|[^\s\]})"]+)`;
 const patterns = {
   end: /$|(?=\))/y,
   conjunction: /(?:AND|OR)(?=[\s("]|$)|&&|\|\|/y,
   modifier: /NOT(?=[\s("]|$)|[-+!]/y,
-  field: new RegExp(`(${bare}):`, "ys"),
+  field: new RegExp(`(${bareTerm}):`, "ys"),
   phrase: /"((?:\\.|[^"\\])*)"/ys,
   range: new RegExp(String.raw`([\[{])\s*${bound}\s+TO\s+${bound}\s*([\]}])`, "y"),
   comparison: new RegExp(`([<>])(=?)${bound}`, "y"),
-  word: new RegExp(bare, "ys"),
+  word: new RegExp(bareTerm, "ys"),
   boost: /\^[\d.]+/y,
   open: /\(/y,
   close: /\)/y,
@@ -45,7 +45,7 @@ export function parseQueryString(text: string, operator: "and" | "or"): Expressi
 
   function fail(problem: string): never {
     const reason = `Failed to parse query [${text.slice(0, 200)}]: ${problem} at character ${at + 1}`;
-    throw new Refusal(400, "query_shard_exception", reason);
+    throw new ElasticsearchError(400, "query_shard_exception", reason);
   }
 
   function group(field: string | null, depth: number): Expression {
@@ -53,14 +53,18 @@ export function parseQueryString(text: string, operator: "and" | "or"): Expressi
     const clauses: Clause[] = [];
     while (!take("end")) {
       const last = clauses.at(-1);
-      const said = last && take("conjunction")?.[0];
-      const joins = said === undefined ? operator : said === "AND" || said === "&&" ? "and" : "or";
-      if (said && last && last.occur !== "must_not") {
-        if (joins === "and") last.occur = "must";
+      const conjunctionToken = last && take("conjunction")?.[0];
+      const joinOperator = conjunctionToken === undefined
+        ? operator
+        : conjunctionToken === "AND" || conjunctionToken === "&&"
+        ? "and"
+        : "or";
+      if (conjunctionToken && last && last.occur !== "must_not") {
+        if (joinOperator === "and") last.occur = "must";
         else if (operator === "and") last.occur = "should";
       }
       const modifier = take("modifier")?.[0];
-      const isRequired = joins === "and" || (modifier === "+" && operator === "or");
+      const isRequired = joinOperator === "and" || (modifier === "+" && operator === "or");
       const name = take("field")?.[1];
       clauses.push({
         occur: modifier && modifier !== "+" ? "must_not" : isRequired ? "must" : "should",

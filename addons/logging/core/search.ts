@@ -2,12 +2,12 @@ import { isRecord, type Json } from "../../../api/json_value.ts";
 import * as limits from "../limits.ts";
 import type { Line, Value } from "../types.ts";
 import { type Aggregator, compareValues, readAggregations } from "./aggregations.ts";
-import { dateMath, intervalMs, plainDates } from "./dates.ts";
-import { countOf, illegal, listOf, objectOf, oneOf, onlyEntry, textOf } from "./errors.ts";
-import { arrivalField, firstFields, timeField, wholeField } from "./fields.ts";
+import { dateMath, defaultDateOptions, intervalMs } from "./dates.ts";
+import { countOf, illegalArgument, listOf, objectOf, oneOf, onlyEntry, textOf } from "./errors.ts";
+import { arrivalField, initialFields, timeField, wholeField } from "./fields.ts";
 import { compileQuery } from "./query.ts";
 
-const known = "query from size sort search_after track_total_hits aggs aggregations timeout _source fields " +
+const knownOptions = "query from size sort search_after track_total_hits aggs aggregations timeout _source fields " +
   "docvalue_fields version seq_no_primary_term";
 /** These options are accepted but ignored, because Kibana and Grafana send them with every search. */
 const ignoredOptions = "highlight stored_fields track_scores script_fields runtime_mappings";
@@ -18,11 +18,11 @@ interface SortKey {
 }
 
 /** A line's sort values. Null marks a missing field and sorts last. */
-type Rank = readonly (Value | null)[];
+type SortValues = readonly (Value | null)[];
 
 export interface Hit {
   readonly line: Line;
-  readonly rank: Rank;
+  readonly rank: SortValues;
 }
 
 /** The state of one search. It receives matching lines, keeps the top hits, and reports when scanning can stop. */
@@ -32,51 +32,55 @@ export class Search {
   /** The time order in which lines should be scanned. */
   readonly direction: 1 | -1;
   readonly #keys: readonly SortKey[];
-  readonly #after: Rank | null;
+  readonly #searchAfter: SortValues | null;
   readonly #from: number;
   readonly #window: number;
   /** The limit up to which hits are counted, or -1 if no total is requested. */
-  readonly #countsTo: number;
+  readonly #totalHitsLimit: number;
   readonly #aggregator: Aggregator | null;
-  #best: Hit[] = [];
+  #topHits: Hit[] = [];
   /** The lowest-ranked hit of a full window, as of the last sort. */
-  #worst: Hit | undefined;
+  #cutoffHit: Hit | undefined;
   #total = 0;
 
   /** @throws Refusal */
   constructor(request: Json, nowMs: number) {
-    const { query = { match_all: {} }, aggs, aggregations = aggs, track_total_hits: counts = limits.countedHits } =
-      objectOf(request, "search", `${known} ${ignoredOptions}`);
+    const { query = { match_all: {} }, aggs, aggregations = aggs, track_total_hits: counts = limits.totalHitsMax } =
+      objectOf(request, "search", `${knownOptions} ${ignoredOptions}`);
     for (const key of ["script_fields", "runtime_mappings"]) {
-      if (Object.keys(objectOf(request[key] ?? {}, key)).length > 0) throw illegal(`[${key}] are not supported`);
+      if (Object.keys(objectOf(request[key] ?? {}, key)).length > 0) {
+        throw illegalArgument(`[${key}] are not supported`);
+      }
     }
     // Compile now, so that an invalid query is reported even if no index exists.
-    compileQuery(this.query = query, firstFields(), nowMs);
+    compileQuery(this.query = query, initialFields(), nowMs);
     this.timeoutMs = Math.min(limits.searchMs, intervalMs(request.timeout ?? "1d", "timeout"));
     this.#from = countOf(request.from ?? 0, "from");
     this.#window = this.#from + countOf(request.size ?? 10, "size");
     if (this.#window > limits.windowMax) {
-      throw illegal(`from + size may be ${limits.windowMax}: page with search_after`);
+      throw illegalArgument(`from + size may be ${limits.windowMax}: page with search_after`);
     }
     const keys = listOf(request.sort).map(readSortKey);
-    if (keys.length > limits.depthMax) throw illegal(`a search may be sorted by ${limits.depthMax} fields`);
+    if (keys.length > limits.depthMax) throw illegalArgument(`a search may be sorted by ${limits.depthMax} fields`);
     this.#keys = keys.length > 0 ? keys : [{ name: timeField.name, sign: -1 }];
     this.direction = keys[0]?.sign ?? -1;
-    this.#after = request.search_after === undefined ? null : readAfter(listOf(request.search_after), keys, nowMs);
-    this.#countsTo = counts === true ? Infinity : counts === false ? -1 : countOf(counts, "track_total_hits");
+    this.#searchAfter = request.search_after === undefined
+      ? null
+      : readAfter(listOf(request.search_after), keys, nowMs);
+    this.#totalHitsLimit = counts === true ? Infinity : counts === false ? -1 : countOf(counts, "track_total_hits");
     this.#aggregator = aggregations === undefined ? null : readAggregations(aggregations, nowMs);
   }
 
   /** Returns whether lines at `timeMs`, or beyond it in `direction`, can still affect the hits or aggregations. */
   wantsLines(timeMs: number): boolean {
     if (this.#aggregator !== null) return true;
-    if (this.#worst === undefined || this.#keys[0]?.name !== timeField.name) return this.#window > 0;
-    return this.direction * (timeMs - this.#worst.line.timeMs) <= 0;
+    if (this.#cutoffHit === undefined || this.#keys[0]?.name !== timeField.name) return this.#window > 0;
+    return this.direction * (timeMs - this.#cutoffHit.line.timeMs) <= 0;
   }
 
   /** The number of further matches that still need to be counted. */
   get uncounted(): number {
-    return Math.max(0, this.#countsTo + 1 - this.#total);
+    return Math.max(0, this.#totalHitsLimit + 1 - this.#total);
   }
 
   /** Adds matches to the total without examining their lines. */
@@ -89,34 +93,34 @@ export class Search {
     this.#aggregator?.add(line);
     if (this.#window === 0) return;
     const hit = { line, rank: this.#keys.map((key) => rankOf(line, key)) };
-    if (this.#after !== null && this.#compareRanks(hit.rank, this.#after) <= 0) return;
-    if (this.#worst !== undefined && this.#compare(hit, this.#worst) > 0) return;
-    if (this.#best.push(hit) % this.#window === 0) this.#trim();
+    if (this.#searchAfter !== null && this.#compareRanks(hit.rank, this.#searchAfter) <= 0) return;
+    if (this.#cutoffHit !== undefined && this.#compare(hit, this.#cutoffHit) > 0) return;
+    if (this.#topHits.push(hit) % this.#window === 0) this.#trim();
   }
 
   result(): { hits: Hit[]; total: { value: number; relation: string } | undefined; aggregations: Json | undefined } {
     this.#trim();
     const total = {
-      value: Math.min(this.#total, this.#countsTo),
-      relation: this.#total > this.#countsTo ? "gte" : "eq",
+      value: Math.min(this.#total, this.#totalHitsLimit),
+      relation: this.#total > this.#totalHitsLimit ? "gte" : "eq",
     };
     return {
-      hits: this.#best.slice(this.#from),
-      total: this.#countsTo < 0 ? undefined : total,
+      hits: this.#topHits.slice(this.#from),
+      total: this.#totalHitsLimit < 0 ? undefined : total,
       aggregations: this.#aggregator?.result(),
     };
   }
 
   #trim(): void {
-    this.#best = this.#best.sort((a, b) => this.#compare(a, b)).slice(0, this.#window);
-    this.#worst = this.#best[this.#window - 1];
+    this.#topHits = this.#topHits.sort((a, b) => this.#compare(a, b)).slice(0, this.#window);
+    this.#cutoffHit = this.#topHits[this.#window - 1];
   }
 
   #compare(a: Hit, b: Hit): number {
     return this.#compareRanks(a.rank, b.rank) || this.direction * (a.line.arrival - b.line.arrival);
   }
 
-  #compareRanks(a: Rank, b: Rank): number {
+  #compareRanks(a: SortValues, b: SortValues): number {
     for (const [at, { sign }] of this.#keys.entries()) {
       const [x = null, y = null] = [a[at], b[at]];
       if (x !== y) return x === null ? 1 : y === null ? -1 : sign * compareValues(x, y);
@@ -134,12 +138,12 @@ function readSortKey(given: unknown): SortKey {
   };
 }
 
-function readAfter(values: readonly unknown[], keys: readonly SortKey[], nowMs: number): Rank {
-  if (values.length !== keys.length) throw illegal("[search_after] must have a value for each field of [sort]");
+function readAfter(values: readonly unknown[], keys: readonly SortKey[], nowMs: number): SortValues {
+  if (values.length !== keys.length) throw illegalArgument("[search_after] must have a value for each field of [sort]");
   return values.map((value, at) => {
     if (value === null || typeof value === "number") return value;
     const text = textOf(value, "search_after");
-    return keys[at]?.name === timeField.name ? dateMath(text, nowMs, plainDates) : text;
+    return keys[at]?.name === timeField.name ? dateMath(text, nowMs, defaultDateOptions) : text;
   });
 }
 

@@ -1,12 +1,12 @@
 import { patternLengthMax, tokenLengthMax } from "../limits.ts";
 import type { Field } from "../types.ts";
-import { illegal } from "./errors.ts";
+import { illegalArgument } from "./errors.ts";
 
 const ideograph = String.raw`[\p{sc=Han}\p{sc=Hiragana}]`;
 const letter = String.raw`[\p{L}--${ideograph}]`;
 const run = String.raw`[${letter}\p{N}\p{M}_]+`;
-const joint = String.raw`(?<=${letter})[.:'’](?=${letter})|(?<=\d)[.,;'](?=\d)`;
-const word = new RegExp(`${ideograph}|${run}(?:(?:${joint})${run})*`, "gv");
+const wordJoiner = String.raw`(?<=${letter})[.:'’](?=${letter})|(?<=\d)[.,;'](?=\d)`;
+const word = new RegExp(`${ideograph}|${run}(?:(?:${wordJoiner})${run})*`, "gv");
 
 /** Tokenizes like Elasticsearch's standard analyzer (UAX #29): `10.0.0.1` and `db.local` are one word, `web-1` two. */
 export function wordsOf(text: string): string[] {
@@ -16,7 +16,7 @@ export function wordsOf(text: string): string[] {
 /** The characters, besides letters and digits, at which FTS5's tokenizer must not split. */
 export const tokenCharacters = "%_./:-";
 /** A token indexed for every line, because FTS5's NOT operator needs a left operand. */
-export const everyLine = "all";
+export const matchAllToken = "all";
 
 /** Returns the FTS5 token for a field's word or keyword, escaping all characters that have meaning in a query. */
 export function tokenOf({ id }: Field, text: string): string {
@@ -26,7 +26,7 @@ export function tokenOf({ id }: Field, text: string): string {
 
 /** Compiles a pattern with `*`, `?` and backslash escapes. Matching takes O(pattern length × text length). */
 export function wildcard(pattern: string): (text: string) => boolean {
-  if (pattern.length > patternLengthMax) throw illegal(`a pattern may have ${patternLengthMax} characters`);
+  if (pattern.length > patternLengthMax) throw illegalArgument(`a pattern may have ${patternLengthMax} characters`);
   const parts = pattern.match(/\\?./gs) ?? [];
   return (text) => {
     let [part, at, star, resume] = [0, 0, -1, 0];

@@ -1,17 +1,17 @@
 import { ApiError } from "../../../api/status.ts";
 import type { AccessAttributes } from "../../../client/mod.ts";
-import { Refusal } from "../core/errors.ts";
-import { logsApi, rightsGroup } from "../names.ts";
-import type { Readable } from "./reader.ts";
-import type { Right } from "./route.ts";
+import { ElasticsearchError } from "../core/errors.ts";
+import { logsApi, permissionsGroup } from "../names.ts";
+import type { ReadableNamespaces } from "./reader.ts";
+import type { Permission } from "./route.ts";
 
 /** Checks the caller's permission with the API server. @throws ApiError if it is denied */
 type RequireAccess = (attributes: AccessAttributes, what: string) => Promise<void>;
 
 const attributesByRight = {
   greet: { verb: "get", group: logsApi.group, resource: logsApi.resource },
-  write: { verb: "create", group: rightsGroup, resource: "lines" },
-  manage: { verb: "update", group: rightsGroup, resource: "indices" },
+  write: { verb: "create", group: permissionsGroup, resource: "lines" },
+  manage: { verb: "update", group: permissionsGroup, resource: "indices" },
 };
 
 /**
@@ -21,10 +21,10 @@ const attributesByRight = {
  * @throws Refusal, ApiError
  */
 export async function authorize(
-  right: Right,
+  right: Permission,
   demand: RequireAccess,
   namespaces: () => Iterable<string>,
-): Promise<Readable> {
+): Promise<ReadableNamespaces> {
   if (right !== "read" && right !== "inspect") {
     const { verb, group, resource } = attributesByRight[right];
     await demand({ resourceAttributes: attributesByRight[right] }, `${verb} ${resource}.${group}`);
@@ -41,8 +41,12 @@ export async function authorize(
     }
   }
   if (await mayRead("")) return "all";
-  const readable: string[] = [];
-  for (const namespace of namespaces()) if (await mayRead(namespace)) readable.push(namespace);
-  if (readable.length > 0) return readable;
-  throw new Refusal(403, "security_exception", "forbidden: you cannot get pods/log in any namespace that has logs");
+  const readableNamespaces: string[] = [];
+  for (const namespace of namespaces()) if (await mayRead(namespace)) readableNamespaces.push(namespace);
+  if (readableNamespaces.length > 0) return readableNamespaces;
+  throw new ElasticsearchError(
+    403,
+    "security_exception",
+    "forbidden: you cannot get pods/log in any namespace that has logs",
+  );
 }

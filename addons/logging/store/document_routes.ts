@@ -1,8 +1,8 @@
 import type { Json } from "../../../api/json_value.ts";
 import { itemOf, readBulk, type Write } from "../core/bulk.ts";
-import { illegal, listOf, parseObject, Refusal, textOf } from "../core/errors.ts";
+import { ElasticsearchError, illegalArgument, listOf, parseObject, textOf } from "../core/errors.ts";
 import { searchesMax } from "../limits.ts";
-import { bodyOf, type Call, indicesOf, type Route, route } from "./route.ts";
+import { bodyOf, indicesOf, type Route, route, type RouteContext } from "./route.ts";
 
 /** Elasticsearch's API for writing and finding documents. */
 export const documentRoutes: readonly Route[] = [
@@ -19,23 +19,26 @@ export const documentRoutes: readonly Route[] = [
   }),
 ];
 
-async function written({ store, query }: Call, writes: readonly Write[]) {
-  if (query.pipeline) throw illegal("ingest pipelines are not supported");
+async function applyWrites({ store, query }: RouteContext, writes: readonly Write[]) {
+  if (query.pipeline) throw illegalArgument("ingest pipelines are not supported");
   const outcomes = await store.write(writes);
-  return writes.map((write) => ({ write, outcome: outcomes.get(write) ?? illegal("the document was not written") }));
+  return writes.map((write) => ({
+    write,
+    outcome: outcomes.get(write) ?? illegalArgument("the document was not written"),
+  }));
 }
 
-async function bulk(call: Call): Promise<object> {
-  const all = await written(call, readBulk(call.body, call.index));
+async function bulk(call: RouteContext): Promise<object> {
+  const all = await applyWrites(call, readBulk(call.body, call.index));
   return {
-    errors: all.some(({ outcome }) => outcome instanceof Refusal),
+    errors: all.some(({ outcome }) => outcome instanceof ElasticsearchError),
     took: call.reader.tookMs,
     items: all.map(({ write, outcome }) => ({ [write.action]: itemOf(write, outcome) })),
   };
 }
 
-async function writeOne(call: Call): Promise<Response> {
-  const [one] = await written(call, [{
+async function writeOne(call: RouteContext): Promise<Response> {
+  const [one] = await applyWrites(call, [{
     action: "create",
     index: call.index,
     id: call.name || null,
@@ -46,9 +49,9 @@ async function writeOne(call: Call): Promise<Response> {
 }
 
 /** Returns the search body, with URL parameters overriding its fields. */
-function requestOf(call: Call): Json {
+function requestOf(call: RouteContext): Json {
   const { q, df, default_operator, sort, scroll, _source_includes: includes, _source_excludes: excludes } = call.query;
-  if (scroll !== undefined) throw illegal("[scroll] is not supported: page with search_after");
+  if (scroll !== undefined) throw illegalArgument("[scroll] is not supported: page with search_after");
   const request = bodyOf(call);
   if (q !== undefined) request.query = { query_string: { query: q, default_field: df, default_operator } };
   if (sort) {
@@ -65,24 +68,24 @@ function requestOf(call: Call): Json {
   return request;
 }
 
-async function search(call: Call): Promise<object> {
+async function search(call: RouteContext): Promise<object> {
   if (call.query.rest_total_hits_as_int !== "true") return await call.reader.search(indicesOf(call), requestOf(call));
   const answer = await call.reader.search(indicesOf(call), { ...requestOf(call), track_total_hits: true });
   return { ...answer, hits: { ...answer.hits, total: answer.hits.total?.value } };
 }
 
-async function count(call: Call): Promise<object> {
+async function count(call: RouteContext): Promise<object> {
   const request = { ...requestOf(call), size: 0, track_total_hits: true };
   const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request);
   // A count response has no field to mark it as partial, so fail instead.
-  if (timed_out) throw new Refusal(504, "timeout_exception", "not all lines were counted in time");
+  if (timed_out) throw new ElasticsearchError(504, "timeout_exception", "not all lines were counted in time");
   return { count: hits.total?.value, _shards };
 }
 
-async function searchMany(call: Call): Promise<object> {
+async function searchMany(call: RouteContext): Promise<object> {
   const lines = call.body.trimEnd().split("\n");
-  if (lines.length % 2 !== 0) throw illegal("[_msearch] takes two lines for each search: a header and a body");
-  if (lines.length > 2 * searchesMax) throw illegal(`[_msearch] takes ${searchesMax} searches`);
+  if (lines.length % 2 !== 0) throw illegalArgument("[_msearch] takes two lines for each search: a header and a body");
+  if (lines.length > 2 * searchesMax) throw illegalArgument(`[_msearch] takes ${searchesMax} searches`);
   const responses: object[] = [];
   while (lines.length > 0) {
     const [header, body = ""] = lines.splice(0, 2);
@@ -92,7 +95,7 @@ async function searchMany(call: Call): Promise<object> {
     try {
       responses.push({ ...await search({ ...call, index, query, body }), status: 200 });
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ElasticsearchError)) throw error;
       responses.push(error.body);
     }
   }

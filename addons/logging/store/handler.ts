@@ -2,8 +2,8 @@ import { ApiError } from "../../../api/status.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
 import { DiskError, type HttpHandler, type Platform, type RequestContext } from "../../../platform/mod.ts";
-import { demandAccess, type RequestAuth } from "../../common/extension_server.ts";
-import { illegal, oneOf, Refusal } from "../core/errors.ts";
+import { type RequestAuth, requireAccess } from "../../common/extension_server.ts";
+import { ElasticsearchError, illegalArgument, oneOf } from "../core/errors.ts";
 import * as limits from "../limits.ts";
 import { logsApi, logsPath } from "../names.ts";
 import { authorize } from "./access.ts";
@@ -37,16 +37,16 @@ export function createHandler(
     const path = pathname.startsWith(logsPath) ? pathname.slice(logsPath.length) : pathname;
     const method = request.method === "HEAD" ? "GET" : request.method;
     const route = routes.find((each) => each.methods.split(" ").includes(method) && each.path.test(path));
-    if (route === undefined) throw illegal(`no handler found for uri [${path}] and method [${request.method}]`);
+    if (route === undefined) throw illegalArgument(`no handler found for uri [${path}] and method [${request.method}]`);
     const caller = { request: withBearer(request), context };
-    const readable = await authorize(
+    const readableNamespaces = await authorize(
       route.right,
-      (...asked) => demandAccess(requestAuth, caller, ...asked),
+      (...asked) => requireAccess(requestAuth, caller, ...asked),
       () => store.namespaces(),
     );
     const kind = route.right === "write" || route.right === "manage" ? "others" : "searches";
     if (inFlight[kind] >= limits.requestsMax) {
-      throw new Refusal(429, "es_rejected_execution_exception", "too many requests");
+      throw new ElasticsearchError(429, "es_rejected_execution_exception", "too many requests");
     }
     inFlight[kind]++;
     try {
@@ -57,25 +57,25 @@ export function createHandler(
         name: decodeURIComponent(name),
         query: Object.fromEntries(searchParams),
         store,
-        reader: new Reader(store, readable, deps),
+        reader: new Reader(store, readableNamespaces, deps),
       });
     } finally {
       inFlight[kind]--;
     }
   }
 
-  function refusalOf(error: unknown): Refusal {
-    if (error instanceof Refusal) return error;
-    if (error instanceof ApiError) return new Refusal(error.code, "security_exception", error.message);
-    if (error instanceof URIError) return illegal("the path is not percent-encoded UTF-8");
+  function toElasticsearchError(error: unknown): ElasticsearchError {
+    if (error instanceof ElasticsearchError) return error;
+    if (error instanceof ApiError) return new ElasticsearchError(error.code, "security_exception", error.message);
+    if (error instanceof URIError) return illegalArgument("the path is not percent-encoded UTF-8");
     if (!(error instanceof DiskError)) throw error;
     deps.log.error("cannot use the disk", { error: error.message });
-    return new Refusal(500, "i_o_exception", error.message);
+    return new ElasticsearchError(500, "i_o_exception", error.message);
   }
 
   return async (request, context) => {
     const body = await answer(request, context).catch((error) => {
-      const { body, status } = refusalOf(error);
+      const { body, status } = toElasticsearchError(error);
       return Response.json(body, { status });
     });
     const response = body instanceof Response ? body : Response.json(body);
@@ -92,7 +92,7 @@ function withBearer(request: Request): Request {
   try {
     return new Request(request.url, { headers: { authorization: `Bearer ${atob(basic).replace(/^[^:]*:/, "")}` } });
   } catch {
-    throw new Refusal(401, "security_exception", "the Authorization header cannot be read");
+    throw new ElasticsearchError(401, "security_exception", "the Authorization header cannot be read");
   }
 }
 
@@ -104,8 +104,10 @@ async function textOf({ body, headers }: Request, maxBytes: number): Promise<str
   ]);
   const plain = encoding === "identity" ? body : body?.pipeThrough(new DecompressionStream(encoding));
   const bytes = await readUpTo(plain ?? null, maxBytes).catch((error) => {
-    throw illegal(`cannot read the body: ${error}`);
+    throw illegalArgument(`cannot read the body: ${error}`);
   });
-  if (bytes === null) throw new Refusal(413, "content_too_long_exception", `this request may have ${maxBytes} bytes`);
+  if (bytes === null) {
+    throw new ElasticsearchError(413, "content_too_long_exception", `this request may have ${maxBytes} bytes`);
+  }
   return fromUtf8(bytes);
 }

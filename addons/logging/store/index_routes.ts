@@ -8,10 +8,10 @@ import {
   putSettings,
   type SettingsKind,
 } from "../core/catalogue.ts";
-import { illegal, listOf, Refusal, textOf } from "../core/errors.ts";
+import { ElasticsearchError, illegalArgument, listOf, textOf } from "../core/errors.ts";
 import { readMapping, withTypes, writeMapping } from "../core/fields.ts";
 import { wildcard } from "../core/words.ts";
-import { bodyOf, type Call, indicesOf, type Route, route } from "./route.ts";
+import { bodyOf, indicesOf, type Route, route, type RouteContext } from "./route.ts";
 
 /** Clients choose their API dialect based on this version. */
 const version = { number: "8.17.0", build_flavor: "default", minimum_wire_compatibility_version: "7.17.0" };
@@ -41,7 +41,7 @@ export const indexRoutes: readonly Route[] = [
       mappings: writeMapping(fields),
       settings: { index: { number_of_shards: "1", ...policy === "" ? {} : { lifecycle: { name: policy } } } },
     }))),
-  changing("PUT POST", "/INDEX/_mapping", (catalogue, call) => {
+  mutationRoute("PUT POST", "/INDEX/_mapping", (catalogue, call) => {
     for (const index of findIndices(catalogue, call.index, false)) {
       catalogue.indices.set(index.name, { ...index, fields: withTypes(index.fields, readMapping(bodyOf(call))) });
     }
@@ -50,8 +50,8 @@ export const indexRoutes: readonly Route[] = [
     await call.store.change((catalogue) => addIndex(catalogue, call.index, bodyOf(call)));
     return { acknowledged: true, shards_acknowledged: true, index: call.index };
   }),
-  changing("DELETE", "/INDEX", ({ indices }, call) => {
-    if (/[*?]|^_all$/.test(call.index)) throw illegal("indices are deleted by their names, not by a pattern");
+  mutationRoute("DELETE", "/INDEX", ({ indices }, call) => {
+    if (/[*?]|^_all$/.test(call.index)) throw illegalArgument("indices are deleted by their names, not by a pattern");
     for (const { name } of indicesOf(call)) indices.delete(name);
   }),
   ...settingsRoutes(
@@ -62,7 +62,7 @@ export const indexRoutes: readonly Route[] = [
   ...settingsRoutes("_ilm/policy", Object.fromEntries),
 ];
 
-function changing(methods: string, path: string, edit: (catalogue: Catalogue, call: Call) => void): Route {
+function mutationRoute(methods: string, path: string, edit: (catalogue: Catalogue, call: RouteContext) => void): Route {
   return route(methods, path, "manage", async (call) => {
     await call.store.change((catalogue) => edit(catalogue, call));
     return { acknowledged: true };
@@ -70,31 +70,32 @@ function changing(methods: string, path: string, edit: (catalogue: Catalogue, ca
 }
 
 function settingsRoutes(kind: SettingsKind, show: (entries: [string, Json][]) => object): Route[] {
-  const missing = (name: string) => new Refusal(404, "resource_not_found_exception", `[${kind}] has no [${name}]`);
+  const missing = (name: string) =>
+    new ElasticsearchError(404, "resource_not_found_exception", `[${kind}] has no [${name}]`);
   return [
     route("GET", `/${kind}/NAME?`, "greet", ({ store, name }) => {
-      const fits = wildcard(name || "*");
-      const found = [...store.catalogue.shelves[kind]].filter(([each]) => fits(each));
+      const matchesName = wildcard(name || "*");
+      const found = [...store.catalogue.shelves[kind]].filter(([each]) => matchesName(each));
       if (found.length === 0 && name !== "") throw missing(name);
       return show(found);
     }),
-    changing("PUT POST", `/${kind}/NAME`, (catalogue, call) => {
+    mutationRoute("PUT POST", `/${kind}/NAME`, (catalogue, call) => {
       if (call.query.create === "true" && catalogue.shelves[kind].has(call.name)) {
-        throw illegal(`[${call.name}] already exists`);
+        throw illegalArgument(`[${call.name}] already exists`);
       }
       putSettings(catalogue, kind, call.name, bodyOf(call));
     }),
-    changing("DELETE", `/${kind}/NAME`, ({ shelves }, { name }) => {
+    mutationRoute("DELETE", `/${kind}/NAME`, ({ shelves }, { name }) => {
       if (!shelves[kind].delete(name)) throw missing(name);
     }),
   ];
 }
 
-function byIndex(call: Call, show: (index: Index) => object): object {
+function byIndex(call: RouteContext, show: (index: Index) => object): object {
   return Object.fromEntries(indicesOf(call).map((index) => [index.name, show(index)]));
 }
 
-function listIndices(call: Call): object {
+function listIndices(call: RouteContext): object {
   const rows = indicesOf(call).map((index) => {
     const sum = (of: "lines" | "bytes") =>
       call.store.segmentsOf(index).reduce((all, { summary }) => all + summary[of], 0);
@@ -111,8 +112,8 @@ function listIndices(call: Call): object {
   return new Response(lines.map((cells) => `${cells.join(" ")}\n`).join(""));
 }
 
-function fieldCapabilities(call: Call): object {
-  const wanted = listOf(call.query.fields ?? bodyOf(call).fields ?? "*")
+function fieldCapabilities(call: RouteContext): object {
+  const fieldPatterns = listOf(call.query.fields ?? bodyOf(call).fields ?? "*")
     .flatMap((each) => textOf(each, "fields").split(",")).map(wildcard);
   const indices = indicesOf(call);
   const found = new Map<string, Json>();
@@ -122,7 +123,7 @@ function fieldCapabilities(call: Call): object {
         ? [field, { name: `${field.name}.keyword`, type: "keyword" }]
         : [field]
     ) {
-      if (!wanted.some((fits) => fits(name))) continue;
+      if (!fieldPatterns.some((fits) => fits(name))) continue;
       found.getOrInsert(name, {})[type] = {
         type,
         metadata_field: false,

@@ -2,7 +2,7 @@ import type { Json } from "../../../api/json_value.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { oneShard } from "../core/bulk.ts";
 import type { Index } from "../core/catalogue.ts";
-import { illegal } from "../core/errors.ts";
+import { illegalArgument } from "../core/errors.ts";
 import { term } from "../core/field_filters.ts";
 import {
   arrivalField,
@@ -14,7 +14,7 @@ import {
   timeField,
   valueOf,
 } from "../core/fields.ts";
-import { allOf, anyOf, everything, type Filter } from "../core/filter.ts";
+import { allOf, anyOf, type Filter, matchAll } from "../core/filter.ts";
 import { hitWriter } from "../core/hits.ts";
 import { compileQuery } from "../core/query.ts";
 import { Search } from "../core/search.ts";
@@ -24,31 +24,31 @@ import type { LinePosition, Segment } from "./segment.ts";
 import type { LogStore } from "./store.ts";
 
 /** The namespaces whose lines a caller may read. */
-export type Readable = "all" | readonly string[];
+export type ReadableNamespaces = "all" | readonly string[];
 
 type Time = Pick<Platform, "clock" | "timers">;
 
 /** A per-request view of the store: only lines that existed at its start, in namespaces that the caller may read. */
 export class Reader {
   readonly #store: LogStore;
-  readonly #readable: Readable;
+  readonly #readableNamespaces: ReadableNamespaces;
   readonly #time: Time;
   readonly #lastArrival: number;
-  readonly #begunMs: number;
+  readonly #startedMs: number;
   #turnEndsMs: number;
-  #answerLength = 0;
+  #responseLength = 0;
 
-  constructor(store: LogStore, readable: Readable, time: Time) {
+  constructor(store: LogStore, readable: ReadableNamespaces, time: Time) {
     this.#store = store;
-    this.#readable = readable;
+    this.#readableNamespaces = readable;
     this.#time = time;
     this.#lastArrival = store.catalogue.nextArrival - 1;
-    this.#begunMs = time.clock.monotonic();
-    this.#turnEndsMs = this.#begunMs + limits.turnMs;
+    this.#startedMs = time.clock.monotonic();
+    this.#turnEndsMs = this.#startedMs + limits.timeSliceMs;
   }
 
   get tookMs(): number {
-    return Math.round(this.#time.clock.monotonic() - this.#begunMs);
+    return Math.round(this.#time.clock.monotonic() - this.#startedMs);
   }
 
   /** Runs a `_search` request. @throws Refusal */
@@ -57,19 +57,19 @@ export class Reader {
     const search = new Search(request, nowMs);
     const write = hitWriter(request);
     const parts = indices.flatMap((index) => {
-      const filter = allOf([compileQuery(search.query, index.fields, nowMs), this.#visible(index)]);
+      const filter = allOf([compileQuery(search.query, index.fields, nowMs), this.#visibilityFilter(index)]);
       return this.#store.segmentsOf(index).map((segment) => ({ index, segment, filter }));
     }).sort((a, b) => search.direction * (a.segment.summary.time.to - b.segment.summary.time.to));
     let isInTime = true;
     for (const part of parts) isInTime &&= await this.#scan(part, search);
     const { hits, total, aggregations } = search.result();
     const score = request.sort === undefined ? 1 : null;
-    const shown = hits.flatMap(({ line, rank }) => {
+    const responseHits = hits.flatMap(({ line, rank }) => {
       if (line instanceof StoredLine && line.isGone) return [];
       const stored = line.stored();
-      this.#answerLength += stored.source.length;
-      if (this.#answerLength > limits.answerLengthMax) {
-        throw illegal("the response is too large: ask for a smaller [size]");
+      this.#responseLength += stored.source.length;
+      if (this.#responseLength > limits.answerLengthMax) {
+        throw illegalArgument("the response is too large: ask for a smaller [size]");
       }
       return { ...write(line, stored), _score: score, sort: score === null ? rank : undefined };
     });
@@ -77,7 +77,7 @@ export class Reader {
       took: this.tookMs,
       timed_out: !isInTime,
       _shards: { ...oneShard, skipped: 0 },
-      hits: { total, max_score: shown.length === 0 ? null : score, hits: shown },
+      hits: { total, max_score: responseHits.length === 0 ? null : score, hits: responseHits },
       aggregations,
       // This field is a Sauropod extension: a client that tails the log resumes from it.
       max_seq_no: this.#lastArrival,
@@ -86,18 +86,18 @@ export class Reader {
 
   get(index: Index, id: string): Json | undefined {
     for (const segment of this.#store.segmentsOf(index)) {
-      const place = segment.placeOf(id);
-      const line = place && new StoredLine(index, segment, place);
-      if (line === undefined || !this.#visible(index).test(line)) continue;
+      const linePosition = segment.placeOf(id);
+      const line = linePosition && new StoredLine(index, segment, linePosition);
+      if (line === undefined || !this.#visibilityFilter(index).test(line)) continue;
       return hitWriter({ version: true, seq_no_primary_term: true })(line, line.stored());
     }
     return undefined;
   }
 
-  #visible({ fields }: Index): Filter {
+  #visibilityFilter({ fields }: Index): Filter {
     const scope = { fields, nowMs: 0, spend() {} };
-    const readable = this.#readable;
-    const allowed = readable === "all" ? everything : anyOf(readable.map((name) => term(namespaceField, name, scope)));
+    const readable = this.#readableNamespaces;
+    const allowed = readable === "all" ? matchAll : anyOf(readable.map((name) => term(namespaceField, name, scope)));
     return { ...allowed, arrivals: { from: 0, to: this.#lastArrival } };
   }
 
@@ -116,8 +116,8 @@ export class Reader {
         if (search.uncounted > 0) search.count(cursor.countRest(search.uncounted));
         return true;
       }
-      const places = cursor.next(size);
-      for (const place of places) {
+      const positions = cursor.next(size);
+      for (const place of positions) {
         const line = new StoredLine(index, segment, place);
         if (filter.rest?.(line) ?? true) search.offer(line);
         line.release();
@@ -126,7 +126,7 @@ export class Reader {
         if (!await this.#yieldThread(search)) return false;
         if (segment.isGone) return true;
       }
-      if (places.length < size) return true;
+      if (positions.length < size) return true;
     }
   }
 
@@ -134,7 +134,7 @@ export class Reader {
   async #yieldThread({ timeoutMs }: Search): Promise<boolean> {
     const { clock, timers } = this.#time;
     await timers.sleep(0);
-    this.#turnEndsMs = clock.monotonic() + limits.turnMs;
+    this.#turnEndsMs = clock.monotonic() + limits.timeSliceMs;
     return this.tookMs < timeoutMs;
   }
 }

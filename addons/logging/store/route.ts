@@ -5,10 +5,10 @@ import type { Reader } from "./reader.ts";
 import type { LogStore } from "./store.ts";
 
 /** `greet` needs any user, `read` one namespace's logs, and `inspect` all logs, since it reveals names and counts. */
-export type Right = "greet" | "read" | "inspect" | "write" | "manage";
+export type Permission = "greet" | "read" | "inspect" | "write" | "manage";
 
 /** An authorized request. */
-export interface Call {
+export interface RouteContext {
   readonly store: LogStore;
   readonly reader: Reader;
   /** Path parameters, or "" if the path has none. */
@@ -23,21 +23,21 @@ export interface Route {
   readonly methods: string;
   /** The path pattern, with the named groups `index` and `name`. */
   readonly path: RegExp;
-  readonly right: Right;
+  readonly right: Permission;
   /** Returns a Response, or an object to send as JSON. @throws Refusal */
-  readonly answer: (call: Call) => object | Promise<object>;
+  readonly answer: (call: RouteContext) => object | Promise<object>;
 }
 
 /** @param path `/INDEX` and `/NAME` are placeholders for a segment, and a trailing `?` makes one optional */
-export function route(methods: string, path: string, right: Right, answer: Route["answer"]): Route {
+export function route(methods: string, path: string, right: Permission, answer: Route["answer"]): Route {
   const pattern = path.replace("/INDEX", "(?:/(?<index>_all|[^_/][^/]*))").replace("/NAME", "(?:/(?<name>[^/]+))");
   return { methods, path: new RegExp(`^${pattern}/?$`), right, answer };
 }
 
-export function indicesOf({ store, index, query }: Call): Index[] {
+export function indicesOf({ store, index, query }: RouteContext): Index[] {
   return findIndices(store.catalogue, index, query.ignore_unavailable === "true");
 }
 
-export function bodyOf({ body }: Call): Json {
+export function bodyOf({ body }: RouteContext): Json {
   return body.trim() === "" ? {} : parseObject(body, "body");
 }

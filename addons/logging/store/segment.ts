@@ -1,6 +1,6 @@
 import type { Database, OpenDatabase } from "../../../platform/database.ts";
 import { arrivalOfId, idOfArrival } from "../core/bulk.ts";
-import { type Indexed, namespaceField } from "../core/fields.ts";
+import { type IndexedDocument, namespaceField } from "../core/fields.ts";
 import { covers, type Filter, overlap } from "../core/filter.ts";
 import { tokenCharacters, tokenOf } from "../core/words.ts";
 import { openSegmentsMax } from "../limits.ts";
@@ -21,11 +21,11 @@ const schema = `
   CREATE TABLE summary (json TEXT);
   CREATE VIRTUAL TABLE words USING fts5 (tokens, content='', columnsize=0, tokenize="ascii tokenchars '${tokenCharacters}'");
   CREATE VIRTUAL TABLE vocabulary USING fts5vocab (words, row)`;
-const found = `FROM words WHERE words MATCH ? AND rowid >= ? AND rowid <= ? AND rowid & ${
+const matchSql = `FROM words WHERE words MATCH ? AND rowid >= ? AND rowid <= ? AND rowid & ${
   slotsMax - 1
 } BETWEEN ? AND ?`;
 
-export interface NewLine extends Indexed {
+export interface NewLine extends IndexedDocument {
   readonly id: string | null;
   readonly source: string;
 }
@@ -111,8 +111,8 @@ export class Segment {
   /** Appends lines atomically and durably. @param arrival the sequence number of the first line */
   append(lines: readonly NewLine[], arrival: number, nowMs: number): void {
     const database = this.#database;
-    const endings = new Map<string, number>();
-    function endingOf(text: string): number {
+    const suffixIds = new Map<string, number>();
+    function suffixIdOf(text: string): number {
       database.run("INSERT OR IGNORE INTO endings (text) VALUES (?)", text);
       return database.rows<{ ending: number }>("SELECT ending FROM endings WHERE text = ?", text)[0]?.ending ?? 0;
     }
@@ -121,15 +121,15 @@ export class Segment {
       if (summary.lines === 0) database.script(schema);
       const rows = lines.map(({ id, source, timeMs, tokens }, at) => {
         const slot = arrival + at - this.firstArrival;
-        const cut = source.endsWith("}}") ? source.lastIndexOf(',"kubernetes":{') : -1;
-        const ending = cut < 0 ? null : endings.getOrInsertComputed(source.slice(cut), endingOf);
+        const suffixStart = source.endsWith("}}") ? source.lastIndexOf(',"kubernetes":{') : -1;
+        const suffixId = suffixStart < 0 ? null : suffixIds.getOrInsertComputed(source.slice(suffixStart), suffixIdOf);
         database.run(
           "INSERT INTO lines VALUES (?, ?, ?, ?, ?)",
           slot,
           timeMs,
           id,
-          ending,
-          cut < 0 ? source : source.slice(0, cut),
+          suffixId,
+          suffixStart < 0 ? source : source.slice(0, suffixStart),
         );
         return { timeMs, slot, tokens };
       });
@@ -197,7 +197,7 @@ export class Segment {
     const page = `SELECT json_group_array(rowid >> ${slotBits}) AS times, json_group_array(rowid & ${
       slotsMax - 1
     }) AS slots
-      FROM (SELECT rowid ${found} ORDER BY rowid ${direction === 1 ? "ASC" : "DESC"} LIMIT ?)`;
+      FROM (SELECT rowid ${matchSql} ORDER BY rowid ${direction === 1 ? "ASC" : "DESC"} LIMIT ?)`;
     return {
       startMs: direction === 1 ? time.from : time.to,
       next: (count) => {
@@ -217,7 +217,7 @@ export class Segment {
       },
       countRest: (atMost) =>
         this.#number(
-          `SELECT count(*) AS n FROM (SELECT 1 ${found} LIMIT ?)`,
+          `SELECT count(*) AS n FROM (SELECT 1 ${matchSql} LIMIT ?)`,
           filter.match,
           low,
           high,

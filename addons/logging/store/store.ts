@@ -12,7 +12,7 @@ import {
   readCatalogue,
 } from "../core/catalogue.ts";
 import { dateText } from "../core/dates.ts";
-import { orRefusal, Refusal } from "../core/errors.ts";
+import { ElasticsearchError, resultOrError } from "../core/errors.ts";
 import { indexDocument } from "../core/fields.ts";
 import * as limits from "../limits.ts";
 import { type NewLine, OpenFiles, Segment, slotsMax } from "./segment.ts";
@@ -37,7 +37,7 @@ export type StoreDeps = Pick<Platform, "clock" | "disk"> & {
  */
 export class LogStore {
   readonly #options: StoreOptions;
-  readonly #steps: ClockSteps;
+  readonly #clockSteps: ClockSteps;
   readonly #deps: StoreDeps;
   readonly #files: OpenFiles;
   readonly #lock: DiskLock;
@@ -50,7 +50,7 @@ export class LogStore {
   private constructor(options: StoreOptions, deps: StoreDeps, lock: DiskLock) {
     this.#options = options;
     this.#deps = deps;
-    this.#steps = new ClockSteps(deps.clock);
+    this.#clockSteps = new ClockSteps(deps.clock);
     this.#lock = lock;
     this.#files = new OpenFiles(deps.openDatabase);
   }
@@ -90,7 +90,7 @@ export class LogStore {
         try {
           for (const part of partsOf(ofIndex, this.#segmentBytes)) await this.#writeTo(name, part, outcomes);
         } catch (error) {
-          if (!(error instanceof Refusal)) throw error;
+          if (!(error instanceof ElasticsearchError)) throw error;
           for (const write of ofIndex) outcomes.getOrInsert(write, error);
         }
       }
@@ -109,11 +109,11 @@ export class LogStore {
       const segments = this.#segments.length;
       for (const index of this.#catalogue.indices.values()) {
         for (const each of this.segmentsOf(index)) {
-          const writtenAt = this.#steps.rebase("", each.summary.written.to);
+          const writtenAt = this.#clockSteps.rebase("", each.summary.written.to);
           if (writtenAt < this.#deps.clock.now() - this.#retentionOf(index)) await this.#remove(each);
         }
       }
-      await this.#keepSize();
+      await this.#enforceSizeLimit();
       const empty = [...this.#catalogue.indices.values()].filter((it) => it.isImplicit && !this.segmentsOf(it).length);
       if (empty.length === 0 && this.#segments.length === segments) return;
       // This also persists the next sequence number, which only the removed segments may have recorded.
@@ -130,7 +130,9 @@ export class LogStore {
   }
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#isClosed) return Promise.reject(new Refusal(503, "node_closed_exception", "the log store is stopping"));
+    if (this.#isClosed) {
+      return Promise.reject(new ElasticsearchError(503, "node_closed_exception", "the log store is stopping"));
+    }
     return this.#mutex.run(work);
   }
 
@@ -174,10 +176,10 @@ export class LogStore {
     const next = readCatalogue(catalogueText(this.#catalogue));
     const result = edit(next);
     // Remove segments first, so that deleting an index works on a full disk.
-    const kept = new Set(next.indices.values().map(({ number }) => number));
-    for (const segment of this.#segments) if (!kept.has(segment.index)) await this.#remove(segment);
+    const indexNumbers = new Set(next.indices.values().map(({ number }) => number));
+    for (const segment of this.#segments) if (!indexNumbers.has(segment.index)) await this.#remove(segment);
     const path = `${this.#options.directory}/catalogue.json`;
-    await this.#withRoom(() => this.#deps.disk.writeFileAtomic(path, utf8(catalogueText(next))));
+    await this.#retryOnDiskFull(() => this.#deps.disk.writeFileAtomic(path, utf8(catalogueText(next))));
     this.#catalogue = next;
     return result;
   }
@@ -186,28 +188,32 @@ export class LogStore {
     const index = this.#catalogue.indices.get(name) ?? await this.#change((next) => addIndex(next, name, null));
     const fields = new Map(index.fields);
     const ids = JSON.stringify(writes.flatMap(({ id }) => id ?? []));
-    const taken = new Set(ids === "[]" ? [] : this.segmentsOf(index).flatMap((each) => each.knownIds(ids)));
-    const conflict = new Refusal(409, "version_conflict_engine_exception", "version conflict, document already exists");
+    const existingIds = new Set(ids === "[]" ? [] : this.segmentsOf(index).flatMap((each) => each.knownIds(ids)));
+    const conflict = new ElasticsearchError(
+      409,
+      "version_conflict_engine_exception",
+      "version conflict, document already exists",
+    );
     const nowMs = this.#deps.clock.now();
     const accepted = new Map<Write, NewLine>();
     for (const write of writes) {
       const { id, source } = write;
-      const indexed = orRefusal(() => {
+      const indexed = resultOrError(() => {
         checkWrite(write);
-        return id !== null && taken.has(id) ? conflict : indexDocument(source, fields, nowMs);
+        return id !== null && existingIds.has(id) ? conflict : indexDocument(source, fields, nowMs);
       });
-      if (indexed instanceof Refusal) outcomes.set(write, indexed);
+      if (indexed instanceof ElasticsearchError) outcomes.set(write, indexed);
       else {
         accepted.set(write, { id, source, ...indexed });
-        if (id !== null) taken.add(id);
+        if (id !== null) existingIds.add(id);
       }
     }
     if (accepted.size === 0) return;
     if (fields.size > index.fields.size) await this.#change(({ indices }) => indices.set(name, { ...index, fields }));
     let arrival = this.#catalogue.nextArrival;
-    await this.#withRoom(() => this.#append(index, [...accepted.values()], nowMs));
+    await this.#retryOnDiskFull(() => this.#append(index, [...accepted.values()], nowMs));
     for (const write of accepted.keys()) outcomes.set(write, arrival++);
-    await this.#keepSize();
+    await this.#enforceSizeLimit();
   }
 
   async #append(index: Index, lines: readonly NewLine[], nowMs: number): Promise<void> {
@@ -215,9 +221,9 @@ export class LogStore {
     const firstArrival = this.#catalogue.nextArrival;
     const last = this.segmentsOf(index).at(-1);
     // Size segments by the available space too, so that a small disk still has older segments to drop.
-    const room = (await this.#deps.disk.space(directory)).freeBytes + this.#bytes();
+    const availableBytes = (await this.#deps.disk.space(directory)).freeBytes + this.#bytes();
     const hasRoom = last !== undefined && firstArrival + lines.length <= last.firstArrival + slotsMax &&
-      last.summary.bytes < Math.min(this.#segmentBytes, room * limits.segmentShare) &&
+      last.summary.bytes < Math.min(this.#segmentBytes, availableBytes * limits.segmentShare) &&
       nowMs - last.summary.written.from < Math.max(limits.sweepMs, this.#retentionOf(index) * limits.segmentShare);
     // Closing a segment frees the space of its write-ahead log.
     if (!hasRoom) last?.close();
@@ -234,7 +240,7 @@ export class LogStore {
   }
 
   /** Runs `write`. While the disk is full, it drops the oldest segment and retries. */
-  async #withRoom(write: () => Promise<void>): Promise<void> {
+  async #retryOnDiskFull(write: () => Promise<void>): Promise<void> {
     for (;;) {
       try {
         return await write();
@@ -242,7 +248,7 @@ export class LogStore {
         if (!(error instanceof DiskError) || error.kind !== "noSpace") throw error;
         if (await this.#dropOldest("DiskFull", "The disk is full")) continue;
         this.#deps.warn("DiskFull", "The disk is full and no logs are left to remove: new lines are refused");
-        throw new Refusal(429, "cluster_block_exception", "the disk of the log store is full");
+        throw new ElasticsearchError(429, "cluster_block_exception", "the disk of the log store is full");
       }
     }
   }
@@ -251,7 +257,7 @@ export class LogStore {
     return this.#segments.reduce((sum, { summary }) => sum + summary.bytes, 0);
   }
 
-  async #keepSize(): Promise<void> {
+  async #enforceSizeLimit(): Promise<void> {
     while (this.#bytes() > this.#options.maxBytes) {
       await this.#dropOldest("SizeLimit", "The logs have reached --max-size");
     }

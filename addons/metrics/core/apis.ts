@@ -25,7 +25,7 @@ export function readPath(path: string): Omit<MetricsRequest, "query" | "wantsTab
 }
 
 /** Returns the response body for a GET request. @throws ApiError */
-export function answer(question: MetricsRequest, view: MetricsView, nowMs: number): object {
+export function handleRequest(question: MetricsRequest, view: MetricsView, nowMs: number): object {
   const api = apis.find(({ group, version }) => group === question.group && version === question.version);
   if (api === undefined) throw pathNotFound();
   if (question.resource === "") {

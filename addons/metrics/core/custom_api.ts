@@ -19,11 +19,11 @@ export function customResources(view: MetricsView): object[] {
 export function answerCustom(question: MetricsRequest, view: MetricsView): object {
   const { namespace, resource, name, subresource: metric } = question;
   if (namespace === "" || metric === "") throw pathNotFound();
-  const wanted = parseSelector(question.query.metricLabelSelector ?? "");
+  const labelSelector = parseSelector(question.query.metricLabelSelector ?? "");
   const pods = resource === "pods" ? select(view.pods(namespace), { ...question, name: name === "*" ? "" : name }) : [];
   const items = pods.flatMap(({ metadata }) => {
     const series = [...view.series.get(metadata?.uid ?? "")?.get(metric)?.values() ?? []]
-      .filter(({ sample, value }) => value !== undefined && matchesSelector(wanted, sample.labels));
+      .filter(({ sample, value }) => value !== undefined && matchesSelector(labelSelector, sample.labels));
     const milli = Math.round(series.reduce((sum, { value = 0 }) => sum + value, 0) * 1000);
     const [first] = series;
     if (first === undefined || !Number.isFinite(milli)) return [];
@@ -36,8 +36,8 @@ export function answerCustom(question: MetricsRequest, view: MetricsView): objec
     }];
   });
   if (items.length === 0) {
-    const whose = name === "*" ? resource : `${resource} ${name}`;
-    throw new ApiError(failure("NotFound", `the server could not find the metric ${metric} for ${whose}`));
+    const subject = name === "*" ? resource : `${resource} ${name}`;
+    throw new ApiError(failure("NotFound", `the server could not find the metric ${metric} for ${subject}`));
   }
   return { kind: "MetricValueList", apiVersion: "custom.metrics.k8s.io/v1beta2", metadata: {}, items };
 }

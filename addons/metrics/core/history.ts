@@ -2,7 +2,7 @@ import { history as limits } from "../limits.ts";
 import { type NodeMeters, totalOf, type Usage } from "./usage.ts";
 
 /** Ring buffers with one slot per step of the last hour. */
-interface Track {
+interface UsageSeries {
   /** The last step written, counted from the epoch. */
   step: number;
   readonly readings: Uint16Array;
@@ -14,7 +14,7 @@ interface Track {
 /** The past usage of nodes and pods, also of deleted ones. Keys are a node's name, or a pod's `namespace/name`. */
 export class History {
   /** The tracks, least recently written first. */
-  readonly #tracks = new Map<string, Track>();
+  readonly #series = new Map<string, UsageSeries>();
 
   record(node: string, meters: NodeMeters, nowMs: number): void {
     const step = Math.floor(nowMs / limits.stepMs);
@@ -24,7 +24,7 @@ export class History {
 
   /** Returns the mean CPU and peak memory per step, oldest first. Steps without a reading are omitted. */
   of(key: string, nowMs: number): Usage[] {
-    const track = this.#tracks.get(key);
+    const track = this.#series.get(key);
     if (track === undefined) return [];
     const points: Usage[] = [];
     const last = Math.max(track.step, Math.floor(nowMs / limits.stepMs));
@@ -37,26 +37,26 @@ export class History {
   }
 
   #add(key: string, usage: Usage | undefined, step: number): void {
-    const track = usage && (this.#tracks.get(key) ?? this.#newTrack(step));
+    const track = usage && (this.#series.get(key) ?? this.#newSeries(step));
     // The clock may have been set back.
     if (usage === undefined || track === undefined || step < track.step) return;
-    for (let passed = Math.max(track.step, step - limits.steps) + 1; passed <= step; passed++) {
-      for (const ring of ringsOf(track)) ring[passed % limits.steps] = 0;
+    for (let skippedStep = Math.max(track.step, step - limits.steps) + 1; skippedStep <= step; skippedStep++) {
+      for (const ring of ringsOf(track)) ring[skippedStep % limits.steps] = 0;
     }
     const at = (track.step = step) % limits.steps;
     track.readings[at] = (track.readings[at] ?? 0) + 1;
     track.cores[at] = (track.cores[at] ?? 0) + usage.cores;
     track.memoryBytes[at] = Math.max(track.memoryBytes[at] ?? 0, usage.memoryBytes);
-    this.#tracks.delete(key);
-    this.#tracks.set(key, track);
+    this.#series.delete(key);
+    this.#series.set(key, track);
   }
 
   /** Creates a track. Only inactive tracks are evicted, or active ones would keep displacing each other. */
-  #newTrack(step: number): Track | undefined {
-    const [oldest] = this.#tracks;
-    if (oldest !== undefined && this.#tracks.size >= limits.tracksMax) {
+  #newSeries(step: number): UsageSeries | undefined {
+    const [oldest] = this.#series;
+    if (oldest !== undefined && this.#series.size >= limits.tracksMax) {
       if (step - oldest[1].step < limits.endedSteps) return undefined;
-      this.#tracks.delete(oldest[0]);
+      this.#series.delete(oldest[0]);
     }
     const { steps } = limits;
     return {
@@ -68,6 +68,6 @@ export class History {
   }
 }
 
-function ringsOf({ readings, cores, memoryBytes }: Track) {
+function ringsOf({ readings, cores, memoryBytes }: UsageSeries) {
   return [readings, cores, memoryBytes];
 }

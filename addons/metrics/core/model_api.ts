@@ -46,18 +46,18 @@ export function answerModel(
   if (names !== undefined) return [...new Set(names())].sort();
 
   /** Containers and simulated objects have no history, so they get only their current usage. */
-  function track(key: string, now: Usage | undefined): Usage[] {
+  function historyOf(key: string, now: Usage | undefined): Usage[] {
     return [...view.history.of(key, nowMs).filter(({ atMs }) => atMs < nowMs), ...now ? [{ ...now, atMs: nowMs }] : []];
   }
-  const ofNode = (name: string) => track(name, view.metersOf(name)?.node.usage);
-  const ofPod = (name: string) => track(`${first}/${name}`, totalOf(containersOf(name)));
+  const ofNode = (name: string) => historyOf(name, view.metersOf(name)?.node.usage);
+  const ofPod = (name: string) => historyOf(`${first}/${name}`, totalOf(containersOf(name)));
   const series = new Map<string, () => Usage[][]>([
     ["", () => [nodes().flatMap(ofNode)]],
     ["nodes/*", () => [ofNode(first)]],
     ["namespaces/*", () => [[...pods.keys()].flatMap(ofPod)]],
     ["namespaces/*/pods/*", () => [ofPod(pod)]],
     ["namespaces/*/pod-list/*", () => pod.split(/,|%2C/i).map(ofPod)],
-    ["namespaces/*/pods/*/containers/*", () => [track("", containersOf(pod).get(container)?.usage)]],
+    ["namespaces/*/pods/*/containers/*", () => [historyOf("", containersOf(pod).get(container)?.usage)]],
   ]).get(shape);
   if (series === undefined || end < 0) throw pathNotFound();
   const metric = parts.slice(end + 1).join("/");

@@ -28,8 +28,11 @@ export function metricsUrlOf({ metadata, spec, status }: Readonly<Pod>): string 
 export function readSeries(samples: readonly Sample[], before: PodSeries | undefined, nowMs: number): PodSeries {
   const metrics = new Map<string, Map<string, Series>>();
   // Drop histogram buckets: they make up most series, and their sum is meaningless.
-  const kept = samples.filter(({ name, isCounter }) => !(isCounter && name.endsWith("_bucket"))).slice(0, podSeriesMax);
-  for (const sample of [...kept, { name: "up", labels: {}, value: 1, atMs: nowMs, isCounter: false }]) {
+  const retainedSamples = samples.filter(({ name, isCounter }) => !(isCounter && name.endsWith("_bucket"))).slice(
+    0,
+    podSeriesMax,
+  );
+  for (const sample of [...retainedSamples, { name: "up", labels: {}, value: 1, atMs: nowMs, isCounter: false }]) {
     const name = sample.isCounter ? sample.name.replace(/_total$/, "") : sample.name;
     const key = JSON.stringify(sample.labels);
     metrics.getOrInsert(name, new Map()).set(key, next(before?.get(name)?.get(key), sample));
@@ -43,6 +46,6 @@ function next(before: Series | undefined, sample: Sample): Series {
   const windowMs = sample.atMs - before.sample.atMs;
   if (windowMs <= 0) return { ...before, sample };
   // A counter that decreased was reset to zero.
-  const growth = sample.value < before.sample.value ? sample.value : sample.value - before.sample.value;
-  return { sample, value: growth * 1000 / windowMs, windowMs };
+  const increase = sample.value < before.sample.value ? sample.value : sample.value - before.sample.value;
+  return { sample, value: increase * 1000 / windowMs, windowMs };
 }

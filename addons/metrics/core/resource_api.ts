@@ -16,7 +16,7 @@ export const usageResources = [
   { name: "pods", singularName: "", namespaced: true, kind: "PodMetrics", verbs: ["get", "list"] },
 ];
 
-interface Measured {
+interface ObjectUsage {
   readonly of: KubeObject;
   readonly total: Usage;
   /** The fields that are specific to the object's kind. */
@@ -26,30 +26,30 @@ interface Measured {
 /** @throws ApiError, SelectorError */
 export function answerUsage(question: MetricsRequest, view: MetricsView, nowMs: number): object {
   const { resource, namespace, name } = question;
-  const served = usageResources.find((each) => each.name === resource);
-  if (served === undefined || !["", "history"].includes(question.subresource)) throw pathNotFound();
-  if (served.namespaced ? name !== "" && namespace === "" : namespace !== "") throw pathNotFound();
+  const apiResource = usageResources.find((each) => each.name === resource);
+  if (apiResource === undefined || !["", "history"].includes(question.subresource)) throw pathNotFound();
+  if (apiResource.namespaced ? name !== "" && namespace === "" : namespace !== "") throw pathNotFound();
   if (question.subresource === "history") return answerHistory(question, view, nowMs);
-  const measured = served.namespaced
+  const usages = apiResource.namespaced
     ? select(view.pods(namespace), question).flatMap((pod) => ofPod(pod, view))
     : select(view.nodes(), question).flatMap((node) => ofNode(node, view));
-  const { kind } = served;
-  if (name !== "" && measured.length === 0) {
+  const { kind } = apiResource;
+  if (name !== "" && usages.length === 0) {
     const what = { group: question.group, resource: kind.toLowerCase() };
     throw notFound(what, namespace === "" ? name : `${namespace}/${name}`);
   }
-  if (question.wantsTable) return tableOf(measured, nowMs);
-  const items = measured.map((each) => objectOf(each, nowMs));
+  if (question.wantsTable) return tableOf(usages, nowMs);
+  const items = usages.map((each) => objectOf(each, nowMs));
   return name === "" ? { kind: `${kind}List`, apiVersion, metadata: {}, items } : { kind, apiVersion, ...items[0] };
 }
 
-function ofNode(node: Readonly<Node>, view: MetricsView): Measured[] {
+function ofNode(node: Readonly<Node>, view: MetricsView): ObjectUsage[] {
   const total = view.metersOf(node.metadata?.name ?? "")?.node.usage;
   return total === undefined ? [] : [{ of: node, total, fields: { usage: quantities(total) } }];
 }
 
 /** Returns a pod's usage, trusting only the report of the node that it runs on. */
-function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
+function ofPod(pod: Readonly<Pod>, view: MetricsView): ObjectUsage[] {
   const { metadata, spec } = pod;
   const meters = view.metersOf(spec?.nodeName ?? "")?.pods.get(`${metadata?.namespace}/${metadata?.name}`);
   const total = meters && totalOf(meters);
@@ -73,7 +73,7 @@ function quantities({ cores, memoryBytes }: Usage): { cpu: string; memory: strin
   };
 }
 
-function objectOf({ of, total, fields }: Measured, nowMs: number) {
+function objectOf({ of, total, fields }: ObjectUsage, nowMs: number) {
   const { name, namespace, labels } = of.metadata ?? {};
   return {
     metadata: { name, namespace, creationTimestamp: formatTime(nowMs), labels },
@@ -83,7 +83,7 @@ function objectOf({ of, total, fields }: Measured, nowMs: number) {
   };
 }
 
-function tableOf(measured: readonly Measured[], nowMs: number): object {
+function tableOf(measured: readonly ObjectUsage[], nowMs: number): object {
   const columns = { Name: "name", cpu: "quantity", memory: "quantity", Window: "duration" };
   return {
     kind: "Table",

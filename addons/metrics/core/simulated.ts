@@ -29,10 +29,10 @@ export function amountAt(text: string, nowMs: number): number | undefined {
 }
 
 /** Returns an error message for the first invalid usage annotation, if any. */
-export function usageMistake({ metadata }: Readonly<Pod>): string | undefined {
+export function usageAnnotationError({ metadata }: Readonly<Pod>): string | undefined {
   const keys = Object.values(usagePrefixes).flatMap((prefix) => [`${prefix}cpu`, `${prefix}memory`]);
-  const wrong = keys.find((key) => amountAt(metadata?.annotations?.[key] ?? "0", 0) === undefined);
-  return wrong && `${wrong} must be a quantity such as "500m", or steps such as "2 for 1m, 100m for 5m"`;
+  const invalidKey = keys.find((key) => amountAt(metadata?.annotations?.[key] ?? "0", 0) === undefined);
+  return invalidKey && `${invalidKey} must be a quantity such as "500m", or steps such as "2 for 1m, 100m for 5m"`;
 }
 
 /** Wraps a user's usage function, so that an error is reported and affects only that pod's metrics. */
@@ -72,8 +72,10 @@ export function simulateMeters(
     nodes.map((name) => [name, { node: meter(0, 0), pods: new Map<string, Map<string, Meter>>() }]),
   );
   const amounts = new Map<string, number>();
-  const staying = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  for (const siblings of Map.groupBy(staying, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()) {
+  const nonTerminatingPods = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  for (
+    const siblings of Map.groupBy(nonTerminatingPods, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()
+  ) {
     for (const pod of siblings) {
       const { metadata, spec } = pod;
       const onNode = meters.get(spec?.nodeName ?? "");

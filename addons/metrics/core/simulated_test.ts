@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { amountAt, checkedUsage, simulateMeters, usageMistake } from "./simulated.ts";
+import { amountAt, checkedUsage, simulateMeters, usageAnnotationError } from "./simulated.ts";
 
 Deno.test("amountAt() repeats its steps, and takes nothing else", () => {
   assert.deepEqual([0, 59, 60, 149, 150].map((seconds) => amountAt("2 for 1m, 100m for 1m30s", seconds * 1000)), [
@@ -33,8 +33,8 @@ Deno.test("simulateMeters() shares a load among the pods of one owner, and sums 
     undefined,
   ]);
   assert.equal(meters?.node.usage?.cores, 11);
-  assert.match(usageMistake(wrong) ?? "", /^sauropod.dev\/usage-cpu must be/);
-  assert.equal(usageMistake(pod("one", "1")), undefined);
+  assert.match(usageAnnotationError(wrong) ?? "", /^sauropod.dev\/usage-cpu must be/);
+  assert.equal(usageAnnotationError(pod("one", "1")), undefined);
 });
 
 Deno.test("a usage function goes before annotations, and its mistakes cost only their pods' metrics", () => {

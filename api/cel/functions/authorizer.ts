@@ -1,31 +1,34 @@
-import { AuthorizerValue, type Question, type Value } from "../values.ts";
+import { type AuthorizerQuery, AuthorizerValue, type Value } from "../values.ts";
 import { noOverload, textAt } from "./arguments.ts";
 import type { Functions } from "./types.ts";
 
-function question<K extends Question["kind"]>(args: readonly Value[], kind: K): Question & { readonly kind: K } {
+function authorizerQueryOf<K extends AuthorizerQuery["kind"]>(
+  args: readonly Value[],
+  kind: K,
+): AuthorizerQuery & { readonly kind: K } {
   const [value] = args;
   if (!(value instanceof AuthorizerValue) || value.question.kind !== kind) return noOverload();
-  return value.question as Question & { readonly kind: K };
+  return value.question as AuthorizerQuery & { readonly kind: K };
 }
 
 /** Narrows a resource check. */
 const narrow = (field: "subresource" | "namespace" | "name") => (args: readonly Value[]): Value => {
-  const { ask, of } = question(args, "resource");
+  const { ask, of } = authorizerQueryOf(args, "resource");
   return new AuthorizerValue({ kind: "resource", ask, of: { ...of, [field]: textAt(args, 1) } });
 };
 
 /** The CEL `authorizer` library, which checks the requester's permissions. @see apiserver pkg/cel/library/authz.go */
 export const authorizerFunctions: Functions = {
   "_.path": (args) => {
-    const { ask } = question(args, "authorizer");
+    const { ask } = authorizerQueryOf(args, "authorizer");
     return new AuthorizerValue({ kind: "path", ask, path: textAt(args, 1) });
   },
   "_.group": (args) => {
-    const { ask } = question(args, "authorizer");
+    const { ask } = authorizerQueryOf(args, "authorizer");
     return new AuthorizerValue({ kind: "group", ask, group: textAt(args, 1) });
   },
   "_.serviceAccount": (args) => {
-    const { ask, own } = question(args, "authorizer");
+    const { ask, own } = authorizerQueryOf(args, "authorizer");
     const account = { namespace: textAt(args, 1), name: textAt(args, 2) };
     return new AuthorizerValue({
       kind: "authorizer",
@@ -34,10 +37,10 @@ export const authorizerFunctions: Functions = {
     });
   },
   // Selectors are ignored: checking access to all objects is never more permissive.
-  "_.fieldSelector": (args) => new AuthorizerValue(question(args, "resource")),
-  "_.labelSelector": (args) => new AuthorizerValue(question(args, "resource")),
+  "_.fieldSelector": (args) => new AuthorizerValue(authorizerQueryOf(args, "resource")),
+  "_.labelSelector": (args) => new AuthorizerValue(authorizerQueryOf(args, "resource")),
   "_.resource": (args) => {
-    const { ask, group } = question(args, "group");
+    const { ask, group } = authorizerQueryOf(args, "group");
     const of = { group, resource: textAt(args, 1), subresource: "", namespace: "", name: "" };
     return new AuthorizerValue({ kind: "resource", ask, of });
   },
@@ -53,9 +56,9 @@ export const authorizerFunctions: Functions = {
     const decision = it.ask(textAt(args, 1), it.kind === "path" ? it.path : it.of);
     return new AuthorizerValue({ kind: "decision", ...decision });
   },
-  "_.allowed": (args) => question(args, "decision").allowed,
-  "_.reason": (args) => question(args, "decision").reason,
+  "_.allowed": (args) => authorizerQueryOf(args, "decision").allowed,
+  "_.reason": (args) => authorizerQueryOf(args, "decision").reason,
   // Authorization reads only the watch cache, so it never fails.
-  "_.errored": (args) => question(args, "decision") === undefined,
-  "_.error": (args) => question(args, "decision") === undefined ? "error" : "",
+  "_.errored": (args) => authorizerQueryOf(args, "decision") === undefined,
+  "_.error": (args) => authorizerQueryOf(args, "decision") === undefined ? "error" : "",
 };

@@ -8,7 +8,7 @@ import {
   isList,
   isMap,
   Optional,
-  present,
+  presentValues,
   Timestamp,
   typeName,
   TypeValue,
@@ -121,8 +121,8 @@ export const conversions: Functions = {
     if (typeof value === "bigint") return fromSeconds(value);
     return typeof value === "string" ? parsed(parseTimestamp(value), "google.protobuf.Timestamp") : noOverload();
   },
-  "optional.unwrap": (args) => present(listAt(args, 0)),
-  "_.unwrapOpt": (args) => present(listAt(args, 0)),
+  "optional.unwrap": (args) => presentValues(listAt(args, 0)),
+  "_.unwrapOpt": (args) => presentValues(listAt(args, 0)),
   "optional.of": ([value]) => new Optional(value ?? null),
   "optional.none": () => new Optional(undefined),
   "optional.ofNonZeroValue": ([value]) => new Optional(isZero(value) ? undefined : value),

@@ -31,13 +31,13 @@ const checks: Readonly<Record<string, Check>> = {
   date: openApi("date", "invalid date"),
   datetime: openApi("datetime", "invalid datetime"),
 };
-const named = new Map(Object.entries(checks).map(([name, check]) => [name, new FormatValue(check)]));
-export const formatNames: readonly string[] = [...named.keys()];
+const formatsByName = new Map(Object.entries(checks).map(([name, check]) => [name, new FormatValue(check)]));
+export const formatNames: readonly string[] = [...formatsByName.keys()];
 
 /** The `format` library. `validate(text)` returns an optional list of errors. @see apiserver pkg/cel/library Format */
 export const formats: Functions = {
-  ...Object.fromEntries([...named].map(([name, format]) => [`format.${name}`, () => format])),
-  "format.named": (args) => new Optional(named.get(textAt(args, 0))),
+  ...Object.fromEntries([...formatsByName].map(([name, format]) => [`format.${name}`, () => format])),
+  "format.named": (args) => new Optional(formatsByName.get(textAt(args, 0))),
   "_.validate": (args) => {
     const problems = instanceAt(args, 0, FormatValue).problems(textAt(args, 1));
     return new Optional(problems.length === 0 ? undefined : problems);

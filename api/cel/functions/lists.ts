@@ -34,9 +34,9 @@ function sorted(list: readonly Value[]): Value[] {
 }
 
 function distinct(list: readonly Value[]): Value[] {
-  const kept: Value[] = [];
-  for (const item of list) if (!kept.some((other) => equals(other, item))) kept.push(item);
-  return kept;
+  const uniqueItems: Value[] = [];
+  for (const item of list) if (!uniqueItems.some((other) => equals(other, item))) uniqueItems.push(item);
+  return uniqueItems;
 }
 
 function flatten(list: readonly Value[], depth: number): Value[] {

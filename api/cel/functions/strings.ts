@@ -5,28 +5,28 @@ import { textOf } from "./conversions.ts";
 import type { Functions } from "./types.ts";
 
 /** Splits text into code points, which is how CEL counts characters. */
-function points(text: string): string[] {
+function codePoints(text: string): string[] {
   return [...text];
 }
 
 function indexIn(text: string, part: string, from: number, last: boolean): bigint {
   if (from < 0 && part !== "") throw new CelError(`index out of range: ${from}`);
   const at = last ? text.lastIndexOf(part, from) : text.indexOf(part, from);
-  return at < 0 ? -1n : BigInt(points(text.slice(0, at)).length);
+  return at < 0 ? -1n : BigInt(codePoints(text.slice(0, at)).length);
 }
 
-function range(length: number, from: number, to: number): void {
+function checkRange(length: number, from: number, to: number): void {
   if (from < 0 || to < from || to > length) {
     throw new CelError(`index out of range: ${from < 0 || from > length ? from : to}`);
   }
 }
 
 function substring(args: readonly Value[]): string {
-  const all = points(textAt(args, 0));
+  const all = codePoints(textAt(args, 0));
   const from = intAt(args, 1);
   const to = args.length > 2 ? intAt(args, 2) : all.length;
   if (args.length > 2 && from > to) throw new CelError(`invalid substring range. start: ${from}, end: ${to}`);
-  range(all.length, from, to);
+  checkRange(all.length, from, to);
   return all.slice(from, to).join("");
 }
 
@@ -47,7 +47,7 @@ function replace(args: readonly Value[]): string {
 
 function split(args: readonly Value[]): string[] {
   const [text, by] = [textAt(args, 0), textAt(args, 1)];
-  const parts = by === "" ? points(text) : text.split(by);
+  const parts = by === "" ? codePoints(text) : text.split(by);
   const limit = args.length > 2 ? intAt(args, 2) : -1;
   if (limit < 0 || parts.length <= limit) return parts;
   return limit === 0 ? [] : [...parts.slice(0, limit - 1), parts.slice(limit - 1).join(by)];
@@ -101,9 +101,9 @@ export const strings: Functions = {
   "_.findAll": (args, _budget, { patterns }) =>
     patterns.findAll(textAt(args, 1), textAt(args, 0), args.length > 2 ? intAt(args, 2) : -1),
   "_.charAt": (args) => {
-    const all = points(textAt(args, 0));
+    const all = codePoints(textAt(args, 0));
     const at = intAt(args, 1);
-    range(all.length, at, at);
+    checkRange(all.length, at, at);
     return all[at] ?? "";
   },
   "_.indexOf": (args) => {

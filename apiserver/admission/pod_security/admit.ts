@@ -18,7 +18,7 @@ import {
 import { forbidden, invalid } from "../../../api/status.ts";
 import { dig, isRecord, record } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
-import type { Objects, WriteContext } from "../../registry/context.ts";
+import type { ObjectDeps, WriteContext } from "../../registry/context.ts";
 import { parseCached } from "../../watchcache/cached.ts";
 import type { AdmissionPluginDefinition } from "../plugin.ts";
 import type { Subject, Violation } from "./check.ts";
@@ -43,7 +43,7 @@ export const podSecurity: AdmissionPluginDefinition = {
 
 /** @param old null for a new object */
 function admitPodSecurity(
-  objects: Objects,
+  objects: ObjectDeps,
   context: WriteContext,
   info: ResourceInfo,
   object: KubeObject,
@@ -56,9 +56,9 @@ function admitPodSecurity(
   if (cached === undefined) return;
   const { policy } = policyOf(labelsOf(cached.parsed));
   if (info === pods) enforce(policy, subject, object.metadata?.name ?? "");
-  const warned = violations(policy.warn, subject);
-  if (warned.length > 0) {
-    context.warnings.push(`would violate PodSecurity "${levelText(policy.warn)}": ${detailText(warned)}`);
+  const warnViolations = violations(policy.warn, subject);
+  if (warnViolations.length > 0) {
+    context.warnings.push(`would violate PodSecurity "${levelText(policy.warn)}": ${detailText(warnViolations)}`);
   }
 }
 
@@ -68,27 +68,27 @@ function enforce(policy: Policy, subject: Subject, name: string): void {
   throw forbidden(pods, name, `violates PodSecurity "${levelText(policy.enforce)}": ${detailText(found)}`);
 }
 
-function admitNamespace(objects: Objects, context: WriteContext, object: KubeObject, old: KubeObject | null): void {
-  const wanted = policyOf(labelsOf(object));
+function admitNamespace(objects: ObjectDeps, context: WriteContext, object: KubeObject, old: KubeObject | null): void {
+  const newPolicy = policyOf(labelsOf(object));
   const before = old === null ? null : policyOf(labelsOf(old));
-  const isNew = JSON.stringify(wanted.problems) !== JSON.stringify(before?.problems ?? []);
-  if (wanted.problems.length > 0 && isNew) {
-    throw invalid({ group: "", kind: "Namespace" }, object.metadata?.name ?? "", wanted.problems);
+  const isNew = JSON.stringify(newPolicy.problems) !== JSON.stringify(before?.problems ?? []);
+  if (newPolicy.problems.length > 0 && isNew) {
+    throw invalid({ group: "", kind: "Namespace" }, object.metadata?.name ?? "", newPolicy.problems);
   }
   if (before === null) return;
-  const { enforce: now } = wanted.policy;
+  const { enforce: now } = newPolicy.policy;
   const { enforce: then } = before.policy;
-  const isLaxer = now.minor === then.minor && !isStricter(now.level, then.level);
-  if (now.level === "privileged" || sameLevel(now, then) || isLaxer) return;
+  const isNoStricter = now.minor === then.minor && !isStricter(now.level, then.level);
+  if (now.level === "privileged" || sameLevel(now, then) || isNoStricter) return;
   context.warnings.push(...warningsForPods(objects, object.metadata?.name ?? "", now));
 }
 
 /** Returns warnings for existing pods that violate the new level. The pods keep running. */
-function warningsForPods(objects: Objects, namespace: string, level: LevelVersion): string[] {
+function warningsForPods(objects: ObjectDeps, namespace: string, level: LevelVersion): string[] {
   const all = objects.strategy(pods).cache.list(namespace);
-  const checked = all.slice(0, limits.podSecurityPods);
+  const checkedPods = all.slice(0, limits.podSecurityPods);
   const byReason = new Map<string, string[]>();
-  for (const cached of checked) {
+  for (const cached of checkedPods) {
     const subject = subjectOf(pods, parseCached(cached));
     const found: Violation[] = subject === null ? [] : violations(level, subject);
     if (found.length === 0) continue;
@@ -96,9 +96,9 @@ function warningsForPods(objects: Objects, namespace: string, level: LevelVersio
     byReason.set(reason, [...byReason.get(reason) ?? [], cached.name]);
   }
   const warnings: string[] = [];
-  if (checked.length < all.length) {
+  if (checkedPods.length < all.length) {
     warnings.push(
-      `new PodSecurity enforce level only checked against the first ${checked.length} of ${all.length} existing pods`,
+      `new PodSecurity enforce level only checked against the first ${checkedPods.length} of ${all.length} existing pods`,
     );
   }
   if (byReason.size === 0) return warnings;

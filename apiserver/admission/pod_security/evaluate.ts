@@ -10,12 +10,14 @@ const userNamespacesSince = 35;
 /** Returns the pod's violations of the policy. */
 export function violations({ level, minor }: LevelVersion, subject: Subject): Violation[] {
   if (level === "privileged") return [];
-  const strict = level === "restricted" ? restrictedChecks.filter((check) => applies(check, minor, subject)) : [];
-  const covered = new Set(strict.map((check) => check.id));
-  const lax = baselineChecks.filter((check) =>
-    applies(check, minor, subject) && (check.coveredBy === undefined || !covered.has(check.coveredBy))
+  const activeRestricted = level === "restricted"
+    ? restrictedChecks.filter((check) => applies(check, minor, subject))
+    : [];
+  const overriddenIds = new Set(activeRestricted.map((check) => check.id));
+  const activeBaseline = baselineChecks.filter((check) =>
+    applies(check, minor, subject) && (check.coveredBy === undefined || !overriddenIds.has(check.coveredBy))
   );
-  return [...lax, ...strict].flatMap((check) => check.run(subject, minor) ?? []);
+  return [...activeBaseline, ...activeRestricted].flatMap((check) => check.run(subject, minor) ?? []);
 }
 
 function applies(check: Check, minor: number, { spec }: Subject): boolean {

@@ -34,17 +34,19 @@ function escalation({ spec }: Subject): Violation | null {
 }
 
 function capabilities({ spec }: Subject): Violation | null {
-  const keeps = ({ securityContext }: Container) => !(securityContext?.capabilities?.drop ?? []).includes("ALL");
+  const lacksDropAll = ({ securityContext }: Container) => !(securityContext?.capabilities?.drop ?? []).includes("ALL");
   const added = ({ securityContext }: Container) =>
     (securityContext?.capabilities?.add ?? []).filter((it) => it !== "NET_BIND_SERVICE");
-  const keeping = badContainers(spec, keeps);
-  const adding = badContainers(spec, (container) => added(container).length > 0);
-  if (keeping.length === 0 && adding.length === 0) return null;
+  const withoutDropAll = badContainers(spec, lacksDropAll);
+  const withAddedCaps = badContainers(spec, (container) => added(container).length > 0);
+  if (withoutDropAll.length === 0 && withAddedCaps.length === 0) return null;
   const list = joinQuoted(sortedSet(allContainers(spec).flatMap(added)));
   const details = [
-    ...(keeping.length > 0 ? [`${containerText(keeping)} must set securityContext.capabilities.drop=["ALL"]`] : []),
-    ...(adding.length > 0
-      ? [`${containerText(adding)} must not include ${list} in securityContext.capabilities.add`]
+    ...(withoutDropAll.length > 0
+      ? [`${containerText(withoutDropAll)} must set securityContext.capabilities.drop=["ALL"]`]
+      : []),
+    ...(withAddedCaps.length > 0
+      ? [`${containerText(withAddedCaps)} must not include ${list} in securityContext.capabilities.add`]
       : []),
   ];
   return { reason: "unrestricted capabilities", detail: details.join("; ") };
@@ -77,17 +79,19 @@ function volumes({ spec }: Subject): Violation | null {
 }
 
 function runAsNonRoot({ spec }: Subject): Violation | null {
-  const podSays = spec.securityContext?.runAsNonRoot;
-  const said = ({ securityContext }: Container) => securityContext?.runAsNonRoot;
-  const roots = badContainers(spec, (container) => said(container) === false);
+  const podRunAsNonRoot = spec.securityContext?.runAsNonRoot;
+  const runAsNonRootOf = ({ securityContext }: Container) => securityContext?.runAsNonRoot;
+  const rootContainers = badContainers(spec, (container) => runAsNonRootOf(container) === false);
   const reason = "runAsNonRoot != true";
-  if (podSays === false || roots.length > 0) {
-    const setters = settersText(podSays === false, roots);
+  if (podRunAsNonRoot === false || rootContainers.length > 0) {
+    const setters = settersText(podRunAsNonRoot === false, rootContainers);
     return { reason, detail: `${setters} must not set securityContext.runAsNonRoot=false` };
   }
-  const silent = podSays === true ? [] : badContainers(spec, (container) => said(container) === undefined);
-  if (silent.length === 0) return null;
-  return { reason, detail: `pod or ${containerText(silent)} must set securityContext.runAsNonRoot=true` };
+  const unsetContainers = podRunAsNonRoot === true
+    ? []
+    : badContainers(spec, (container) => runAsNonRootOf(container) === undefined);
+  if (unsetContainers.length === 0) return null;
+  return { reason, detail: `pod or ${containerText(unsetContainers)} must set securityContext.runAsNonRoot=true` };
 }
 
 function runAsUser({ spec }: Subject): Violation | null {

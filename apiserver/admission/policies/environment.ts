@@ -85,6 +85,6 @@ export function variablesOf(
 
 /** A variable keeps the type of a scalar, list or map; anything else is dyn. */
 function declarable({ name, params }: Type): Type {
-  const isKept = /^(bool|bytes|double|duration|u?int|null|string|timestamp|list|map)$/.test(name);
-  return isKept ? { name, params: params.map(declarable) } : dyn;
+  const isDeclarable = /^(bool|bytes|double|duration|u?int|null|string|timestamp|list|map)$/.test(name);
+  return isDeclarable ? { name, params: params.map(declarable) } : dyn;
 }

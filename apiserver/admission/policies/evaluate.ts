@@ -2,10 +2,10 @@ import type { ValidatingAdmissionPolicy, Validation } from "../../../api/gen/typ
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { CelError, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
-import { evaluator, failureOf, type Sources } from "./scope.ts";
+import { type CelInputs, evaluator, failureOf } from "./scope.ts";
 
 /** A failed validation or an evaluation error, with the message for the client. */
-export interface Complaint {
+export interface PolicyViolation {
   readonly message: string;
   /** A Status reason; "" for the default. */
   readonly reason: string;
@@ -14,37 +14,37 @@ export interface Complaint {
 }
 
 /** The result of evaluating a policy on a write. */
-export interface Judgement {
-  readonly complaints: readonly Complaint[];
+export interface PolicyResult {
+  readonly complaints: readonly PolicyViolation[];
   /** The audit annotations. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
 }
 
-const nothing: Judgement = { complaints: [], annotations: [] };
+const emptyResult: PolicyResult = { complaints: [], annotations: [] };
 
 /**
  * Evaluates a policy on a write. All its expressions share one budget. An expression that fails is a complaint unless
  * the failure policy ignores it.
  */
-export function judge(
+export function evaluatePolicy(
   spec: NonNullable<ValidatingAdmissionPolicy["spec"]>,
-  sources: Sources,
+  sources: CelInputs,
   params: unknown,
   engine: ExpressionEngine,
-): Judgement {
+): PolicyResult {
   const run = evaluator(spec.variables, sources, params, engine);
-  const failure = (error: unknown, expression: string, index = -1): Complaint[] => {
+  const failure = (error: unknown, expression: string, index = -1): PolicyViolation[] => {
     const message = failureOf(error, expression);
     return spec.failurePolicy === "Ignore" ? [] : [{ message, reason: "", index }];
   };
   for (const { expression } of spec.matchConditions ?? []) {
     try {
-      if (run(expression) !== true) return nothing;
+      if (run(expression) !== true) return emptyResult;
     } catch (error) {
       return { complaints: failure(error, expression), annotations: [] };
     }
   }
-  const complaints = (spec.validations ?? []).flatMap((validation, index) => {
+  const violations = (spec.validations ?? []).flatMap((validation, index) => {
     try {
       if (run(validation.expression) === true) return [];
       return [{ message: messageOf(validation, run), reason: validation.reason ?? "", index }];
@@ -61,10 +61,10 @@ export function judge(
         annotations.push([key, value.slice(0, annotationLengthMax)]);
       }
     } catch (error) {
-      complaints.push(...failure(error, valueExpression));
+      violations.push(...failure(error, valueExpression));
     }
   }
-  return { complaints, annotations };
+  return { complaints: violations, annotations };
 }
 
 /** Matches upstream's maxAuditAnnotationValueLength. */
@@ -73,8 +73,10 @@ const annotationLengthMax = 10 * 1024;
 function messageOf({ expression, message, messageExpression }: Validation, run: (text: string) => Value): string {
   if (messageExpression !== undefined) {
     try {
-      const made = run(messageExpression);
-      if (typeof made === "string" && made.trim() !== "" && !made.includes("\n")) return made.trim();
+      const evaluatedMessage = run(messageExpression);
+      if (typeof evaluatedMessage === "string" && evaluatedMessage.trim() !== "" && !evaluatedMessage.includes("\n")) {
+        return evaluatedMessage.trim();
+      }
     } catch (error) {
       // If `messageExpression` fails, fall back to the static message; the write is still rejected.
       if (!(error instanceof CelError || error instanceof PatternError)) throw error;

@@ -10,14 +10,14 @@ import { isList, Message, toJson, typeName, type Value } from "../../../api/cel/
 import type { WriteContext } from "../../registry/context.ts";
 import type { Strategy } from "../../registry/strategy.ts";
 import { replaceWith } from "../webhooks/call.ts";
-import type { Admission, AdmissionNeeds } from "../plugin.ts";
-import type { Rounds } from "../webhooks/rounds.ts";
-import { evaluator, failureOf, type Sources, sourcesOf } from "./scope.ts";
-import { choose, type Chosen } from "./select.ts";
+import type { Admission, AdmissionDeps } from "../plugin.ts";
+import type { ReinvocationTracker } from "../webhooks/rounds.ts";
+import { type CelInputs, celInputsOf, evaluator, failureOf } from "./scope.ts";
+import { matchBindings, type MatchedBinding } from "./select.ts";
 
 const kinds = { policies: mutatingAdmissionPolicies, bindings: mutatingAdmissionPolicyBindings };
 
-type Bound = Chosen<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
+type BoundPolicy = MatchedBinding<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
 
 /** Thrown when the result of a mutation expression cannot be applied. */
 class MutationError extends Error {
@@ -29,37 +29,37 @@ class MutationError extends Error {
  * @throws ApiError 403 listing the errors of all failed policies
  */
 export async function mutateByPolicies(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   context: WriteContext,
   strategy: Strategy,
   it: Admission,
-  rounds: Rounds,
+  rounds: ReinvocationTracker,
 ): Promise<void> {
   if (it.object === null) return;
   const problems: string[] = [];
-  for (const bound of await choose<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(needs, kinds, it)) {
+  for (const bound of await matchBindings<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(needs, kinds, it)) {
     const { policy, binding, owner, params, problem } = bound;
-    if (problem !== "") complain(problems, bound, `failed to configure binding: ${problem}`);
+    if (problem !== "") recordFailure(problems, bound, `failed to configure binding: ${problem}`);
     const engine = await needs.expressions.of(owner);
     for (const [index, each] of params.entries()) {
       const key = `policy ${policy.metadata?.name ?? ""}/${binding.metadata?.name ?? ""}/${index}`;
       if (!rounds.isDue(key, policy.spec?.reinvocationPolicy)) continue;
       const before = clone(it.object);
-      const sources = () => sourcesOf(needs, context, it);
+      const sources = () => celInputsOf(needs, context, it);
       if (!mutateOnce(bound, strategy, it, each, sources, engine, problems)) continue;
       rounds.note(key, !equalJson(before, it.object));
     }
   }
-  if (problems.length > 0) throw refused(it, problems);
+  if (problems.length > 0) throw denialError(it, problems);
 }
 
 /** Applies one policy's mutations for one parameter. Returns false if its match conditions are not met. */
 function mutateOnce(
-  bound: Bound,
+  bound: BoundPolicy,
   strategy: Strategy,
   it: Admission,
   params: unknown,
-  sources: () => Sources,
+  sources: () => CelInputs,
   engine: ExpressionEngine,
   problems: string[],
 ): boolean {
@@ -69,7 +69,7 @@ function mutateOnce(
     try {
       if (run(expression) !== true) return false;
     } catch (error) {
-      complain(problems, bound, failureOf(error, expression));
+      recordFailure(problems, bound, failureOf(error, expression));
       return false;
     }
   }
@@ -79,29 +79,29 @@ function mutateOnce(
       const value = evaluator(spec?.variables, sources(), params, engine)(expression);
       applyMutation(mutation, value, strategy, it.object ?? {});
     } catch (error) {
-      if (error instanceof MutationError || error instanceof ApiError) complain(problems, bound, error.message);
-      else complain(problems, bound, failureOf(error, expression));
+      if (error instanceof MutationError || error instanceof ApiError) recordFailure(problems, bound, error.message);
+      else recordFailure(problems, bound, failureOf(error, expression));
     }
   }
   return true;
 }
 
-function complain(problems: string[], { policy, binding }: Bound, message: string): void {
+function recordFailure(problems: string[], { policy, binding }: BoundPolicy, message: string): void {
   if (policy.spec?.failurePolicy === "Ignore") return;
-  const who = `policy '${policy.metadata?.name ?? ""}' with binding '${binding.metadata?.name ?? ""}'`;
-  problems.push(`${who} denied request: ${message}`);
+  const policyLabel = `policy '${policy.metadata?.name ?? ""}' with binding '${binding.metadata?.name ?? ""}'`;
+  problems.push(`${policyLabel} denied request: ${message}`);
 }
 
-function refused(it: Admission, problems: readonly string[]): ApiError {
+function denialError(it: Admission, problems: readonly string[]): ApiError {
   const [first = ""] = problems;
   const { status } = forbidden(it.info, it.name, first, problems.map((message) => ({ message })));
   return new ApiError({ ...status, message: first, reason: "Invalid" });
 }
 
 function applyMutation(mutation: Mutation, value: Value, strategy: Strategy, object: KubeObject): void {
-  const present = clone(object);
-  const wanted = mutation.patchType === "JSONPatch" ? patched(present, value) : merged(present, value, strategy);
-  const { object: next } = strategy.codec.decodeValue(wanted, "Ignore");
+  const current = clone(object);
+  const mutated = mutation.patchType === "JSONPatch" ? patched(current, value) : merged(current, value, strategy);
+  const { object: next } = strategy.codec.decodeValue(mutated, "Ignore");
   replaceWith(object, next);
   strategy.setDefaults(object);
 }

@@ -5,17 +5,17 @@ import { attributesOn } from "../../authz/attributes.ts";
 import { Budget } from "../../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
-import { type Ask, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
+import { type Authorize, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import { admissionRequest } from "../webhooks/call.ts";
-import type { Admission, AdmissionNeeds } from "../plugin.ts";
+import type { Admission, AdmissionDeps } from "../plugin.ts";
 
 /** The variables that every policy's expressions may name. They are built once for each write. */
-export type Sources = Readonly<Record<string, Value>>;
+export type CelInputs = Readonly<Record<string, Value>>;
 
-export function sourcesOf(needs: AdmissionNeeds, context: WriteContext, it: Admission): Sources {
+export function celInputsOf(needs: AdmissionDeps, context: WriteContext, it: Admission): CelInputs {
   const namespace = it.namespace === "" ? undefined : needs.strategy(namespaces).cache.get("", it.namespace);
   return {
     object: fromJson(it.object),
@@ -27,9 +27,9 @@ export function sourcesOf(needs: AdmissionNeeds, context: WriteContext, it: Admi
 }
 
 /** Builds the CEL variable `authorizer`, which checks the permissions of the requesting user. */
-export function authorizerOf(needs: AdmissionNeeds, { user }: WriteContext, it: Admission): AuthorizerValue {
+export function authorizerOf(needs: AdmissionDeps, { user }: WriteContext, it: Admission): AuthorizerValue {
   const { info, subresource, namespace, name } = it;
-  const ask: Ask = (verb, about, account) => {
+  const authorize: Authorize = (verb, about, account) => {
     const attributes = typeof about === "string"
       ? { kind: "path", verb, path: about } as const
       : { ...attributesOn(verb, about, about.namespace, about.name), subresource: about.subresource };
@@ -38,8 +38,8 @@ export function authorizerOf(needs: AdmissionNeeds, { user }: WriteContext, it: 
       attributes,
     );
   };
-  const own = { group: info.group, resource: info.resource, subresource, namespace, name };
-  return new AuthorizerValue({ kind: "authorizer", ask, own });
+  const requestResource = { group: info.group, resource: info.resource, subresource, namespace, name };
+  return new AuthorizerValue({ kind: "authorizer", ask: authorize, own: requestResource });
 }
 
 /** A map of policy variables that evaluates each one lazily and caches the result. */
@@ -54,9 +54,9 @@ class Variables extends Map<string, Value> {
   }
 
   override get(name: string): Value | undefined {
-    const known = super.get(name);
+    const cachedValue = super.get(name);
     const expression = this.#expressions.get(name);
-    if (known !== undefined || expression === undefined) return known;
+    if (cachedValue !== undefined || expression === undefined) return cachedValue;
     const value = this.#compute(expression);
     this.set(name, value);
     return value;
@@ -73,7 +73,7 @@ class Variables extends Map<string, Value> {
  */
 export function evaluator(
   variables: readonly Variable[] | undefined,
-  sources: Sources,
+  sources: CelInputs,
   params: unknown,
   engine: ExpressionEngine,
 ): (expression: string) => Value {

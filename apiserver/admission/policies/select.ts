@@ -4,7 +4,7 @@ import { lenientSelector, matchesSelector } from "../../../api/labels.ts";
 import { apiVersionOf, namespaces, type ResourceInfo } from "../../../api/resources.ts";
 import { type CachedObject, parseCached } from "../../watchcache/cached.ts";
 import { convertedAll } from "../../watchcache/conversion.ts";
-import type { Admission, AdmissionNeeds } from "../plugin.ts";
+import type { Admission, AdmissionDeps } from "../plugin.ts";
 import { isExempt, isMatched, ruleMatches } from "../webhooks/match.ts";
 
 /** The fields that validating and mutating policies share. */
@@ -23,7 +23,7 @@ interface BindingLike {
 }
 
 /** A policy and one of its bindings, both matching a write. */
-export interface Chosen<P, B> {
+export interface MatchedBinding<P, B> {
   readonly policy: P;
   readonly binding: B;
   /** The policy's cache entry, whose identity keys the cache of parsed expressions. */
@@ -35,15 +35,15 @@ export interface Chosen<P, B> {
 }
 
 /** Returns the policies that match a write, ordered by binding name. */
-export async function choose<P extends PolicyLike, B extends BindingLike>(
-  needs: AdmissionNeeds,
+export async function matchBindings<P extends PolicyLike, B extends BindingLike>(
+  needs: AdmissionDeps,
   kinds: { readonly policies: ResourceInfo; readonly bindings: ResourceInfo },
   it: Admission,
-): Promise<Chosen<P, B>[]> {
+): Promise<MatchedBinding<P, B>[]> {
   const { cache: bindings } = needs.strategy(kinds.bindings);
   if (bindings.size === 0 || isExempt(it.info)) return [];
   const { cache: policies } = needs.strategy(kinds.policies);
-  const chosen: Chosen<P, B>[] = [];
+  const matched: MatchedBinding<P, B>[] = [];
   for (const cached of bindings.list("")) {
     // The cast is safe: the object was validated when it was written, and is only read here.
     const binding = cached.parsed as unknown as B;
@@ -53,12 +53,12 @@ export async function choose<P extends PolicyLike, B extends BindingLike>(
     if (!applies(needs, policy.spec?.matchConstraints, it)) continue;
     if (binding.spec?.matchResources !== undefined && !applies(needs, binding.spec.matchResources, it)) continue;
     const found = await paramsOf(needs, policy.spec?.paramKind, binding.spec?.paramRef, it);
-    chosen.push({ policy, binding, owner, ...found });
+    matched.push({ policy, binding, owner, ...found });
   }
-  return chosen;
+  return matched;
 }
 
-function applies(needs: AdmissionNeeds, match: MatchResources | undefined, it: Admission): boolean {
+function applies(needs: AdmissionDeps, match: MatchResources | undefined, it: Admission): boolean {
   if (match === undefined) return false;
   const named = (names: readonly string[] | undefined) => names === undefined || names.includes(it.name);
   const rules = (match.resourceRules ?? []).filter((rule) => named(rule.resourceNames));
@@ -68,15 +68,15 @@ function applies(needs: AdmissionNeeds, match: MatchResources | undefined, it: A
     named(rule.resourceNames) && ruleMatches(rule, it)
   );
   if (excluded) return false;
-  const everything = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*/*"] }];
+  const matchAllRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*/*"] }];
   const labelsOf = (name: string) => needs.strategy(namespaces).cache.get("", name)?.labels ?? {};
-  return isMatched({ ...match, rules: rules.length > 0 ? rules : everything }, it, labelsOf);
+  return isMatched({ ...match, rules: rules.length > 0 ? rules : matchAllRules }, it, labelsOf);
 }
 
-type Params = Pick<Chosen<unknown, unknown>, "params" | "problem">;
+type Params = Pick<MatchedBinding<unknown, unknown>, "params" | "problem">;
 
 async function paramsOf(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   kind: ParamKind | undefined,
   ref: ParamRef | undefined,
   it: Admission,

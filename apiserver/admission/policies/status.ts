@@ -2,14 +2,14 @@ import type { ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
 import { validatingAdmissionPolicies } from "../../../api/resources.ts";
 import { Loop } from "../../loop.ts";
 import { applyStatus } from "../../registry/apply_status.ts";
-import type { Modifying } from "../../registry/context.ts";
+import type { ModifyDeps } from "../../registry/context.ts";
 import type { Catalog } from "../../catalog.ts";
 import type { Clock, Log, Timers } from "../../../platform/mod.ts";
 import type { Expressions } from "../../../api/cel/expressions.ts";
 import type { ResourceCache, Subscriber } from "../../watchcache/resource_cache.ts";
 import { typeWarnings } from "./type_check.ts";
 
-type Needs = Modifying & {
+type Deps = ModifyDeps & {
   readonly catalog: Catalog;
   readonly clock: Clock;
   readonly expressions: Expressions;
@@ -23,30 +23,30 @@ type Needs = Modifying & {
  */
 export class PolicyStatus implements Subscriber {
   readonly trigger = null;
-  readonly #registry: Needs;
+  readonly #registry: Deps;
   readonly #cache: ResourceCache;
-  readonly #check: Loop;
+  readonly #checkLoop: Loop;
   #stopped = false;
 
-  constructor(registry: Needs) {
+  constructor(registry: Deps) {
     this.#registry = registry;
     this.#cache = registry.strategy(validatingAdmissionPolicies).cache;
-    this.#check = new Loop("check the types of policies", () => this.#checkAll(), registry);
+    this.#checkLoop = new Loop("check the types of policies", () => this.#checkAll(), registry);
   }
 
   start(): void {
     this.#cache.subscribe(this);
-    if (this.#cache.size > 0) this.#check.kick();
+    if (this.#cache.size > 0) this.#checkLoop.kick();
   }
 
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cache.unsubscribe(this);
-    await this.#check.stop();
+    await this.#checkLoop.stop();
   }
 
   offer(): void {
-    this.#check.kick();
+    this.#checkLoop.kick();
   }
 
   bookmark(): void {}

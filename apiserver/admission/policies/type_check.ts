@@ -30,8 +30,8 @@ export function typeWarnings(
   ));
   const warnings: ExpressionWarning[] = [];
   for (const [index, { expression, messageExpression }] of (policy.spec?.validations ?? []).entries()) {
-    const places = [["expression", expression], ["messageExpression", messageExpression]] as const;
-    for (const [field, text] of places) {
+    const expressionFields = [["expression", expression], ["messageExpression", messageExpression]] as const;
+    for (const [field, text] of expressionFields) {
       if (text === undefined) continue;
       const found = kinds.flatMap(({ info, environment }) => {
         const problem = problemOf(text, field === "expression" ? "bool" : "string", environment, engine);
@@ -65,9 +65,9 @@ function environmentOf(
   params: Type,
   engine: ExpressionEngine,
 ): Environment {
-  const given = { ...requestVariables, object, oldObject: object, params };
-  const variables = variablesOf(spec?.variables ?? [], given, engine);
-  return { variables: { ...given, ...authorizerVariables, variables } };
+  const baseVariables = { ...requestVariables, object, oldObject: object, params };
+  const variables = variablesOf(spec?.variables ?? [], baseVariables, engine);
+  return { variables: { ...baseVariables, ...authorizerVariables, variables } };
 }
 
 /** Returns the expression's compile error or result type mismatch, or null if it is valid. */

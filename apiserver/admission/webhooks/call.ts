@@ -7,8 +7,8 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import { type User, userInfo } from "../../authn/user.ts";
 import { dig, isRecord, type Json, text, texts } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
-import { askWebhook, UnreachableError } from "../../webhook_client.ts";
-import type { Admission, AdmissionNeeds, Operation } from "../plugin.ts";
+import { postToWebhook, UnreachableError } from "../../webhook_client.ts";
+import type { Admission, AdmissionDeps, Operation } from "../plugin.ts";
 
 export interface WebhookResponse {
   readonly allowed: boolean;
@@ -25,7 +25,7 @@ export class CallError extends Error {
   override readonly name = "CallError";
 }
 
-export interface Ask {
+export interface CallerInfo {
   readonly user: User;
   readonly dryRun: boolean;
 }
@@ -38,17 +38,22 @@ const optionKinds: Readonly<Record<Operation, string | null>> = {
 };
 
 /** Builds the AdmissionRequest that is sent to webhooks and exposed to CEL as `request`. */
-export function admissionRequest(it: Admission, ask: Ask, uid: string): Json {
+export function admissionRequest(it: Admission, ask: CallerInfo, uid: string): Json {
   const { group, version, resource } = it.info;
-  const asked = it.requested ?? it.info;
+  const requestedResource = it.requested ?? it.info;
   const options = optionKinds[it.operation];
   return {
     uid,
     kind: it.kind ?? { group, version, kind: it.info.kind },
     resource: { group, version, resource },
     ...(it.subresource === "" ? {} : { subResource: it.subresource, requestSubResource: it.subresource }),
-    requestKind: it.kind ?? { group: asked.group, version: asked.version, kind: asked.kind },
-    requestResource: { group: asked.group, version: asked.version, resource: asked.resource },
+    requestKind: it.kind ??
+      { group: requestedResource.group, version: requestedResource.version, kind: requestedResource.kind },
+    requestResource: {
+      group: requestedResource.group,
+      version: requestedResource.version,
+      resource: requestedResource.resource,
+    },
     ...(it.name === "" ? {} : { name: it.name }),
     ...(it.namespace === "" ? {} : { namespace: it.namespace }),
     operation: it.operation,
@@ -62,10 +67,10 @@ export function admissionRequest(it: Admission, ask: Ask, uid: string): Json {
 
 /** Calls one webhook. @throws CallError, or ApiError 400 for a dry run if the webhook has side effects */
 export async function callWebhook(
-  needs: AdmissionNeeds,
+  needs: AdmissionDeps,
   hook: MutatingWebhook,
   it: Admission,
-  ask: Ask,
+  ask: CallerInfo,
 ): Promise<WebhookResponse> {
   if (ask.dryRun && hook.sideEffects !== "None" && hook.sideEffects !== "NoneOnDryRun") {
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
@@ -78,19 +83,19 @@ export async function callWebhook(
   }
   const apiVersion = `admission.k8s.io/${version}`;
   const review = { kind: "AdmissionReview", apiVersion, request: admissionRequest(it, ask, uid) };
-  return readVerdict(await post(needs, hook, jsonText(review)), apiVersion, uid);
+  return parseReviewResponse(await post(needs, hook, jsonText(review)), apiVersion, uid);
 }
 
-async function post(needs: AdmissionNeeds, hook: MutatingWebhook, body: string): Promise<unknown> {
+async function post(needs: AdmissionDeps, hook: MutatingWebhook, body: string): Promise<unknown> {
   try {
-    return await askWebhook(needs, hook.clientConfig ?? {}, body, hook.timeoutSeconds ?? 10);
+    return await postToWebhook(needs, hook.clientConfig ?? {}, body, hook.timeoutSeconds ?? 10);
   } catch (error) {
     if (error instanceof UnreachableError) throw new CallError(`failed to call webhook: ${error.message}`);
     throw error;
   }
 }
 
-function readVerdict(answer: unknown, apiVersion: string, uid: string): WebhookResponse {
+function parseReviewResponse(answer: unknown, apiVersion: string, uid: string): WebhookResponse {
   const response = dig(answer, "response");
   if (!isRecord(response)) throw new CallError("failed to call webhook: webhook response is missing");
   if (dig(answer, "kind") !== "AdmissionReview" || dig(answer, "apiVersion") !== apiVersion) {

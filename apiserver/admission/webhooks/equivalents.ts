@@ -3,10 +3,10 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { Strategy } from "../../registry/strategy.ts";
 import { replaceWith } from "./call.ts";
-import type { Admission, AdmissionNeeds } from "../plugin.ts";
+import type { Admission, AdmissionDeps } from "../plugin.ts";
 
 /** The other versions under which a resource's objects are served. */
-export function equivalentsOf(needs: AdmissionNeeds, info: ResourceInfo): readonly ResourceInfo[] {
+export function equivalentsOf(needs: AdmissionDeps, info: ResourceInfo): readonly ResourceInfo[] {
   // Only resources with several versions (HPAs and custom resources) have `convertTo`.
   if (needs.strategy(info).convertTo === undefined) return [];
   return needs.catalog.resources.filter((each) =>
@@ -15,22 +15,22 @@ export function equivalentsOf(needs: AdmissionNeeds, info: ResourceInfo): readon
 }
 
 /** Returns the write with its objects converted to the API version of `info`. */
-export async function shownAs(needs: AdmissionNeeds, it: Admission, info: ResourceInfo): Promise<Admission> {
+export async function convertRequest(needs: AdmissionDeps, it: Admission, info: ResourceInfo): Promise<Admission> {
   const convert = async (object: KubeObject | null) =>
     object === null ? null : await converted(needs.strategy(it.info), object, info);
   return { ...it, info, requested: it.info, object: await convert(it.object), old: await convert(it.old) };
 }
 
 /** Converts the object that a webhook has changed back into the version that is to be stored. */
-export async function takeBack(
-  needs: AdmissionNeeds,
+export async function convertBack(
+  needs: AdmissionDeps,
   strategy: Strategy,
   it: Admission,
   shown: Admission,
 ): Promise<void> {
   if (it.object === null || shown.object === null) return;
-  const back = await converted(needs.strategy(shown.info), shown.object, it.info);
-  const { object } = strategy.codec.decodeValue(back, "Ignore");
+  const convertedBack = await converted(needs.strategy(shown.info), shown.object, it.info);
+  const { object } = strategy.codec.decodeValue(convertedBack, "Ignore");
   replaceWith(it.object, object);
   strategy.setDefaults(it.object);
 }

@@ -2,23 +2,23 @@
  * Tracks the mutating policies and webhooks that are still to be called for one write. All are called once; those with
  * the policy IfNeeded are called again if the object changed after their turn.
  */
-export class Rounds {
+export class ReinvocationTracker {
   readonly #changesAt = new Map<string, number>();
   #changes = 0;
-  #again = false;
+  #isReinvocation = false;
 
   get isSecond(): boolean {
-    return this.#again;
+    return this.#isReinvocation;
   }
 
   /** Starts the reinvocation round. Returns false if nothing changed, so the round is unnecessary. */
   again(): boolean {
-    this.#again = true;
+    this.#isReinvocation = true;
     return this.#changes > 0;
   }
 
   isDue(key: string, reinvocationPolicy: string | undefined): boolean {
-    if (!this.#again) return true;
+    if (!this.#isReinvocation) return true;
     const seen = this.#changesAt.get(key);
     return seen !== undefined && reinvocationPolicy === "IfNeeded" && seen !== this.#changes;
   }

@@ -8,7 +8,7 @@ import { duration, path } from "../../options/value_types.ts";
 import { readConfiguration } from "./read.ts";
 import { alignNodes, resolve, settingsByName } from "../../model/resolve_flags.ts";
 import { schemaOf } from "./schema.ts";
-import { shownValues, viewOf } from "./view.ts";
+import { effectiveValues, viewOf } from "./view.ts";
 
 /** A flag of every type. */
 const fields: Flags = {
@@ -115,7 +115,7 @@ nodes: [{labels: {a: "1"}}, {}, {}]\nports: [{hostPort: 8080, nodePort: 30080}]\
   const configuration = read(text);
   const given = { name: "default", workers: 3, hollowNodes: 0, runtime: "auto", wait: 60_000, allInOne: false };
   const resolved = resolve(fields, given, new Map(), { file: "a.yaml", configuration });
-  const shown = shownValues(fields, resolved, { runtime: "process", port: 7001 });
+  const shown = effectiveValues(fields, resolved, { runtime: "process", port: 7001 });
   const view = viewOf(shown, configuration);
   match(view, /^name: demo +# a\.yaml, line 3$/m);
   match(view, /^runtime: process +# chosen by up$/m);

@@ -1,8 +1,8 @@
 import { type Alias, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
-import { unpastedYaml } from "../../../base/values/mod.ts";
+import { cleanPastedYaml } from "../../../base/values/mod.ts";
 
 /** A YAML or JSON tree in which every value carries its line and path, for error messages. */
-export type Tree = Scalar | Mapping | Listing;
+export type Tree = Scalar | Mapping | Sequence;
 
 interface SourcePosition {
   readonly line: number;
@@ -19,7 +19,7 @@ export interface Mapping extends SourcePosition {
   readonly kind: "mapping";
   readonly entries: ReadonlyMap<string, Tree>;
 }
-export interface Listing extends SourcePosition {
+export interface Sequence extends SourcePosition {
   readonly kind: "listing";
   readonly items: readonly Tree[];
 }
@@ -44,7 +44,7 @@ const start = { line: 0, path: "" };
  */
 export function readDocuments(text: string, at: { readonly line: number; readonly path: string } = start): Tree[] {
   const lines = new LineCounter();
-  const documents = parseAllDocuments(unpastedYaml(text), { lineCounter: lines, prettyErrors: false });
+  const documents = parseAllDocuments(cleanPastedYaml(text), { lineCounter: lines, prettyErrors: false });
   const trees: Tree[] = [];
   for (const document of "empty" in documents ? [] : documents) {
     const fault = document.errors[0];

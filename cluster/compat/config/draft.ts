@@ -2,10 +2,10 @@ import { isIpv4 } from "../../../api/names.ts";
 import type { Configuration, Flags, ImageSource, ManifestSource, NodeSettings, PortMapping } from "../../model/mod.ts";
 import { path, readValue, valueTypes } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
-import { Reading } from "./reading.ts";
+import { ConfigReader } from "./reading.ts";
 
 /** A mutable configuration that the reader of each file format fills in. */
-export class Draft extends Reading {
+export class ConfigBuilder extends ConfigReader {
   readonly nodes: NodeSettings[] = [];
   readonly ports: PortMapping[] = [];
   readonly images: ImageSource[] = [];

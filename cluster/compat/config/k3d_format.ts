@@ -2,9 +2,9 @@ import { normalizeToAscii, portNumber } from "../../../base/values/mod.ts";
 import { maxControlPlanes, maxWorkers, type Taint } from "../../model/mod.ts";
 import { countUpTo, path } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 import { requireSamePath } from "./kind_format.ts";
-import { noCounterpart, readApiServerFlag, readKubeletFlag } from "./kubeadm_patches.ts";
+import { readApiServerFlag, readKubeletFlag, unsupportedText } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOfText, loopback, readListen, taintOf } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
 import { refuseRestriction } from "./restrictions.ts";
@@ -29,10 +29,10 @@ interface K3dNodes {
   readonly agents: readonly K3dNode[];
 }
 
-export function readK3d(draft: Draft, tree: Tree): void {
+export function readK3d(draft: ConfigBuilder, tree: Tree): void {
   const count = (name: string, otherwise: number, max: number) => {
-    const said = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
-    return said === undefined ? otherwise : draft.value(said, (text) => countUpTo(max, text)) ?? otherwise;
+    const countNode = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
+    return countNode === undefined ? otherwise : draft.value(countNode, (text) => countUpTo(max, text)) ?? otherwise;
   };
   const make = (length: number, labels: Record<string, string>) =>
     Array.from({ length }, (): K3dNode => ({ labels: { ...labels }, taints: [] }));
@@ -71,7 +71,7 @@ export function readK3d(draft: Draft, tree: Tree): void {
   }
 }
 
-function readApi(draft: Draft, tree: Tree): void {
+function readApi(draft: ConfigBuilder, tree: Tree): void {
   draft.fields(tree, {
     host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, draft.noted("the kubeconfig says 127.0.0.1")),
     hostIP: (each) => readListen(draft, each),
@@ -79,7 +79,7 @@ function readApi(draft: Draft, tree: Tree): void {
   });
 }
 
-function readVolume(draft: Draft, tree: Tree): void {
+function readVolume(draft: ConfigBuilder, tree: Tree): void {
   draft.fields(tree, {
     nodeFilters: ignored,
     volume(each) {
@@ -91,14 +91,14 @@ function readVolume(draft: Draft, tree: Tree): void {
   });
 }
 
-function readManifest(draft: Draft, tree: Tree): void {
+function readManifest(draft: ConfigBuilder, tree: Tree): void {
   let [name, text] = [tree.path, ""];
   draft.fields(tree, { name: (each) => name = draft.text(each), manifest: (each) => text = draft.text(each) });
   if (text !== "") draft.manifests.push({ name, text });
 }
 
 /** Reads a port mapping of the form `[ADDRESS:][HOSTPORT:]PORT[/PROTOCOL][@FILTER]`. */
-function readPort(draft: Draft, tree: Tree, nodes: K3dNodes): void {
+function readPort(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
   let [filters, port]: [string[], Tree | null] = [[], null];
   draft.fields(tree, {
     port: (each) => port = each,
@@ -139,14 +139,14 @@ function selectNodes(filters: readonly string[], { servers, agents }: K3dNodes):
   });
 }
 
-function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
+function readOptions(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
   const kubeconfig = draft.refused(
     "the context is always written and used: set KUBECONFIG to a file of its own for it",
   );
   const unless = (handler: Handler): Handler => (each) => {
     if (draft.text(each) !== "" && !draft.isTrue(each)) handler({ ...each, kind: "scalar", text: "unwanted" });
   };
-  const noContainers = draft.noted("nodes are not containers");
+  const noContainersNote = draft.noted("nodes are not containers");
   draft.fields(tree, {
     k3d: (each) =>
       draft.fields(each, {
@@ -166,11 +166,11 @@ function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
         gpuRequest: draft.refused("pods get no GPUs here"),
         serversMemory: (value) => refuseRestriction(draft, "serversMemory", value),
         agentsMemory: (value) => refuseRestriction(draft, "agentsMemory", value),
-      }, noContainers),
+      }, noContainersNote),
   });
 }
 
-function readK3s(draft: Draft, tree: Tree, nodes: K3dNodes): void {
+function readK3s(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
   const filtered = (name: string, read: (each: Tree, of: readonly K3dNode[]) => void) => (list: Tree) => {
     for (const item of draft.items(list)) {
       let [filters, value]: [string[], Tree | null] = [[], null];
@@ -188,18 +188,18 @@ function readK3s(draft: Draft, tree: Tree, nodes: K3dNodes): void {
     nodeLabels: filtered("label", label),
     extraArgs: filtered("arg", (each, of) => {
       const [, name = "", value = ""] = /^--([\w-]+)(?:[= ](.*))?$/s.exec(normalizeToAscii(draft.text(each))) ?? [];
-      const valued: Tree = { kind: "scalar", text: value, line: each.line, path: each.path };
-      if (name === "node-label") return label(valued, of);
+      const valueNode: Tree = { kind: "scalar", text: value, line: each.line, path: each.path };
+      if (name === "node-label") return label(valueNode, of);
       if (name === "node-taint") {
-        const taint = taintOf(draft, valued);
+        const taint = taintOf(draft, valueNode);
         return taint === null ? undefined : of.forEach(({ taints }) => taints.push(taint));
       }
-      readK3sFlag(draft, name, valued);
+      readK3sFlag(draft, name, valueNode);
     }),
   });
 }
 
-function readK3sFlag(draft: Draft, name: string, value: Tree): void {
+function readK3sFlag(draft: ConfigBuilder, name: string, value: Tree): void {
   const [, argument = "", rest = ""] = /^([^=]+)=?(.*)$/s.exec(draft.text(value)) ?? [];
   // The k3s components that these flags disable do not exist here anyway.
   if (/^(disable|no-deploy|disable-cloud-controller|disable-helm-controller)$/.test(name)) return;
@@ -214,10 +214,10 @@ function readK3sFlag(draft: Draft, name: string, value: Tree): void {
   ) {
     return draft.note(value, `${name}: the cluster manages its networks and certificates itself`);
   }
-  draft.refuse(value, `k3s's flag ${name} ${noCounterpart}`);
+  draft.refuse(value, `k3s's flag ${name} ${unsupportedText}`);
 }
 
-function readRegistries(draft: Draft, tree: Tree): void {
+function readRegistries(draft: ConfigBuilder, tree: Tree): void {
   const mirrors = draft.noted(
     "this machine pulls images itself: docs/images.md says how registries and mirrors are named",
   );
@@ -226,16 +226,16 @@ function readRegistries(draft: Draft, tree: Tree): void {
     config: mirrors,
     create(each) {
       let port = registryPort;
-      const byItself = draft.noted("the registry is the cluster's own, on 127.0.0.1");
+      const ownRegistryNote = draft.noted("the registry is the cluster's own, on 127.0.0.1");
       draft.fields(each, {
         name: (name) => draft.note(name, `images are pushed to, and run from, localhost:${port}`),
-        host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, byItself),
+        host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, ownRegistryNote),
         hostPort(value) {
           if (draft.text(value) !== "random") port = draft.text(value);
         },
-        image: byItself,
-        proxy: byItself,
-        volumes: byItself,
+        image: ownRegistryNote,
+        proxy: ownRegistryNote,
+        volumes: ownRegistryNote,
       });
       draft.say("registry", { kind: "scalar", text: port, line: each.line, path: `${each.path}.hostPort` });
     },

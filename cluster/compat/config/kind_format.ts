@@ -1,7 +1,7 @@
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 import { path } from "../../options/mod.ts";
-import { fewGates, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
+import { featureGatesHint, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, portMappingOf, readListen } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
 import { refuseRestriction } from "./restrictions.ts";
@@ -15,9 +15,9 @@ interface KindNode {
   readonly isControlPlane: boolean;
 }
 
-const containerd = "this machine pulls images itself: docs/images.md says how mirrors are named";
+const containerdNote = "this machine pulls images itself: docs/images.md says how mirrors are named";
 
-export function readKind(draft: Draft, tree: Tree): void {
+export function readKind(draft: ConfigBuilder, tree: Tree): void {
   let nodes: KindNode[] = [];
   let patches: Tree | null = null;
   draft.fields(tree, {
@@ -27,7 +27,7 @@ export function readKind(draft: Draft, tree: Tree): void {
     nodes: (each) =>
       nodes = draft.items(each).map((node) => ({ tree: node, isControlPlane: isControlPlane(draft, node) })),
     networking: (each) => readNetworking(draft, each),
-    featureGates: draft.noted(fewGates),
+    featureGates: draft.noted(featureGatesHint),
     runtimeConfig(each) {
       if (!refuseRestriction(draft, "runtimeConfig", each)) {
         draft.noted("the APIs that are served are always the same")(each);
@@ -35,8 +35,8 @@ export function readKind(draft: Draft, tree: Tree): void {
     },
     kubeadmConfigPatches: (each) => patches = each,
     kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
-    containerdConfigPatches: draft.noted(containerd),
-    containerdConfigPatchesJSON6902: draft.noted(containerd),
+    containerdConfigPatches: draft.noted(containerdNote),
+    containerdConfigPatchesJSON6902: draft.noted(containerdNote),
   });
   if (nodes.length === 0) {
     nodes = [{ tree: { kind: "mapping", entries: new Map(), line: tree.line, path: "nodes" }, isControlPlane: true }];
@@ -56,7 +56,7 @@ export function readKind(draft: Draft, tree: Tree): void {
   nodes.forEach((node, i) => readNode(draft, node, { number: i + 1, isFirst: i === first, isTainted, patches, seen }));
 }
 
-function isControlPlane(draft: Draft, node: Tree): boolean {
+function isControlPlane(draft: ConfigBuilder, node: Tree): boolean {
   const role = node.kind === "mapping" ? node.entries.get("role") : undefined;
   const text = role === undefined ? "" : draft.text(role);
   if (role !== undefined && !["", "control-plane", "worker"].includes(text)) {
@@ -77,7 +77,7 @@ interface NodePosition {
   readonly seen: Set<Tree>;
 }
 
-function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: NodePosition): void {
+function readNode(draft: ConfigBuilder, { tree, isControlPlane }: KindNode, position: NodePosition): void {
   let labels: Record<string, string> = {};
   let taints: readonly Taint[] = isControlPlane && position.isTainted
     ? [{ key: controlPlaneRole, effect: "NoSchedule" }]
@@ -107,13 +107,13 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: No
 }
 
 /** Returns a handler that adds its note only once, even if several nodes set the field. */
-function noteOnce(draft: Draft, field: string, why: string): Handler {
+function noteOnce(draft: ConfigBuilder, field: string, why: string): Handler {
   return (tree) => {
     if (!draft.notes.some((note) => note.endsWith(why))) draft.noted(why)({ ...tree, path: field });
   };
 }
 
-function readMount(draft: Draft, tree: Tree): NodeMount {
+function readMount(draft: ConfigBuilder, tree: Tree): NodeMount {
   let [hostPath, containerPath, readOnly] = ["", "", false];
   draft.fields(tree, {
     hostPath: (each) => hostPath = draft.value(each, path) ?? "",
@@ -126,11 +126,14 @@ function readMount(draft: Draft, tree: Tree): NodeMount {
 }
 
 /** Accepts a node mount only if its host and container paths are equal, because nodes use the host's filesystem. */
-export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, readOnly, isRead }: NodeMount): void {
+export function requireSamePath(
+  draft: ConfigBuilder,
+  { tree, hostPath, containerPath, readOnly, isRead }: NodeMount,
+): void {
   if (isRead === true) return;
   if (readOnly === true) {
-    const way = "remove that, and set readOnly in the pods' volumeMounts";
-    return draft.refuse(tree, `a node's mount cannot be readOnly (:ro), so pods could change ${hostPath}: ${way}`);
+    const hint = "remove that, and set readOnly in the pods' volumeMounts";
+    return draft.refuse(tree, `a node's mount cannot be readOnly (:ro), so pods could change ${hostPath}: ${hint}`);
   }
   // Disable node isolation, which would hide the host path.
   if (hostPath === containerPath) return draft.set("isolateNodes", false, tree);
@@ -138,8 +141,8 @@ export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, r
   draft.refuse(tree, way);
 }
 
-function readNetworking(draft: Draft, tree: Tree): void {
-  const addresses = "clusters choose their addresses themselves, so that they never collide";
+function readNetworking(draft: ConfigBuilder, tree: Tree): void {
+  const addressesNote = "clusters choose their addresses themselves, so that they never collide";
   draft.fields(tree, {
     ipFamily: draft.only(/^ipv4$/i, draft.refused("clusters speak IPv4 alone")),
     apiServerPort(each) {
@@ -147,8 +150,8 @@ function readNetworking(draft: Draft, tree: Tree): void {
       if (!["0", "-1"].includes(draft.text(each))) draft.say("port", each);
     },
     apiServerAddress: (each) => readListen(draft, each),
-    podSubnet: draft.noted(addresses),
-    serviceSubnet: draft.noted(addresses),
+    podSubnet: draft.noted(addressesNote),
+    serviceSubnet: draft.noted(addressesNote),
     disableDefaultCNI: draft.noted("pods have a network from the start, and need no plug-in for it"),
     kubeProxyMode: draft.only(
       /^(iptables|nftables|ipvs)$/,

@@ -1,5 +1,5 @@
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 import { labelsOfText, taintOf } from "./node_fields.ts";
 import { ignored } from "./reading.ts";
 import { refuseRestriction } from "./restrictions.ts";
@@ -42,7 +42,7 @@ const apiServerFiles: Readonly<Record<string, string>> = {
   "token-auth-file": "tokenAuthFile",
 };
 
-export const noCounterpart = "has no counterpart here: remove it to create the cluster";
+export const unsupportedText = "has no counterpart here: remove it to create the cluster";
 
 /**
  * Reads the supported parts of kind's kubeadm patches: node labels, taints and apiserver flags.
@@ -50,7 +50,7 @@ export const noCounterpart = "has no counterpart here: remove it to create the c
  * read, so that a cluster-level patch is reported only once.
  */
 export function readKubeadmPatches(
-  draft: Draft,
+  draft: ConfigBuilder,
   patch: Tree,
   position: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[]; readonly seen: Set<Tree> },
 ): PatchedNode {
@@ -64,7 +64,7 @@ export function readKubeadmPatches(
         apiVersion: ignored,
         kind: ignored,
         nodeRegistration: (each) => node = readRegistration(draft, each),
-      }, draft.refused(noCounterpart));
+      }, draft.refused(unsupportedText));
     } else if (kind === "ClusterConfiguration") {
       if (!position.isFirst) continue;
       draft.fields(document, {
@@ -72,7 +72,7 @@ export function readKubeadmPatches(
         kind: ignored,
         metadata: ignored,
         apiServer: (each) => readApiServer(draft, each, position.mounts),
-      }, draft.refused(noCounterpart));
+      }, draft.refused(unsupportedText));
     } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
       if (!position.seen.has(patch)) readComponentConfiguration(draft, document, kind);
     } else draft.refuse(document, `"${kind}" is not a kubeadm configuration kind`);
@@ -81,13 +81,13 @@ export function readKubeadmPatches(
   return node;
 }
 
-function readComponentConfiguration(draft: Draft, document: Tree, kind: string): void {
+function readComponentConfiguration(draft: ConfigBuilder, document: Tree, kind: string): void {
   draft.note(document, `a ${kind} is not read`);
   if (document.kind !== "mapping") return;
   for (const [name, value] of document.entries) refuseRestriction(draft, name, value);
 }
 
-function documentsOf(draft: Draft, patch: Tree): readonly Tree[] {
+function documentsOf(draft: ConfigBuilder, patch: Tree): readonly Tree[] {
   if (patch.kind !== "scalar") return [patch];
   try {
     return readDocuments(patch.text, patch);
@@ -98,7 +98,7 @@ function documentsOf(draft: Draft, patch: Tree): readonly Tree[] {
   }
 }
 
-function readRegistration(draft: Draft, tree: Tree): PatchedNode {
+function readRegistration(draft: ConfigBuilder, tree: Tree): PatchedNode {
   let labels: Record<string, string> = {};
   let taints: Taint[] | null = null;
   draft.fields(tree, {
@@ -113,28 +113,28 @@ function readRegistration(draft: Draft, tree: Tree): PatchedNode {
   return { labels, taints };
 }
 
-function readApiServer(draft: Draft, tree: Tree, mounts: readonly NodeMount[]): void {
+function readApiServer(draft: ConfigBuilder, tree: Tree, mounts: readonly NodeMount[]): void {
   const volumes: NodeMount[] = [];
   const args: (readonly [string, Tree])[] = [];
   draft.fields(tree, {
     extraArgs: (each) => args.push(...argumentsOf(draft, each)),
     extraVolumes: (each) => draft.items(each).forEach((volume) => volumes.push(readVolume(draft, volume))),
     certSANs: draft.noted("the API listens on 127.0.0.1 alone, and is certified for it"),
-  }, draft.refused(noCounterpart));
+  }, draft.refused(unsupportedText));
   for (const [name, value] of args) readApiServerFlag(draft, name, value, [volumes, mounts]);
 }
 
-export const fewGates = "set the supported feature gates with --feature-gates";
+export const featureGatesHint = "set the supported feature gates with --feature-gates";
 const gates = /^(feature-gates|runtime-config)$/;
 
-export function readKubeletFlag(draft: Draft, name: string, value: Tree): void {
+export function readKubeletFlag(draft: ConfigBuilder, name: string, value: Tree): void {
   if (refuseRestriction(draft, name, value)) return;
-  draft.note(value, gates.test(name) ? fewGates : `kubelets here have no flag ${name}`);
+  draft.note(value, gates.test(name) ? featureGatesHint : `kubelets here have no flag ${name}`);
 }
 
 /** Translates one kube-apiserver flag. @param layers the mounts that resolve file paths, innermost first */
 export function readApiServerFlag(
-  draft: Draft,
+  draft: ConfigBuilder,
   name: string,
   value: Tree,
   layers: readonly (readonly NodeMount[])[],
@@ -143,17 +143,17 @@ export function readApiServerFlag(
   if (text !== undefined) draft.say(text, value);
   else if (file !== undefined) setFileFlag(draft, file, value, layers);
   else if (gates.test(name)) {
-    if (!refuseRestriction(draft, name, value)) draft.note(value, fewGates);
+    if (!refuseRestriction(draft, name, value)) draft.note(value, featureGatesHint);
   } else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
   else if (name !== "authorization-mode" || draft.text(value) !== "Node,RBAC") {
-    draft.refuse(value, `kube-apiserver's flag ${name} ${noCounterpart}`);
+    draft.refuse(value, `kube-apiserver's flag ${name} ${unsupportedText}`);
   }
 }
 
 /**
  * Sets a file flag, mapping its path in the apiserver pod to a host path through the pod's volumes and node's mounts.
  */
-function setFileFlag(draft: Draft, flag: string, tree: Tree, layers: readonly (readonly NodeMount[])[]): void {
+function setFileFlag(draft: ConfigBuilder, flag: string, tree: Tree, layers: readonly (readonly NodeMount[])[]): void {
   let path = draft.text(tree);
   for (const mounts of layers) {
     const [directory, hostDirectory] = [
@@ -172,7 +172,7 @@ function trimTrailingSlashes(directory: string): string {
   return directory.replace(/\/+$/, "");
 }
 
-function readVolume(draft: Draft, tree: Tree): NodeMount {
+function readVolume(draft: ConfigBuilder, tree: Tree): NodeMount {
   let [hostPath, containerPath] = ["", ""];
   draft.fields(tree, {
     hostPath: (each) => hostPath = draft.text(each),
@@ -182,7 +182,7 @@ function readVolume(draft: Draft, tree: Tree): NodeMount {
 }
 
 /** Reads kubeadm's extraArgs, which are a mapping in v1beta3 and a list of `{ name, value }` in v1beta4. */
-function argumentsOf(draft: Draft, tree: Tree): (readonly [string, Tree])[] {
+function argumentsOf(draft: ConfigBuilder, tree: Tree): (readonly [string, Tree])[] {
   if (tree.kind === "mapping") return [...tree.entries];
   return draft.items(tree).flatMap((item) => {
     const [name, value] = item.kind === "mapping" ? [item.entries.get("name"), item.entries.get("value")] : [];

@@ -1,12 +1,12 @@
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 import { ignored } from "./reading.ts";
 
 /** kwokctl's configuration: https://kwok.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha1. */
 export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "KwokctlConfiguration" } as const;
 
 /** Reads a kwokctl configuration as one control plane with simulated nodes. Like kwok, it tolerates unknown fields. */
-export function readKwok(draft: Draft, documents: readonly Tree[]): void {
+export function readKwok(draft: ConfigBuilder, documents: readonly Tree[]): void {
   for (const document of documents) {
     const kind = draft.textOf(document, "kind");
     if (kind === kwokFormat.kind) readKwokctl(draft, document);
@@ -22,8 +22,8 @@ export function readKwok(draft: Draft, documents: readonly Tree[]): void {
 
 const head = { apiVersion: ignored, kind: ignored, metadata: ignored, status: ignored };
 
-function readKwokctl(draft: Draft, tree: Tree): void {
-  const unpatched = draft.refused("component patches are not supported: remove them to create the cluster");
+function readKwokctl(draft: ConfigBuilder, tree: Tree): void {
+  const refusePatches = draft.refused("component patches are not supported: remove them to create the cluster");
   const patches = (tree: Tree) => {
     for (const patch of draft.items(tree)) {
       draft.fields(patch, {
@@ -31,13 +31,13 @@ function readKwokctl(draft: Draft, tree: Tree): void {
         extraArgs(list) {
           for (const arg of draft.items(list)) {
             const isLogging = /^(v|log[.-]level)$/.test(draft.textOf(arg, "key"));
-            (isLogging ? draft.noted("the log level cannot be set") : unpatched)(arg);
+            (isLogging ? draft.noted("the log level cannot be set") : refusePatches)(arg);
           }
         },
-      }, unpatched);
+      }, refusePatches);
     }
   };
-  const meaningless = draft.noted("has no meaning here");
+  const noteIgnored = draft.noted("has no meaning here");
   draft.fields(tree, {
     ...head,
     options: (options) =>
@@ -47,13 +47,13 @@ function readKwokctl(draft: Draft, tree: Tree): void {
         disableKubeScheduler: draft.refused("a cluster has a scheduler"),
         disableKubeControllerManager: draft.refused("a cluster has a controller manager"),
         kubeSchedulerConfig: (each) => draft.say("schedulerConfig", each),
-      }, meaningless),
-    components: unpatched,
+      }, noteIgnored),
+    components: refusePatches,
     componentsPatches: patches,
-  }, meaningless);
+  }, noteIgnored);
 }
 
-function readController(draft: Draft, tree: Tree): void {
+function readController(draft: ConfigBuilder, tree: Tree): void {
   const managed = draft.noted("simulated nodes are kept by their own process");
   draft.fields(tree, { ...head, options: (options) => draft.fields(options, {}, managed) }, managed);
 }

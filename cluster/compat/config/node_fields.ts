@@ -2,7 +2,7 @@ import { labelValue, qualifiedName } from "../../../api/names.ts";
 import { normalizeToAscii, portNumber, ValueError } from "../../../base/values/mod.ts";
 import type { PortMapping, Taint } from "../../model/mod.ts";
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 
 /** These fields of nodes and their ports are common to all formats. */
 
@@ -11,7 +11,7 @@ const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 /** The label, and the taint, that mark a control plane's node. */
 export const controlPlaneRole = "node-role.kubernetes.io/control-plane";
 
-export function labelsOf(draft: Draft, tree: Tree): Record<string, string> {
+export function labelsOf(draft: ConfigBuilder, tree: Tree): Record<string, string> {
   const labels = draft.texts(tree);
   for (const [name, value] of Object.entries(labels)) {
     const fault = qualifiedName(name)[0] ?? labelValue(value)[0];
@@ -21,7 +21,7 @@ export function labelsOf(draft: Draft, tree: Tree): Record<string, string> {
 }
 
 /** Parses labels in the kubelet's `a=b,c=d` flag syntax. */
-export function labelsOfText(draft: Draft, tree: Tree): Record<string, string> {
+export function labelsOfText(draft: ConfigBuilder, tree: Tree): Record<string, string> {
   const pairs = draft.text(tree).split(",").map((pair) => pair.trim()).filter((pair) => pair !== "");
   return Object.fromEntries(pairs.map((pair) => {
     const at = pair.indexOf("=");
@@ -30,7 +30,7 @@ export function labelsOfText(draft: Draft, tree: Tree): Record<string, string> {
 }
 
 /** Parses a taint written as `{ key, value, effect }` or as `key=value:effect`. */
-export function taintOf(draft: Draft, tree: Tree): Taint | null {
+export function taintOf(draft: ConfigBuilder, tree: Tree): Taint | null {
   if (tree.kind === "scalar") return draft.value(tree, taintOfText) ?? null;
   const [found, texts] = [new Map<string, string>(), ["key", "value", "effect"]];
   const handlers = texts.map((name) => [name, (each: Tree) => void found.set(name, draft.text(each))] as const);
@@ -50,7 +50,7 @@ function taintOfText(text: string): Taint {
 }
 
 /** Reads the address that the API listens on in addition to 127.0.0.1. */
-export function readListen(draft: Draft, tree: Tree): void {
+export function readListen(draft: ConfigBuilder, tree: Tree): void {
   const address = draft.text(tree);
   if (["", loopback, "localhost"].includes(address)) return;
   if (address !== "0.0.0.0") return draft.say("listen", tree);
@@ -63,7 +63,7 @@ export const loopback = "127.0.0.1";
  * Reads a port mapping. `nodePortName` is the format's name for the node port field.
  * @param node the node that the mapping targets, or undefined for any node
  */
-export function portMappingOf(draft: Draft, tree: Tree, nodePortName: string, node?: string): void {
+export function portMappingOf(draft: ConfigBuilder, tree: Tree, nodePortName: string, node?: string): void {
   let mapping: Partial<PortMapping> = { listenAddress: loopback, ...(node === undefined ? {} : { node }) };
   const port = (name: "hostPort" | "nodePort") => (each: Tree) => {
     const value = draft.value(each, portNumber);

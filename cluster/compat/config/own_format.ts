@@ -1,14 +1,14 @@
 import { numberBetween } from "../../../base/values/mod.ts";
 import { type Flags, maxHollowNodes, maxWorkers, type Taint } from "../../model/mod.ts";
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
 
 /** Reads Sauropod's own format: every flag of `up` by name, plus nodes, ports, images and manifests. */
-export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
+export function readOwn(draft: ConfigBuilder, tree: Tree, fields: Flags): void {
   const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
   draft.fields(tree, {
     ...Object.fromEntries(flags),
@@ -30,8 +30,8 @@ export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
       draft.manifests.push(...paths.flatMap((path) => path === undefined ? [] : [{ path }]));
     },
   });
-  const counted = ["workers", "hollowNodes"].filter((name) => draft.nodes.length > 0 && draft.has(name));
-  for (const name of counted) draft.refuse(tree, `nodes says how many there are: leave out ${name}`);
+  const countFlags = ["workers", "hollowNodes"].filter((name) => draft.nodes.length > 0 && draft.has(name));
+  for (const name of countFlags) draft.refuse(tree, `nodes says how many there are: leave out ${name}`);
 }
 
 /** Tells an archive path from an image name by its prefix or file extension. */
@@ -39,7 +39,7 @@ function isArchive(text: string): boolean {
   return /^\s*[.~$/]|\.(tar|tgz|tar\.\w+)\s*$/.test(text);
 }
 
-function readNodes(draft: Draft, tree: Tree): void {
+function readNodes(draft: ConfigBuilder, tree: Tree): void {
   for (const item of draft.items(tree)) {
     let [count, isHollow] = [1, false];
     let labels: Record<string, string> = {};

@@ -3,17 +3,22 @@ import { TextFileError, textOfFile } from "../../../base/text_file.ts";
 import { CliError, usageError } from "../../system/mod.ts";
 import { type Configuration, type Flags, maxControlPlanes, maxHollowNodes, maxWorkers } from "../../model/mod.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
-import { Draft } from "./draft.ts";
+import { ConfigBuilder } from "./draft.ts";
 import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
 import { kindFormat, readKind } from "./kind_format.ts";
 import { kwokFormat, readKwok } from "./kwok_format.ts";
 import { ownFormat, readOwn } from "./own_format.ts";
-import type { Reading } from "./reading.ts";
+import type { ConfigReader } from "./reading.ts";
 
 interface Format {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly read: (draft: Draft, documents: readonly [Tree, ...Tree[]], fields: Flags, directory: string) => void;
+  readonly read: (
+    draft: ConfigBuilder,
+    documents: readonly [Tree, ...Tree[]],
+    fields: Flags,
+    directory: string,
+  ) => void;
   /** Whether a file in this format may contain several documents. */
   readonly isMany?: true;
 }
@@ -42,7 +47,7 @@ const maxReportedProblems = 20;
  * @throws CliError listing every problem with its line
  */
 export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags): Configuration {
-  const draft = new Draft(fields);
+  const draft = new ConfigBuilder(fields);
   try {
     const [first, ...others] = readDocuments(textOfFile(bytes));
     if (first === undefined) {
@@ -59,12 +64,12 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags
     if (!(error instanceof TextFileError || error instanceof DocumentError)) throw error;
     draft.problems.push(error.message);
   }
-  if (draft.problems.length > 0) throw refusalOf(file, draft, "docs/configuration.md");
+  if (draft.problems.length > 0) throw configErrorOf(file, draft, "docs/configuration.md");
   return draft.finish();
 }
 
 /** Applies the limits of the count flags to the counts derived from node lists. */
-function checkNodeCounts(draft: Draft, tree: Tree): void {
+function checkNodeCounts(draft: ConfigBuilder, tree: Tree): void {
   const hollow = draft.nodes.filter(({ isHollow }) => isHollow).length;
   const counts = [
     ["control planes", Number(draft.finish().values.get("controlPlanes")?.value ?? 0), maxControlPlanes],
@@ -75,7 +80,7 @@ function checkNodeCounts(draft: Draft, tree: Tree): void {
 }
 
 /** Builds the error for an invalid file. @param page the documentation page that describes the format */
-export function refusalOf(file: string, reading: Reading, page: string): CliError {
+export function configErrorOf(file: string, reading: ConfigReader, page: string): CliError {
   const problems = [...new Set(reading.problems)];
   const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
   const lines = [...problems.slice(0, maxReportedProblems), ...more];
@@ -84,7 +89,7 @@ export function refusalOf(file: string, reading: Reading, page: string): CliErro
   });
 }
 
-function formatOf(draft: Draft, documents: readonly [Tree, ...Tree[]]): Format | undefined {
+function formatOf(draft: ConfigBuilder, documents: readonly [Tree, ...Tree[]]): Format | undefined {
   const [first] = documents;
   const found = formats.find(({ apiVersion, kind, isMany }) =>
     documents.some((tree, i) =>
@@ -93,11 +98,14 @@ function formatOf(draft: Draft, documents: readonly [Tree, ...Tree[]]): Format |
   );
   if (found !== undefined) return found;
   const [apiVersion, kind] = [draft.textOf(first, "apiVersion"), draft.textOf(first, "kind")];
-  const known = formats.map((each) => `${each.apiVersion} ${each.kind}`);
-  const near = nearest(`${apiVersion} ${kind}`, known);
+  const knownFormats = formats.map((each) => `${each.apiVersion} ${each.kind}`);
+  const suggestion = nearest(`${apiVersion} ${kind}`, knownFormats);
   const given = apiVersion === "" && kind === ""
     ? "apiVersion and kind are missing"
     : `"${apiVersion} ${kind}" is not read`;
-  draft.refuse(first, `${given}; ${near === null ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`);
+  draft.refuse(
+    first,
+    `${given}; ${suggestion === null ? `there are ${knownFormats.join(", ")}` : `did you mean ${suggestion}?`}`,
+  );
   return undefined;
 }

@@ -1,12 +1,12 @@
 import { numberBetween, unwrapped, ValueError } from "../../../base/values/mod.ts";
 import { choiceOf } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
-import type { Reading } from "./reading.ts";
+import type { ConfigReader } from "./reading.ts";
 
 /** Combinators for describing the schema of a configuration file declaratively. */
 
 /** Parses a subtree. Returns undefined if it is invalid or empty. */
-export type Reader<T> = (tree: Tree, reading: Reading) => T | undefined;
+export type Reader<T> = (tree: Tree, reading: ConfigReader) => T | undefined;
 type Readers<T> = { readonly [Name in keyof T]: Reader<T[Name]> };
 
 export function value<T>(read: (text: string) => T): Reader<T> {
@@ -46,7 +46,7 @@ export function fields<Required, Optional>(
 }
 
 /** Maps a reader's result. @param convert may throw ValueError to reject a combination of fields */
-export function then<T, U>(read: Reader<T>, convert: (found: T) => U): Reader<U> {
+export function mapReader<T, U>(read: Reader<T>, convert: (found: T) => U): Reader<U> {
   return (tree, reading) => {
     const found = read(tree, reading);
     try {
@@ -59,4 +59,4 @@ export function then<T, U>(read: Reader<T>, convert: (found: T) => U): Reader<U>
 }
 
 export const text = value(unwrapped);
-export const said: Reader<never> = () => undefined;
+export const ignoredField: Reader<never> = () => undefined;

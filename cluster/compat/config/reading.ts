@@ -9,7 +9,7 @@ export type Handlers = Readonly<Record<string, Handler>>;
 export const ignored: Handler = () => {};
 
 /** Walks a document and collects all its errors, along with notes about ignored fields. */
-export class Reading {
+export class ConfigReader {
   readonly problems: string[] = [];
   readonly notes: string[] = [];
 
@@ -31,8 +31,8 @@ export class Reading {
         handler(value);
         continue;
       }
-      const near = nearest(name, Object.keys(handlers));
-      this.refuse(value, `there is no such field${near === null ? "" : `; did you mean ${near}?`}`);
+      const suggestion = nearest(name, Object.keys(handlers));
+      this.refuse(value, `there is no such field${suggestion === null ? "" : `; did you mean ${suggestion}?`}`);
     }
   }
 

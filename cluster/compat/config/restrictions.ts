@@ -3,7 +3,7 @@
  * more permissive than the file specifies.
  */
 import type { Tree } from "./document.ts";
-import type { Draft } from "./draft.ts";
+import type { ConfigBuilder } from "./draft.ts";
 
 const defaultMaxPods = 110;
 
@@ -31,14 +31,14 @@ const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([
 ]);
 
 /** Rejects the setting if it is an unenforceable restriction. @returns whether it was rejected */
-export function refuseRestriction(draft: Draft, name: string, value: Tree): boolean {
+export function refuseRestriction(draft: ConfigBuilder, name: string, value: Tree): boolean {
   if (!restrictions.get(name.replaceAll("-", "").toLowerCase())?.(flagText(draft, value))) return false;
   draft.refuse(value, `${name} cannot be enforced here: remove it to create the cluster without that restriction`);
   return true;
 }
 
 /** Formats a value in flag syntax, joining lists and mappings with commas. */
-function flagText(draft: Draft, tree: Tree): string {
+function flagText(draft: ConfigBuilder, tree: Tree): string {
   if (tree.kind === "scalar") return draft.text(tree);
   if (tree.kind === "listing") return tree.items.map((item) => flagText(draft, item)).join();
   return [...tree.entries].map(([name, value]) => `${name}=${flagText(draft, value)}`).join();

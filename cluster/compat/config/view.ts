@@ -1,17 +1,17 @@
 import { stringify } from "yaml";
 import {
-  byDefault,
   type ClusterExtras,
+  defaultOrigin,
   type Flags,
   type NodeSettings,
   noExtras,
-  type Resolved,
+  type ResolvedSettings,
 } from "../../model/mod.ts";
 import { textType, valueTypes } from "../../options/mod.ts";
 import { ownFormat } from "./own_format.ts";
 
 /** An effective value in configuration-file syntax, with its origin. */
-export interface ShownValue {
+export interface EffectiveValue {
   readonly value: unknown;
   readonly from: string;
 }
@@ -20,25 +20,25 @@ export interface ShownValue {
  * Returns every effective value with its origin.
  * @param facts an existing cluster's current settings, which override the requested values
  */
-export function shownValues(
+export function effectiveValues(
   fields: Flags,
-  { values, origins }: Resolved,
+  { values, origins }: ResolvedSettings,
   facts: Readonly<Record<string, unknown>> = {},
-): Record<string, ShownValue> {
-  const shown: Record<string, ShownValue> = {};
+): Record<string, EffectiveValue> {
+  const effective: Record<string, EffectiveValue> = {};
   for (const [name, { parse, value: takes }] of Object.entries(fields)) {
-    const [asked, fact, from = byDefault] = [values[name], facts[name], origins[name]];
+    const [asked, fact, from = defaultOrigin] = [values[name], facts[name], origins[name]];
     const value = fact ?? asked;
-    if (value === undefined || (takes === undefined && value === false && from === byDefault)) continue;
+    if (value === undefined || (takes === undefined && value === false && from === defaultOrigin)) continue;
     const wasLeftOpen = asked === undefined || asked === "auto";
     const changed = fact === undefined || fact === asked ? from : wasLeftOpen ? "chosen by up" : "changed since";
-    shown[name] = { value: (valueTypes.get(parse) ?? textType).write(value), from: changed };
+    effective[name] = { value: (valueTypes.get(parse) ?? textType).write(value), from: changed };
   }
-  return shown;
+  return effective;
 }
 
 /** Renders a file in Sauropod's format, with a comment giving each value's origin. */
-export function viewOf(shown: Readonly<Record<string, ShownValue>>, extras: ClusterExtras = noExtras): string {
+export function viewOf(shown: Readonly<Record<string, EffectiveValue>>, extras: ClusterExtras = noExtras): string {
   // An explicit node list replaces the count fields.
   const isCounted = (name: string) => extras.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
   const lines = Object.entries(shown).filter(([name]) => !isCounted(name)).map(([name, { value, from }]) => {
@@ -49,17 +49,17 @@ export function viewOf(shown: Readonly<Record<string, ShownValue>>, extras: Clus
     return [text, from] as const;
   });
   const width = Math.max(...lines.map(([text]) => text.length));
-  const beside = extrasOf(extras);
+  const extraFields = extrasOf(extras);
   return [
     `apiVersion: ${ownFormat.apiVersion}`,
     `kind: ${ownFormat.kind}`,
     ...lines.map(([text, from]) => `${text.padEnd(width)}  # ${from}`),
-    ...(Object.keys(beside).length === 0 ? [] : [stringify(beside, { lineWidth: 0 }).trimEnd()]),
+    ...(Object.keys(extraFields).length === 0 ? [] : [stringify(extraFields, { lineWidth: 0 }).trimEnd()]),
   ].join("\n");
 }
 
 function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<string, unknown> {
-  const written = {
+  const serialized = {
     nodes: groupsOf(nodes).map(({ count, isHollow, labels, taints }) => ({
       ...(count === 1 ? {} : { count }),
       ...(isHollow ? { hollow: true } : {}),
@@ -70,7 +70,7 @@ function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<st
     images: images.map((image) => "path" in image ? image.path : image.name),
     manifests: manifests.map((manifest) => "path" in manifest ? manifest.path : manifest.name),
   };
-  return Object.fromEntries(Object.entries(written).filter(([, list]) => list.length > 0));
+  return Object.fromEntries(Object.entries(serialized).filter(([, list]) => list.length > 0));
 }
 
 /** Merges consecutive identical nodes into one entry with a count. */

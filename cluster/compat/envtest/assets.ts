@@ -25,10 +25,10 @@ export interface Assets extends Disposable {
 
 /** Writes `etcd`, `kube-apiserver` and `kubectl` into `directory`, an absolute path. @throws CliError */
 export async function writeAssets(directory: string, options: AssetOptions): Promise<Assets> {
-  for (const name of programs) await requireOurs(`${directory}/${name}`);
+  for (const name of programs) await requireGeneratedFile(`${directory}/${name}`);
   await Deno.mkdir(directory, { recursive: true });
-  const held = await holdEnvtestBundle(ownProgram);
-  let [deno, bundle] = [ownProgram.deno, held?.directory];
+  const bundleLock = await holdEnvtestBundle(ownProgram);
+  let [deno, bundle] = [ownProgram.deno, bundleLock?.directory];
   if (options.isSelfContained && bundle !== undefined) {
     ({ deno, bundle } = await copyProgram(bundle, `${directory}/.sauropod`));
   }
@@ -56,9 +56,9 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
       `${shellWord(logFile)} "$@"`,
     ];
     // Write and rename, because a suite may be running the old script.
-    const unfinished = `${directory}/.${name}.${Deno.pid}`;
-    await Deno.writeTextFile(unfinished, ["#!/bin/sh", marker, ...lines, ""].join("\n"), { mode: 0o755 });
-    await Deno.rename(unfinished, `${directory}/${name}`);
+    const tempPath = `${directory}/.${name}.${Deno.pid}`;
+    await Deno.writeTextFile(tempPath, ["#!/bin/sh", marker, ...lines, ""].join("\n"), { mode: 0o755 });
+    await Deno.rename(tempPath, `${directory}/${name}`);
   }
   return {
     logFile,
@@ -71,11 +71,11 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
       TEST_ASSET_KUBECTL: `${directory}/kubectl`,
       ENVTEST_USE_ENV: "true",
     },
-    [Symbol.dispose]: () => held?.[Symbol.dispose](),
+    [Symbol.dispose]: () => bundleLock?.[Symbol.dispose](),
   };
 }
 
-async function requireOurs(path: string): Promise<void> {
+async function requireGeneratedFile(path: string): Promise<void> {
   const info = await Deno.lstat(path).catch(() => null);
   if (info === null || info.isFile && info.size < 65_536 && (await Deno.readTextFile(path)).includes(marker)) return;
   throw usageError(`${path} exists and was not written by this command`, {

@@ -50,7 +50,7 @@ export async function openJournaledStore(
   );
   let file: Deno.FsFile | null = null;
   let remainingBytes = 0;
-  function startAfresh(): Deno.FsFile {
+  function rewriteJournal(): Deno.FsFile {
     const first = frame(store.snapshotBytes());
     Deno.writeFileSync(`${path}.tmp`, first, { mode: 0o600 });
     Deno.renameSync(`${path}.tmp`, path);
@@ -59,7 +59,7 @@ export async function openJournaledStore(
   }
   function onCommand(command: Uint8Array): void {
     // A failed write may leave a partial record, so `file` stays null and the next write starts a new journal.
-    const target = file ?? startAfresh();
+    const target = file ?? rewriteJournal();
     file = null;
     try {
       writeAll(target, frame(command));

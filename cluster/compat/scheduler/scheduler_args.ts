@@ -2,14 +2,14 @@ import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
 import { type PluginArgs, plugins, strategyTypes, type UserPluginSettings } from "../../../scheduler/mod.ts";
 import {
   between,
+  type ConfigReader,
   fields,
+  ignoredField,
   list,
+  mapReader,
   oneOf,
   type Reader,
-  type Reading,
-  said,
   text,
-  then,
   type Tree,
   value,
 } from "../config/mod.ts";
@@ -17,12 +17,12 @@ import {
 /** Declarative readers for the `pluginConfig` of a KubeSchedulerConfiguration profile. */
 
 const int32Max = 2 ** 31 - 1;
-const typed = { apiVersion: said, kind: said };
+const typeMetaFields = { apiVersion: ignoredField, kind: ignoredField };
 const resources = list(
-  then(fields({ name: text }, { weight: between(0, 100) }), ({ name, weight }) => ({ name, weight: weight || 1 })),
+  mapReader(fields({ name: text }, { weight: between(0, 100) }), ({ name, weight }) => ({ name, weight: weight || 1 })),
 );
 
-const scoringStrategy = then(
+const scoringStrategy = mapReader(
   fields({ type: oneOf(...strategyTypes) }, {
     resources,
     requestedToCapacityRatio: fields({
@@ -30,9 +30,9 @@ const scoringStrategy = then(
     }, {}),
   }),
   ({ type, resources = [], requestedToCapacityRatio: { shape } = { shape: [] } }) => {
-    const rises = shape.length > 0 &&
+    const isAscending = shape.length > 0 &&
       shape.every(({ utilization }, i) => utilization > (shape[i - 1]?.utilization ?? -1));
-    if (type === "RequestedToCapacityRatio" && !rises) {
+    if (type === "RequestedToCapacityRatio" && !isAscending) {
       throw new ValueError("needs requestedToCapacityRatio.shape, by rising utilization");
     }
     return { type, resources, shape };
@@ -58,23 +58,23 @@ const ignored: Reader<PluginArgs> = (tree, reading) => void reading.note(tree, "
 
 const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
   NodeResourcesFit: fields({}, {
-    ...typed,
+    ...typeMetaFields,
     scoringStrategy,
     ignoredResources: list(text),
     ignoredResourceGroups: list(text),
   }),
-  NodeResourcesBalancedAllocation: then(fields({}, { ...typed, resources }), ({ resources = [] }) => {
+  NodeResourcesBalancedAllocation: mapReader(fields({}, { ...typeMetaFields, resources }), ({ resources = [] }) => {
     if (["", "cpu,memory"].includes(resources.map(({ name }) => name).sort().join())) return {};
     throw new ValueError("this scheduler balances cpu and memory");
   }),
-  NodeAffinity: fields({}, { ...typed, addedAffinity }),
+  NodeAffinity: fields({}, { ...typeMetaFields, addedAffinity }),
   InterPodAffinity: fields({}, {
-    ...typed,
+    ...typeMetaFields,
     hardPodAffinityWeight: between(0, 100),
     ignorePreferredTermsOfExistingPods: value(parseBoolean),
   }),
-  PodTopologySpread: then(
-    fields({}, { ...typed, defaultingType: oneOf("System", "List"), defaultConstraints: list(constraint) }),
+  PodTopologySpread: mapReader(
+    fields({}, { ...typeMetaFields, defaultingType: oneOf("System", "List"), defaultConstraints: list(constraint) }),
     ({ defaultingType, defaultConstraints = [] }) => {
       if (defaultingType === "List") return { defaultConstraints };
       if (defaultConstraints.length > 0) throw new ValueError("defaultConstraints need defaultingType: List");
@@ -82,7 +82,7 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
     },
   ),
   DefaultPreemption: fields({}, {
-    ...typed,
+    ...typeMetaFields,
     minCandidateNodesPercentage: between(0, 100),
     minCandidateNodesAbsolute: between(0, int32Max),
   }),
@@ -95,7 +95,7 @@ const anyTree: Reader<Tree> = (tree) => tree;
 /** Reads `pluginConfig`. An entry with `args.module` defines a user plugin, which needs a unique name. */
 export function readPluginConfig(
   tree: Tree,
-  reading: Reading,
+  reading: ConfigReader,
 ): { args: PluginArgs; userPlugins?: UserPluginSettings[] } {
   const args: PluginArgs = {};
   const userPlugins: UserPluginSettings[] = [];

@@ -1,7 +1,7 @@
 import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
 import type { ExtenderSettings } from "../../../scheduler/mod.ts";
 import { duration } from "../../options/mod.ts";
-import { between, fields, list, type Reader, said, text, then, value } from "../config/mod.ts";
+import { between, fields, ignoredField, list, mapReader, type Reader, text, value } from "../config/mod.ts";
 
 /** Reads the `extenders` of a KubeSchedulerConfiguration. */
 
@@ -12,7 +12,7 @@ const url = value((given) => {
   return given;
 });
 
-const pem = then(text, (given) => {
+const pem = mapReader(text, (given) => {
   try {
     return atob(given);
   } catch {
@@ -23,7 +23,7 @@ const pem = then(text, (given) => {
 const unsupportedTlsField: Reader<never> = (tree, reading) =>
   void reading.refused("of tlsConfig there are caData, certData and keyData")(tree);
 
-const tlsConfig = then(
+const tlsConfig = mapReader(
   fields({}, {
     caData: pem,
     certData: pem,
@@ -47,11 +47,11 @@ const extender = fields({ urlPrefix: url }, {
   nodeCacheCapable: value(parseBoolean),
   ignorable: value(parseBoolean),
   managedResources: list(fields({ name: text }, { ignoredByScheduler: value(parseBoolean) })),
-  enableHTTPS: said,
+  enableHTTPS: ignoredField,
   tlsConfig,
 });
 
-export const readExtenders: Reader<ExtenderSettings[]> = then(list(extender), (all) => {
+export const readExtenders: Reader<ExtenderSettings[]> = mapReader(list(extender), (all) => {
   if (all.some(({ prioritizeVerb, weight }) => prioritizeVerb && !weight)) {
     throw new ValueError("a prioritizeVerb needs a positive weight");
   }

@@ -6,7 +6,7 @@ import {
   plugins,
   type ProfileSettings,
 } from "../../../scheduler/mod.ts";
-import { DocumentError, type Handler, readDocuments, type Reading, type Tree } from "../config/mod.ts";
+import { type ConfigReader, DocumentError, type Handler, readDocuments, type Tree } from "../config/mod.ts";
 import { readPluginConfig } from "./scheduler_args.ts";
 import { readExtenders } from "./scheduler_extenders.ts";
 
@@ -22,9 +22,9 @@ const omittedPlugins = new Map([
 const weightMax = 1_000_000;
 
 /** Parses a KubeSchedulerConfiguration. @param reading collects errors and notes about ignored fields */
-export function readSchedulerFormat(text: string, reading: Reading): ProfileSettings[] {
+export function readSchedulerFormat(text: string, reading: ConfigReader): ProfileSettings[] {
   const profiles: ProfileSettings[] = [];
-  const own = reading.noted("the cluster sets this itself");
+  const noteManaged = reading.noted("the cluster sets this itself");
   const extenders: ExtenderSettings[] = [];
   let isNamed = false;
   try {
@@ -51,12 +51,12 @@ export function readSchedulerFormat(text: string, reading: Reading): ProfileSett
         percentageOfNodesToScore: reading.noted("all nodes are scored"),
         podInitialBackoffSeconds: reading.only(/^1$/, reading.noted("it is 1")),
         podMaxBackoffSeconds: reading.only(/^10$/, reading.noted("it is 10")),
-        parallelism: own,
-        leaderElection: own,
-        clientConnection: own,
-        delayCacheUntilActive: own,
-        enableProfiling: own,
-        enableContentionProfiling: own,
+        parallelism: noteManaged,
+        leaderElection: noteManaged,
+        clientConnection: noteManaged,
+        delayCacheUntilActive: noteManaged,
+        enableProfiling: noteManaged,
+        enableContentionProfiling: noteManaged,
       });
     }
     if (!isNamed) reading.problems.push("its kind must be KubeSchedulerConfiguration");
@@ -68,24 +68,24 @@ export function readSchedulerFormat(text: string, reading: Reading): ProfileSett
   return extenders.length === 0 ? profiles : profiles.map((profile) => ({ ...profile, extenders }));
 }
 
-function readProfile(tree: Tree, reading: Reading): ProfileSettings {
+function readProfile(tree: Tree, reading: ConfigReader): ProfileSettings {
   let profile: ProfileSettings = { schedulerName: "default-scheduler" };
-  let switches: Tree | undefined;
+  let pluginsTree: Tree | undefined;
   reading.fields(tree, {
     schedulerName: (each) =>
       profile = { ...profile, schedulerName: reading.value(each, objectName) ?? profile.schedulerName },
-    plugins: (each) => switches = each,
+    plugins: (each) => pluginsTree = each,
     pluginConfig: (each) => profile = { ...profile, ...readPluginConfig(each, reading) },
     percentageOfNodesToScore: reading.noted("all nodes are scored"),
   });
-  const known = [
+  const knownPlugins = [
     ...plugins.map((plugin) => ({ name: plugin.name, points: extensionPoints.filter((point) => point in plugin) })),
     ...profile.userPlugins?.map(({ name }) => ({ name, points: extensionPoints })) ?? [],
   ];
-  return switches === undefined ? profile : { ...profile, ...readPlugins(switches, known, reading) };
+  return pluginsTree === undefined ? profile : { ...profile, ...readPlugins(pluginsTree, knownPlugins, reading) };
 }
 
-type Known = readonly { readonly name: string; readonly points: readonly ExtensionPoint[] }[];
+type KnownPlugins = readonly { readonly name: string; readonly points: readonly ExtensionPoint[] }[];
 
 /** The `enabled` and `disabled` lists of one extension point. */
 interface PluginSet {
@@ -94,7 +94,7 @@ interface PluginSet {
   readonly enabled: Map<string, number>;
 }
 
-function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSettings, "off" | "weights"> {
+function readPlugins(tree: Tree, known: KnownPlugins, reading: ConfigReader): Pick<ProfileSettings, "off" | "weights"> {
   const sets = new Map<string, PluginSet>();
   const follows = reading.noted("every plugin that has this point takes part in it");
   reading.fields(tree, {
@@ -113,20 +113,20 @@ function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSe
   // A specific extension point overrides multiPoint, and `enabled` overrides `disabled`.
   const verdict = (name: string, set: PluginSet | undefined) =>
     set?.enabled.has(name) ? "on" : set?.disabled.has(name) || set?.disabled.has("*") ? "off" : undefined;
-  const offAt = (point: ExtensionPoint) =>
+  const disabledAt = (point: ExtensionPoint) =>
     known.filter(({ points }) => points.includes(point)).map(({ name }) => name)
       .filter((name) => (verdict(name, sets.get(point)) ?? verdict(name, sets.get("multiPoint"))) === "off");
-  if (offAt("filter").includes("NodeResourcesFit")) {
+  if (disabledAt("filter").includes("NodeResourcesFit")) {
     reading.refuse(tree, "NodeResourcesFit always filters: enable it under filter");
   }
   return {
-    off: Object.fromEntries(extensionPoints.map((point) => [point, offAt(point)])),
+    off: Object.fromEntries(extensionPoints.map((point) => [point, disabledAt(point)])),
     weights: Object.fromEntries([...sets.get("multiPoint")?.enabled ?? [], ...sets.get("score")?.enabled ?? []]),
   };
 }
 
 /** Reads the plugin set of one extension point, or of multiPoint if `point` is null. */
-function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading: Reading): PluginSet {
+function readSet(tree: Tree, point: ExtensionPoint | null, known: KnownPlugins, reading: ConfigReader): PluginSet {
   const set: PluginSet = { enabled: new Map(), disabled: new Map() };
   const into = (list: keyof PluginSet): Handler => (items) => {
     for (const item of reading.items(items)) {
@@ -138,8 +138,11 @@ function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading
       const plugin = known.find((each) => each.name === name);
       if (omittedPlugins.has(name)) reading.note(item, `${name}: ${omittedPlugins.get(name)}`);
       else if (plugin === undefined && !(name === "*" && list === "disabled")) {
-        const near = nearest(name, known.map((each) => each.name));
-        reading.refuse(item, `there is no plugin "${name}"${near === null ? "" : `; did you mean ${near}?`}`);
+        const suggestion = nearest(name, known.map((each) => each.name));
+        reading.refuse(
+          item,
+          `there is no plugin "${name}"${suggestion === null ? "" : `; did you mean ${suggestion}?`}`,
+        );
       } else if (list === "enabled" && point !== null && !plugin?.points.includes(point)) {
         reading.refuse(item, `${name} does not take part in ${point}`);
       } else set[list].set(name, weight);

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { Reading } from "../config/reading.ts";
+import { ConfigReader } from "../config/reading.ts";
 import { readSchedulerFormat } from "./scheduler_format.ts";
 
 const example = Deno.readTextFileSync(new URL("../../../examples/scheduler.yaml", import.meta.url));
 
 function read(profile: string) {
-  const reading = new Reading();
+  const reading = new ConfigReader();
   const [settings] = readSchedulerFormat(`kind: KubeSchedulerConfiguration\nprofiles:\n- ${profile}`, reading);
   return { settings, ...reading };
 }
 
 Deno.test("readSchedulerFormat() reads the example: profiles, what is off, weights, arguments", () => {
-  assert.deepEqual(readSchedulerFormat(example, new Reading()), [{ schedulerName: "default-scheduler" }, {
+  assert.deepEqual(readSchedulerFormat(example, new ConfigReader()), [{ schedulerName: "default-scheduler" }, {
     schedulerName: "packing",
     off: { preEnqueue: [], filter: [], postFilter: [], score: ["PodTopologySpread"] },
     weights: { NodeResourcesFit: 5 },
@@ -56,7 +56,7 @@ Deno.test("readSchedulerFormat() names what is wrong by line and path", () => {
 Deno.test("readSchedulerFormat() gives profiles or problems, whatever is done to a file", () => {
   fc.assert(
     fc.property(fc.nat(example.length), fc.nat(30), fc.oneof(fc.string(), fc.json()), (at, cut, put) => {
-      const profiles = readSchedulerFormat(example.slice(0, at) + put + example.slice(at + cut), new Reading());
+      const profiles = readSchedulerFormat(example.slice(0, at) + put + example.slice(at + cut), new ConfigReader());
       assert.deepEqual(JSON.parse(JSON.stringify(profiles)), profiles);
     }),
     { seed: 1, numRuns: 300 },

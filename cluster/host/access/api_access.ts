@@ -1,7 +1,7 @@
 import { createRestClient, createTransport } from "../../../client/mod.ts";
 import type { RestClient, Transport } from "../../../client/types.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
-import { stretched } from "../../system/mod.ts";
+import { scaledTimeout } from "../../system/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
 import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 
@@ -16,7 +16,7 @@ export function adminTransport(spec: ClusterSpec, platform: Platform): Transport
   return createTransport({
     endpoints: [balancerUrl(spec)],
     tls: adminTls(spec),
-    requestTimeoutMs: stretched(responseMs),
+    requestTimeoutMs: scaledTimeout(responseMs),
   }, platform);
 }
 

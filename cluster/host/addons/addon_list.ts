@@ -32,11 +32,11 @@ export interface AddOnDefinition {
   /** The step that the user must take after enabling or disabling the add-on in a running cluster. */
   readonly afterChange?: string;
   /** Returns the add-on's objects in creation order. */
-  objects(spec: ClusterSpec, certificateFor: CertificateFor): Promise<readonly Manifest[]>;
+  objects(spec: ClusterSpec, certificateFor: CertificateProvider): Promise<readonly Manifest[]>;
 }
 
 /** Returns the certificate stored in a kube-system Secret, or a new one for `host`. */
-export type CertificateFor = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
+export type CertificateProvider = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
 
 /** The default StorageClass. It binds immediately, because all workers of one machine share a disk. */
 export const defaultClass: StorageClass = {
@@ -91,8 +91,8 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
       v8Flags: "--enable-experimental-regexp-engine,--max-semi-space-size=4",
     },
     async objects(_spec, certificateFor) {
-      const { ingressHome, ingressObjects } = await import("../../../addons/ingress/mod.ts");
-      return ingressObjects(await certificateFor({ secret: ingressHome.secret, host: "ingress.local" }));
+      const { controllerLocation, ingressObjects } = await import("../../../addons/ingress/mod.ts");
+      return ingressObjects(await certificateFor({ secret: controllerLocation.secret, host: "ingress.local" }));
     },
   },
   metrics: {

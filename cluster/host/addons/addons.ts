@@ -10,7 +10,7 @@ import type { Program } from "../../../kubelet/mod.ts";
 import { selfSigned } from "../../../platform/deno/mod.ts";
 import { addOnList, defaultClass } from "./addon_list.ts";
 import { usageError } from "../../system/mod.ts";
-import { type AddOn, addOns, authorityDays, type ClusterSpec, type WorkerRuntime } from "../../model/mod.ts";
+import { type AddOn, addOns, caValidityDays, type ClusterSpec, type WorkerRuntime } from "../../model/mod.ts";
 import { ownBundle, ownProgram } from "../../directory/mod.ts";
 
 /** Add-ons are ordinary objects that `up` creates in a cluster. From then on they belong to its users. */
@@ -121,7 +121,7 @@ export function objectsOf(name: AddOn, spec: ClusterSpec, client: RestClient): P
       return { cert: atob(data["tls.crt"] ?? ""), key: atob(data["tls.key"] ?? "") };
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      return await selfSigned(host, authorityDays);
+      return await selfSigned(host, caValidityDays);
     }
   });
 }

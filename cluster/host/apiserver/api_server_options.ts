@@ -16,7 +16,7 @@ import {
 } from "../../../apiserver/mod.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { unpastedYaml } from "../../../base/values/mod.ts";
+import { cleanPastedYaml } from "../../../base/values/mod.ts";
 import { textOfFile } from "../../../base/text_file.ts";
 import { readUserFile, usageError } from "../../system/mod.ts";
 import { layout } from "../../directory/mod.ts";
@@ -64,34 +64,34 @@ const files = {
 
 /** Reads and checks the files that the flags name. */
 export async function readApiServerRequest(request: ApiServerRequest): Promise<ReadOptions> {
-  const kept = new Map<string, string>();
+  const configFiles = new Map<string, string>();
   if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
     throw usageError("--encrypt-secrets and --encryption-provider-config cannot be used together");
   }
-  if (request.encryptSecrets === true) kept.set(files.encryption, freshEncryption());
+  if (request.encryptSecrets === true) configFiles.set(files.encryption, newEncryptionConfig());
   if (request.encryptionConfigFile !== undefined) {
-    kept.set(files.encryption, await readChecked(request.encryptionConfigFile, parseEncryptionConfiguration));
+    configFiles.set(files.encryption, await readChecked(request.encryptionConfigFile, parseEncryptionConfiguration));
   }
   if (request.auditPolicyFile !== undefined) {
-    kept.set(files.audit, await readChecked(request.auditPolicyFile, parseAuditPolicy));
+    configFiles.set(files.audit, await readChecked(request.auditPolicyFile, parseAuditPolicy));
   }
-  await keepAuthentication(request, kept);
+  await addAuthenticationFile(request, configFiles);
   const plugins = admissionPlugins(request);
   const { eventTtlMs } = request;
   if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
     throw usageError("--event-ttl must be between 1s and 8760h");
   }
-  const present = Object.entries(files).filter(([, file]) => kept.has(file)).map(([option]) => [option, true]);
+  const present = Object.entries(files).filter(([, file]) => configFiles.has(file)).map(([option]) => [option, true]);
   return {
     options: {
       ...omitUndefined({ eventTtlMs, admissionPlugins: plugins ?? undefined }),
       ...Object.fromEntries(present),
     },
-    files: kept,
+    files: configFiles,
   };
 }
 
-async function keepAuthentication(request: ApiServerRequest, kept: Map<string, string>): Promise<void> {
+async function addAuthenticationFile(request: ApiServerRequest, kept: Map<string, string>): Promise<void> {
   const { authenticationConfigFile, oidc, tokenAuthFile, tokenWebhookFile } = request;
   if (authenticationConfigFile !== undefined && oidc !== undefined) {
     throw usageError("--authentication-config cannot be used with the --oidc flags");
@@ -142,13 +142,13 @@ async function readChecked(path: string, check: (value: unknown) => unknown): Pr
 
 /** Returns the text unchanged if it parses as YAML, and otherwise with copy-and-paste damage repaired. */
 function asYaml(text: string): string {
-  const unpasted = unpastedYaml(text);
-  if (unpasted === text) return text;
+  const cleaned = cleanPastedYaml(text);
+  if (cleaned === text) return text;
   try {
     parseYaml(text);
     return text;
   } catch {
-    return unpasted;
+    return cleaned;
   }
 }
 
@@ -165,7 +165,7 @@ export function configPaths(options: ApiServerOptions): string[] {
   return Object.entries(files).filter(([option]) => option in options).map(([, file]) => `${layout.config}/${file}`);
 }
 
-function freshEncryption(): string {
+function newEncryptionConfig(): string {
   const secret = encodeBase64(crypto.getRandomValues(new Uint8Array(32)));
   return `apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration

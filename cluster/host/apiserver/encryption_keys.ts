@@ -34,9 +34,9 @@ export function withoutOldKeys(text: string): string {
 }
 
 /** Returns true if the `next` configuration can decrypt everything that `present` encrypts. */
-export function readsWrites(next: string, present: string): boolean {
-  const known = new Set(rulesOf(next).flatMap(({ providers }) => providers.map((each) => JSON.stringify(each))));
-  return rulesOf(present).every(({ providers: [writer] }) => known.has(JSON.stringify(writer)));
+export function canDecryptCurrent(next: string, present: string): boolean {
+  const nextKeys = new Set(rulesOf(next).flatMap(({ providers }) => providers.map((each) => JSON.stringify(each))));
+  return rulesOf(present).every(({ providers: [writer] }) => nextKeys.has(JSON.stringify(writer)));
 }
 
 function editKeys(text: string, change: (keys: Key[], providers: Provider[]) => void): string {

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { readsWrites, rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "./encryption_keys.ts";
+import { canDecryptCurrent, rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "./encryption_keys.ts";
 
 const secret = (byte: number) => new Uint8Array(32).fill(byte).toBase64();
 const text = `apiVersion: apiserver.config.k8s.io/v1
@@ -26,7 +26,7 @@ Deno.test("each step of a rotation can read what its neighbours write, and rules
   deepEqual(names(write), ["- unused", "new first older -", "new first older -"]);
   deepEqual(names(last), ["- unused", "new -", "new -"]);
   const pairs = [[read, text], [text, read], [write, read], [read, write], [last, write], [text, write], [last, read]];
-  deepEqual(pairs.map(([next = "", present = ""]) => readsWrites(next, present)), [
+  deepEqual(pairs.map(([next = "", present = ""]) => canDecryptCurrent(next, present)), [
     true,
     true,
     true,

@@ -1,7 +1,7 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import { readPem, writePem } from "../../../base/pem.ts";
-import { authorityDays, type CertificateDefinition, leafDays } from "../../model/mod.ts";
+import { caValidityDays, type CertificateDefinition, leafValidityDays } from "../../model/mod.ts";
 
 /** A PEM certificate and its PKCS#8 key. */
 export interface KeyPair {
@@ -10,7 +10,7 @@ export interface KeyPair {
 }
 
 export interface CertificateAuthority extends KeyPair {
-  /** Issues a leaf valid for {@linkcode leafDays}. */
+  /** Issues a leaf valid for {@linkcode leafValidityDays}. */
   issue(request: LeafRequest): Promise<KeyPair>;
 }
 
@@ -66,7 +66,7 @@ function authority(cert: string, keyPem: string, caCert: x509.X509Certificate, c
         subject: subjectOf(request.commonName, request.organizations),
         issuer: caCert.subject,
         notBefore: new Date(Date.now() - backdateMs),
-        notAfter: new Date(Date.now() + leafDays * dayMs),
+        notAfter: new Date(Date.now() + leafValidityDays * dayMs),
         publicKey: leaf.pair.publicKey,
         signingKey: caKey,
         signingAlgorithm: algorithm,
@@ -102,7 +102,7 @@ export async function renewCertificate(cert: string, by: KeyPair, now: number): 
     subject: old.subject,
     issuer: signer.subject,
     notBefore: new Date(Math.min(old.notBefore.getTime(), now - backdateMs)),
-    notAfter: new Date(now + (cert === by.cert ? authorityDays : leafDays) * dayMs),
+    notAfter: new Date(now + (cert === by.cert ? caValidityDays : leafValidityDays) * dayMs),
     publicKey: old.publicKey,
     signingKey: await importKey(by.key),
     signingAlgorithm: algorithm,
@@ -123,7 +123,7 @@ export async function createAuthority(commonName: string): Promise<CertificateAu
     serialNumber: serialNumber(),
     name: subjectOf(commonName),
     notBefore: new Date(Date.now() - backdateMs),
-    notAfter: new Date(Date.now() + authorityDays * dayMs),
+    notAfter: new Date(Date.now() + caValidityDays * dayMs),
     keys: pair,
     signingAlgorithm: algorithm,
     extensions: [

@@ -50,7 +50,7 @@ interface Session {
 /** A backend's connections are closed after it sends nothing for this many health timeouts. */
 const silentTimeouts = 2;
 /** After this many health periods without clients, healthy backends are probed this many times less often. */
-export const restPeriods = 10;
+export const idlePeriods = 10;
 /** How long the first clients after an idle period wait for the slower probes, so that load is spread evenly. */
 const wakeMs = 50;
 /** Connections beyond this limit are closed or wait in the kernel's accept queue. */
@@ -76,11 +76,11 @@ export function startBalancer(
   });
   let backends = config.backends.map(newBackend);
   const health: HttpClient = network.http.client({ tls: { ca: config.ca }, http2: false, direct: true });
-  const stopping = new AbortController();
+  const shutdown = new AbortController();
   const probes = new Map<Backend, Timer>();
   /** The backends that are on the slower, idle probe schedule. */
   const idleBackends = new Set<Backend>();
-  let waking = Promise.resolve();
+  let wakePromise = Promise.resolve();
   let lastClientAt = clock.monotonic();
   let next = 0;
 
@@ -89,12 +89,12 @@ export function startBalancer(
     const controller = new AbortController();
     const abort = () => controller.abort(new DOMException("Gave up waiting for an apiserver", "TimeoutError"));
     const timer = timers.schedule(config.timers.healthTimeoutMs, abort);
-    stopping.signal.addEventListener("abort", abort);
+    shutdown.signal.addEventListener("abort", abort);
     try {
       return await body(controller.signal);
     } finally {
       timer.cancel();
-      stopping.signal.removeEventListener("abort", abort);
+      shutdown.signal.removeEventListener("abort", abort);
     }
   }
 
@@ -103,19 +103,19 @@ export function startBalancer(
    * preferred, because their connections survive the loss of another machine.
    */
   function candidates(isOutside: boolean): Backend[] {
-    const turn = next++;
+    const roundRobinIndex = next++;
     const rank = ({ healthy, isStale, isGone, isRemote }: Backend) =>
       (healthy && !isStale ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
     const ranks = Map.groupBy(backends.filter(({ isRemote }) => !(isOutside && isRemote)), rank);
     return [...ranks].sort(([a], [b]) => a - b)
-      .flatMap(([, equal]) => equal.map((_, i) => equal[(turn + i) % equal.length] as Backend));
+      .flatMap(([, equal]) => equal.map((_, i) => equal[(roundRobinIndex + i) % equal.length] as Backend));
   }
 
   async function accept(client: ByteConnection, isOutside: boolean): Promise<void> {
     lastClientAt = clock.monotonic();
-    if (idleBackends.size > 0) waking = wake();
-    await waking;
-    if (stopping.signal.aborted) return client.close();
+    if (idleBackends.size > 0) wakePromise = wake();
+    await wakePromise;
+    if (shutdown.signal.aborted) return client.close();
     const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
     if (open >= sessionsMax) return client.close();
     const untried = candidates(isOutside);
@@ -133,8 +133,8 @@ export function startBalancer(
       return next?.server ?? null;
     }
     backend.sessions.add(session);
-    const onHeard = () => void (backend.heardAt = clock.monotonic());
-    await splice(session.client, session.server, { bufferBytes, until: "both", onHeard });
+    const onData = () => void (backend.heardAt = clock.monotonic());
+    await splice(session.client, session.server, { bufferBytes, until: "both", onHeard: onData });
     backend.sessions.delete(session);
     lastClientAt = clock.monotonic();
   }
@@ -147,15 +147,15 @@ export function startBalancer(
       backend.heardAt = clock.monotonic(); // Idle time without probes does not count as silence.
       return probe(backend);
     });
-    const late = Promise.withResolvers<void>();
-    const timer = timers.schedule(wakeMs, late.resolve);
-    await Promise.race([Promise.all(results), Promise.all([Promise.race(results), late.promise])]);
+    const timeout = Promise.withResolvers<void>();
+    const timer = timers.schedule(wakeMs, timeout.resolve);
+    await Promise.race([Promise.all(results), Promise.all([Promise.race(results), timeout.promise])]);
     timer.cancel();
   }
 
   /** Returns whether probing may slow down. It never does with remote backends, whose probes would delay a client. */
   function isUnused(): boolean {
-    return clock.monotonic() - lastClientAt > restPeriods * config.timers.healthPeriodMs &&
+    return clock.monotonic() - lastClientAt > idlePeriods * config.timers.healthPeriodMs &&
       backends.every(({ sessions, isRemote }) => sessions.size === 0 && !isRemote);
   }
 
@@ -179,7 +179,7 @@ export function startBalancer(
     log.info(healthy ? "apiserver is healthy" : "apiserver is not healthy", { address: backend.address });
   }
 
-  function cutOff(backend: Backend): void {
+  function closeSessions(backend: Backend): void {
     for (const session of backend.sessions) {
       session.client.close();
       session.server.close();
@@ -191,7 +191,7 @@ export function startBalancer(
     if (backend.sessions.size === 0 || silentMs < silentTimeouts * config.timers.healthTimeoutMs) return;
     if (!backends.some((each) => each.healthy)) return;
     log.warn("apiserver is silent: its connections are cut", { address: backend.address, silentMs });
-    cutOff(backend);
+    closeSessions(backend);
   }
 
   async function probe(backend: Backend): Promise<void> {
@@ -209,11 +209,11 @@ export function startBalancer(
       setHealth(backend, false);
       cutOffSilent(backend);
     }
-    if (stopping.signal.aborted) return;
+    if (shutdown.signal.aborted) return;
     updateBackends(config.currentBackends?.() ?? backends);
     if (!backends.includes(backend)) return void probes.delete(backend);
     if (backend.healthy && isUnused()) idleBackends.add(backend);
-    const periodMs = config.timers.healthPeriodMs * (idleBackends.has(backend) ? restPeriods : 1);
+    const periodMs = config.timers.healthPeriodMs * (idleBackends.has(backend) ? idlePeriods : 1);
     probes.set(backend, timers.schedule(periodMs, () => void probe(backend)));
   }
 
@@ -239,10 +239,10 @@ export function startBalancer(
   return {
     ready: start(),
     async stop() {
-      stopping.abort(new DOMException("The balancer is stopping", "AbortError"));
+      shutdown.abort(new DOMException("The balancer is stopping", "AbortError"));
       for (const timer of probes.values()) timer.cancel();
       await Promise.all(listeners.map((listener) => listener.close()));
-      for (const backend of backends) cutOff(backend);
+      for (const backend of backends) closeSessions(backend);
       health.close();
     },
   };

@@ -12,7 +12,7 @@ export class FirstToAnswer implements ByteConnection {
   readonly #dialNext: () => Promise<ByteConnection | null>;
   #server: ByteConnection;
   /** The client bytes buffered for replay, or null once failover is no longer possible. */
-  #opening: Uint8Array | null = new Uint8Array(0);
+  #replayBuffer: Uint8Array | null = new Uint8Array(0);
 
   /** @param dialNext connects to the next server, or resolves to null if none is left */
   constructor(first: ByteConnection, dialNext: () => Promise<ByteConnection | null>) {
@@ -25,10 +25,10 @@ export class FirstToAnswer implements ByteConnection {
   }
 
   async read(into: Uint8Array): Promise<number | null> {
-    while (this.#opening !== null) {
+    while (this.#replayBuffer !== null) {
       const count = await this.#server.read(into).catch(() => null);
       if (count !== null || !await this.#failOver()) {
-        this.#opening = null;
+        this.#replayBuffer = null;
         return count;
       }
     }
@@ -36,34 +36,34 @@ export class FirstToAnswer implements ByteConnection {
   }
 
   write(bytes: Uint8Array): Promise<void> {
-    if (this.#opening === null || this.#opening.length + bytes.length > openingBytesMax) {
-      this.#opening = null;
+    if (this.#replayBuffer === null || this.#replayBuffer.length + bytes.length > openingBytesMax) {
+      this.#replayBuffer = null;
       return this.#server.write(bytes);
     }
-    this.#opening = concatBytes([this.#opening, bytes]);
+    this.#replayBuffer = concatBytes([this.#replayBuffer, bytes]);
     return this.#server.write(bytes).catch(() => {}); // The pending read sees the same failure and fails over.
   }
 
   closeWrite(): Promise<void> {
-    this.#opening = null;
+    this.#replayBuffer = null;
     return this.#server.closeWrite();
   }
 
   close(): void {
-    this.#opening = null;
+    this.#replayBuffer = null;
     this.#server.close();
   }
 
   async #failOver(): Promise<boolean> {
-    const next = this.#opening === null ? null : await this.#dialNext();
+    const next = this.#replayBuffer === null ? null : await this.#dialNext();
     // The client may have disconnected during the dial.
-    if (next === null || this.#opening === null) {
+    if (next === null || this.#replayBuffer === null) {
       next?.close();
       return false;
     }
     this.#server.close();
     this.#server = next;
-    await next.write(this.#opening).catch(() => {});
+    await next.write(this.#replayBuffer).catch(() => {});
     return true;
   }
 }

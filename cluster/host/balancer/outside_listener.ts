@@ -21,11 +21,11 @@ export async function listenWhenPossible(
   }
   return await listen().catch((error) => {
     log.warn("cannot listen for other machines, retrying", { error: errorMessage(error) });
-    const later = retry();
+    const pendingListener = retry();
     return {
       async close() {
         closed.abort();
-        await (await later)?.close();
+        await (await pendingListener)?.close();
       },
     };
   });

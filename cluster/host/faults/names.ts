@@ -61,8 +61,8 @@ export function resolveSides(
   const [only] = sides;
   if (sides.length === 1 && only !== undefined) sides.push(instances.filter((each) => !only.includes(each)));
   const all = sides.flat().map((each) => each.name);
-  const twice = all.find((name, i) => all.indexOf(name) !== i);
-  if (twice !== undefined) throw usageError(`${twice} is on two sides`);
+  const duplicate = all.find((name, i) => all.indexOf(name) !== i);
+  if (duplicate !== undefined) throw usageError(`${duplicate} is on two sides`);
   return sides;
 }
 
@@ -115,10 +115,11 @@ export function describeLinks(links: readonly LinkFault[]): string[] {
   const done = new Set<LinkFault>();
   for (const link of links) {
     if (done.has(link)) continue;
-    const back = links.find((each) => each.from === link.to && each.to === link.from);
-    const alike = back !== undefined && describeLink({ ...back, from: link.from, to: link.to }) === describeLink(link);
-    if (alike) done.add(back);
-    lines.push(alike ? describeLink(link).replace(" -> ", " <-> ") : describeLink(link));
+    const reverseLink = links.find((each) => each.from === link.to && each.to === link.from);
+    const isSymmetric = reverseLink !== undefined &&
+      describeLink({ ...reverseLink, from: link.from, to: link.to }) === describeLink(link);
+    if (isSymmetric) done.add(reverseLink);
+    lines.push(isSymmetric ? describeLink(link).replace(" -> ", " <-> ") : describeLink(link));
   }
   return lines;
 }

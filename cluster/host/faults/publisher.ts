@@ -29,47 +29,47 @@ export function createFaultPublisher(
   deps: { readonly timers: Timers; readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array },
 ): FaultPublisher {
   const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
-  const waiting = new Set<() => void>();
+  const ackWaiters = new Set<() => void>();
   let table = noFaults;
-  const changes = new Mutex();
+  const changeMutex = new Mutex();
 
   function subscribe(name: string, connection: FrameConnection): void {
     const listener = { connection, version: -1 };
-    const closeBefore = connection.onClose;
+    const previousOnClose = connection.onClose;
     listeners.set(name, listener);
     connection.onFrame = (frame) => {
       const { op, version } = fieldsOf(frame);
       if (op === "applied" && typeof version === "number") listener.version = version;
-      for (const wake of [...waiting]) wake();
+      for (const wake of [...ackWaiters]) wake();
     };
     connection.onClose = (error) => {
       if (listeners.get(name) === listener) listeners.delete(name);
-      for (const wake of [...waiting]) wake();
-      closeBefore(error);
+      for (const wake of [...ackWaiters]) wake();
+      previousOnClose(error);
     };
     connection.send(deps.encode({ op: "table", table }));
   }
 
-  function silent(): string[] {
+  function unacknowledged(): string[] {
     return [...listeners].flatMap(([name, each]) => each.version < table.version ? [name] : []);
   }
 
-  async function tell(): Promise<PublishResult> {
+  async function broadcast(): Promise<PublishResult> {
     for (const { connection } of listeners.values()) connection.send(deps.encode({ op: "table", table }));
     await new Promise<void>((resolve) => {
       const done = () => {
         timer.cancel();
-        waiting.delete(check);
+        ackWaiters.delete(check);
         resolve();
       };
       const check = () => {
-        if (silent().length === 0) done();
+        if (unacknowledged().length === 0) done();
       };
       const timer = deps.timers.schedule(ackTimeoutMs, done);
-      waiting.add(check);
+      ackWaiters.add(check);
       check();
     });
-    return { table, silent: silent() };
+    return { table, silent: unacknowledged() };
   }
 
   return {
@@ -78,10 +78,10 @@ export function createFaultPublisher(
     },
     subscribe,
     change: (change) =>
-      changes.run(async () => {
+      changeMutex.run(async () => {
         table = applyFaultChange(table, change);
         await config.save(table);
-        return await tell();
+        return await broadcast();
       }),
   };
 }

@@ -31,8 +31,8 @@ export const noFaults: FaultTable = { version: 0, links: [], disks: [] };
 export function applyFaultChange(table: FaultTable, change: FaultChange): FaultTable {
   const version = table.version + 1;
   if (change.kind === "heal") {
-    const stays = (each: Owned) => change.owner !== null && each.owner !== change.owner;
-    return { version, links: table.links.filter(stays), disks: table.disks.filter(stays) };
+    const isRetained = (each: Owned) => change.owner !== null && each.owner !== change.owner;
+    return { version, links: table.links.filter(isRetained), disks: table.disks.filter(isRetained) };
   }
   const links = new Map([...table.links, ...change.links].map((each) => [`${each.from}\n${each.to}`, each]));
   const disks = new Map([...table.disks, ...change.disks].map((each) => [each.component, each]));

@@ -18,17 +18,17 @@ import {
   YamlTextError,
 } from "./splice.ts";
 
-/** The changes of {@linkcode addContext}, from which {@linkcode takeContext} restores the exact earlier text. */
+/** The changes of {@linkcode addContext}, from which {@linkcode removeContext} restores the exact earlier text. */
 export interface Undo {
   /** The inserted text fragments, each with the text that it replaced. Every fragment contains the context's name. */
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly Replacement[];
   /** The edit made to the `current-context` line. */
-  readonly currentPiece: Piece | null;
+  readonly currentPiece: Replacement | null;
   /** The previous current context, or "" if it was unset or did not exist. */
   readonly current: string;
 }
 
-interface Piece {
+interface Replacement {
   readonly now: string;
   readonly before: string;
 }
@@ -45,12 +45,12 @@ type List = typeof lists[number];
  */
 export function addContext(text: string | null, context: KubeContext): { readonly text: string; readonly undo: Undo } {
   const added = mergeContext(null, context);
-  if (text === null) return { text: stringify(added, { lineWidth: 0 }), undo: nothingBefore };
+  if (text === null) return { text: stringify(added, { lineWidth: 0 }), undo: emptyUndo };
   const map = readTextMap(text);
   const { name } = context;
   const current = setCurrent(map, name);
   const edits = map.root === null
-    ? [whole(text, added)]
+    ? [appendDocument(text, added)]
     : [...lists.flatMap((list) => addItem(map, list, added[list])), ...missingKeys(map, added)];
   const result = applyEdits(text, current === null ? edits : [...edits, current]);
   const after = requireSame(map, result, name);
@@ -71,14 +71,14 @@ export function addContext(text: string | null, context: KubeContext): { readonl
  * entries changed since. If the file was reformatted, only the entries are removed.
  * @throws YamlTextError if the text cannot be edited safely
  */
-export function takeContext(text: string, name: string, undo: Undo | null): string {
+export function removeContext(text: string, name: string, undo: Undo | null): string {
   const before = readTextMap(text);
   const undone = undo === null ? text : undoPieces(before, undo, name);
   const map = readTextMap(undone);
   const edits = lists.flatMap((list) => {
     const pair = pairOf(map, list);
-    const gone = entries(map.value, list).flatMap((each, i) => each["name"] === name ? [i] : []);
-    return pair === undefined ? [] : withoutItems(undone, pair, new Set(gone));
+    const removedIndexes = entries(map.value, list).flatMap((each, i) => each["name"] === name ? [i] : []);
+    return pair === undefined ? [] : withoutItems(undone, pair, new Set(removedIndexes));
   });
   const current = currentOf(map.value) === name
     ? setCurrent(map, existingContext(map.value, undo?.current ?? ""))
@@ -98,13 +98,13 @@ export function entriesNamed(text: string, name: string): { cluster?: Fields; co
 }
 
 /** Returns true if the kubeconfig has no clusters, contexts or users. */
-export function holdsNothing(text: string): boolean {
+export function isEmptyConfig(text: string): boolean {
   const { value } = readTextMap(text);
   return lists.every((list) => entries(value, list).length === 0);
 }
 
 const uneditableMessage = "its form does not allow a change that leaves all else as it is";
-const nothingBefore: Undo = { pieces: [], currentPiece: null, current: "" };
+const emptyUndo: Undo = { pieces: [], currentPiece: null, current: "" };
 
 /** Restores the original text of each inserted fragment that can still be found. */
 function undoPieces(map: TextMap, { pieces, currentPiece, current }: Undo, name: string): string {
@@ -125,7 +125,7 @@ function undoPieces(map: TextMap, { pieces, currentPiece, current }: Undo, name:
   }
 }
 
-function whole(text: string, added: Fields): Edit {
+function appendDocument(text: string, added: Fields): Edit {
   const newline = newlineOf(text);
   const before = text === "" || text === "\uFEFF" || text.endsWith("\n") ? "" : newline;
   const insert = before + stringify(added, { lineWidth: 0 }).replaceAll("\n", newline);
@@ -151,7 +151,7 @@ function addItem(map: TextMap, key: List, items: unknown): Edit[] {
   }
   if (!isScalar(list) || list.value !== null) throw new YamlTextError(`its ${key} are not a list`);
   const at = afterColon(pair);
-  const remove = isWritten(pair) ? rangeOf(list)[1] - at : 0;
+  const remove = hasValueText(pair) ? rangeOf(list)[1] - at : 0;
   if (isFlow(root)) return [{ at, remove, insert: ` [${JSON.stringify(item)}]` }];
   const indent = indentAt(text, rangeOf(root)[0]);
   const newline = newlineOf(text);
@@ -186,14 +186,14 @@ function setCurrent(map: TextMap, name: string): Edit | null {
   const { text } = map;
   const [at] = rangeOf(pair.key);
   const colon = afterColon(pair);
-  const [from, to] = isWritten(pair) ? rangeOf(pair.value) : [colon, colon];
+  const [from, to] = hasValueText(pair) ? rangeOf(pair.value) : [colon, colon];
   const quoted = isFlow(map.root) || name === "" ? JSON.stringify(name) : name;
   const value = (from === colon ? " " : "") + quoted + (text[to - 1] === "\n" ? newlineOf(text) : "");
   return { at, remove: to - at, insert: text.slice(at, from) + value };
 }
 
 /** Returns false for an implicit null, whose position the parser reports after any trailing comment. */
-function isWritten({ value }: Pair): boolean {
+function hasValueText({ value }: Pair): boolean {
   const [from, to] = rangeOf(value);
   return to > from;
 }
@@ -235,6 +235,6 @@ function requireSame(before: TextMap, text: string, name: string): TextMap {
 /** Returns the kubeconfig without the named context's entries, with defaults filled in for comparison. */
 function withoutContext(config: unknown, name: string): unknown {
   const { "current-context": _, ...rest } = fieldsOf(config);
-  const kept = lists.map((list) => [list, entries(config, list).filter((each) => each["name"] !== name)]);
-  return { apiVersion: "v1", kind: "Config", preferences: {}, ...rest, ...Object.fromEntries(kept) };
+  const remainingLists = lists.map((list) => [list, entries(config, list).filter((each) => each["name"] !== name)]);
+  return { apiVersion: "v1", kind: "Config", preferences: {}, ...rest, ...Object.fromEntries(remainingLists) };
 }

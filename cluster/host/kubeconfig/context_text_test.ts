@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parse, stringify } from "yaml";
-import { addContext, holdsNothing, takeContext, type Undo } from "./context_text.ts";
+import { addContext, isEmptyConfig, removeContext, type Undo } from "./context_text.ts";
 import { YamlTextError } from "./splice.ts";
 
 const name = "sauropod-x";
@@ -52,28 +52,28 @@ Deno.test("addContext() puts in its entries and touches no other character", () 
   assert.equal(read(text)["current-context"], name);
 });
 
-Deno.test("takeContext() brings back the text from before, with what was changed meanwhile", () => {
+Deno.test("removeContext() brings back the text from before, with what was changed meanwhile", () => {
   const { text, undo } = addContext(written, ours);
-  assert.equal(takeContext(text, name, undo), written);
+  assert.equal(removeContext(text, name, undo), written);
   const changed = text.replace("https://work", "https://elsewhere") + "# a note\n";
-  assert.equal(takeContext(changed, name, undo), written.replace("https://work", "https://elsewhere") + "# a note\n");
+  assert.equal(removeContext(changed, name, undo), written.replace("https://work", "https://elsewhere") + "# a note\n");
 });
 
-Deno.test("takeContext() leaves what another program made current, and knows the earlier one in a file written anew", () => {
+Deno.test("removeContext() leaves what another program made current, and knows the earlier one in a file written anew", () => {
   const { text, undo } = addContext(written, ours);
   const switched = text.replace("current-context: sauropod-x", "current-context: sauropod-xy");
-  assert.match(takeContext(switched, name, undo), /current-context: sauropod-xy # where/);
-  const rewritten = takeContext(stringify(read(text), { version: "1.1" }), name, undo);
+  assert.match(removeContext(switched, name, undo), /current-context: sauropod-xy # where/);
+  const rewritten = removeContext(stringify(read(text), { version: "1.1" }), name, undo);
   assert.deepEqual(read(rewritten), read(written));
-  assert.equal(read(takeContext(text, name, null))["current-context"], "");
+  assert.equal(read(removeContext(text, name, null))["current-context"], "");
 });
 
 Deno.test("clusters that come and go in any order leave no context current that is gone", () => {
   const first = addContext(written, ours);
   const second = addContext(first.text, { ...ours, name: "sauropod-y" });
-  const withoutFirst = takeContext(second.text, name, first.undo);
+  const withoutFirst = removeContext(second.text, name, first.undo);
   assert.equal(read(withoutFirst)["current-context"], "sauropod-y");
-  const neither = takeContext(withoutFirst, "sauropod-y", second.undo);
+  const neither = removeContext(withoutFirst, "sauropod-y", second.undo);
   assert.equal(read(neither)["current-context"], "");
   assert.equal(neither.replace('""', "'on'"), written);
 });
@@ -191,8 +191,8 @@ Deno.test("any kubeconfig gets the context and, when it is taken out again, is t
       for (const kind of ["clusters", "contexts", "users"] as const) {
         assert.ok(namesIn(added.text, kind).includes(name), kind);
       }
-      assert.equal(takeContext(added.text, name, added.undo), text);
-      const plain = takeContext(added.text, name, null);
+      assert.equal(removeContext(added.text, name, added.undo), text);
+      const plain = removeContext(added.text, name, null);
       for (const kind of ["clusters", "contexts", "users"] as const) assert.ok(!namesIn(plain, kind).includes(name));
     }),
     { numRuns: runs, seed: 7 },
@@ -200,8 +200,8 @@ Deno.test("any kubeconfig gets the context and, when it is taken out again, is t
   assert.ok(refused < runs / 20, `${refused} of ${runs} were refused`);
 });
 
-Deno.test("holdsNothing() tells a file that only the context was in", () => {
+Deno.test("isEmptyConfig() tells a file that only the context was in", () => {
   const { text } = addContext(null, ours);
-  assert.equal(holdsNothing(text), false);
-  assert.equal(holdsNothing(takeContext(text, name, null)), true);
+  assert.equal(isEmptyConfig(text), false);
+  assert.equal(isEmptyConfig(removeContext(text, name, null)), true);
 });

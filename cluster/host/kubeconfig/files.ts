@@ -116,7 +116,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
     const bytes = await encodeLike(target, text);
     try {
       await Deno.writeFile(temporary, bytes, { mode: 0o600, createNew: true });
-      await (info === null ? giveToCaller(temporary) : keepOwner(temporary, info));
+      await (info === null ? giveToCaller(temporary) : preserveOwner(temporary, info));
       await Deno.chmod(temporary, mode);
       if (info !== null && (info.nlink ?? 1) > 1) {
         throw new Error("the file has other names, which must show the change");
@@ -133,7 +133,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
   }
 }
 
-async function keepOwner(path: string, { uid, gid }: Deno.FileInfo): Promise<void> {
+async function preserveOwner(path: string, { uid, gid }: Deno.FileInfo): Promise<void> {
   const own = await Deno.stat(path);
   if (own.uid !== uid || own.gid !== gid) await Deno.chown(path, uid, gid);
 }

@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../../../client/mod.ts";
 import { CliError, failedError, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { dataDirectory, layout, readSpec } from "../../directory/mod.ts";
-import { addContext, currentOf, entriesNamed, holdsNothing, takeContext, type Undo } from "./context_text.ts";
+import { addContext, currentOf, entriesNamed, isEmptyConfig, removeContext, type Undo } from "./context_text.ts";
 import {
   callersKubeconfig,
   cannotChange,
@@ -71,11 +71,11 @@ export async function writeKubeconfig(
   const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
   await requireNoForeignEntries(spec.name, context.name);
   // Remove the context from the other files, because kubectl uses the first definition it finds.
-  for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
+  for (const other of paths) if (other !== path) await removeContextFrom(other, spec.name).catch(() => {});
   await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
   // Update the sudo caller's file too, because `kubectl` and `sudo kubectl` read different files.
-  const callers = callersKubeconfig();
-  if (callers !== undefined) await mergeInto(callers, context, spec.name, layout.callersKubeconfigUndo);
+  const callerPath = callersKubeconfig();
+  if (callerPath !== undefined) await mergeInto(callerPath, context, spec.name, layout.callersKubeconfigUndo);
 }
 
 async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
@@ -146,7 +146,7 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
       const owner = await ownerIn(path, name, await contextNameOf(name));
       // The user may have deleted some of the entries that were merged into this file, or all but `current-context`.
       const isLeftOver = ["unknown", "none"].includes(owner) && merged.includes(await realPath(path));
-      if (owner === "this cluster" || isLeftOver) await takeFrom(path, name);
+      if (owner === "this cluster" || isLeftOver) await removeContextFrom(path, name);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       // For an unreadable file, only the record tells whether the context was ever in it.
@@ -182,13 +182,13 @@ async function requireNoForeignEntries(name: string, context: string): Promise<v
   }
 }
 
-async function takeFrom(path: string, name: string): Promise<void> {
+async function removeContextFrom(path: string, name: string): Promise<void> {
   // Check before locking, so that a file without the context is never touched.
   if (!(await readKubeconfig(path))?.includes(await contextNameOf(name))) return;
   await withKubeconfigLock(path, async () => {
     const { text, without, isOurs } = await inspectKubeconfig(path, name);
     if (without === null || without === text) return;
-    if (isOurs && change(path, () => holdsNothing(without))) await Deno.remove(await realPath(path));
+    if (isOurs && change(path, () => isEmptyConfig(without))) await Deno.remove(await realPath(path));
     else await writeKubeconfigText(path, without);
   });
 }
@@ -228,8 +228,8 @@ async function inspectKubeconfig(
   const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
   if (text === null) return { text, without: null, isOurs: true };
   const context = given ?? await contextNameOf(name);
-  const without = change(path, () => takeContext(text, context, merged?.undo ?? null));
-  return { text, without, isOurs: merged?.isOurs ?? false };
+  const textWithoutContext = change(path, () => removeContext(text, context, merged?.undo ?? null));
+  return { text, without: textWithoutContext, isOurs: merged?.isOurs ?? false };
 }
 
 function change<T>(path: string, body: () => T): T {

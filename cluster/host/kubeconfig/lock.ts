@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import { identify, isAlive, makeCallersDirectory, parseProcess, stretched } from "../../system/mod.ts";
+import { identify, isAlive, makeCallersDirectory, parseProcess, scaledTimeout } from "../../system/mod.ts";
 import { cannotChange } from "./files.ts";
 
 const waitMs = 3_000;
@@ -11,13 +11,13 @@ const pollMs = 30;
  */
 export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
-  const deadline = performance.now() + stretched(waitMs);
-  let held = false;
-  while (!held) {
+  const deadline = performance.now() + scaledTimeout(waitMs);
+  let isLocked = false;
+  while (!isLocked) {
     try {
       await makeCallersDirectory(resolve(dirname(path)));
       await create(lock);
-      held = true;
+      isLocked = true;
     } catch (cause) {
       if (!(cause instanceof Deno.errors.AlreadyExists)) break;
       // Break a stale lock only after the deadline, because a live holder in another PID namespace looks dead.
@@ -30,7 +30,7 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
   try {
     return await body();
   } finally {
-    if (held) await Deno.remove(lock).catch(() => {});
+    if (isLocked) await Deno.remove(lock).catch(() => {});
   }
 }
 

@@ -5,7 +5,14 @@
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
-import { entriesOf, identify, killAlone, recordProcess, runningProcess, writeTextAtomic } from "../../system/mod.ts";
+import {
+  entriesOf,
+  identify,
+  killProcessOnly,
+  recordProcess,
+  runningProcess,
+  writeTextAtomic,
+} from "../../system/mod.ts";
 import { clusterCidr, type ClusterSpec, isRootless, workerOf, workersOf } from "../../model/mod.ts";
 import { findLinkedClusters } from "./linked_clusters.ts";
 import { clusterNetworkOf, createNetworkLauncher, readLinkedRanges } from "./pod_network.ts";
@@ -62,24 +69,24 @@ export class ClusterLinks {
     for (const entry of await entriesOf(directory) ?? []) {
       if (entry === "launcher" || others.some((other) => relayName(other) === entry)) continue;
       const relay = await runningProcess(`${directory}/${entry}/pid`);
-      if (relay !== null) await killAlone(relay, recheckMs);
+      if (relay !== null) await killProcessOnly(relay, recheckMs);
       await this.#platform.disk.remove(`${directory}/${entry}`, { recursive: true });
     }
     for (const range of formerRanges) await launcher.changeNetwork(createClusterLink(address, range).tearDown);
     for (const other of others) {
-      const own = `${directory}/${relayName(other)}`;
-      if (await runningProcess(`${own}/pid`) !== null) continue;
+      const relayDirectory = `${directory}/${relayName(other)}`;
+      if (await runningProcess(`${relayDirectory}/pid`) !== null) continue;
       const link = createClusterLink(address, clusterCidr(other));
       await launcher.changeNetwork(link.setUp);
       const { pid, ended } = await launcher.startFrameRelay({
-        directory: own,
+        directory: relayDirectory,
         linkIndex: link.relayIndex,
         socket: socketName,
         // The path is relative, to fit the 107-byte socket path limit.
         peerSocket: `../../../../${other.name}/${layout.links}/${relayName(spec)}/${socketName}`,
         marks: { SAUROPOD_CONTAINER_OF: dataDirectory(spec.name) },
       });
-      await recordProcess(`${own}/pid`, identify(pid));
+      await recordProcess(`${relayDirectory}/pid`, identify(pid));
       void ended.then(() => this.reconcileAfter(restartMs));
     }
   }

@@ -32,7 +32,7 @@ export function withHubNetwork(
   let proxy: Component | null = null;
   let isStopped = false;
   /** The member list last sent to the members, or null before the first announcement. */
-  let announced: readonly LocalMember[] | null = null;
+  let announcedMembers: readonly LocalMember[] | null = null;
 
   async function reconcile(): Promise<void> {
     if (isStopped) return;
@@ -51,10 +51,10 @@ export function withHubNetwork(
       });
     }
     const members = localMembersOf(registered, specs, before);
-    if (equalJson(members, announced)) return;
+    if (equalJson(members, announcedMembers)) return;
     await writeTextAtomic(layout.localMembers, JSON.stringify(members));
     await Promise.all([...new Set([...before, ...members].map(({ name }) => name))].map(announce));
-    announced = members;
+    announcedMembers = members;
   }
 
   /** Notifies a member's supervisor of a new list. A stopped member reads the list when it starts. */
@@ -78,11 +78,13 @@ export function withHubNetwork(
 
   void informer.synced.then(() => {
     const changed = () => queue.add("members");
-    const essence = (cluster: Readonly<Cluster>) => [cluster.spec, isDeleted(cluster), hasCondition(cluster, "Ready")];
+    const relevantFields = (
+      cluster: Readonly<Cluster>,
+    ) => [cluster.spec, isDeleted(cluster), hasCondition(cluster, "Ready")];
     informer.subscribe({
       added: changed,
       deleted: changed,
-      updated: (old, cluster) => equalJson(essence(old), essence(cluster)) || changed(),
+      updated: (old, cluster) => equalJson(relevantFields(old), relevantFields(cluster)) || changed(),
     });
     changed();
   });

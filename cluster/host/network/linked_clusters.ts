@@ -39,12 +39,12 @@ export function linkedClusters(
 ): ClusterSpec[] {
   const has = (members: readonly LocalMember[], spec: ClusterSpec) =>
     members.some(({ name, clusterId }) => name === spec.name && clusterId === spec.clusterId);
-  const fellows = specs.filter((spec) =>
+  const peers = specs.filter((spec) =>
     spec.name !== own.name && federations.some((members) => has(members, own) && has(members, spec))
   );
   // Rootless clusters may have overlapping ranges. Such a range cannot be routed to either cluster.
-  const isAmbiguous = (spec: ClusterSpec) => [own, ...fellows].some((other) => other !== spec && collide(spec, other));
-  return fellows.filter((spec) => hasOwnPodNetwork(spec) && isRootless(spec) === isRootless(own) && !isAmbiguous(spec));
+  const isAmbiguous = (spec: ClusterSpec) => [own, ...peers].some((other) => other !== spec && collide(spec, other));
+  return peers.filter((spec) => hasOwnPodNetwork(spec) && isRootless(spec) === isRootless(own) && !isAmbiguous(spec));
 }
 
 function collide(a: ClusterSpec, b: ClusterSpec): boolean {

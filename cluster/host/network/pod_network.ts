@@ -120,15 +120,15 @@ export async function disconnectPods({ cni }: ClusterSpec, dataDirectory: string
   if (cni === undefined) return;
   const { createPodPlugins } = await import("../../../containers/mod.ts");
   const plugins = createPodPlugins(cni, platform);
-  const below = async (directories: readonly string[], name = "") => {
+  const subdirectories = async (directories: readonly string[], name = "") => {
     const found = await Promise.all(directories.map(async (directory) => {
       const names = await platform.disk.directories(directory).catch(() => []);
       return names.filter((each) => each.startsWith(name)).map((each) => `${directory}/${each}`);
     }));
     return found.flat();
   };
-  const kubelets = await below([`${dataDirectory}/data`], "kubelet-");
-  const sandboxes = await below(await below(kubelets.map((each) => `${each}/pods`)), "sandbox-");
+  const kubelets = await subdirectories([`${dataDirectory}/data`], "kubelet-");
+  const sandboxes = await subdirectories(await subdirectories(kubelets.map((each) => `${each}/pods`)), "sandbox-");
   for (const sandbox of sandboxes) await plugins.disconnect(sandbox);
 }
 

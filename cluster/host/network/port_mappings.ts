@@ -18,14 +18,14 @@ export function requireMappable(
 ): void {
   for (const { listenAddress, hostPort, node } of ports) {
     if (hostPort === port || hostPort === registry) {
-      const whose = hostPort === port ? "API" : "registry";
-      throw usageError(`Port ${hostPort} cannot be forwarded to a node: it is the ${whose}'s`);
+      const portOwner = hostPort === port ? "API" : "registry";
+      throw usageError(`Port ${hostPort} cannot be forwarded to a node: it is the ${portOwner}'s`);
     }
     const number = Number(/^worker-(\d+)$/.exec(node ?? "worker-1")?.[1] ?? 0);
     if (number < 1 || number > workers) {
       throw usageError(`Port ${hostPort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`);
     }
-    const reason = whyNot(listenAddress, hostPort);
+    const reason = bindProblem(listenAddress, hostPort);
     if (reason !== null) {
       throw failedError(`Cannot listen on ${listenAddress}:${hostPort}: ${reason}`, {
         hint: "map another port of this machine in its place",
@@ -34,7 +34,7 @@ export function requireMappable(
   }
 }
 
-function whyNot(hostname: string, port: number): string | null {
+function bindProblem(hostname: string, port: number): string | null {
   try {
     Deno.listen({ hostname, port }).close();
     return null;
@@ -46,7 +46,7 @@ function whyNot(hostname: string, port: number): string | null {
 }
 
 /** Returns a sentence for each port mapping whose port another program took while the cluster was stopped. */
-export function lostMappings({ ports = [] }: ClusterSpec): string[] {
+export function unavailableMappings({ ports = [] }: ClusterSpec): string[] {
   return ports.filter(({ listenAddress, hostPort }) => !isFree(listenAddress, hostPort))
     .map(({ listenAddress, hostPort }) =>
       `Another program listens at ${listenAddress}:${hostPort}: that port is not forwarded to the cluster`
@@ -55,14 +55,14 @@ export function lostMappings({ ports = [] }: ClusterSpec): string[] {
 
 /** The port forwards that a rootless cluster needs for its port mappings. */
 export function mappedPortForwards({ ports = [] }: Pick<ClusterSpec, "ports">): PortForward[] {
-  return ports.map((mapping) => ({ outside: outsideOf(mapping), inside: insideOf(mapping) }));
+  return ports.map((mapping) => ({ outside: hostAddressOf(mapping), inside: innerSocketOf(mapping) }));
 }
 
-function outsideOf({ listenAddress, hostPort }: PortMapping): string {
+function hostAddressOf({ listenAddress, hostPort }: PortMapping): string {
   return `tcp:${listenAddress}:${hostPort}`;
 }
 
-function insideOf({ listenAddress, hostPort }: PortMapping): string {
+function innerSocketOf({ listenAddress, hostPort }: PortMapping): string {
   return `unix:run/port-${listenAddress}-${hostPort}.sock`;
 }
 
@@ -74,7 +74,7 @@ export function withMappings(
 ): Component {
   const spec = currentSpec();
   const listeners = (spec.ports ?? []).map(async (mapping): Promise<StreamListener | null> => {
-    const from = isRootless(spec) ? insideOf(mapping) : outsideOf(mapping);
+    const from = isRootless(spec) ? innerSocketOf(mapping) : hostAddressOf(mapping);
     try {
       return await forwardPort({ from, to: () => targetsOf(currentSpec(), mapping) }, network);
     } catch (error) {

@@ -55,8 +55,8 @@ function checkRange(flag: string, text: string, [least, most]: readonly [number,
     throw invalid(least === most ? `it must be a /${least}` : `it must be from a /${least} to a /${most}`);
   }
   if (cidrText(masked(range)) !== text) throw invalid(`its range is written ${cidrText(masked(range))}`);
-  const clash = Object.entries(reserved).find(([each]) => overlap(each, text));
-  if (clash !== undefined) throw invalid(`it overlaps ${clash[0]}, which ${clash[1]}`);
+  const conflict = Object.entries(reserved).find(([each]) => overlap(each, text));
+  if (conflict !== undefined) throw invalid(`it overlaps ${conflict[0]}, which ${conflict[1]}`);
 }
 
 export interface RangePlan {
@@ -96,19 +96,19 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
     otherUse: (slice) => ranges.find((each) => overlap(each, clusterCidr({ slice }))) ?? null,
     rangesFor: () => services,
   });
-  const taken = [...used, ...Object.values(services)];
-  if (slices.some((slice) => avoiding(taken).otherUse(slice) === null)) return avoiding(taken);
-  const spare = sparePodCidrs.filter((range) => !taken.some((each) => overlap(each, range)));
+  const usedRanges = [...used, ...Object.values(services)];
+  if (slices.some((slice) => avoiding(usedRanges).otherUse(slice) === null)) return avoiding(usedRanges);
+  const spareCidrs = sparePodCidrs.filter((range) => !usedRanges.some((each) => overlap(each, range)));
   // The slice selects the range. It is unique on the machine, so clusters that are created at the same time differ.
-  if (spare.length > 0) return fixed((slice) => spare[(slice - (slices[0] ?? 0)) % spare.length]);
-  return avoiding(isRootless ? Object.values(services) : taken);
+  if (spareCidrs.length > 0) return fixed((slice) => spareCidrs[(slice - (slices[0] ?? 0)) % spareCidrs.length]);
+  return avoiding(isRootless ? Object.values(services) : usedRanges);
 }
 
 /** Returns a warning for each host route that the cluster's ranges shadow. */
-export function hiddenRanges(spec: ClusterSpec, routed: readonly string[]): string[] {
-  const own = [clusterCidr(spec), ...spec.serviceCidr === undefined ? [] : [spec.serviceCidr]];
+export function shadowedRangeWarnings(spec: ClusterSpec, routed: readonly string[]): string[] {
+  const clusterRanges = [clusterCidr(spec), ...spec.serviceCidr === undefined ? [] : [spec.serviceCidr]];
   const who = isRootless(spec) ? "Pods" : "Pods and this machine";
-  return own.flatMap((range) => {
+  return clusterRanges.flatMap((range) => {
     // Skip a root cluster's own routes, none of which is broader than its ranges.
     const isForeign = (each: string) => isRootless(spec) || bitsOf(each) < bitsOf(range);
     const other = routed.find((each) => overlap(each, range) && isForeign(each));

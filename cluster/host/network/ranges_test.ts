@@ -6,7 +6,7 @@ import {
   nodeOfPod,
   serviceCidr,
 } from "../../model/addresses.ts";
-import { checkRanges, hiddenRanges, isClusterAddress, planRanges } from "./ranges.ts";
+import { checkRanges, isClusterAddress, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 import { allSlices as slices } from "./slices.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
 
@@ -57,8 +57,11 @@ Deno.test("planRanges() lets root's cluster take part of a VPN's range, but not 
   assert.deepEqual(planRanges(request, { ...host, isRootless: true }).rangesFor(64), request);
   const part = { podCidr: "10.244.0.0/16" };
   assert.deepEqual(planRanges(part, { ...host, used: everything }).rangesFor(64), part);
-  assert.match(hiddenRanges({ ...spec, ...part }, everything).join(), /no host of 10\.0\.0\.0\/8 within .* 10\.244/);
-  assert.deepEqual(hiddenRanges(spec, ["10.64.0.0/16", "10.64.1.1/32"]), [], "its own routes");
+  assert.match(
+    shadowedRangeWarnings({ ...spec, ...part }, everything).join(),
+    /no host of 10\.0\.0\.0\/8 within .* 10\.244/,
+  );
+  assert.deepEqual(shadowedRangeWarnings(spec, ["10.64.0.0/16", "10.64.1.1/32"]), [], "its own routes");
 });
 
 Deno.test("a cluster's addresses follow its ranges", () => {

@@ -8,7 +8,7 @@ import { isFree } from "./taken_addresses.ts";
  * Maps each cluster to its slice x: 127.x.0.0/16, plus 10.x.0.0/16 if it has a pod network. The register is updated
  * under a lock, so that concurrent `up` commands never pick the same addresses.
  */
-type Register = Record<string, number>;
+type SliceRegistry = Record<string, number>;
 
 /** Low slices are skipped, because 127.0.x.x is widely used and people often pick addresses such as 127.1.1.1. */
 const firstSlice = 64;
@@ -18,14 +18,14 @@ export const allSlices: readonly number[] = Array.from(
   (_, i) => firstSlice + i,
 );
 
-function registerPath(): string {
+function registryPath(): string {
   return `${homeDirectory()}/slices.json`;
 }
 
-async function readRegister(): Promise<Register> {
-  const text = await readTextIfPresent(registerPath());
+async function readRegistry(): Promise<SliceRegistry> {
+  const text = await readTextIfPresent(registryPath());
   if (text === null) return {};
-  const register: Register = Object.create(null);
+  const registry: SliceRegistry = Object.create(null);
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -33,14 +33,14 @@ async function readRegister(): Promise<Register> {
     return await registerBySpecs();
   }
   if (typeof value === "object" && value !== null) {
-    for (const [name, slice] of Object.entries(value)) if (Number.isSafeInteger(slice)) register[name] = slice;
+    for (const [name, slice] of Object.entries(value)) if (Number.isSafeInteger(slice)) registry[name] = slice;
   }
-  return register;
+  return registry;
 }
 
 /** Rebuilds an unreadable register from the clusters' specs, each of which has its slice. */
-async function registerBySpecs(): Promise<Register> {
-  const register: Register = Object.create(null);
+async function registerBySpecs(): Promise<SliceRegistry> {
+  const register: SliceRegistry = Object.create(null);
   for await (const { name, isDirectory } of Deno.readDir(homeDirectory())) {
     const spec = isDirectory ? await readSpec(name).catch(() => null) : null;
     if (spec !== null) register[name] = spec.slice;
@@ -62,12 +62,12 @@ export interface SliceClaim extends Disposable {
  */
 export function claimSlice(name: string, otherUse: (slice: number) => string | null = () => null): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
-    const register = await readRegister();
+    const register = await readRegistry();
     delete register[name]; // An interrupted command may have left an entry.
-    const taken = new Set(Object.values(register));
+    const usedSlices = new Set(Object.values(register));
     const conflicts = new Set<string>();
     for (let slice = firstSlice; slice <= lastSlice; slice++) {
-      if (taken.has(slice)) continue;
+      if (usedSlices.has(slice)) continue;
       const other = otherUse(slice);
       if (other !== null) conflicts.add(other);
       const claim = other === null ? reserveSlice(slice) : null;
@@ -79,7 +79,7 @@ export function claimSlice(name: string, otherUse: (slice: number) => string | n
         hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach",
       });
     }
-    if (taken.size <= lastSlice - firstSlice) {
+    if (usedSlices.size <= lastSlice - firstSlice) {
       throw failedError(`Another program listens at port ${apiServerPort} of all addresses`, {
         hint: `ss -ltnp 'sport = :${apiServerPort}' shows which: another Kubernetes, perhaps; end it first`,
       });
@@ -98,7 +98,7 @@ export function claimGivenSlice(
   podCidr = `10.${slice}.0.0/16`,
 ): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
-    const register = await readRegister();
+    const register = await readRegistry();
     const owner = Object.keys(register).find((each) => each !== name && register[each] === slice);
     const use = owner === undefined ? otherUse(slice) : `its own cluster "${owner}"`;
     const claim = use === null ? reserveSlice(slice) : null;
@@ -114,13 +114,13 @@ export function claimGivenSlice(
 /** Registers the slice of a restored cluster. */
 export async function recordSlice(name: string, slice: number): Promise<void> {
   await withLock(`${homeDirectory()}/slices.lock`, async () => {
-    await record(await readRegister(), name, { slice, [Symbol.dispose]: () => {} });
+    await record(await readRegistry(), name, { slice, [Symbol.dispose]: () => {} });
   });
 }
 
-async function record(register: Register, name: string, claim: SliceClaim): Promise<SliceClaim> {
+async function record(register: SliceRegistry, name: string, claim: SliceClaim): Promise<SliceClaim> {
   try {
-    await writeTextAtomic(registerPath(), JSON.stringify({ ...register, [name]: claim.slice }, null, 2) + "\n");
+    await writeTextAtomic(registryPath(), JSON.stringify({ ...register, [name]: claim.slice }, null, 2) + "\n");
     return claim;
   } catch (error) {
     claim[Symbol.dispose]();
@@ -130,15 +130,15 @@ async function record(register: Register, name: string, claim: SliceClaim): Prom
 
 /** Unregisters a cluster's slice, and deletes the register once it is empty. Idempotent. */
 export async function releaseSlice(name: string): Promise<void> {
-  if (await readTextIfPresent(registerPath()) === null) return;
+  if (await readTextIfPresent(registryPath()) === null) return;
   await withLock(`${homeDirectory()}/slices.lock`, async () => {
-    const register = await readRegister();
+    const register = await readRegistry();
     delete register[name];
     if (Object.keys(register).length > 0) {
-      await writeTextAtomic(registerPath(), JSON.stringify(register, null, 2) + "\n");
+      await writeTextAtomic(registryPath(), JSON.stringify(register, null, 2) + "\n");
     } else {
       // The lock file stays: removing it would let two processes lock two different files of one name.
-      await Deno.remove(registerPath()).catch(() => {});
+      await Deno.remove(registryPath()).catch(() => {});
     }
   });
 }

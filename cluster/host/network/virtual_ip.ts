@@ -4,14 +4,17 @@ import { isHostOf, parseCidr } from "../../../base/ip.ts";
 
 const probeMs = 1_000;
 
-export function linkWith(address: string, links = Deno.networkInterfaces()): Deno.NetworkInterfaceInfo | undefined {
+export function interfaceWith(
+  address: string,
+  links = Deno.networkInterfaces(),
+): Deno.NetworkInterfaceInfo | undefined {
   return links.find((each) => each.address === address);
 }
 
 /** Returns why the machine at `listen` cannot hold the virtual IP, or null if it can. */
 export function whyNotHoldable(virtualIp: string, listen: string, links = Deno.networkInterfaces()): string | null {
   if (!isIpv4(virtualIp)) return "it is not an IPv4 address";
-  const link = linkWith(listen, links);
+  const link = interfaceWith(listen, links);
   const subnet = parseCidr(link?.cidr ?? "");
   if (link === undefined || subnet === undefined) return `this machine does not have the address ${listen}`;
   if (virtualIp === listen) return "it is this machine's own address";
@@ -20,7 +23,7 @@ export function whyNotHoldable(virtualIp: string, listen: string, links = Deno.n
 }
 
 /** Returns true if a host accepts or refuses the connection. A host that drops packets goes undetected. */
-async function isAnswered(hostname: string, port: number): Promise<boolean> {
+async function isReachable(hostname: string, port: number): Promise<boolean> {
   try {
     (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(probeMs) })).close();
     return true;
@@ -31,5 +34,5 @@ async function isAnswered(hostname: string, port: number): Promise<boolean> {
 
 /** Returns why a cluster with no running machine cannot claim the virtual IP, or null if it can. */
 export async function whyNotFree(virtualIp: string, listen: string, port: number): Promise<string | null> {
-  return whyNotHoldable(virtualIp, listen) ?? (await isAnswered(virtualIp, port) ? "a host answers there" : null);
+  return whyNotHoldable(virtualIp, listen) ?? (await isReachable(virtualIp, port) ? "a host answers there" : null);
 }

@@ -31,24 +31,24 @@ export async function completeIdentities(
 ): Promise<void> {
   const directory = `${clusterDirectory}/${layout.pki}`;
   const { loadAuthority } = await import("../authority/mod.ts");
-  const wanted = certificatesOf(spec);
+  const definitions = certificatesOf(spec);
   for (const name of certificateAuthorities) {
     const pair = await readPair(`${directory}/${name}`);
     if (pair === null) continue; // Older clusters lack this CA.
     const authority = await loadAuthority(pair);
-    const own = wanted.filter((each) => each.authority === name);
+    const own = definitions.filter((each) => each.authority === name);
     await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, authority)));
   }
 }
 
 async function complete(path: string, request: LeafRequest, authority: CertificateAuthority): Promise<void> {
-  const present = await readPair(path);
-  if (present === null) return await writePair(path, await authority.issue(request));
-  const parsed = new X509Certificate(present.cert);
-  const known = new Set(parsed.subjectAltName?.split(", "));
-  if ((request.names ?? []).every((name) => known.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
+  const existingPair = await readPair(path);
+  if (existingPair === null) return await writePair(path, await authority.issue(request));
+  const parsed = new X509Certificate(existingPair.cert);
+  const existingSans = new Set(parsed.subjectAltName?.split(", "));
+  if ((request.names ?? []).every((name) => existingSans.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
   // Keep the key, so that a component starting right now reads a matching pair.
-  await writeTextAtomic(`${path}.crt`, (await authority.issue({ ...request, replaces: present })).cert);
+  await writeTextAtomic(`${path}.crt`, (await authority.issue({ ...request, replaces: existingPair })).cert);
 }
 
 async function readPair(path: string): Promise<KeyPair | null> {

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Component, Platform } from "../../../platform/mod.ts";
 import { exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
-import { authorityDays, leafDays, renewalPart } from "../../model/mod.ts";
+import { caValidityDays, leafValidityDays, renewalFraction } from "../../model/mod.ts";
 
 /** How often the wall clock is compared with the renewal deadline. It can jump, for example after a suspend. */
 const checkMs = 10_000;
@@ -24,7 +24,7 @@ interface CertificateFile {
   readonly parsed: X509Certificate;
 }
 
-export interface Renewed {
+export interface RenewalResult {
   /** Maps each old PEM certificate to its replacement. */
   readonly certificates: ReadonlyMap<string, string>;
   /** Set if a certificate was expired or not yet valid, so components still using it are unreachable. */
@@ -38,7 +38,7 @@ export interface Renewed {
  */
 export function startCertificateRenewal(
   directory: string,
-  onRenewed: (renewed: Renewed) => Promise<void>,
+  onRenewed: (renewed: RenewalResult) => Promise<void>,
   { clock, timers, log }: Pick<Platform, "clock" | "timers" | "log">,
   renew: typeof renewCertificates = renewCertificates,
 ): Component {
@@ -85,7 +85,7 @@ export async function validityOf(directory: string): Promise<Validity> {
  * Re-signs the certificates that are about to expire, expired or not yet valid. Keys are kept, so each change is a
  * single file and a crash is harmless. Certificates from other CAs are skipped. @param now milliseconds since 1970
  */
-export async function renewCertificates(directory: string, now: number): Promise<Renewed> {
+export async function renewCertificates(directory: string, now: number): Promise<RenewalResult> {
   const { authorities, leaves } = await certificatesIn(directory);
   const renewed = new Map<string, string>();
   let wasTooLate = false;
@@ -117,8 +117,8 @@ export async function invalidCertificate(directory: string, now: number): Promis
 
 /** Uses the nominal lifetime, because a renewed certificate keeps its `notBefore` and so spans longer each time. */
 function validity(certificate: X509Certificate): Validity {
-  const days = certificate.ca ? authorityDays : leafDays;
-  const to = certificate.validToDate.getTime() - days * renewalPart * dayMs;
+  const days = certificate.ca ? caValidityDays : leafValidityDays;
+  const to = certificate.validToDate.getTime() - days * renewalFraction * dayMs;
   return { from: certificate.validFromDate.getTime(), to };
 }
 
@@ -140,9 +140,11 @@ async function certificatesIn(
   directory: string,
 ): Promise<{ authorities: CertificateFile[]; leaves: CertificateFile[] }> {
   const all = await readCertificates(directory);
-  const own = all.filter(({ file }) =>
+  const caFiles = all.filter(({ file }) =>
     file.endsWith("ca.crt") && exists(`${directory}/${file.replace(/crt$/, "key")}`)
   );
-  const leaves = all.filter((each) => !own.includes(each) && own.some((authority) => isIssuedBy(each, authority)));
-  return { authorities: own, leaves };
+  const leaves = all.filter((each) =>
+    !caFiles.includes(each) && caFiles.some((authority) => isIssuedBy(each, authority))
+  );
+  return { authorities: caFiles, leaves };
 }

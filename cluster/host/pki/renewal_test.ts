@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { silentLog } from "../../../client/testing.ts";
 import { createAuthority, type KeyPair } from "../authority/mod.ts";
-import { renewCertificates, type Renewed, startCertificateRenewal, validityOf } from "./renewal.ts";
+import { type RenewalResult, renewCertificates, startCertificateRenewal, validityOf } from "./renewal.ts";
 
 const dayMs = 86_400_000;
 
@@ -73,7 +73,7 @@ Deno.test("startCertificateRenewal() renews while a cluster runs, once the clock
   let now = Date.now();
   let next = Promise.withResolvers<void>();
   let asleep = Promise.withResolvers<void>();
-  const heard: Renewed[] = [];
+  const heard: RenewalResult[] = [];
   const clock = { now: () => now, monotonic: () => now };
   const timers = {
     schedule: () => assert.fail("not used"),

@@ -30,7 +30,7 @@ type Head = { readonly status: number; readonly headers: [string, string][] } | 
 
 /** This exceeds every caller's own limit. */
 const maxResponseBytes = 32 * 1024 * 1024;
-const bodiless: readonly number[] = [204, 205, 304];
+const nullBodyStatuses: readonly number[] = [204, 205, 304];
 
 export interface Clients {
   readonly postHttps: PostHttps;
@@ -89,13 +89,13 @@ export function withEgress(inside: Clients, { address, isClusterAddress }: Egres
   }
   return {
     postHttps({ signal, ...post }) {
-      const here = () => inside.postHttps({ ...post, signal });
+      const postLocally = () => inside.postHttps({ ...post, signal });
       // A Service's endpoints never lead to the host's loopback.
-      if (post.via !== undefined && isLoopback(post.via.hostname)) return here();
+      if (post.via !== undefined && isLoopback(post.via.hostname)) return postLocally();
       return route(
         post.via?.hostname ?? new URL(post.url).hostname,
-        here,
-        () => ask(address, { post }, signal, frames),
+        postLocally,
+        () => sendRequest(address, { post }, signal, frames),
       );
     },
     http: {
@@ -110,7 +110,7 @@ export function withEgress(inside: Clients, { address, isClusterAddress }: Egres
               const { method = "GET", redirect = "follow", signal = null } = init;
               const body = init.body === undefined || init.body === null ? null : await new Response(init.body).text();
               const fetch = { url, options, init: { method, headers: [...new Headers(init.headers)], redirect, body } };
-              return await ask(address, { fetch }, signal, frames);
+              return await sendRequest(address, { fetch }, signal, frames);
             }),
         };
       },
@@ -127,7 +127,7 @@ function wasRefused(error: unknown): boolean {
   return error instanceof Error && "code" in error && ["ECONNREFUSED", "EADDRNOTAVAIL"].includes(String(error.code));
 }
 
-async function ask(
+async function sendRequest(
   address: string,
   request: EgressRequest,
   signal: AbortSignal | null,
@@ -144,7 +144,8 @@ async function ask(
   connection.onFrame = (frame) => {
     const head: Head = JSON.parse(fromUtf8(frame));
     if ("error" in head) return reject(new NetworkError(head.error));
-    connection.onFrame = (body) => resolve(new Response(bodiless.includes(head.status) ? null : body.slice(), head));
+    connection.onFrame = (body) =>
+      resolve(new Response(nullBodyStatuses.includes(head.status) ? null : body.slice(), head));
   };
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted === true) onAbort();

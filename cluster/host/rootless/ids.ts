@@ -10,7 +10,7 @@ export interface IdMappings {
   readonly gids: readonly number[];
 }
 
-export interface IdsMachine {
+export interface IdsHost {
   readonly uid: number;
   readonly gid: number;
   /** Returns null if the file does not exist. */
@@ -27,11 +27,11 @@ export type FoundIds =
 /** The kernel's limit is 340 ranges. */
 const maxRanges = 300;
 /** The number of IDs that distributions give each user, which is enough for common images. */
-export const usualCount = 65_536;
+export const defaultIdCount = 65_536;
 /** The default SUB_UID_MIN of login.defs(5). */
 const firstSubordinateId = 100_000;
 
-export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<FoundIds> {
+export async function findIds({ uid, gid, read, has }: IdsHost): Promise<FoundIds> {
   const [passwd, subuid, subgid] = await Promise.all(
     ["/etc/passwd", "/etc/subuid", "/etc/subgid"].map(async (path) => await read(path) ?? ""),
   );
@@ -39,12 +39,12 @@ export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<Foun
   const [uids, gids] = [subuid, subgid].map((text) => parseRanges(text ?? "", [name, String(uid)]));
   const hasPrograms = await has("newuidmap") && await has("newgidmap");
   if (!hasPrograms || !uids?.length || !gids?.length) {
-    const lacking = [
+    const missing = [
       ...hasPrograms ? [] : ["the package uidmap"],
       ...uids?.length ? [] : ["a range in /etc/subuid"],
       ...gids?.length ? [] : ["a range in /etc/subgid"],
     ];
-    return { ids: null, problem: explain(lacking) };
+    return { ids: null, problem: explain(missing) };
   }
   return { ids: { uids: mappingOf(uid, uids), gids: mappingOf(gid, gids) }, problem: null };
 }

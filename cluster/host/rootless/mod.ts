@@ -1,5 +1,5 @@
 /** The namespaces and relays of a cluster that runs without root. */
-export { findIdMappings, findIdsProblem, freeRange, hasManyIds, parseRanges, usualCount } from "./ids.ts";
+export { defaultIdCount, findIdMappings, findIdsProblem, freeRange, hasManyIds, parseRanges } from "./ids.ts";
 export { reexecInUserNamespace, removeInUserNamespace } from "./namespace_root.ts";
 export { inNamespacesOf, inOwnNetwork, inUserNamespace } from "./namespaces.ts";
 export { dialPod } from "./pod_access.ts";

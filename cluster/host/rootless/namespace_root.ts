@@ -33,10 +33,10 @@ const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
  * @throws CliError when the verb needs one and the user may not create it
  */
 export async function reexecInUserNamespace(args: readonly string[], stdout?: Output): Promise<number | null> {
-  const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
-  if (obstacle !== null) {
+  const problem = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
+  if (problem !== null) {
     if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
-    throw failedError(`${args[0]} ${args[1]} needs a user namespace`, { hint: obstacle });
+    throw failedError(`${args[0]} ${args[1]} needs a user namespace`, { hint: problem });
   }
   const command = denoRun(ownProgram, ["--unstable-net"], ownProgram.file("cluster/main.ts"), ...args);
   return await runInUserNamespace(command, stdout);

@@ -43,7 +43,7 @@ export async function forwardPort(
     }
     return null;
   }
-  async function pass(client: ByteConnection): Promise<void> {
+  async function forwardConnection(client: ByteConnection): Promise<void> {
     let server: ByteConnection | null = null;
     activeConnections++;
     try {
@@ -56,5 +56,5 @@ export async function forwardPort(
       server?.close();
     }
   }
-  return await streams.listen(from, {}, (client) => void pass(client));
+  return await streams.listen(from, {}, (client) => void forwardConnection(client));
 }

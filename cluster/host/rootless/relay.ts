@@ -1,6 +1,6 @@
 import type { Platform } from "../../../platform/mod.ts";
 import { layout } from "../../directory/mod.ts";
-import { identify, killAlone, recordProcess, runningProcess } from "../../system/mod.ts";
+import { identify, killProcessOnly, recordProcess, runningProcess } from "../../system/mod.ts";
 import { type ClusterSpec, isRootless, workerOf } from "../../model/mod.ts";
 
 /** The relay listens on every address of a node, so it uses a port that pods are unlikely to need. */
@@ -19,17 +19,17 @@ export async function superviseRelay(spec: ClusterSpec, dataDirectory: string, p
   const { createLauncher } = await import("../../../containers/mod.ts");
   const directory = `${dataDirectory}/${layout.relay}`;
   const launcher = createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });
-  const outlet = `../${layout.outlet.slice(layout.outlet.lastIndexOf("/") + 1)}`;
+  const outletSocket = `../${layout.outlet.slice(layout.outlet.lastIndexOf("/") + 1)}`;
   const pidFile = `${dataDirectory}/${layout.relayPid}`;
   // The previous supervisor's relay still holds the port. Its connections are separate processes and survive.
-  const former = await runningProcess(pidFile);
-  if (former !== null) await killAlone(former, restartDelayMs);
+  const oldProcess = await runningProcess(pidFile);
+  if (oldProcess !== null) await killProcessOnly(oldProcess, restartDelayMs);
   for (;;) {
     try {
       const { pid, ended } = await launcher.startRelay({
         directory,
         port,
-        outlet,
+        outlet: outletSocket,
         marks: { SAUROPOD_CONTAINER_OF: dataDirectory },
       });
       await recordProcess(pidFile, identify(pid));

@@ -10,10 +10,10 @@ export function respawning(command: Command, ...fallbacks: readonly Command[]): 
   // The script refers to the words by position, so they need no quoting.
   let number = 0;
   const calls = commands.map((words) => `keep ${words.map(() => `"\${${++number}}"`).join(" ")}`);
-  return { program: "sh", args: ["-c", keep + calls.join("\n"), "sh", ...commands.flat()] };
+  return { program: "sh", args: ["-c", respawnFunction + calls.join("\n"), "sh", ...commands.flat()] };
 }
 
-const keep = `
+const respawnFunction = `
 keep() {
   early=0
   while [ $early -lt 5 ]; do

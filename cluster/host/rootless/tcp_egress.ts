@@ -19,7 +19,7 @@ export async function serveTcpEgress(
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
   let activeConnections = 0;
-  async function pass(pod: ByteConnection): Promise<void> {
+  async function forwardConnection(pod: ByteConnection): Promise<void> {
     let receiver: ByteConnection | null = null;
     activeConnections++;
     try {
@@ -36,7 +36,7 @@ export async function serveTcpEgress(
       receiver?.close();
     }
   }
-  return await streams.listen(address, {}, (pod) => void pass(pod));
+  return await streams.listen(address, {}, (pod) => void forwardConnection(pod));
 }
 
 async function readAddress(connection: ByteConnection): Promise<{ host: string; port: number } | null> {

@@ -44,10 +44,10 @@ export async function findEgressProblem(name: string, pid: number): Promise<stri
   if (await hasDefaultRoute({ readFile: (path) => Deno.readFile(path) }, pid).catch(() => false)) return null;
   const found = await findPrograms();
   const failed = found.length === 0 ? "" : ` ${found.join(" and ")} set up no route: see ${logOf(name)}.`;
-  const cure = found.includes("slirp4netns")
+  const hint = found.includes("slirp4netns")
     ? ""
     : " For UDP, too: install slirp4netns, then stop and start the cluster";
-  return `Pods reach other networks by TCP alone.${failed}${cure}`;
+  return `Pods reach other networks by TCP alone.${failed}${hint}`;
 }
 
 function logOf(name: string): string {

@@ -1,6 +1,6 @@
 import { readTextIfPresent, usageError } from "../../system/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
-import { type HostTrial, tryHost } from "./trial.ts";
+import { type HostProbeResult, probeHost } from "./trial.ts";
 import { type WorkerRuntime, workerRuntimes } from "../../model/mod.ts";
 
 /** The chosen runtime, and whether this machine can isolate containers. */
@@ -24,18 +24,18 @@ const preferenceVariable = "SAUROPOD_RUNTIME";
 
 /** Resolves `up --runtime`. `auto` picks isolated containers if the machine supports them. */
 export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
-  const wanted = wantedRuntime(asked);
+  const requested = requestedRuntime(asked);
   const isolation = await readIsolation({
     os: Deno.build.os,
     read: readTextIfPresent,
-    tryHost: (isRootless) => tryHost(homeDirectory(), { isRootless }),
+    tryHost: (isRootless) => probeHost(homeDirectory(), { isRootless }),
   });
-  const isFallback = wanted === null && isolation.obstacles.length > 0;
-  return { runtime: wanted ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
+  const isFallback = requested === null && isolation.obstacles.length > 0;
+  return { runtime: requested ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
 }
 
 /** Returns the runtime that the flag or the environment asks for, or null for the best available one. */
-export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | null {
+export function requestedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | null {
   const text = asked === "auto" ? Deno.env.get(preferenceVariable) ?? "" : asked;
   if (text === "" || text === "auto") return null;
   const known = workerRuntimes.find((each) => each === text);
@@ -47,7 +47,7 @@ export interface Machine {
   readonly os: string;
   /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
-  tryHost(isRootless: boolean): Promise<HostTrial>;
+  tryHost(isRootless: boolean): Promise<HostProbeResult>;
 }
 
 /** CAP_NET_ADMIN and CAP_SYS_ADMIN, which networks, mounts and namespaces need: capabilities(7). */
@@ -59,8 +59,8 @@ export async function readIsolation({ os, read, tryHost }: Machine): Promise<Iso
     return { obstacles: [obstacle], isRootless: false, hasNftables: false };
   }
   const status = await read("/proc/self/status");
-  const held = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
-  const isRootless = (held & neededCapabilities) !== neededCapabilities;
+  const effectiveCapabilities = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
+  const isRootless = (effectiveCapabilities & neededCapabilities) !== neededCapabilities;
   const { obstacle, hasNftables } = await tryHost(isRootless);
   return { obstacles: obstacle === null ? [] : [obstacle], isRootless, hasNftables };
 }

@@ -12,7 +12,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { type Command, exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
 import { cgroupNameOf, type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
-import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
+import { cgroupMount, findDelegatedService, isLingering, probeScopes } from "./systemd.ts";
 
 /** A script that records its cgroup once and moves into a child, because only leaves may hold processes. */
 const enterLeaf = `
@@ -59,7 +59,7 @@ export async function supervisorPlacement(
       return inLeaf;
     }
   }
-  const scopes = await tryScopes();
+  const scopes = await probeScopes();
   if (scopes === null) return unchanged;
   // A user can move processes only within their systemd manager's tree, and login sessions are outside it.
   if (await readClusterCgroup(name) !== null) return (command) => scopes.wrap(inLeaf(command));
@@ -73,7 +73,7 @@ export async function supervisorPlacement(
  * instead, which keeps the user's systemd manager, and so the cluster, alive after logout.
  */
 export async function inHelperScope(name: string, role: string, command: Command): Promise<Command> {
-  const scopes = await tryScopes();
+  const scopes = await probeScopes();
   if (scopes === null || !await isLingering() || await findDelegatedService() !== null) return command;
   return scopes.wrap(command, unitOptions(name, `-${role}`));
 }

@@ -1,5 +1,5 @@
 /** This module uses systemd for transient scopes, delegated cgroups, and a user manager that outlives logins. */
-import { type Command, exists, stretched } from "../../system/mod.ts";
+import { type Command, exists, scaledTimeout } from "../../system/mod.ts";
 
 export const cgroupMount = "/sys/fs/cgroup";
 const responseMs = 15_000;
@@ -18,7 +18,7 @@ export function hasSystemd(): boolean {
 }
 
 /** Tests creating a user scope, or a system scope for root. Returns null without systemd or cgroup v2. */
-export async function tryScopes(): Promise<Scopes | null> {
+export async function probeScopes(): Promise<Scopes | null> {
   const isRoot = Deno.uid() === 0;
   if (!hasSystemd() || !exists(`${cgroupMount}/cgroup.controllers`)) return null;
   if (!isRoot && !exists(`${runtimeDirectory()}/systemd`)) return null;
@@ -61,8 +61,10 @@ export async function isLingering(): Promise<boolean> {
  */
 export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean }): Promise<boolean> {
   if (!hasSystemd() || (hasScope && await isLingering())) return false;
-  const own = await ownCgroup();
-  if (!/\/session-[^/]+\.scope$/.test(own)) return hasScope || (own.includes("/user@") && !await isLingering());
+  const cgroupPath = await ownCgroup();
+  if (!/\/session-[^/]+\.scope$/.test(cgroupPath)) {
+    return hasScope || (cgroupPath.includes("/user@") && !await isLingering());
+  }
   const logind = ["org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager"];
   return await outputOf({ program: "busctl", args: ["get-property", ...logind, "KillUserProcesses"] }) === "b true";
 }
@@ -84,7 +86,7 @@ async function ownCgroup(): Promise<string> {
 /** Returns a command's trimmed output, or null if it is missing, fails or times out. */
 async function outputOf({ program, args }: Command): Promise<string | null> {
   try {
-    const signal = AbortSignal.timeout(stretched(responseMs));
+    const signal = AbortSignal.timeout(scaledTimeout(responseMs));
     const { success, stdout } = await new Deno.Command(program, { args: [...args], stdin: "null", signal }).output();
     return success ? new TextDecoder().decode(stdout).trim() : null;
   } catch (error) {

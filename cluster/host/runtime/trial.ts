@@ -6,7 +6,7 @@ import { explainNamespaceFailure, noUnshare } from "./user_namespaces.ts";
 /** The oldest kernel that `deno task test:vm` has passed on. */
 export const oldestTestedKernel = [6, 1] as const;
 
-export interface HostTrial {
+export interface HostProbeResult {
   /** The reason why containers cannot run, with its fix, or null if they can. */
   readonly obstacle: string | null;
   /** Whether the kernel supports routing Services with nftables. */
@@ -14,7 +14,10 @@ export interface HostTrial {
 }
 
 /** Tests whether containers can run on the filesystem of `home`, which need not exist yet. Leaves nothing behind. */
-export async function tryHost(home: string, { isRootless }: { readonly isRootless: boolean }): Promise<HostTrial> {
+export async function probeHost(
+  home: string,
+  { isRootless }: { readonly isRootless: boolean },
+): Promise<HostProbeResult> {
   const { tryContainers } = await import("../../../containers/mod.ts");
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
   const [program, args] = ["unshare", ["--user", "--map-root-user"]];
@@ -31,19 +34,19 @@ export async function tryHost(home: string, { isRootless }: { readonly isRootles
     return { obstacle: error.kind === "notFound" ? noUnshare : cannotExecute(home), hasNftables: false };
   }
   if (result.kind === "passed") return { obstacle: null, hasNftables: result.hasNftables };
-  return { obstacle: await explainTrial(result, { home, isRootless, read: Deno.readTextFile }), hasNftables: false };
+  return { obstacle: await explainProbe(result, { home, isRootless, read: Deno.readTextFile }), hasNftables: false };
 }
 
-export interface TrialContext {
+export interface ProbeContext {
   readonly home: string;
   readonly isRootless: boolean;
   readonly read: (path: string) => Promise<string | null>;
 }
 
 /** Describes a failed container test and its fix in one sentence. */
-export async function explainTrial(
+export async function explainProbe(
   result: Exclude<TrialResult, { kind: "passed" }>,
-  { home, isRootless, read }: TrialContext,
+  { home, isRootless, read }: ProbeContext,
 ): Promise<string> {
   if (result.kind === "notStarted") {
     return /failed to execute|can't execute/.test(result.stderr)

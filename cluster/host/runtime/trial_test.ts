@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { LaunchError, trialSteps } from "../../../containers/mod.ts";
-import { explainTrial, tryHost } from "./trial.ts";
+import { explainProbe, probeHost } from "./trial.ts";
 
 const isRoot = Deno.build.os === "linux" && Deno.uid() === 0;
 
@@ -8,7 +8,7 @@ Deno.test("tryHost() passes with and without a user namespace, and leaves nothin
   const parent = await Deno.makeTempDir();
   try {
     for (const isRootless of [false, true]) {
-      assert.deepEqual(await tryHost(`${parent}/not/made`, { isRootless }), { obstacle: null, hasNftables: true });
+      assert.deepEqual(await probeHost(`${parent}/not/made`, { isRootless }), { obstacle: null, hasNftables: true });
     }
     assert.deepEqual(await Array.fromAsync(Deno.readDir(parent)), []);
   } finally {
@@ -22,9 +22,9 @@ Deno.test("tryHost() names a home that lies on an overlay or is mounted noexec",
     mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,volatile overlay overlay
     mount -t tmpfs -o noexec tmpfs noexec
     exec "$@"`;
-  const program = `import { tryHost } from "${import.meta.resolve("./trial.ts")}";
+  const program = `import { probeHost } from "${import.meta.resolve("./trial.ts")}";
     for (const home of ["overlay", "noexec"]) {
-      for (const isRootless of [false, true]) console.log((await tryHost(home, { isRootless })).obstacle);
+      for (const isRootless of [false, true]) console.log((await probeHost(home, { isRootless })).obstacle);
     }`;
   const deno = [
     Deno.execPath(),
@@ -44,15 +44,15 @@ Deno.test("tryHost() names a home that lies on an overlay or is mounted noexec",
   }
 });
 
-Deno.test("explainTrial() gives the cause and the cure", async () => {
+Deno.test("explainProbe() gives the cause and the cure", async () => {
   const apparmor = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
   const read = (path: string) => Promise.resolve(path === apparmor ? "1\n" : null);
   const context = { home: "/home/me/.sauropod", isRootless: true, read };
   const failed = (step: string, code: string) =>
-    explainTrial({ kind: "failed", failure: new LaunchError(step, code) }, context);
+    explainProbe({ kind: "failed", failure: new LaunchError(step, code) }, context);
   const denied = { kind: "notStarted", stderr: "unshare: write failed /proc/self/uid_map" } as const;
-  assert.match(await explainTrial(denied, context), /^AppArmor .*: deno task cluster doctor --fix/);
-  assert.match(await explainTrial(denied, { ...context, read: () => Promise.resolve(null) }), /uid_map\): use sudo/);
+  assert.match(await explainProbe(denied, context), /^AppArmor .*: deno task cluster doctor --fix/);
+  assert.match(await explainProbe(denied, { ...context, read: () => Promise.resolve(null) }), /uid_map\): use sudo/);
   assert.match(await failed(trialSteps.namespaces, "EPERM"), /^AppArmor/);
   assert.match(await failed(trialSteps.overlay, "ENODEV"), /module overlay is missing/);
   assert.match(await failed(trialSteps.overlay, "EROFS"), /under \/home\/me\/.sauropod: .*NFS/);

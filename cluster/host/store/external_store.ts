@@ -33,12 +33,12 @@ export async function readExternalStore(
   if (certFile !== undefined && caFile === undefined) {
     throw usageError("--store-cert needs --store-cacert, the CA certificate of the external etcd");
   }
-  const wanted = [[externalStorePki.ca, caFile], [externalStorePki.cert, certFile], [
+  const tlsFiles = [[externalStorePki.ca, caFile], [externalStorePki.cert, certFile], [
     externalStorePki.key,
     keyFile,
   ]] as const;
   const files = await Promise.all(
-    wanted.flatMap(([name, path]) =>
+    tlsFiles.flatMap(([name, path]) =>
       path === undefined ? [] : [readUserFile(path).then((text) => [name, text] as const)]
     ),
   );

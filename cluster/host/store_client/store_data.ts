@@ -60,10 +60,10 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
   const file = await disk.open(specPath, {});
   await file.sync().finally(() => file.close());
   await disk.syncDirectory(root);
-  const setAside: string[] = [];
-  for (const id of memberIds) setAside.push(...await installStaged(disk, root, changed, id));
+  const oldDataPaths: string[] = [];
+  for (const id of memberIds) oldDataPaths.push(...await installStaged(disk, root, changed, id));
   await removeStaging(disk, root);
-  return setAside;
+  return oldDataPaths;
 }
 
 /** Sets the new store ID. That store has only local members, so the other machines leave the cluster. */
@@ -81,7 +81,7 @@ export async function installStaged(disk: Disk, root: string, spec: ClusterSpec,
   if (await disk.stat(staged) === null) return [];
   const directory = memberDirectory(root, member);
   const setAside = await disk.inspect(directory) === null ? [] : [`${directory}.before-${spec.storeId.slice(0, 8)}`];
-  for (const aside of setAside) await disk.rename(directory, aside);
+  for (const oldDataPath of setAside) await disk.rename(directory, oldDataPath);
   await disk.rename(staged, directory);
   await disk.syncDirectory(`${root}/data`);
   return setAside;

@@ -32,7 +32,7 @@ export async function inDirectory<T>(directory: string, work: () => Promise<T>):
 }
 
 /** Sends a GET to a component's private socket. Returns null if the component is down or returns an error. */
-export function askComponent(cluster: string, component: string, target: string): Promise<string | null> {
+export function queryComponent(cluster: string, component: string, target: string): Promise<string | null> {
   return atSocket(cluster, `${layout.run}/${component}.sock`, async (path) => {
     using client = Deno.createHttpClient({ proxy: { transport: "unix", path } });
     const options = { client, signal: AbortSignal.timeout(responseTimeoutMs) };

@@ -1,7 +1,7 @@
 import type { ClockSteps, FrameConnection, Log, Timers } from "../../../platform/mod.ts";
 import { describeFaults, type FaultPublisher } from "../faults/mod.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
-import { HeldStatuses } from "./held_statuses.ts";
+import { StatusLongPolls } from "./held_statuses.ts";
 import { ProcessHost } from "./process_host.ts";
 import { rosterFormat } from "../../model/mod.ts";
 import { ownVersions } from "./versions.ts";
@@ -26,11 +26,11 @@ export function controlHandler(
   { log, timers }: { log: Log; timers: Timers },
 ): (connection: FrameConnection) => void {
   let connections = 0;
-  const held = new HeldStatuses(() => target.host.statuses().filter(({ ready }) => ready).length, timers);
+  const statusPolls = new StatusLongPolls(() => target.host.statuses().filter(({ ready }) => ready).length, timers);
   return (connection) => {
     if (++connections > connectionsMax) connection.close();
     connection.onClose = () => connections--;
-    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, held, log);
+    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, statusPolls, log);
   };
 }
 
@@ -38,7 +38,7 @@ function handle(
   request: ControlRequest | null,
   connection: FrameConnection,
   target: ControlTarget,
-  held: HeldStatuses,
+  held: StatusLongPolls,
   log: Log,
 ): void {
   const { host, faults } = target;
@@ -55,10 +55,10 @@ function handle(
       return done();
     case "listen": {
       faults.subscribe(request.name, connection);
-      const toFaults = connection.onFrame;
+      const faultsHandler = connection.onFrame;
       connection.onFrame = (frame) => {
         if (decodeRequest(frame)?.op === "heartbeat") host.heartbeat(request.name, request.pid);
-        else toFaults(frame);
+        else faultsHandler(frame);
       };
       return;
     }

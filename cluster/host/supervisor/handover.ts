@@ -8,14 +8,17 @@ import { identify, isAlive, readTextIfPresent, writeTextAtomic } from "../../sys
  * reports.
  */
 
-export interface Inherited {
+export interface InheritedProcess {
   readonly process: ProcessId;
   /** The last known status: components report only when it changes. */
   readonly status: ComponentStatus;
 }
 
 /** Records the running components in the cluster's directory, and returns them. */
-export async function writeHandover(directory: string, components: readonly ComponentStatus[]): Promise<Inherited[]> {
+export async function writeHandover(
+  directory: string,
+  components: readonly ComponentStatus[],
+): Promise<InheritedProcess[]> {
   const running = components.flatMap((status) => {
     const process = status.pid === null ? null : identify(status.pid);
     return process === null ? [] : [{ process, status }];
@@ -25,11 +28,11 @@ export async function writeHandover(directory: string, components: readonly Comp
 }
 
 /** Reads and removes the handover file, and returns the processes that still run. */
-export async function takeHandover(directory: string): Promise<Inherited[]> {
+export async function takeHandover(directory: string): Promise<InheritedProcess[]> {
   const path = `${directory}/${layout.handover}`;
   const text = await readTextIfPresent(path);
   if (text === null) return [];
   await Deno.remove(path);
   // `writeHandover` wrote this file.
-  return (JSON.parse(text) as Inherited[]).filter(({ process }) => isAlive(process));
+  return (JSON.parse(text) as InheritedProcess[]).filter(({ process }) => isAlive(process));
 }

@@ -4,7 +4,7 @@ import type { Timers } from "../../../platform/mod.ts";
 export const holdStatusMs = 250;
 
 /** The long-polling `status` requests, which wait for the number of ready components to change. */
-export class HeldStatuses {
+export class StatusLongPolls {
   readonly #checks = new Set<() => void>();
   readonly #countReady: () => number;
   readonly #timers: Pick<Timers, "schedule">;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { HeldStatuses } from "./held_statuses.ts";
+import { StatusLongPolls } from "./held_statuses.ts";
 
 Deno.test("a held status is sent once: when the number of ready components differs, or its time is up", () => {
   const pending = new Set<() => void>();
   const sent: string[] = [];
   let ready = 1;
-  const held = new HeldStatuses(() => ready, {
+  const held = new StatusLongPolls(() => ready, {
     schedule(_delayMs, fire) {
       pending.add(fire);
       return { cancel: () => void pending.delete(fire) };

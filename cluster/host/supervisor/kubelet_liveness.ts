@@ -17,9 +17,10 @@ export function createKubeletLiveness(directory: string): (node: string, silentM
   let cache = { at: -Infinity, ages: new Map<string, number>() };
   return (node, silentMs) => {
     if (performance.now() - cache.at > cacheMs) cache = { at: performance.now(), ages: readAges(directory) };
-    const own = /^(worker|hollow)-\d+$/.exec(node)?.[1];
-    if (own === undefined) return false;
-    const age = cache.ages.get(own === "hollow" ? "hollow-nodes" : `kubelet-${node}`) ?? cache.ages.get("all-in-one");
+    const nodeKind = /^(worker|hollow)-\d+$/.exec(node)?.[1];
+    if (nodeKind === undefined) return false;
+    const age = cache.ages.get(nodeKind === "hollow" ? "hollow-nodes" : `kubelet-${node}`) ??
+      cache.ages.get("all-in-one");
     return age !== undefined && age > silentMs;
   };
 }

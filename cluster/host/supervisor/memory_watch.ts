@@ -93,11 +93,11 @@ export function showUnexplainedMemory(metrics: Metrics, dataDirectory: string): 
     "sauropod_component_unexplained_memory_bytes",
     "Memory of a component on this machine beyond what the cluster's data explains, in bytes. Normally 0.",
   );
-  let shown: string[] = [];
+  let reportedComponents: string[] = [];
   metrics.onCollect(() => {
     const found = fieldsOf(tryRead(`${dataDirectory}/${layout.unexplainedMemory}`));
-    for (const component of shown) gauge.set(0, { component });
-    shown = Object.keys(found);
-    for (const component of shown) gauge.set(Number(found[component]), { component });
+    for (const component of reportedComponents) gauge.set(0, { component });
+    reportedComponents = Object.keys(found);
+    for (const component of reportedComponents) gauge.set(Number(found[component]), { component });
   });
 }

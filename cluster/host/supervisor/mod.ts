@@ -1,5 +1,5 @@
 /** The supervisor, which starts and restarts components, and the clients of its sockets. */
-export { askComponent, atSocket, hasAbsoluteSocketPath, inDirectory } from "./component_socket.ts";
+export { atSocket, hasAbsoluteSocketPath, inDirectory, queryComponent } from "./component_socket.ts";
 export { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
 export { writeHandover } from "./handover.ts";
 export { releaseLeaseOf } from "./lease_release.ts";

@@ -8,13 +8,13 @@ import {
   type InstanceState,
   isStandby,
   needsRestart,
-  type Pace,
   reconcile,
   recordExit,
   recordInherited,
   recordReport,
   recordStart,
   type Report,
+  type RestartMode,
   standbyDelayMs,
   standbyPatienceMs,
   startWaves,
@@ -180,7 +180,7 @@ export class InstancePool {
     this.#host.onChange?.();
   }
 
-  async #stop(states: readonly InstanceState[], pace: Pace): Promise<void> {
+  async #stop(states: readonly InstanceState[], pace: RestartMode): Promise<void> {
     for (const state of states) state.isStopping = true;
     for (const batch of stopBatches(states, pace)) {
       await this.#host.end(batch.filter(({ pid }) => pid !== null).map(({ instance }) => instance).reverse());

@@ -12,7 +12,7 @@ import {
 import { kernelPosition, sampleMainThread } from "./process_state.ts";
 import { type Instance, stopGraceMs } from "../../model/mod.ts";
 import type { ComponentStatus } from "./control.ts";
-import type { Inherited } from "./handover.ts";
+import type { InheritedProcess } from "./handover.ts";
 import { MemoryWatch, type MemoryWatchConfig } from "./memory_watch.ts";
 import { type Host, InstancePool } from "./pool.ts";
 import { Watchdog } from "./watchdog.ts";
@@ -28,7 +28,7 @@ export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved"
 }
 
 /** An instance's current process, and its watchdog, which persists across restarts. */
-interface Supervised {
+interface SupervisedProcess {
   readonly process: ProcessId;
   readonly watchdog: Watchdog;
 }
@@ -38,7 +38,7 @@ export class ProcessHost {
   readonly pool: InstancePool;
   readonly #config: ProcessHostConfig;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
-  readonly #byName = new Map<string, Supervised>();
+  readonly #byName = new Map<string, SupervisedProcess>();
   readonly #memory: MemoryWatch;
   #stateWrite: Promise<void> = Promise.resolve();
 
@@ -56,7 +56,7 @@ export class ProcessHost {
     }, deps);
   }
 
-  start(wanted: readonly Instance[], inherited: readonly Inherited[], defersStandbys: boolean): void {
+  start(wanted: readonly Instance[], inherited: readonly InheritedProcess[], defersStandbys: boolean): void {
     for (const { status, process } of inherited) this.#watch(status.name, process, true);
     this.pool.start(wanted, inherited.map(({ status }) => status), defersStandbys);
     for (const { status, process } of inherited) this.#pollExit(status.name, process);

@@ -3,10 +3,10 @@ import { ClockSteps, type Component, type Listener, type Platform } from "../../
 import { createFaultPublisher, encodeTable, type FaultTable, noFaults } from "../faults/mod.ts";
 import { layout } from "../../directory/mod.ts";
 import { writeTextAtomic } from "../../system/mod.ts";
-import { type Instance, memoryCheckMs, type Pace } from "../../model/mod.ts";
+import { type Instance, memoryCheckMs, type RestartMode } from "../../model/mod.ts";
 import { encodeControl } from "./control.ts";
 import { controlHandler } from "./control_server.ts";
-import type { Inherited } from "./handover.ts";
+import type { InheritedProcess } from "./handover.ts";
 import { ProcessHost, type ProcessHostConfig } from "./process_host.ts";
 import { heartbeatMs } from "./watchdog.ts";
 
@@ -21,7 +21,7 @@ export interface SupervisorConfig extends ProcessHostConfig {
   /** The instances that should run. Called at the start, and whenever the cluster's spec has changed. */
   readonly wanted: () => readonly Instance[];
   /** The processes that the previous supervisor started. */
-  readonly inherited?: readonly Inherited[];
+  readonly inherited?: readonly InheritedProcess[];
   /** Delays the standbys until the cluster is ready without them. */
   readonly defersStandbys?: boolean;
   /** Cleans up after instances that are no longer wanted. */
@@ -35,7 +35,7 @@ export interface Supervisor extends Component {
   /** Starts and stops components to match the spec. */
   reload(): Promise<void>;
   /** Restarts every component, for example to load renewed certificates. */
-  restart(pace: Pace): Promise<void>;
+  restart(pace: RestartMode): Promise<void>;
 }
 
 /**
@@ -52,8 +52,8 @@ export function startSupervisor(
   const stopped = Promise.withResolvers<void>();
   let stopping: Promise<void> | null = null;
   let listener: Listener | null = null;
-  const changes = new Mutex();
-  const steps = new ClockSteps(deps.clock);
+  const changeMutex = new Mutex();
+  const clockSteps = new ClockSteps(deps.clock);
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
   const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControl });
@@ -62,7 +62,7 @@ export function startSupervisor(
 
   /** Runs changes one at a time, and none once the supervisor is stopping. */
   function serialized(change: () => Promise<void>): Promise<void> {
-    return changes.run(() => stopping === null ? change() : undefined);
+    return changeMutex.run(() => stopping === null ? change() : undefined);
   }
 
   function reload(): Promise<void> {
@@ -72,7 +72,7 @@ export function startSupervisor(
     });
   }
 
-  async function restart(pace: Pace): Promise<void> {
+  async function restart(pace: RestartMode): Promise<void> {
     const running = pool.statuses().filter(({ pid }) => pid !== null).map(({ name }) => name);
     if (pace === "together") return void await Promise.all(running.map(replace));
     for (const name of running) {
@@ -100,7 +100,7 @@ export function startSupervisor(
     const accept = controlHandler({
       host,
       faults,
-      steps,
+      steps: clockSteps,
       reload,
       relink: () => serialized(async () => await config.relink?.()),
       replace: (name) => serialized(() => replace(name)),
@@ -116,7 +116,7 @@ export function startSupervisor(
     host.checkMemory();
     every(memoryCheckMs, () => host.checkMemory());
     every(heartbeatMs, () => host.checkHealth());
-    every(heartbeatMs, () => steps.totalMs());
+    every(heartbeatMs, () => clockSteps.totalMs());
   }
 
   return {

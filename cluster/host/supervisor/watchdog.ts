@@ -11,7 +11,7 @@ export const spinLimitMs = 15_000;
 /** A component is restarted after being blocked or stopped for this long. */
 export const hangLimitMs = 20_000;
 /** The fraction of a limit at which a component is reported as unresponsive. */
-const warningShare = 0.2;
+const warningFraction = 0.2;
 /** Scales the limits before the first heartbeat, because compiling the code is slow under emulation. */
 const startFactor = 8;
 /** Each restart doubles the limits up to this factor, so that legitimately long work eventually completes. */
@@ -39,7 +39,7 @@ export class Watchdog {
   #hasHeartbeat = false;
   /** False for a process of a release that sends no heartbeats. */
   #isWatched = false;
-  #missed = 0;
+  #missedHeartbeats = 0;
   #firstCpuMs: number | null = null;
   #blockedMs = 0;
   #diskMs = 0;
@@ -62,7 +62,7 @@ export class Watchdog {
 
   /** Call this every {@linkcode heartbeatMs}. @param sample reads a silent process, or null if it exited */
   check(sample: () => ThreadSample | null): Health {
-    const thread = this.#isWatched && this.#missed++ > 0 ? sample() : null;
+    const thread = this.#isWatched && this.#missedHeartbeats++ > 0 ? sample() : null;
     if (thread === null) return this.#health;
     if (thread.isPaused || thread.state === "t") {
       this.#reset();
@@ -71,28 +71,28 @@ export class Watchdog {
     this.#firstCpuMs ??= thread.cpuMs;
     if (thread.state === "S" || thread.state === "T") this.#blockedMs += heartbeatMs;
     if (thread.state === "D") this.#diskMs += heartbeatMs;
-    this.#health = this.#judge(thread.cpuMs - this.#firstCpuMs, thread.state);
+    this.#health = this.#assessHealth(thread.cpuMs - this.#firstCpuMs, thread.state);
     if (this.#health.kind === "stuck") this.#factor = Math.min(2 * this.#factor, maxFactor);
     return this.#health;
   }
 
-  #judge(spunMs: number, state: string): Health {
+  #assessHealth(spunMs: number, state: string): Health {
     const factor = this.#hasHeartbeat ? this.#factor : startFactor;
     const [spun, blocked] = [spunMs / spinLimitMs / factor, this.#blockedMs / hangLimitMs / factor];
-    if (Math.max(spun, blocked) >= warningShare) {
+    if (Math.max(spun, blocked) >= warningFraction) {
       const reason = spun > blocked
         ? `spinning: ${seconds(spunMs)} s of CPU without a heartbeat`
         : `${state === "T" ? "stopped by a signal" : "blocked"} for ${seconds(this.#blockedMs)} s`;
       return { kind: Math.max(spun, blocked) >= 1 ? "stuck" : "unresponsive", reason };
     }
     // Disk waits never cause a restart: the process cannot be killed in that state, and a new one would block too.
-    if (this.#diskMs < hangLimitMs * warningShare) return responsive;
+    if (this.#diskMs < hangLimitMs * warningFraction) return responsive;
     return { kind: "unresponsive", reason: `waiting for a disk for ${seconds(this.#diskMs)} s` };
   }
 
   #reset(): void {
     this.#health = responsive;
-    this.#missed = this.#blockedMs = this.#diskMs = 0;
+    this.#missedHeartbeats = this.#blockedMs = this.#diskMs = 0;
     this.#firstCpuMs = null;
   }
 }

@@ -17,7 +17,7 @@ import {
   withMachine,
 } from "../../model/mod.ts";
 import {
-  linkWith,
+  interfaceWith,
   overlap,
   readRoutedCidrs,
   reserveSlice,
@@ -91,14 +91,16 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destina
     checkListen(listen, present === null ? saved.port : undefined);
     return listen;
   }
-  const known = [saved.listen, present?.clusterId === saved.clusterId ? present.listen : undefined];
-  const kept = known.find((address) => address !== undefined && linkWith(address) !== undefined);
-  if (saved.listen !== undefined && kept === undefined) {
+  const candidateAddresses = [saved.listen, present?.clusterId === saved.clusterId ? present.listen : undefined];
+  const listenAddress = candidateAddresses.find((address) =>
+    address !== undefined && interfaceWith(address) !== undefined
+  );
+  if (saved.listen !== undefined && listenAddress === undefined) {
     tell(
       `This machine does not have the address ${saved.listen}: other machines can join only after a restore with --listen`,
     );
   }
-  return kept;
+  return listenAddress;
 }
 
 /** Keeps the virtual IP only if it is usable, because a copy must not take it from the original cluster. */
@@ -146,25 +148,25 @@ async function isolationFor(saved: ClusterSpec) {
 
 /** Checks that the backup's address ranges are free. They are fixed, as objects and certificates contain them. */
 async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | null): Promise<void> {
-  const taken = (range: string, user: string, hint: string) =>
+  const conflictError = (range: string, user: string, hint: string) =>
     failedError(`The backup's cluster has the addresses ${range}, which ${user} uses`, { hint });
   const block = `127.${spec.slice}.0.0/16`;
   for (const other of await clusterNames()) {
     if (other === spec.name || (await readSpec(other))?.slice !== spec.slice) continue;
-    throw taken(block, `cluster "${other}"`, `remove that one, or restore over it: --name ${other} --replace`);
+    throw conflictError(block, `cluster "${other}"`, `remove that one, or restore over it: --name ${other} --replace`);
   }
   if (present?.slice !== spec.slice) {
     using reservation = reserveSlice(spec.slice);
-    if (reservation === null) throw taken(block, "a cluster of another home or user", "stop that one first");
+    if (reservation === null) throw conflictError(block, "a cluster of another home or user", "stop that one first");
   }
   if (!hasPodNetwork(spec) || isRootless(spec)) return;
   const rangesOf = (each: ClusterSpec) => [clusterCidr(each), serviceCidr(each)];
-  const own = present === null || !hasPodNetwork(present) ? [] : rangesOf(present);
+  const currentRanges = present === null || !hasPodNetwork(present) ? [] : rangesOf(present);
   // A broader route, such as a VPN's, is no conflict, because the cluster's more specific route wins.
   const routed = (await readRoutedCidrs())
-    .filter((route) => Number(route.split("/")[1]) >= 16 && !own.some((range) => overlap(range, route)));
+    .filter((route) => Number(route.split("/")[1]) >= 16 && !currentRanges.some((range) => overlap(range, route)));
   const range = rangesOf(spec).find((each) => routed.some((route) => overlap(route, each)));
-  if (range !== undefined) throw taken(range, "this machine", "ip route show table all says for what");
+  if (range !== undefined) throw conflictError(range, "this machine", "ip route show table all says for what");
 }
 
 /** Keeps a member's role only if its hub still lists it, because `federation down` deletes members. */

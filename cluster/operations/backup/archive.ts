@@ -67,7 +67,7 @@ function trailerFor(digest: string): Uint8Array {
 }
 
 /** Appends the digest and the tar trailer, and syncs the file. */
-export function seal(path: string): void {
+export function appendDigest(path: string): void {
   const hash = createHash("sha256");
   for (const chunk of chunksOf(path)) hash.update(chunk);
   using file = Deno.openSync(path, { append: true });
@@ -81,7 +81,7 @@ export function looksLikeBackup(path: string): boolean {
   return fromUtf8(head) === `${entryNames.manifest}\0`;
 }
 
-function unreadable(path: string, why: string, hint?: string): CliError {
+function unreadableError(path: string, why: string, hint?: string): CliError {
   return failedError(`Cannot restore from ${path}: ${why}`, { hint });
 }
 
@@ -98,11 +98,11 @@ export function readArchive(path: string, sink: TarSink): void {
     reader.finish();
   } catch (error) {
     if (!(error instanceof TarError)) throw error;
-    throw unreadable(path, `it is damaged or cut short (${error.message})`);
+    throw unreadableError(path, `it is damaged or cut short (${error.message})`);
   }
   const [trailer = new Uint8Array()] = chunksOf(path, Math.max(0, end));
   if (!equalBytes(trailer, trailerFor(hash.digest("hex")))) {
-    throw unreadable(path, "it is damaged or cut short (its checksum is wrong)");
+    throw unreadableError(path, "it is damaged or cut short (its checksum is wrong)");
   }
 }
 
@@ -115,7 +115,7 @@ export interface Backup {
 /** Verifies a backup's checksum and entry names without writing anything. @throws CliError */
 export function verifyBackup(path: string): Backup {
   if (!Deno.statSync(path).isFile || !looksLikeBackup(path)) {
-    throw unreadable(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
+    throw unreadableError(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
   }
   const documents = new Map<string, Uint8Array[]>([[entryNames.manifest, []], [entryNames.spec, []]]);
   const textOf = (name: string) => fromUtf8(concatBytes(documents.get(name) ?? []));
@@ -134,19 +134,23 @@ export function verifyBackup(path: string): Backup {
     },
   });
   const manifest = fieldsOf(textOf(entryNames.manifest));
-  if (!isManifest(manifest)) throw unreadable(path, `its ${entryNames.manifest} is invalid`);
+  if (!isManifest(manifest)) throw unreadableError(path, `its ${entryNames.manifest} is invalid`);
   const required = [entryNames.spec, entryNames.store, "pki/ca.crt", ...manifest.withImages ? [entryNames.images] : []];
   const missing = required.find((name) => !checker.has(name));
-  if (missing !== undefined) throw unreadable(path, `it has no ${missing}`);
+  if (missing !== undefined) throw unreadableError(path, `it has no ${missing}`);
   const spec = parseSpec(textOf(entryNames.spec), `${entryNames.spec} of ${path}`);
-  if (!hasSafeNames(spec)) throw unreadable(path, `its ${entryNames.spec} is invalid`);
+  if (!hasSafeNames(spec)) throw unreadableError(path, `its ${entryNames.spec} is invalid`);
   return { path, manifest, spec };
 }
 
 function requireKnownFormat(path: string, manifest: unknown): void {
   const { format } = record(manifest);
   if (typeof format !== "number" || format <= formatVersion) return;
-  throw unreadable(path, `its format is ${format}, and this version reads ${formatVersion}`, "install a newer version");
+  throw unreadableError(
+    path,
+    `its format is ${format}, and this version reads ${formatVersion}`,
+    "install a newer version",
+  );
 }
 
 /** Validates the spec fields that are used in file paths. */

@@ -5,7 +5,7 @@ import { loadArchives } from "../../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import type { FileTree } from "../../../platform/mod.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
-import { appendDocument, appendStream, seal, verifyBackup } from "./archive.ts";
+import { appendDigest, appendDocument, appendStream, verifyBackup } from "./archive.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
 import { fingerprint, walk } from "./pack.ts";
@@ -46,7 +46,7 @@ class Scratch {
     }
     assert.ok(await runFileJob(spec, { action: "pack", directory: `${this.path}/from`, file: this.file }));
     Deno.writeFileSync(this.file, concatBytes((given.more ?? []).map(encodeEntry)), { append: true });
-    seal(this.file);
+    appendDigest(this.file);
   }
 
   async unpack(): Promise<void> {

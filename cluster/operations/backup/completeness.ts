@@ -39,7 +39,7 @@ export async function requireDecryptable(spec: ClusterSpec, snapshot: string, pl
   const rules = spec.apiServer?.encryption === true ? rulesOf(await readConfiguration(dataDirectory(spec.name))) : [];
   const deps = { ciphers: await loadCiphers(), random: platform.random };
   const transformers = rules.map(({ providers }) => transformerOf(providers, deps));
-  const opens = ({ key, value }: KeyValue) =>
+  const canDecrypt = ({ key, value }: KeyValue) =>
     transformers.some((transformer) => {
       try {
         return transformer.open(value, key).plain.length > 0;
@@ -49,7 +49,7 @@ export async function requireDecryptable(spec: ClusterSpec, snapshot: string, pl
     });
   let unreadable: KeyValue | undefined;
   await readBackup(platform.disk, snapshot, (block) => {
-    if (block.kind === "pairs") unreadable ??= block.pairs.find((kv) => isEncrypted(kv) && !opens(kv));
+    if (block.kind === "pairs") unreadable ??= block.pairs.find((kv) => isEncrypted(kv) && !canDecrypt(kv));
   });
   if (unreadable === undefined) return;
   throw failedError(`Cannot restore ${snapshot}: no key of this cluster decrypts ${fromUtf8(unreadable.key)}`, {

@@ -20,7 +20,7 @@ export interface FileJob {
 /** @returns the directory's fingerprint or, for `unpack`, a warning about skipped files or null */
 export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<string | null> {
   // A scheduled backup runs in the cluster's own user namespace.
-  if (!isRootless(spec) || Deno.uid() === 0) return await runHere(job);
+  if (!isRootless(spec) || Deno.uid() === 0) return await runInProcess(job);
   const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/backup_files.ts"), JSON.stringify(job));
   const { program, args } = inUserNamespace(command, (await findIdMappings()).ids);
   const { success, stdout, stderr } = await new Deno.Command(program, { args: [...args] }).output();
@@ -31,7 +31,7 @@ export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<strin
 /** The main function of the subprocess that {@linkcode runFileJob} starts. @returns the exit code */
 export async function fileJobMain(job: FileJob): Promise<number> {
   try {
-    console.log(JSON.stringify(await runHere(job)));
+    console.log(JSON.stringify(await runInProcess(job)));
     return 0;
   } catch (error) {
     console.error(errorMessage(error));
@@ -39,15 +39,15 @@ export async function fileJobMain(job: FileJob): Promise<number> {
   }
 }
 
-async function runHere({ action, directory, file }: FileJob): Promise<string | null> {
-  using held = new DisposableStack();
-  const tree = held.adopt((await loadArchives()).openTree(directory), (each) => each.close());
+async function runInProcess({ action, directory, file }: FileJob): Promise<string | null> {
+  using resources = new DisposableStack();
+  const tree = resources.adopt((await loadArchives()).openTree(directory), (each) => each.close());
   if (action === "fingerprint") return fingerprint(tree);
   if (action === "pack") {
-    const archive = held.use(Deno.openSync(file, { append: true }));
+    const archive = resources.use(Deno.openSync(file, { append: true }));
     return pack(tree, (bytes) => writeAll(archive, bytes));
   }
-  const writer = held.adopt(new TreeWriter(tree), (each) => each.abandon());
+  const writer = resources.adopt(new TreeWriter(tree), (each) => each.abandon());
   readArchive(file, writer);
   return writer.finish();
 }

@@ -14,7 +14,7 @@ const savedMount = /^(\S+ ){3}\S*\/(volumes\/[^/ ]+|data\/kubelet-[^/ ]+\/root)(
 const podMount = /^(\S+ ){3}\S*\/data\/kubelet-[^/ ]+\/pods\//;
 const stopMs = 2_000;
 
-export class Pause implements AsyncDisposable {
+export class WriterPause implements AsyncDisposable {
   readonly #name: string;
   readonly #platform: Platform;
   readonly #guard = new Deno.Command("sh", {

@@ -6,7 +6,7 @@ import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { defaultWaitMs, failedError, notReadyError, usageError } from "../../system/mod.ts";
-import { askStatus, claimDirectory, removeRoutes, stopProcesses } from "../control/mod.ts";
+import { claimDirectory, queryStatus, removeRoutes, stopProcesses } from "../control/mod.ts";
 import {
   checkName,
   dataDirectory,
@@ -50,14 +50,18 @@ export interface RestoreOptions extends BringUpOptions {
   readonly loadImages: (archive: string) => Promise<void>;
 }
 
-export interface Restored {
+export interface RestoreResult {
   readonly spec: ClusterSpec;
   /** The UIDs of the pods that were Ready when the backup was taken. */
   readonly readyPods: ReadonlySet<string>;
 }
 
 /** Restores and starts the cluster of a verified backup. On failure, any existing cluster is left as it was. */
-export async function restoreCluster(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+export async function restoreCluster(
+  backup: Backup,
+  options: RestoreOptions,
+  platform: Platform,
+): Promise<RestoreResult> {
   const name = checkName(options.name);
   if (await liesInCluster(await Deno.realPath(backup.path), name)) {
     throw usageError(`Move ${backup.path} out of the cluster's directory, which the restore replaces`);
@@ -70,15 +74,15 @@ function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
   return (line) => onProgress({ kind: "log", line });
 }
 
-async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<RestoreResult> {
   const { name } = options;
   // Addresses held by an interrupted command's leftovers count as this cluster's own.
   const present = await readSpec(name).catch(() => null);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
   await ensureHome();
-  const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
-  using _lock = await claimDirectory(name, tidy, platform);
+  const cleanUp = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+  using _lock = await claimDirectory(name, cleanUp, platform);
   try {
     const readyPods = await stage(backup, spec, options, platform);
     await commitStaging(name, platform);
@@ -92,7 +96,7 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   }
 }
 
-async function restoreInPlace(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+async function restoreInPlace(backup: Backup, options: RestoreOptions, platform: Platform): Promise<RestoreResult> {
   const { name } = options;
   using lock = await lockLifecycle(name, platform);
   if (!await lock.isCurrent()) return await restoreCluster(backup, options, platform);
@@ -101,7 +105,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   await requireReplaceable(backup, present, options, platform);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
-  const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
+  const wasRunning = await queryStatus(name, platform).then((status) => status !== null, () => true);
   const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
     await discardStaging(name, platform).catch(() => {});
     throw error;
@@ -117,12 +121,12 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
     await discardRestore(name, options, platform);
     return { spec: started, readyPods };
   } catch (error) {
-    const tell = loggerOf(options);
-    tell("The restored cluster did not start: going back to the data from before");
+    const report = loggerOf(options);
+    report("The restored cluster did not start: going back to the data from before");
     await stop();
     await revertExchange(name, platform);
-    const quietly = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
-    if (wasRunning) await resumeLocked(name, quietly, platform).catch((other) => tell(errorMessage(other)));
+    const quietOptions = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
+    if (wasRunning) await resumeLocked(name, quietOptions, platform).catch((other) => report(errorMessage(other)));
     throw error;
   }
 }
@@ -162,8 +166,8 @@ async function stage(
   const { disk } = platform;
   const staging = await makeStaging(spec.name, platform);
   const log = loggerOf(options);
-  const lost = await runFileJob(spec, { action: "unpack", directory: staging, file: path });
-  if (lost !== null) log(lost);
+  const lossReport = await runFileJob(spec, { action: "unpack", directory: staging, file: path });
+  if (lossReport !== null) log(lossReport);
   const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
   const store = await readRestoredStore(saved, spec, platform);
   await seedMembers(staging, spec, store, platform);
@@ -172,15 +176,17 @@ async function stage(
   await writeSpec(staging, spec);
   // The backup may lack a certificate, or its certificates may lack the machine's new address.
   await completeIdentities(spec, staging);
-  const differing = async () => {
-    const here = await findImages(manifest.images.map(({ name }) => name), platform);
-    return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));
+  const changedImages = async () => {
+    const localImages = await findImages(manifest.images.map(({ name }) => name), platform);
+    return manifest.images.filter((image) =>
+      !localImages.some(({ name, id }) => name === image.name && id === image.id)
+    );
   };
-  if (manifest.withImages && (await differing()).length > 0) {
+  if (manifest.withImages && (await changedImages()).length > 0) {
     await keepReplacedImages(manifest.images, log, platform);
     await options.loadImages(`${staging}/${entryNames.images}`);
   }
-  const missing = (await differing()).map(({ name }) => name);
+  const missing = (await changedImages()).map(({ name }) => name);
   if (missing.length > 0) log(`These images are missing here, or have changed: ${missing.join(", ")}`);
   for (const each of [entryNames.manifest, entryNames.store, entryNames.images]) {
     await disk.remove(`${staging}/${each}`);
@@ -196,23 +202,23 @@ async function keepReplacedImages(
 ): Promise<void> {
   for (const { name, id } of await findImages(saved.map(({ name }) => name), platform)) {
     if (name.includes("@") || saved.some((image) => image.name === name && image.id === id)) continue;
-    const keptName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
-    await (await openImageStore(platform)).tag(id, keptName);
-    log(`The backup's image takes the name ${name}. The image that had it is kept as ${keptName}`);
+    const replacedName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
+    await (await openImageStore(platform)).tag(id, replacedName);
+    log(`The backup's image takes the name ${name}. The image that had it is kept as ${replacedName}`);
   }
 }
 
 /** Waits for the previously Ready pods to become Ready or finish. @returns `namespace/name` of those that did not */
-export async function waitForPods({ spec, readyPods }: Restored, timeoutMs: number, platform: Platform) {
+export async function waitForPods({ spec, readyPods }: RestoreResult, timeoutMs: number, platform: Platform) {
   const client = adminClient(spec, platform);
-  const isLate = (pod: Readonly<Pod>) =>
+  const isNotReadyYet = (pod: Readonly<Pod>) =>
     readyPods.has(pod.metadata?.uid ?? "") && !isReady(pod) &&
     !["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
-  let late: readonly Readonly<Pod>[] = [];
+  let unreadyPods: readonly Readonly<Pod>[] = [];
   // Each poll lists all pods, so the interval grows with the cluster's size.
   await poll(platform, { timeoutMs, intervalMs: 50 + readyPods.size }, async () => {
-    late = (await client.list<Pod>(pods)).items.filter(isLate);
-    return late.length === 0;
+    unreadyPods = (await client.list<Pod>(pods)).items.filter(isNotReadyYet);
+    return unreadyPods.length === 0;
   });
-  return late.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`);
+  return unreadyPods.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`);
 }

@@ -61,15 +61,15 @@ export async function completeVolumes(
   { disk }: Platform,
 ): Promise<string[]> {
   const missing = [...objects.localVolumes].filter(([handle]) => !exists(`${root}/${layout.volumes}/${handle}`));
-  const on = (isHere: boolean) =>
+  const handlesOn = (isHere: boolean) =>
     missing.flatMap(([handle, machine]) => (machine === (spec.joined?.node ?? "")) === isHere ? [handle] : []);
-  for (const handle of on(true)) await createLocalVolumes(disk, `${root}/${layout.volumes}`).make(handle);
-  const about = (names: readonly string[], sentence: string) =>
+  for (const handle of handlesOn(true)) await createLocalVolumes(disk, `${root}/${layout.volumes}`).make(handle);
+  const noteFor = (names: readonly string[], sentence: string) =>
     names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
   return [
-    ...about(on(true), "The file has no data for these volumes, which start empty"),
-    ...about(on(false), "These volumes lie on other machines, and were not restored"),
-    ...about(
+    ...noteFor(handlesOn(true), "The file has no data for these volumes, which start empty"),
+    ...noteFor(handlesOn(false), "These volumes lie on other machines, and were not restored"),
+    ...noteFor(
       isCopy ? [...objects.externalVolumes] : [],
       "These PersistentVolumes lie outside the cluster, so this one shares their data with the saved one",
     ),

@@ -13,16 +13,16 @@ import {
 } from "../../directory/mod.ts";
 import { exists, failedError, notReadyError, systemFailure, usageError } from "../../system/mod.ts";
 import { openImageStore } from "../../host/images/mod.ts";
-import { askStatus, liveControl } from "../control/mod.ts";
+import { liveControl, queryStatus } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { latestLog, withStore } from "../reshape/mod.ts";
-import { appendDocument, appendStream, chunksOf, looksLikeBackup, seal } from "./archive.ts";
+import { appendDigest, appendDocument, appendStream, chunksOf, looksLikeBackup } from "./archive.ts";
 import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { missingVolumes, requireKeys } from "./completeness.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
 import { imageNames } from "./objects.ts";
-import { Pause } from "./pause.ts";
+import { WriterPause } from "./pause.ts";
 
 /** The copy is retried, because a pod that starts during it is not paused and may modify files. */
 const attempts = 3;
@@ -43,7 +43,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   const { name, withImages } = request;
   using _lock = await lockLifecycle(name, platform);
   const path = await requireTarget(request.path, name);
-  if (await isRestoreUnfinished(name, platform.disk) && await askStatus(name, platform) === null) {
+  if (await isRestoreUnfinished(name, platform.disk) && await queryStatus(name, platform) === null) {
     throw notReadyError(`A restore of cluster "${name}" was interrupted`, {
       hint: `deno task cluster start --name ${name} finishes it`,
     });
@@ -52,18 +52,18 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   await requireSavable(spec, platform);
   requireKeys(spec);
   // The name is fixed per cluster, so the next save overwrites a killed one's leftovers. The lock prevents clashes.
-  const draft = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
+  const tempPath = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
   const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;
-  request.onDraft?.(draft);
+  request.onDraft?.(tempPath);
   try {
-    await platform.disk.remove(draft);
-    await Deno.writeFile(draft, new Uint8Array(), { createNew: true, mode: 0o600 }).catch((cause) => {
+    await platform.disk.remove(tempPath);
+    await Deno.writeFile(tempPath, new Uint8Array(), { createNew: true, mode: 0o600 }).catch((cause) => {
       throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
     });
-    const manifest = await copyPaused({ name, draft, snapshot, withImages }, platform);
-    const lost = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
-    if (lost !== "") {
-      const message = `The directories of bound volumes are missing: ${lost}`;
+    const manifest = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
+    const unsavedVolumes = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
+    if (unsavedVolumes !== "") {
+      const message = `The directories of bound volumes are missing: ${unsavedVolumes}`;
       if (request.onWarning === undefined || (exists(path) && looksLikeBackup(path))) {
         throw failedError(message, {
           hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
@@ -71,9 +71,9 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
       }
       request.onWarning(message);
     }
-    if (manifest.withImages) await appendImages(draft, manifest, await openImageStore(platform));
-    seal(draft);
-    await Deno.rename(draft, path);
+    if (manifest.withImages) await appendImages(tempPath, manifest, await openImageStore(platform));
+    appendDigest(tempPath);
+    await Deno.rename(tempPath, path);
     await platform.disk.syncDirectory(dirname(path));
     return manifest;
   } catch (cause) {
@@ -81,15 +81,15 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
     const full = errorMessage(cause).includes(snapshot) ? snapshot : path;
     throw failedError(`Cannot write ${full}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
   } finally {
-    for (const each of [draft, snapshot]) await Deno.remove(each).catch(() => {});
+    for (const each of [tempPath, snapshot]) await Deno.remove(each).catch(() => {});
   }
 }
 
 /** Checks that the backup may be written to `path`, and returns it with symlinks resolved. */
 async function requireTarget(path: string, name: string): Promise<string> {
   const real = await Deno.realPath(path).catch(() => null);
-  const present = real === null ? null : await Deno.stat(real);
-  if (present !== null && !(present.isFile && (present.size === 0 || looksLikeBackup(path)))) {
+  const existing = real === null ? null : await Deno.stat(real);
+  if (existing !== null && !(existing.isFile && (existing.size === 0 || looksLikeBackup(path)))) {
     throw usageError(`Cannot save to ${path}: it exists, and is not a backup`);
   }
   await requireOutsideCluster(real ?? path, name);
@@ -120,7 +120,7 @@ async function requireSavable({ name, store }: ClusterSpec, platform: Platform):
   });
 }
 
-interface Copy {
+interface CopyOptions {
   readonly name: string;
   readonly draft: string;
   readonly snapshot: string;
@@ -128,9 +128,9 @@ interface Copy {
 }
 
 /** Copies the store and files with writers paused. The copy is consistent if the files' fingerprint is unchanged. */
-async function copyPaused({ name, draft, snapshot, withImages }: Copy, platform: Platform): Promise<Manifest> {
+async function copyPaused({ name, draft, snapshot, withImages }: CopyOptions, platform: Platform): Promise<Manifest> {
   const directory = dataDirectory(name);
-  await using pause = new Pause(name, platform);
+  await using pause = new WriterPause(name, platform);
   for (let attempt = 1; attempt <= attempts; attempt++) {
     await pause.stopWriters();
     const spec = await requireSpec(name);
@@ -159,7 +159,7 @@ async function saveStore(spec: ClusterSpec, path: string, platform: Platform): P
   await platform.disk.mkdir(dirname(path));
   await platform.disk.remove(path);
   const target = { path, clusterId: spec.clusterId, note: "" };
-  if (await askStatus(spec.name, platform) === null) {
+  if (await queryStatus(spec.name, platform) === null) {
     await saveSurvivor(await latestLog(spec, platform), { ...target, savedAtMs: platform.clock.now() });
   } else await withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform));
 }

@@ -114,8 +114,8 @@ export class TreeWriter implements TarSink {
     const mode = kind === "directory" && !this.#tree.privileged ? entry.mode | 0o700 : entry.mode;
     this.#tree.setAttributes(path, kind === "name" ? "file" : kind, { ...entry, mode });
     if (entry.uid !== 0 || entry.gid !== 0) {
-      const made = this.#tree.stat(path);
-      if (made?.uid !== entry.uid || made.gid !== entry.gid) this.#recordLoss("owners of files", path);
+      const actualStat = this.#tree.stat(path);
+      if (actualStat?.uid !== entry.uid || actualStat.gid !== entry.gid) this.#recordLoss("owners of files", path);
     }
     for (const [name, value] of extended) {
       if (!ifPermitted(() => this.#tree.setExtended(path, name, value))) this.#recordLoss("extended attributes", path);

@@ -69,18 +69,18 @@ export async function prune(spec: Identity, newest: string, keep: number): Promi
 }
 
 /** Removes the temporary files of killed saves, which later saves would not overwrite. */
-export async function removeDrafts(spec: Identity): Promise<void> {
+export async function removeTempFiles(spec: Identity): Promise<void> {
   for (const path of await ownFiles(spec)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await Deno.remove(path);
 }
 
 /** Returns why a running cluster's scheduled backups are failing, or null if they are not. */
 export async function backupProblem(spec: Identity): Promise<{ readonly cause: string; readonly cure: string } | null> {
-  const cure = `check that ${backupDirectory(spec)} is a writable directory with free space; ` +
+  const remedy = `check that ${backupDirectory(spec)} is a writable directory with free space; ` +
     `a failed backup is tried again within ${retryBackoff.maxMs / 60_000} minutes`;
   const unreadable = await scheduledBackups(spec).then(() => null, systemFailure);
-  if (unreadable !== null) return { cause: `The scheduled backups cannot be read: ${unreadable.reason}`, cure };
+  if (unreadable !== null) return { cause: `The scheduled backups cannot be read: ${unreadable.reason}`, cure: remedy };
   const failure = tryRead(`${dataDirectory(spec.name)}/${layout.backupFailure}`);
-  return failure === null ? null : { cause: `The last scheduled backup failed: ${failure}`, cure };
+  return failure === null ? null : { cause: `The last scheduled backup failed: ${failure}`, cure: remedy };
 }
 
 /**

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { backupDirectory, isDue, prune, removeDrafts, scheduledBackups, scheduledPath } from "./backup_schedule.ts";
+import { backupDirectory, isDue, prune, removeTempFiles, scheduledBackups, scheduledPath } from "./backup_schedule.ts";
 
 const hour = 3_600_000;
 
@@ -24,7 +24,7 @@ Deno.test("prune() removes only this cluster's oldest scheduled backups, and nev
     await Deno.mkdir(backupDirectory(spec), { recursive: true });
     for (const path of [...[1, 2, 3, 4].map(at), ...foreign, draft]) await Deno.writeTextFile(path, "");
     await prune(spec, at(1), 3); // as after a clock was set back
-    await removeDrafts(spec);
+    await removeTempFiles(spec);
     assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(3), at(4), at(1)]);
     // The order of saving decides, so backups from before the step do not outlive those from after it.
     await Deno.writeTextFile(at(2), "");

@@ -95,18 +95,18 @@ export async function removeRuntimeState(
  * Removes the cgroups, mounts, bridge, files and identity of workers that the cluster no longer has. It is idempotent.
  */
 export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
-  const own = dataDirectory(spec.name);
-  for (const file of await platform.disk.list(`${own}/${layout.pki}`)) {
+  const clusterDirectory = dataDirectory(spec.name);
+  for (const file of await platform.disk.list(`${clusterDirectory}/${layout.pki}`)) {
     const number = file.endsWith(".crt") ? workerNumberOf(spec, file.slice(0, -".crt".length)) : 0;
     if (number === 0 || spec.joined !== undefined || workerNumbers(spec).includes(number)) continue;
     const node = workerName(spec, number);
-    const directory = `${own}/data/kubelet-${node}`;
+    const directory = `${clusterDirectory}/data/kubelet-${node}`;
     await removeLimitsAndMounts(spec, { node, directory }, platform);
     const network = await workerNetworkOf(spec, workerOf(spec, number), `${directory}/network`, platform);
     // Keep the relay's bridge, because all other pods may use it for egress.
     if (network?.nodeAddress !== relayOf(spec)?.address) await network?.tearDown();
-    const identity = `${own}/${layout.pki}/${node}`;
-    for (const path of [directory, `${own}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
+    const identity = `${clusterDirectory}/${layout.pki}/${node}`;
+    for (const path of [directory, `${clusterDirectory}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
       await platform.disk.remove(path, { recursive: true });
     }
   }

@@ -23,15 +23,16 @@ export interface RunningClusters {
 export function runningClustersOf(name: string, marked = markedClusters()): RunningClusters {
   const directory = dataDirectory(name);
   const { clusterId, slice } = specFieldsIn(directory);
-  const own: MarkedCluster[] = [];
+  const matchingClusters: MarkedCluster[] = [];
   let original: string | null = null;
   for (const cluster of marked) {
     const isSame = cluster.spec.name === name && cluster.spec.clusterId === clusterId && cluster.spec.slice === slice;
-    if (wasStartedIn(cluster, directory)) own.push(cluster);
-    else if (!isIn(cluster, cluster.directory) && (isSame || wasLastIn(cluster, directory))) own.push(cluster);
-    else if (isSame) original = cluster.directory;
+    if (wasStartedIn(cluster, directory)) matchingClusters.push(cluster);
+    else if (!isIn(cluster, cluster.directory) && (isSame || wasLastIn(cluster, directory))) {
+      matchingClusters.push(cluster);
+    } else if (isSame) original = cluster.directory;
   }
-  return { own, original };
+  return { own: matchingClusters, original };
 }
 
 /** Describes how the cluster's directory was moved, copied or deleted, or returns null if it is in place. */
@@ -46,8 +47,8 @@ export function displacementOf(name: string, marked = markedClusters()): Displac
   if (cluster === undefined) return null;
   const movedTo = isIn(cluster, directory) ? directory : currentDirectoryOf(cluster);
   if (movedTo === undefined || basename(movedTo) !== name) {
-    const fate = movedTo === undefined ? "was deleted or is out of reach" : `was renamed to ${movedTo}`;
-    const cause = `Cluster "${name}" still runs, but its directory ${cluster.directory} ${fate}`;
+    const whereText = movedTo === undefined ? "was deleted or is out of reach" : `was renamed to ${movedTo}`;
+    const cause = `Cluster "${name}" still runs, but its directory ${cluster.directory} ${whereText}`;
     return { name, cause, cure: `deno task cluster down --name ${name}` };
   }
   const cause = `The directory of cluster "${name}" was moved from ${cluster.directory} to ${movedTo} while it ran`;
@@ -87,7 +88,7 @@ export async function restoreFromMark({ spec, ca }: MarkedCluster): Promise<void
 
 /** Whether a directory is absent, or has only what a running cluster creates again after a deletion or a move. */
 export async function holdsOnlyRemains(directory: string): Promise<boolean> {
-  const remains: readonly string[] = [
+  const leftoverEntries: readonly string[] = [
     "data",
     layout.run,
     layout.logs,
@@ -95,7 +96,9 @@ export async function holdsOnlyRemains(directory: string): Promise<boolean> {
     layout.pki,
     layout.lifecycleLock,
   ];
-  return (await entriesOf(directory) ?? []).every((entry) => remains.includes(entry) || entry === layout.specLock);
+  return (await entriesOf(directory) ?? []).every((entry) =>
+    leftoverEntries.includes(entry) || entry === layout.specLock
+  );
 }
 
 /** Returns whether `directory` is, by any path, the one that the cluster was started in. */

@@ -1,9 +1,9 @@
 /** The warnings about the host that `up` and `start` print. */
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, endsAtLogout, readClusterCgroup } from "../../host/runtime/mod.ts";
-import { controllersOf, failedError, judgeDelegated, tryCgroup } from "../../system/mod.ts";
+import { controllersOf, delegationProblems, failedError, probeCgroup } from "../../system/mod.ts";
 import { findEgressProblem, findIdsProblem } from "../../host/rootless/mod.ts";
-import { hiddenRanges, readRoutedCidrs } from "../../host/network/mod.ts";
+import { readRoutedCidrs, shadowedRangeWarnings } from "../../host/network/mod.ts";
 import { type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
 
 export const logoutProblem = {
@@ -20,8 +20,8 @@ export async function hostWarnings(
   const { name, runtime } = spec;
   if (!runtimeOf({ runtime }).managesContainers) return [];
   const cgroup = await readClusterCgroup(name);
-  const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
-  const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
+  const limits = cgroup === null ? await probeCgroup(platform) : await delegationProblems(await controllersOf(cgroup));
+  const common = [...limits, ...shadowedRangeWarnings(spec, await readRoutedCidrs())];
   if (!isRootless(spec)) return common;
   const hasScope = cgroup?.includes("/user@") === true;
   const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;

@@ -23,17 +23,17 @@ export {
 export { fallbackNotice, hostWarnings, logoutProblem, requireContainers } from "./host_warnings.ts";
 export { withNodeLeasesRenewed } from "./node_leases.ts";
 export {
-  askFaults,
   askSettledStatus,
-  askStatus,
   endRecorded,
   failureDetails,
   launchPortForwarder,
   launchSupervisor,
   liveControl,
+  queryStatus,
   recordedProcesses,
   removeData,
   removeRoutes,
+  requestFaults,
   requireRunning,
   stopProcesses,
   type SupervisorStatus,

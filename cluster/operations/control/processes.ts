@@ -6,7 +6,7 @@ import {
   dataDirectory,
   denoRun,
   EntryFiles,
-  keepProgram,
+  installProgram,
   layout,
   readSpec,
   removeProgram,
@@ -22,7 +22,6 @@ import {
   inDirectory,
 } from "../../host/supervisor/mod.ts";
 import {
-  allGone,
   asProcess,
   CliError,
   type Command,
@@ -38,8 +37,9 @@ import {
   readTextIfPresent,
   recordProcess,
   runningProcess,
+  scaledTimeout,
   spawnDetached,
-  stretched,
+  waitForExit,
   withDeadline,
 } from "../../system/mod.ts";
 import { completeIdentities } from "../../host/pki/mod.ts";
@@ -74,13 +74,17 @@ const standbysMs = 120_000;
 const slowResponseMs = 60_000;
 /** The timeout for each cleanup step that depends on another program or the kernel. */
 const cleanUpMs = 30_000;
-const markedRounds = 5;
+const maxKillRounds = 5;
 
 export type SupervisorStatus = ControlResponse & { op: "status" };
 
 /** Sends a request to the supervisor. Returns null if none is running. @throws DeadlineError if it does not respond */
-async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
-  const ms = stretched(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
+async function callSupervisor(
+  name: string,
+  request: ControlRequest,
+  platform: Platform,
+): Promise<ControlResponse | null> {
+  const ms = scaledTimeout(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
   const expiry = new AbortController();
   const timer = platform.timers.schedule(ms, () => {
     const hint = `--wait gives more time; deno task cluster stop --name ${name} ends it, and start resumes the cluster`;
@@ -99,20 +103,20 @@ async function ask(name: string, request: ControlRequest, platform: Platform): P
  * @param options.whileReady long-polls briefly until the ready count differs from this
  * @throws DeadlineError if the supervisor does not respond
  */
-export async function askStatus(
+export async function queryStatus(
   name: string,
   platform: Platform,
   options: { readonly whileReady?: number } = {},
 ): Promise<SupervisorStatus | null> {
-  const response = await ask(name, { op: "status", ...options }, platform);
+  const response = await callSupervisor(name, { op: "status", ...options }, platform);
   return response?.op === "status" ? response : null;
 }
 
-/** Like {@linkcode askStatus}, but first waits a limited time for the standbys that `up` deferred. */
+/** Like {@linkcode queryStatus}, but first waits a limited time for the standbys that `up` deferred. */
 export async function askSettledStatus(name: string, platform: Platform): Promise<SupervisorStatus | null> {
   let status: SupervisorStatus | null = null;
   await poll(platform, { timeoutMs: standbysMs, intervalMs: 50 }, async () => {
-    status = await askStatus(name, platform);
+    status = await queryStatus(name, platform);
     return !status?.components.some(({ imminent }) => imminent);
   });
   return status;
@@ -122,24 +126,28 @@ export async function askSettledStatus(name: string, platform: Platform): Promis
  * Changes the injected faults, or only reads them if `change` is null, and waits for acknowledgement.
  * @throws CliError if no supervisor responds
  */
-export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<PublishResult> {
-  const response = await ask(name, { op: "faults", change }, platform);
+export async function requestFaults(
+  name: string,
+  change: FaultChange | null,
+  platform: Platform,
+): Promise<PublishResult> {
+  const response = await callSupervisor(name, { op: "faults", change }, platform);
   if (response?.op === "faults") return response;
-  throw refusal(name, response);
+  throw controlError(name, response);
 }
 
 /** Returns the components' statuses. @throws CliError if no supervisor responds */
 export async function requireRunning(name: string, platform: Platform): Promise<SupervisorStatus> {
   const status = await askSettledStatus(name, platform);
-  if (status === null) throw refusal(name, null);
+  if (status === null) throw controlError(name, null);
   return status;
 }
 
 export function liveControl(name: string, platform = toolPlatform()): ClusterControl {
   const directory = dataDirectory(name);
-  async function order(request: ControlRequest): Promise<void> {
-    const response = await ask(name, request, platform);
-    if (response?.op !== "done") throw refusal(name, response);
+  async function sendCommand(request: ControlRequest): Promise<void> {
+    const response = await callSupervisor(name, request, platform);
+    if (response?.op !== "done") throw controlError(name, response);
   }
   return {
     platform,
@@ -149,13 +157,13 @@ export function liveControl(name: string, platform = toolPlatform()): ClusterCon
     issueCertificates: completeIdentities,
     processesOf,
     status: () => requireRunning(name, platform),
-    reload: () => order({ op: "reload" }),
-    replace: (component) => order({ op: "replace", name: component }),
+    reload: () => sendCommand({ op: "reload" }),
+    replace: (component) => sendCommand({ op: "replace", name: component }),
     inDirectory: (work) => inDirectory(directory, work),
   };
 }
 
-function refusal(name: string, response: ControlResponse | null): CliError {
+function controlError(name: string, response: ControlResponse | null): CliError {
   if (response?.op === "refused") return notReadyError(response.reason);
   return notReadyError(`Cluster "${name}" does not run`, { hint: `deno task cluster start --name ${name}` });
 }
@@ -187,7 +195,7 @@ export async function launchSupervisor(
     what: "supervisor",
     flags: defersStandbys ? ["--defer-standbys"] : [],
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
-    isThere: async () => await askStatus(name, platform) !== null,
+    isThere: async () => await queryStatus(name, platform) !== null,
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (!isRootless(spec) || supervisor === null) return;
@@ -199,7 +207,7 @@ export async function launchSupervisor(
 /** Stops the processes recorded in the given pid files. */
 export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
   const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
-  await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
+  await endProcesses(found.filter((each) => each !== null), scaledTimeout(stopGraceMs));
 }
 
 /** Starts a rootless cluster's port forwarder, unless it runs already. It is restarted whenever it exits. */
@@ -209,13 +217,13 @@ export async function launchPortForwarder(spec: ClusterSpec, platform: Platform)
   const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
   if (await isRunning(layout.forwarderRespawnPid) || await isRunning(layout.forwarderPid)) return;
   const { ids } = await findIdMappings();
-  const keeper = await launch({
+  const gateProcess = await launch({
     spec,
     what: "gate",
     wrap: (command) => inHelperScope(name, "gate", respawning(inUserNamespace(command, ids))),
     isThere: () => isRunning(layout.forwarderPid),
   }, platform);
-  await recordProcess(`${directory}/${layout.forwarderRespawnPid}`, keeper);
+  await recordProcess(`${directory}/${layout.forwarderRespawnPid}`, gateProcess);
 }
 
 interface Launch {
@@ -234,13 +242,13 @@ async function launch(
 ): Promise<ProcessId | null> {
   const { name } = spec;
   const directory = dataDirectory(name);
-  const own = await keepProgram(name);
+  const program = await installProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
-  using entries = new EntryFiles(own);
-  const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory, ...flags));
+  using entries = new EntryFiles(program);
+  const command = await wrap(denoRun(program, [engineFlags], entries.of(what), directory, ...flags));
   const child = spawnDetached(command, log, { env: await markEnvironment(spec) });
   child.unref();
-  const options = { timeoutMs: stretched(supervisorStartMs), intervalMs: 10 };
+  const options = { timeoutMs: scaledTimeout(supervisorStartMs), intervalMs: 10 };
   const outcome = await poll(
     platform,
     options,
@@ -263,16 +271,16 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   if (own.length === 0 && !await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
   const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
   // Ask for the status first, because its shorter timeout detects a hung supervisor sooner.
-  const answered = await askStatus(name, platform)
-    .then((status) => status && ask(name, { op: "shutdown" }, platform))
+  const answered = await queryStatus(name, platform)
+    .then((status) => status && callSupervisor(name, { op: "shutdown" }, platform))
     .catch(() => null);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (supervisor !== null) {
     // If it responded, it exits by itself. Signals are needed only if it hangs or missed the request.
-    if (answered !== null) await allGone([supervisor], stretched(stopGraceMs));
-    await endProcesses([supervisor], stretched(stopGraceMs));
+    if (answered !== null) await waitForExit([supervisor], scaledTimeout(stopGraceMs));
+    await endProcesses([supervisor], scaledTimeout(stopGraceMs));
   }
-  await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
+  await endProcesses(await recordedProcesses(directory), scaledTimeout(stopGraceMs));
   await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid, layout.userNetworkingPid]);
   await endMarkedProcesses(name);
   const spec = await readSpec(name).catch(() => null) ?? own[0]?.spec ?? null;
@@ -305,13 +313,13 @@ export async function stopProcesses(name: string, platform: Platform, containerG
 /** Stops the processes that have no pid file, except containers, which `sweepContainers` stops gracefully. */
 async function endMarkedProcesses(name: string): Promise<void> {
   // Repeat, because a supervisor or shell may spawn a process just before it exits.
-  for (let round = 0; round < markedRounds; round++) {
+  for (let round = 0; round < maxKillRounds; round++) {
     const { own } = runningClustersOf(name);
     if (own.length === 0) return;
     const { marked: containers } = readProcessTable(name, own.map((each) => each.directory));
     const processes = own.flatMap((each) => each.processes).filter(({ pid }) => !containers.has(pid));
     if (processes.length === 0) return;
-    await endProcesses(processes, stretched(stopGraceMs));
+    await endProcesses(processes, scaledTimeout(stopGraceMs));
   }
 }
 
@@ -360,9 +368,9 @@ export async function removeData(name: string, platform: Platform): Promise<void
 /** Returns the log tails of the components that are not ready, for an error message. */
 export async function failureDetails(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<string[]> {
   const lines: string[] = [];
-  const known = new Set(processesOf(spec).map((plan) => plan.name));
+  const expectedNames = new Set(processesOf(spec).map((plan) => plan.name));
   for (const component of components) {
-    if (component.ready || !known.has(component.name)) continue;
+    if (component.ready || !expectedNames.has(component.name)) continue;
     const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${component.name}.log`) ?? "";
     lines.push(`--- ${component.name} (${component.state}, ${component.restarts} restarts)`);
     lines.push(...text.trimEnd().split("\n").slice(-20));

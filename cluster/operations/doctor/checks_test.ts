@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { clusterChecks, type ClusterFacts } from "./cluster_checks.ts";
-import { type Check, type Finding, judgeAll } from "./finding.ts";
+import { type Check, type Finding, runChecks } from "./finding.ts";
 import { machineChecks, type MachineFacts } from "./machine_checks.ts";
 import { installCommand } from "./packages.ts";
 import { openFilesIn } from "./read_machine.ts";
@@ -142,9 +142,9 @@ function wordsOf(finding: Finding): string {
 }
 
 function judges<Facts>(checks: readonly Check<Facts>[], healthy: Facts, cases: readonly Case<Facts>[]): void {
-  for (const { check, finding } of judgeAll(checks, healthy)) assert.equal(finding.state, "ok", `${check}: healthy`);
+  for (const { check, finding } of runChecks(checks, healthy)) assert.equal(finding.state, "ok", `${check}: healthy`);
   for (const { check, lacks, state, says } of cases) {
-    const found = judgeAll(checks, { ...healthy, ...lacks }).filter((each) => each.check === check);
+    const found = runChecks(checks, { ...healthy, ...lacks }).filter((each) => each.check === check);
     const hit = found.find(({ finding }) => finding.state === state && says.test(wordsOf(finding)));
     assert.ok(hit, `${check}: ${state} ${says}, not ${JSON.stringify(found)}`);
   }

@@ -62,12 +62,12 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       if (certificate === null || state !== "running") return []; // Starting the cluster renews them.
       const days = Math.floor((certificate.endsAt - now) / dayMs);
       if (days >= renewedBeforeDays) return ok(`valid for ${days} days, and renewed in time`);
-      const says = `${certificate.file} ${days < 0 ? "has ended" : `ends in ${days} days`}`;
-      const way =
+      const message = `${certificate.file} ${days < 0 ? "has ended" : `ends in ${days} days`}`;
+      const remedy =
         `deno task cluster stop --name ${name} && deno task cluster start --name ${name} renews the cluster's own`;
       return (days < 0 ? missing : limited)(
-        says,
-        `${way}; a certificate for an external etcd must come from that etcd's CA`,
+        message,
+        `${remedy}; a certificate for an external etcd must come from that etcd's CA`,
       );
     },
   },

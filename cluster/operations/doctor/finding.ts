@@ -16,7 +16,7 @@ export interface NamedFinding {
   readonly finding: Finding;
 }
 
-export function judgeAll<Facts>(checks: readonly Check<Facts>[], facts: Facts): NamedFinding[] {
+export function runChecks<Facts>(checks: readonly Check<Facts>[], facts: Facts): NamedFinding[] {
   return checks.flatMap(({ name, judge }) => judge(facts).map((finding) => ({ check: name, finding })));
 }
 

@@ -1,6 +1,6 @@
 /** Plans the `doctor --fix` changes that make rootless clusters work, including after a reboot. It writes nothing. */
 import { shellWord } from "../../../base/shell.ts";
-import { freeRange, parseRanges, usualCount } from "../../host/rootless/mod.ts";
+import { defaultIdCount, freeRange, parseRanges } from "../../host/rootless/mod.ts";
 import type { Account } from "../../system/mod.ts";
 import { namespaceSysctls, sysctlPath } from "../../host/runtime/mod.ts";
 import { installCommand, managerPrograms } from "./packages.ts";
@@ -72,7 +72,7 @@ async function idFixes({ read, has }: FixMachine, { name, uid }: Pick<Account, "
     const endLastLine = text === "" || text.endsWith("\n") ? [] : [`echo >> ${path}`];
     fixes.push({
       purpose: `Give ${name} a free range in ${path}, so that containers can have more than one user`,
-      commands: [...endLastLine, `echo ${quoted(`${name}:${freeRange(text)}:${usualCount}`)} >> ${path}`],
+      commands: [...endLastLine, `echo ${quoted(`${name}:${freeRange(text)}:${defaultIdCount}`)} >> ${path}`],
     });
   }
   if (await has("newuidmap") && await has("newgidmap")) return fixes;

@@ -42,9 +42,9 @@ export async function hostProblems(
   status: SupervisorStatus | null,
   platform: Platform,
 ): Promise<HostProblem[]> {
-  const lost = addressProblem(spec);
+  const addressIssue = addressProblem(spec);
   const found: (HostProblem | null)[] = [
-    lost && { check: "address", ...lost },
+    addressIssue && { check: "address", ...addressIssue },
     await diskProblem(spec, status !== null, platform),
   ];
   if (status === null) found.push(supervisorProblem(spec));
@@ -104,17 +104,17 @@ async function diskProblem(spec: ClusterSpec, isRunning: boolean, platform: Plat
 async function hasDiskPressure(spec: ClusterSpec, platform: Platform): Promise<boolean> {
   const [worker] = workersOf(spec);
   if (worker === undefined) return false;
-  const asking = adminClient(spec, platform).get<Node>(nodes, worker.node)
+  const nodeRequest = adminClient(spec, platform).get<Node>(nodes, worker.node)
     .then((node) => hasCondition(node, "DiskPressure"), () => false);
-  return await raceTimeout(platform.timers, responseMs, asking, () => false);
+  return await raceTimeout(platform.timers, responseMs, nodeRequest, () => false);
 }
 
 function stepProblem(step: ClockStep | null | undefined): HostProblem | null {
   if (!step || step.agoMs >= stepSettlesMs) return null;
-  const how = step.byMs < 0 ? "set back" : "set forward, or the machine was suspended,";
+  const direction = step.byMs < 0 ? "set back" : "set forward, or the machine was suspended,";
   return {
     check: "clock",
-    cause: `The clock was ${how} by ${spanText(step.byMs)} a moment ago: pods' tokens are being issued again`,
+    cause: `The clock was ${direction} by ${durationText(step.byMs)} a moment ago: pods' tokens are being issued again`,
     cure: `wait ${Math.ceil((stepSettlesMs - step.agoMs) / 1000)} s`,
   };
 }
@@ -122,13 +122,13 @@ function stepProblem(step: ClockStep | null | undefined): HostProblem | null {
 async function certificateProblem(spec: ClusterSpec, { clock }: Platform): Promise<HostProblem | null> {
   const file = await invalidCertificate(`${dataDirectory(spec.name)}/${layout.pki}`, clock.now());
   if (file === null) return null;
-  const otherwise = isWorkerOnly(spec)
+  const fallbackHint = isWorkerOnly(spec)
     ? "if it is right, leave and join again"
     : "the cluster renews its own within a minute";
   return {
     check: "certificates",
     cause: `${layout.pki}/${file} is not valid at ${new Date(clock.now()).toISOString()}, this machine's time`,
-    cure: `check the clock; ${otherwise}`,
+    cure: `check the clock; ${fallbackHint}`,
   };
 }
 
@@ -138,7 +138,9 @@ async function skewProblems(spec: ClusterSpec, allReady: boolean, platform: Plat
   const skewOf = (whose: string, time: string | undefined): HostProblem[] => {
     const aheadMs = (parseTime(time ?? "") ?? NaN) - platform.clock.now();
     if (!(Math.abs(aheadMs) > skewMs)) return [];
-    const cause = `The clock of ${whose} is ${spanText(aheadMs)} ${aheadMs > 0 ? "ahead of" : "behind"} this machine's`;
+    const cause = `The clock of ${whose} is ${durationText(aheadMs)} ${
+      aheadMs > 0 ? "ahead of" : "behind"
+    } this machine's`;
     return [{ check: "clock", cause, cure: "on the machine whose time is wrong: timedatectl set-ntp true" }];
   };
   if (isWorkerOnly(spec)) {
@@ -164,20 +166,20 @@ async function serverProblem(spec: ClusterSpec, { network, timers }: Platform): 
     connection?.close();
     return connection !== null;
   }));
-  const silent = others.filter((_, i) => !isReached[i]);
-  if (silent.length === 0) return null;
-  const moves = silent.map(({ name }) => `${name}=ADDRESS`).join(" ");
+  const unreachableMachines = others.filter((_, i) => !isReached[i]);
+  if (unreachableMachines.length === 0) return null;
+  const moves = unreachableMachines.map(({ name }) => `${name}=ADDRESS`).join(" ");
   return {
     check: "address",
     cause: `The API does not respond, and nothing answers at ${
-      silent.map((it) => `${it.address} (${it.name})`).join(", ")
+      unreachableMachines.map((it) => `${it.address} (${it.name})`).join(", ")
     }`,
     cure:
       `start what is off there; after a change of address: deno task cluster machine address ${moves} --name ${spec.name}`,
   };
 }
 
-function spanText(ms: number): string {
+function durationText(ms: number): string {
   const seconds = Math.abs(ms) / 1000;
   const [size, unit] = ([[86_400, "days"], [3_600, "hours"], [60, "minutes"]] as const)
     .find(([size]) => seconds >= 1.99 * size) ?? [1, "seconds"];

@@ -46,13 +46,13 @@ export interface MachineFacts {
 
 const gigabyte = 1e9;
 /** Images, logs and the stores' files soon take this much space. */
-const diskWanted = 2 * gigabyte;
+const recommendedDiskBytes = 2 * gigabyte;
 /** Enough for three control planes, three workers and some pods. */
-const memoryWanted = 2.5 * gigabyte;
+const recommendedMemoryBytes = 2.5 * gigabyte;
 /** The balancer takes 4,096 clients, and has two sockets for each. */
 const openFilesWanted = 10_000;
 /** Each pod that watches files needs one. Distributions allow 128 per user, and all pods count as one user. */
-const inotifyWanted = 512;
+const recommendedInotifyInstances = 512;
 const proxyVariables = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"];
 const podRange = "10.0.0.0/8";
 
@@ -66,18 +66,18 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
       const { runtime, obstacles, isRootless } = choice;
       const { summary, managesContainers, usesCriSocket } = runtimeOf(choice);
       const where = managesContainers && isRootless ? ", rootless" : "";
-      const says = `${runtime}: ${summary}${where}`;
+      const message = `${runtime}: ${summary}${where}`;
       if (usesCriSocket && isRootless) {
         return missing("Only root can set up pod networks for a CRI runtime", "use sudo");
       }
       if (hasPodNetwork(choice)) {
-        return obstacles.length === 0 ? ok(says) : obstacles.flatMap((each) => missing(cannotIsolate, each));
+        return obstacles.length === 0 ? ok(message) : obstacles.flatMap((each) => missing(cannotIsolate, each));
       }
-      if (obstacles.length === 0) return ok(`${says}, as asked for; container would isolate any image here`);
+      if (obstacles.length === 0) return ok(`${message}, as asked for; container would isolate any image here`);
       if (choice.isFallback) {
         return obstacles.flatMap((each) => missing(`${cannotIsolate}; only built-in ones run`, each));
       }
-      return [...ok(says), ...obstacles.flatMap((each) => limited(cannotIsolate, each))];
+      return [...ok(message), ...obstacles.flatMap((each) => limited(cannotIsolate, each))];
     },
   },
   {
@@ -122,8 +122,8 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
       if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
       const found = ["pasta", "slirp4netns"].find((each) => programs.has(each));
       if (found !== undefined) return ok(`${found} is installed, for UDP; up says if it does not work`);
-      const way = installCommand("slirp4netns", { found: programs, isRoot });
-      return limited("Pods reach other networks by TCP alone, not by UDP", way);
+      const remedy = installCommand("slirp4netns", { found: programs, isRoot });
+      return limited("Pods reach other networks by TCP alone, not by UDP", remedy);
     },
   },
   {
@@ -156,7 +156,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "disk",
     judge({ disk: { path, freeBytes } }) {
       const free = `${(freeBytes / gigabyte).toFixed(1)} GB are free at ${path}`;
-      if (freeBytes >= diskWanted) return ok(free);
+      if (freeBytes >= recommendedDiskBytes) return ok(free);
       return limited(`Only ${free}`, "make room: deno task cluster image rm; or set SAUROPOD_HOME to another disk");
     },
   },
@@ -165,7 +165,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     judge({ availableMemoryBytes: bytes }) {
       if (bytes === null) return [];
       const free = `${(bytes / gigabyte).toFixed(1)} GB are free`;
-      if (bytes >= memoryWanted) return ok(free);
+      if (bytes >= recommendedMemoryBytes) return ok(free);
       return limited(`Only ${free}: that is little for three control planes`, "deno task cluster up --all-in-one");
     },
   },
@@ -181,10 +181,10 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "inotify",
     judge({ inotifyInstances: instances, choice, isRoot }) {
       if (instances === null || runtimeOf(choice).images === "none") return [];
-      if (instances >= inotifyWanted) return ok(`${instances} programs may watch files`);
+      if (instances >= recommendedInotifyInstances) return ok(`${instances} programs may watch files`);
       return limited(
         `Only ${instances} programs of one user may watch files: with many pods some end with "too many open files"`,
-        `${isRoot ? "" : "sudo "}sysctl -w fs.inotify.max_user_instances=${inotifyWanted}`,
+        `${isRoot ? "" : "sudo "}sysctl -w fs.inotify.max_user_instances=${recommendedInotifyInstances}`,
       );
     },
   },
@@ -206,14 +206,14 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
         [];
       if (name === undefined || url === undefined) return [];
       if (!URL.canParse(url)) return missing(`${name}=${url} is no URL: images cannot be pulled`, `unset ${name}`);
-      const beside = env["no_proxy"] ?? env["NO_PROXY"] ?? "";
+      const noProxy = env["no_proxy"] ?? env["NO_PROXY"] ?? "";
       const hasAddresses = hasPodNetwork(choice) && !choice.isRootless;
-      if (!hasAddresses || beside === "*" || beside.split(",").includes(podRange)) {
+      if (!hasAddresses || noProxy === "*" || noProxy.split(",").includes(podRange)) {
         return ok(`images are pulled through ${new URL(url).host}`);
       }
       return limited(
         "Requests to pods and Services from this machine go to the HTTP proxy, which cannot reach them",
-        `export NO_PROXY=${beside === "" ? "" : `${beside},`}${podRange}`,
+        `export NO_PROXY=${noProxy === "" ? "" : `${noProxy},`}${podRange}`,
       );
     },
   },
@@ -222,10 +222,10 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     judge({ kubectl }) {
       if (kubectl === null) return ok("deno task cluster kubectl fetches one");
       const minorOf = (version: string) => Number(/^v1\.(\d+)/.exec(version)?.[1] ?? NaN);
-      const own = minorOf(kubernetesVersion);
-      if (Math.abs(minorOf(kubectl) - own) <= 1) return ok(kubectl);
+      const supportedMinor = minorOf(kubernetesVersion);
+      if (Math.abs(minorOf(kubectl) - supportedMinor) <= 1) return ok(kubectl);
       const says = `kubectl ${kubectl} is more than one minor version from this Kubernetes, ${kubernetesVersion}`;
-      return limited(says, `install one from 1.${own - 1} to 1.${own + 1}`);
+      return limited(says, `install one from 1.${supportedMinor - 1} to 1.${supportedMinor + 1}`);
     },
   },
 ];

@@ -1,6 +1,6 @@
 /** The checks of `doctor`, and its fixes. */
 export { clusterChecks } from "./cluster_checks.ts";
-export { judgeAll, type NamedFinding } from "./finding.ts";
+export { type NamedFinding, runChecks } from "./finding.ts";
 export { type Fix, planFixes } from "./fixes.ts";
 export { type HostProblem, hostProblems } from "./host_problems.ts";
 export { machineChecks } from "./machine_checks.ts";

@@ -3,9 +3,9 @@ import {
   endsAtLogout,
   findDelegatedService,
   nearestDirectory,
-  tryScopes,
+  probeScopes,
 } from "../../host/runtime/mod.ts";
-import { CliError, findOnPath, judgeDelegated, stretched, tryCgroup, tryRead } from "../../system/mod.ts";
+import { CliError, delegationProblems, findOnPath, probeCgroup, scaledTimeout, tryRead } from "../../system/mod.ts";
 import { findIdMappings } from "../../host/rootless/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
 import { reservedPorts, runtimeOf } from "../../model/mod.ts";
@@ -41,7 +41,7 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
       if (!(error instanceof CliError)) throw error;
       return { says: error.message, way: error.hint ?? "" };
     }),
-    ...runtimeOf(choice).managesContainers ? await tryLimits(choice.isRootless, platform) : noLimits,
+    ...runtimeOf(choice).managesContainers ? await probeLimits(choice.isRootless, platform) : noLimits,
     programs: new Set(found.flat()),
     idsProblem: isRoot || !isLinux ? null : (await findIdMappings()).problem,
     inotifyInstances: instances === "" ? null : Number(instances),
@@ -52,13 +52,13 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
     programWrittenAt: (await Deno.stat(new URL("../../../deno.json", import.meta.url))).mtime?.getTime() ?? 0,
     env: Deno.env.toObject(),
     takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(unusedLoopbackAddress, port)) : [],
-    strays: isLinux ? findStrays() : [],
+    strays: isLinux ? findOrphanProcesses() : [],
     kubectl: await kubectlVersion(),
   };
 }
 
 /** Finds cluster processes whose working directory, which is always the cluster's, has been deleted. */
-function findStrays(): number[] {
+function findOrphanProcesses(): number[] {
   // This home's clusters are reported separately, with `down` as the fix.
   const own = displacements().flatMap(({ name }) => runningClustersOf(name).own).flatMap(({ processes }) => processes);
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
@@ -79,13 +79,13 @@ export function openFilesIn(text: string): number | null {
 }
 
 /** Tests the cgroup limits as a cluster would see them. A rootless one gets its own systemd scope if possible. */
-async function tryLimits(
+async function probeLimits(
   isRootless: boolean,
   platform: Platform,
 ): Promise<Pick<MachineFacts, "limitProblems" | "endsAtLogout">> {
-  const scopes = isRootless && await findDelegatedService() === null ? await tryScopes() : null;
+  const scopes = isRootless && await findDelegatedService() === null ? await probeScopes() : null;
   return {
-    limitProblems: scopes === null ? await tryCgroup(platform) : await judgeDelegated(scopes.controllers),
+    limitProblems: scopes === null ? await probeCgroup(platform) : await delegationProblems(scopes.controllers),
     endsAtLogout: isRootless && await endsAtLogout({ hasScope: scopes !== null }),
   };
 }
@@ -97,7 +97,7 @@ async function kubectlVersion(): Promise<string | null> {
     const { stdout } = await new Deno.Command(program, {
       args: ["version", "--client", "-o", "json"],
       stdin: "null",
-      signal: AbortSignal.timeout(stretched(responseTimeoutMs)),
+      signal: AbortSignal.timeout(scaledTimeout(responseTimeoutMs)),
     }).output();
     const answer: { clientVersion?: { gitVersion?: string } } = JSON.parse(new TextDecoder().decode(stdout));
     return answer.clientVersion?.gitVersion ?? null;

@@ -14,21 +14,21 @@ import {
   applyConfiguration,
   changeRoster,
   machinesBehind,
-  type Published,
+  type PublishedRoster,
   readConfiguration,
   readOverview,
   readRoster,
   seal,
 } from "../machines/mod.ts";
 import { storeName } from "../../model/mod.ts";
-import { type Reshaping, waitFor, withStore } from "../reshape/mod.ts";
+import { type ReshapeContext, waitFor, withStore } from "../reshape/mod.ts";
 import { rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "../../host/apiserver/mod.ts";
 
 const pageKeys = 200;
 const encryptedPrefix = "k8s:enc:";
 
 /** @throws CliError */
-export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
+export async function rotateKey(reshaping: ReshapeContext, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
   const { spec, directory, platform: { random }, tell } = reshaping;
   await requireRotatable(reshaping);
   let generation = spec.roster === undefined ? 0 : await awaitMachines(reshaping);
@@ -54,7 +54,7 @@ export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readon
   await distribute(withoutOldKeys(text), "removed the old keys");
 }
 
-async function requireRotatable(reshaping: Reshaping): Promise<void> {
+async function requireRotatable(reshaping: ReshapeContext): Promise<void> {
   const { spec } = reshaping;
   if (spec.apiServer?.encryption !== true) {
     throw failedError(`Cluster "${spec.name}" encrypts nothing at rest`, {
@@ -69,14 +69,14 @@ async function requireRotatable(reshaping: Reshaping): Promise<void> {
   if (spec.roster === undefined) return;
   const { roster, up } = await readOverview(reshaping);
   const isUp = ({ number }: { number: number }) => up.has(storeName(number));
-  const down = roster.machines.find(({ state, members }) => state === "ready" && !members.some(isUp));
-  if (down === undefined) return;
-  throw failedError(`Cannot rotate the key while machine ${down.name} does not respond`, {
-    hint: `start it, or remove it: deno task cluster machine remove ${down.name}`,
+  const downMachine = roster.machines.find(({ state, members }) => state === "ready" && !members.some(isUp));
+  if (downMachine === undefined) return;
+  throw failedError(`Cannot rotate the key while machine ${downMachine.name} does not respond`, {
+    hint: `start it, or remove it: deno task cluster machine remove ${downMachine.name}`,
   });
 }
 
-async function publish(reshaping: Reshaping, text: string, generation: number): Promise<void> {
+async function publish(reshaping: ReshapeContext, text: string, generation: number): Promise<void> {
   const encryptionKeys = { generation, sealed: await seal(reshaping.directory, text) };
   await changeRoster(reshaping.client, ({ settings }) => {
     requireGeneration(settings.encryptionKeys?.generation ?? 0, generation - 1);
@@ -90,11 +90,11 @@ function requireGeneration(found: number, expected: number): void {
 }
 
 /** Waits until all machines use the published keys. @returns their generation */
-async function awaitMachines(reshaping: Reshaping): Promise<number> {
+async function awaitMachines(reshaping: ReshapeContext): Promise<number> {
   let generation = 0;
   await waitFor(reshaping, async () => {
     // This fails while the apiservers are restarting.
-    const published: Published | null = await readRoster(reshaping.client).catch(() => null);
+    const published: PublishedRoster | null = await readRoster(reshaping.client).catch(() => null);
     if (published === null) return "The API does not respond";
     generation = published.settings.encryptionKeys?.generation ?? 0;
     const [next] = machinesBehind(published.roster, published.settings);
@@ -104,7 +104,7 @@ async function awaitMachines(reshaping: Reshaping): Promise<number> {
 }
 
 /** Re-encrypts every stale value with the new key. It writes directly to the store, so no webhook can reject it. */
-async function rewrite(reshaping: Reshaping, text: string): Promise<number> {
+async function rewrite(reshaping: ReshapeContext, text: string): Promise<number> {
   let count = 0;
   await forEachStale(reshaping, text, async ({ key, value, modRevision }, store) => {
     // An object that has changed meanwhile was written with the new key.
@@ -120,7 +120,7 @@ async function rewrite(reshaping: Reshaping, text: string): Promise<number> {
 
 /** Visits every value that the first key of `text` has not encrypted. @throws CliError for one that no key decrypts */
 async function forEachStale(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   text: string,
   visit: (kv: KeyValue, store: Store) => Promise<void>,
 ): Promise<void> {

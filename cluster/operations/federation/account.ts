@@ -16,7 +16,7 @@ import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../../clien
 import { credentialsNamespace as namespace } from "../../../federation/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { stretched } from "../../system/mod.ts";
+import { scaledTimeout } from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
 const rbac = "rbac.authorization.k8s.io";
@@ -56,11 +56,11 @@ export async function createAccount(
     metadata: { name, ownerReferences },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name },
   });
-  const holders = holdersOf(binding);
-  const latest = holders.at(-1);
+  const accountNames = accountNamesOf(binding);
+  const latest = accountNames.at(-1);
   const holder = latest !== undefined && !renews ? latest : `${name}-${platform.random.int(2 ** 30).toString(36)}`;
   // Add it to the binding first, so that a retry can find a ServiceAccount left by a killed command.
-  if (holder !== latest) await bind(member, name, [...holders, holder]);
+  if (holder !== latest) await bind(member, name, [...accountNames, holder]);
   const metadata = { name: holder, namespace, ownerReferences };
   await getOrCreate<Namespace>(member, namespaces, { metadata: { name: namespace } });
   await getOrCreate<ServiceAccount>(member, serviceAccounts, { metadata });
@@ -70,7 +70,7 @@ export async function createAccount(
   });
   const encoded = await poll(
     platform,
-    { timeoutMs: stretched(tokenControllerMs), intervalMs: 25 },
+    { timeoutMs: scaledTimeout(tokenControllerMs), intervalMs: 25 },
     async () => (await member.get<Secret>(secrets, holder, namespace)).data?.["token"],
   );
   return { holder, ...encoded ? { token: atob(encoded) } : await requestToken(member, holder) };
@@ -78,14 +78,14 @@ export async function createAccount(
 
 /** Deletes all ServiceAccounts except `holder`. The `member` client must not be authenticated as one of them. */
 export async function revokeOtherTokens(member: RestClient, name: string, holder: string): Promise<void> {
-  const others = holdersOf(await member.get(clusterRoleBindings, name)).filter((each) => each !== holder);
+  const others = accountNamesOf(await member.get(clusterRoleBindings, name)).filter((each) => each !== holder);
   for (const other of others) {
     for (const info of [serviceAccounts, secrets]) await member.delete(info, other, namespace).catch(nullIfNotFound);
   }
   if (others.length > 0) await bind(member, name, [holder]);
 }
 
-function holdersOf({ subjects = [] }: ClusterRoleBinding): string[] {
+function accountNamesOf({ subjects = [] }: ClusterRoleBinding): string[] {
   return subjects.filter((each) => each.kind === "ServiceAccount" && each.namespace === namespace).map(({ name }) =>
     name
   );

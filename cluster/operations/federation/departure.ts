@@ -5,7 +5,7 @@ import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
 import { type Cluster, clusterIdOf, clusters, removeImports } from "../../../federation/mod.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { notReadyError, stretched } from "../../system/mod.ts";
+import { notReadyError, scaledTimeout } from "../../system/mod.ts";
 import { stopCluster } from "../lifecycle/mod.ts";
 import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
 import { accountName, removeAccount } from "./account.ts";
@@ -37,11 +37,11 @@ export async function leaveMember(
     }
     const member = requireMember(members, name);
     const removeItsAccount = await accountRemoval(hub, client, member, platform);
-    if (!isDeleted(member)) await holdCluster(client, name, true);
+    if (!isDeleted(member)) await setLeaveFinalizer(client, name, true);
     // The hub's controllers stop managing a member as soon as its Cluster has a deletion timestamp.
     await client.delete(clusters, name).catch(nullIfNotFound);
     const problem = await removeItsAccount();
-    await holdCluster(client, name, false);
+    await setLeaveFinalizer(client, name, false);
     const isGone = async () => await client.get(clusters, name).catch(nullIfNotFound) === null;
     if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, isGone)) {
       throw notReadyError(`The member "${name}" had not left after ${Math.round(waitMs / 1000)} s`, {
@@ -52,7 +52,7 @@ export async function leaveMember(
   });
 }
 
-async function holdCluster(client: RestClient, name: string, holds: boolean): Promise<void> {
+async function setLeaveFinalizer(client: RestClient, name: string, holds: boolean): Promise<void> {
   const cluster = await client.get<Cluster>(clusters, name).catch(nullIfNotFound);
   const others = cluster?.metadata?.finalizers?.filter((each) => each !== leavingFinalizer) ?? [];
   const metadata = { finalizers: holds ? [...others, leavingFinalizer] : others };
@@ -98,18 +98,18 @@ async function accountRemoval(
   platform: Platform,
 ): Promise<() => Promise<string | null>> {
   const account = accountName(hub, nameOf(member));
-  const stays = `The hub's account could not be removed from ${nameOf(member)}; ` +
+  const leftoverWarning = `The hub's account could not be removed from ${nameOf(member)}; ` +
     `there, run: kubectl delete clusterrole ${account}`;
   const credentials = await readCredentials(client, member).catch(() => null);
   const hubId = await clusterIdOf(client) ?? "";
   return async () => {
-    if (credentials === null) return stays;
+    if (credentials === null) return leftoverWarning;
     using connection = connect(credentials, platform);
     // Delete the imported Services, which have no backends now. A failure must not prevent removing the account.
     const removal = removeImports(connection.client, hubId).catch(() => {})
       .then(() => removeAccount(connection.client, account))
       // A `leave` that was killed may have removed the account already.
-      .then(() => null, (error) => isDeleted(member) && isRefusal(error) ? null : stays);
-    return await raceTimeout(platform.timers, stretched(accountRemovalMs), removal, () => stays);
+      .then(() => null, (error) => isDeleted(member) && isRefusal(error) ? null : leftoverWarning);
+    return await raceTimeout(platform.timers, scaledTimeout(accountRemovalMs), removal, () => leftoverWarning);
   };
 }

@@ -33,8 +33,8 @@ export async function federationKubeconfig(
   const contexts = await withHub(hub, platform, async (client) => {
     const members = await listMembers(client);
     async function contextOf(name: string): Promise<Context> {
-      const own = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
-      if (own !== null) return await adminContext(name, own);
+      const localSpec = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
+      if (localSpec !== null) return await adminContext(name, localSpec);
       return accountContext(name, await readCredentials(client, requireMember(members, name)));
     }
     if (only !== undefined) return [await contextOf(only)];

@@ -70,16 +70,16 @@ export async function federationUp(
   if (!isClusterName(longest)) throw usageError(`The name "${name}" is too long for members such as ${longest}`);
   using _lock = await lockFederation(name, options.waitMs);
   const existing = await readFederationSpec(name, name, platform);
-  const asked = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
-  const known = existing === null ? [] : ownMembersOf(existing);
-  const members = [...new Set([...known, ...asked])];
+  const requestedMembers = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
+  const existingMembers = existing === null ? [] : ownMembersOf(existing);
+  const members = [...new Set([...existingMembers, ...requestedMembers])];
   for (const member of members) await readFederationSpec(name, clusterNameOf(name, member), platform);
   if (existing === null) await requireMergeable(name, null);
   // Fetch once here, rather than concurrently in each cluster's start.
   await fetchDependencies(ownProgram);
 
   const startHub = () => start(hubRequest(request, members), [], options, platform);
-  const added = members.filter((member) => !known.includes(member));
+  const added = members.filter((member) => !existingMembers.includes(member));
   if (existing !== null && added.length > 0) {
     await requireFreeNames(await startHub(), added, platform);
     await changeOwnMembers(name, () => members);

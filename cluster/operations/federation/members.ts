@@ -15,13 +15,13 @@ import {
 import { type Cluster, clusters, credentialsOf, type MemberCredentials } from "../../../federation/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { failedError, notReadyError, stretched } from "../../system/mod.ts";
-import { askStatus } from "../control/mod.ts";
+import { failedError, notReadyError, scaledTimeout } from "../../system/mod.ts";
+import { queryStatus } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { federationCommand } from "../../directory/mod.ts";
 
 const responseMs = 10_000;
-const naturally = new Intl.Collator("en", { numeric: true }).compare;
+const compareNatural = new Intl.Collator("en", { numeric: true }).compare;
 
 export interface Connection extends Disposable {
   readonly transport: Transport;
@@ -29,7 +29,7 @@ export interface Connection extends Disposable {
 }
 
 export function connect(options: TransportOptions, platform: Platform): Connection {
-  const transport = createTransport({ requestTimeoutMs: stretched(responseMs), ...options }, platform);
+  const transport = createTransport({ requestTimeoutMs: scaledTimeout(responseMs), ...options }, platform);
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-cluster" });
   return { transport, client, [Symbol.dispose]: transport.close };
 }
@@ -40,7 +40,7 @@ export async function withHub<T>(
   platform: Platform,
   use: (client: RestClient) => Promise<T>,
 ): Promise<T> {
-  if (await askStatus(hub.name, platform) === null) {
+  if (await queryStatus(hub.name, platform) === null) {
     throw notReadyError(`The hub "${hub.name}" does not run`, {
       hint: `${federationCommand(hub.name, "up")} starts it`,
     });
@@ -73,7 +73,7 @@ export function readyCondition({ status }: Cluster): { status: string; message?:
 /** Lists the members by name. The list is empty if a newly started hub does not serve the kind yet. */
 export async function listMembers(hub: RestClient): Promise<Cluster[]> {
   const list = await hub.list<Cluster>(clusters).catch(nullIfNotFound);
-  return list?.items.sort((a, b) => naturally(nameOf(a), nameOf(b))) ?? [];
+  return list?.items.sort((a, b) => compareNatural(nameOf(a), nameOf(b))) ?? [];
 }
 
 /** @throws CliError */

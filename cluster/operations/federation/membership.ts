@@ -7,7 +7,7 @@ import { type Cluster, clusterIdOf, clusters, credentialsNamespace, memberObject
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminTls } from "../../host/access/mod.ts";
-import { failedError, notReadyError, stretched } from "../../system/mod.ts";
+import { failedError, notReadyError, scaledTimeout } from "../../system/mod.ts";
 import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
 import {
   clusterNameOf,
@@ -86,8 +86,10 @@ function register(
     await waitForKinds(hub, client, waitMs, platform);
     const members = await listMembers(client);
     const existing = members.find((each) => nameOf(each) === name);
-    const twin = members.find((each) => each.spec.id === id && each !== existing);
-    if (twin !== undefined) throw failedError(`The cluster at ${apiEndpoint} is the member "${nameOf(twin)}" already`);
+    const duplicate = members.find((each) => each.spec.id === id && each !== existing);
+    if (duplicate !== undefined) {
+      throw failedError(`The cluster at ${apiEndpoint} is the member "${nameOf(duplicate)}" already`);
+    }
     if (existing?.metadata?.deletionTimestamp) {
       throw notReadyError(`The member "${name}" is leaving`, {
         hint: `first: ${federationCommand(hub.name, `leave ${name}`)}`,
@@ -109,13 +111,13 @@ function register(
         .catch(memberFailure);
       // An administrator's changes to a member that `up` made are kept.
       const { zones, region, provider, labels }: Partial<MemberRequest> = isOwn && existing ? {} : request;
-      const place = omitUndefined({ zones: zones && [...zones], region, provider, labels });
+      const topology = omitUndefined({ zones: zones && [...zones], region, provider, labels });
       const { skipVerify, proxyUrl } = access.overrides ?? {};
       const tls = omitUndefined({ ca: access.tls?.ca });
       const credentials = { endpoints: [apiEndpoint], tls, token, overrides: omitUndefined({ skipVerify, proxyUrl }) };
       await saveMember(
         client,
-        memberObjects({ name, credentials, ...omitUndefined({ id }), ...place }),
+        memberObjects({ name, credentials, ...omitUndefined({ id }), ...topology }),
         existing !== undefined,
       );
       return { holder, credentials, expiresAt };
@@ -139,7 +141,7 @@ async function revoke(
   const attempt = () => revokeOtherTokens(member.client, account, holder);
   // An apiserver may not know the new ServiceAccount or its binding yet.
   const isRevoked = () => attempt().then(() => true, (error) => isRefusal(error) ? false : Promise.reject(error));
-  if (!await poll(platform, { timeoutMs: stretched(newTokenMs), intervalMs: pollMs }, isRevoked)) await attempt();
+  if (!await poll(platform, { timeoutMs: scaledTimeout(newTokenMs), intervalMs: pollMs }, isRevoked)) await attempt();
 }
 
 async function serverIdOf(client: RestClient): Promise<string | undefined> {
@@ -196,8 +198,8 @@ async function saveMember(
 export function requireFreeNames(hub: ClusterSpec, names: readonly string[], platform: Platform): Promise<void> {
   return withHub(hub, platform, async (client) => {
     for (const member of (await listMembers(client)).filter((each) => names.includes(nameOf(each)))) {
-      const own = await memberSpecOf(hub.name, nameOf(member));
-      if (own !== null && balancerUrl(own) === member.spec.apiEndpoint) continue;
+      const localSpec = await memberSpecOf(hub.name, nameOf(member));
+      if (localSpec !== null && balancerUrl(localSpec) === member.spec.apiEndpoint) continue;
       throw failedError(`A cluster that was joined is called "${nameOf(member)}": no member was added`, {
         hint: `${federationCommand(hub.name, `leave ${nameOf(member)}`)}, and join it under another name`,
       });
@@ -213,16 +215,16 @@ export function waitForMembers(
   platform: Platform,
 ): Promise<void> {
   return withHub(hub, platform, async (client) => {
-    let late: Cluster | undefined;
+    let unreadyMember: Cluster | undefined;
     await poll(platform, { timeoutMs, intervalMs: pollMs }, async () => {
       const members = await listMembers(client);
-      late = names.map((name) => requireMember(members, name)).find((each) => whyNotReady(each) !== null);
-      return late === undefined;
+      unreadyMember = names.map((name) => requireMember(members, name)).find((each) => whyNotReady(each) !== null);
+      return unreadyMember === undefined;
     });
-    if (late === undefined) return;
-    const reason = whyNotReady(late);
+    if (unreadyMember === undefined) return;
+    const reason = whyNotReady(unreadyMember);
     throw notReadyError(
-      `The member "${nameOf(late)}" was not Ready after ${Math.round(timeoutMs / 1000)} s: ${reason}`,
+      `The member "${nameOf(unreadyMember)}" was not Ready after ${Math.round(timeoutMs / 1000)} s: ${reason}`,
       {
         hint: `it stays registered; ${federationCommand(hub.name, "status")} shows it`,
       },

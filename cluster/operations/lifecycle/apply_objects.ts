@@ -30,33 +30,37 @@ export async function applyObjects(
   }
 }
 
-export interface Refusal {
+export interface ApplyFailure {
   readonly message: string;
   /** Whether the failure is transient, because a dependency does not exist yet. */
   readonly isEarly: boolean;
 }
 
-export function applyObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+export function applyObject(object: KubeObject, transport: Transport): Promise<ApplyFailure | null> {
   return send("PATCH", object, transport);
 }
 
 /** Deletes an object. A missing object counts as success. */
-export function deleteObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+export function deleteObject(object: KubeObject, transport: Transport): Promise<ApplyFailure | null> {
   return send("DELETE", object, transport);
 }
 
-async function send(method: "PATCH" | "DELETE", object: KubeObject, transport: Transport): Promise<Refusal | null> {
+async function send(
+  method: "PATCH" | "DELETE",
+  object: KubeObject,
+  transport: Transport,
+): Promise<ApplyFailure | null> {
   const { apiVersion = "", kind = "", metadata = {} } = object;
   const base = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const headers = { accept: "application/json", "user-agent": userAgent };
   const list = await transport(base, { method: "GET", headers });
   // A group that is not served yet returns a 404 without a JSON body.
   const { resources = [] }: { resources?: readonly ServedResource[] } = await list.json().catch(() => ({}));
-  const served = resources.find((each) => each.kind === kind && !each.name.includes("/"));
-  if (served === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
+  const servedResource = resources.find((each) => each.kind === kind && !each.name.includes("/"));
+  if (servedResource === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
   const { name = "", namespace = "default" } = metadata;
-  const folder = served.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  const path = `${base}${folder}/${served.name}/${encodeURIComponent(name)}`;
+  const namespacePath = servedResource.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  const path = `${base}${namespacePath}/${servedResource.name}/${encodeURIComponent(name)}`;
   const response = method === "DELETE"
     ? await transport(`${path}?propagationPolicy=Background`, { method, headers })
     : await transport(`${path}?fieldManager=cluster-up&force=true`, {

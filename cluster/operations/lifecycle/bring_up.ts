@@ -4,10 +4,9 @@ import { applyAddOns } from "../../host/addons/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { discardRestore, finishExchange } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
-import { CliError, failedError, notReadyError, stretchDeadlines } from "../../system/mod.ts";
+import { CliError, failedError, notReadyError, scaleDeadlines } from "../../system/mod.ts";
 import {
   applySpec,
-  askStatus,
   claimDirectory,
   currentDirectoryOf,
   displacementOf,
@@ -16,6 +15,7 @@ import {
   launchPortForwarder,
   launchSupervisor,
   liveControl,
+  queryStatus,
   removeData,
   removeRoutes,
   requireContainers,
@@ -33,7 +33,7 @@ import {
   directoryState,
   ensureHome,
   foreignDirectory,
-  keepProgram,
+  installProgram,
   layout,
   type LifecycleLock,
   lockLifecycle,
@@ -54,7 +54,7 @@ import {
   otherMachines,
   processesOf,
 } from "../../model/mod.ts";
-import { lostMappings, reserveSlice, withFreePort } from "../../host/network/mod.ts";
+import { reserveSlice, unavailableMappings, withFreePort } from "../../host/network/mod.ts";
 import { provision, type UpRequest } from "./provision.ts";
 import { renewCertificates } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
@@ -107,27 +107,27 @@ async function create(
   platform: Platform,
 ): Promise<ClusterSpec> {
   const startedAt = performance.now();
-  stretchDeadlines(options.waitMs);
+  scaleDeadlines(options.waitMs);
   requireInPlace(checkName(name));
-  using held = new DisposableStack();
+  using resources = new DisposableStack();
   let lock: LifecycleLock | undefined;
-  let undoing: Promise<void> | undefined;
+  let rollbackPromise: Promise<void> | undefined;
   const undo = () =>
-    undoing ??= (async () => {
+    rollbackPromise ??= (async () => {
       if (await lock?.isCurrent()) await removeLocked(name, platform);
     })();
   async function directory(): Promise<string> {
     await requireUnusedName(name, platform.disk);
     await ensureHome();
-    const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
-    lock = held.use(await claimDirectory(name, tidy, platform));
+    const cleanUp = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+    lock = resources.use(await claimDirectory(name, cleanUp, platform));
     options.onClaimed?.(undo);
     return dataDirectory(name);
   }
   const { nodes = [], objects = [] } = options.bootstrap ?? {};
   let spec: ClusterSpec;
   try {
-    spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
+    spec = await prepare({ directory, hold: (reservation) => resources.use(reservation) });
     await options.seed?.(spec);
     await writeCreation(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
@@ -149,7 +149,7 @@ async function prepareProgram(name: string, { onProgress }: BringUpOptions, { ti
   const line = "Preparing the components: this version has not run here before";
   const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
   try {
-    await fetchDependencies(await keepProgram(name));
+    await fetchDependencies(await installProgram(name));
   } finally {
     timer.cancel();
   }
@@ -210,7 +210,7 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
  * completes any interrupted command.
  */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
-  stretchDeadlines(options.waitMs);
+  scaleDeadlines(options.waitMs);
   await requireSpec(name);
   using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
@@ -232,7 +232,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   }
   if (runningClustersOf(name).original !== null) requireInPlace(name);
   // A moved cluster is restarted too, because its processes still use the old path.
-  if (displacementOf(name) !== null || await askStatus(name, platform) === null) {
+  if (displacementOf(name) !== null || await queryStatus(name, platform) === null) {
     await requireContainers(spec);
     await stopProcesses(name, platform);
     await requireOwnAddress(spec, options, platform);
@@ -247,7 +247,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
       const line = `Another program listens at 127.0.0.1:${port}: the API is at ${balancerUrl(spec)} now`;
       options.onProgress({ kind: "log", line });
     }
-    for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
+    for (const line of unavailableMappings(spec)) options.onProgress({ kind: "log", line });
     if (hasUserContext(spec)) await requireMergeable(name, spec);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
@@ -334,6 +334,6 @@ async function reportHostWarnings(
   { onProgress }: BringUpOptions,
   platform: Platform,
 ): Promise<void> {
-  const supervisorPid = (await askStatus(spec.name, platform))?.supervisorPid ?? 0;
+  const supervisorPid = (await queryStatus(spec.name, platform))?.supervisorPid ?? 0;
   for (const line of await hostWarnings(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
 }

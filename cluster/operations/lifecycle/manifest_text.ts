@@ -1,6 +1,6 @@
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { unpastedYaml } from "../../../base/values/mod.ts";
+import { cleanPastedYaml } from "../../../base/values/mod.ts";
 
 /**
  * Parses a manifest of any number of YAML or JSON documents, flattening lists.
@@ -10,9 +10,9 @@ export function objectsOfText(text: string): KubeObject[] {
   try {
     return objectsAsWritten(text);
   } catch (error) {
-    const unpasted = unpastedYaml(text);
-    if (!(error instanceof YamlSyntaxError) || unpasted === text) throw error;
-    return objectsAsWritten(unpasted);
+    const cleaned = cleanPastedYaml(text);
+    if (!(error instanceof YamlSyntaxError) || cleaned === text) throw error;
+    return objectsAsWritten(cleaned);
   }
 }
 

@@ -1,8 +1,8 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import { gatherEntropy } from "../../../platform/deno/mod.ts";
+import { warmUpEntropy } from "../../../platform/deno/mod.ts";
 import { chooseAddOns } from "../../host/addons/mod.ts";
 import type { ApiServerRequest, ReadOptions } from "../../host/apiserver/mod.ts";
-import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../../host/runtime/mod.ts";
+import { chooseRuntime, requestedRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
 import {
   type AddOn,
@@ -79,7 +79,7 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly ports?: readonly PortMapping[];
 }
 
-function between(what: string, value: number, low: number, high: number): void {
+function requireInRange(what: string, value: number, low: number, high: number): void {
   if (!Number.isSafeInteger(value) || value < low || value > high) {
     throw usageError(`Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
   }
@@ -90,26 +90,26 @@ export function checkCounts(
   { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
   prefix = "",
 ): void {
-  between(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
+  requireInRange(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
   if (controlPlanes % 2 === 0) {
     throw usageError(
       `Invalid ${prefix}control-planes ${controlPlanes}: an even number of members survives no more failures than one less`,
       { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
     );
   }
-  between(`${prefix}workers`, workers, 0, maxWorkers);
-  between(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
+  requireInRange(`${prefix}workers`, workers, 0, maxWorkers);
+  requireInRange(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
 }
 
 function checkRequest(request: UpRequest): void {
   checkName(request.name);
   checkCounts(request, "--");
-  if (request.port !== undefined) between("--port", request.port, 1, 65_535);
+  if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined) checkListen(request.listen, request.port);
-  if (request.registry !== undefined) between("--registry", request.registry, 1, 65_535);
+  if (request.registry !== undefined) requireInRange("--registry", request.registry, 1, 65_535);
   requireMappable(request);
   checkRanges(request);
-  if (request.traceSampling !== undefined) between("--trace-sampling", request.traceSampling, 0, 1_000_000);
+  if (request.traceSampling !== undefined) requireInRange("--trace-sampling", request.traceSampling, 0, 1_000_000);
 }
 
 export function checkListen(address: string, port: number | undefined): void {
@@ -157,9 +157,9 @@ async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOpti
 }
 
 async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
-  const wanted = wantedRuntime(asked);
-  if (wanted !== null && !hasPodNetwork({ runtime: wanted })) {
-    return { runtime: wanted, isFallback: false, obstacles: [], isRootless: false, hasNftables: false };
+  const requestedRuntimeName = requestedRuntime(asked);
+  if (requestedRuntimeName !== null && !hasPodNetwork({ runtime: requestedRuntimeName })) {
+    return { runtime: requestedRuntimeName, isFallback: false, obstacles: [], isRootless: false, hasNftables: false };
   }
   const choice = await chooseRuntime(asked);
   const { runtime, obstacles, isRootless } = choice;
@@ -228,7 +228,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
       hint: "run it in WSL 2; Cluster.sim() needs neither",
     });
   }
-  gatherEntropy();
+  warmUpEntropy();
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;

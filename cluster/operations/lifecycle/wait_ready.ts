@@ -7,7 +7,7 @@ import { adminClient } from "../../host/access/mod.ts";
 import { type ClusterSpec, definitionOf, isReady, isStandby, processesOf } from "../../model/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 import { CliError, failedError, notReadyError } from "../../system/mod.ts";
-import { askStatus, failureDetails } from "../control/mod.ts";
+import { failureDetails, queryStatus } from "../control/mod.ts";
 import { memberProblems } from "../../host/store/mod.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
@@ -44,7 +44,7 @@ export async function waitReady(
   if (spec.storeOnly === true) return;
   const client = adminClient(spec, platform);
   const { joined } = spec;
-  const wanted = spec.workers + spec.hollowNodes;
+  const expectedNodes = spec.workers + spec.hollowNodes;
   const seconds = Math.round(options.waitMs / 1000);
   const isAwaited = ({ metadata }: Readonly<Node>) =>
     joined === undefined ? metadata?.annotations?.[machineAnnotation] === undefined : metadata?.name === joined.node;
@@ -53,21 +53,21 @@ export async function waitReady(
     const list = await client.list<Node>(nodeResource).catch(() => null);
     ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
     // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
-    return ready >= wanted &&
+    return ready >= expectedNodes &&
       (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
         await client.get(serviceAccounts, "default", "default").catch(() => null));
   });
   if (isUsable === undefined) {
     const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease);
-    const [missing, component] = ready < wanted
-      ? [`Only ${ready} of ${wanted} nodes were Ready`, kubelet?.name]
+    const [missing, component] = ready < expectedNodes
+      ? [`Only ${ready} of ${expectedNodes} nodes were Ready`, kubelet?.name]
       : ["The ServiceAccount default/default did not exist", "controller-manager-0"];
     throw notReadyError(`${missing} after ${seconds} s`, {
-      hint: `see deno task cluster logs ${component}; ${moreTime(options)}`,
+      hint: `see deno task cluster logs ${component}; ${waitHint(options)}`,
     });
   }
   const elapsedMs = performance.now() - startedAt;
-  options.onProgress({ kind: "ready", name: "nodes", detail: `${wanted} of ${wanted} Ready`, elapsedMs });
+  options.onProgress({ kind: "ready", name: "nodes", detail: `${expectedNodes} of ${expectedNodes} Ready`, elapsedMs });
 }
 
 async function waitForComponents(
@@ -84,7 +84,7 @@ async function waitForComponents(
     ).map(({ name }) => name),
   );
   for (let whileReady = 0;;) {
-    const components = (await askStatus(spec.name, platform, { whileReady }))?.components ?? [];
+    const components = (await queryStatus(spec.name, platform, { whileReady }))?.components ?? [];
     whileReady = components.filter(({ ready }) => ready).length;
     for (const component of components) {
       if (!component.ready || announced.has(component.name)) continue;
@@ -94,9 +94,9 @@ async function waitForComponents(
     }
     if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
     await requireUsableMembers(spec, components);
-    const broken = components.find((each) => !each.ready && each.restarts >= restartsMax);
-    if (broken !== undefined || performance.now() > deadline) {
-      throw await notReady(spec, components, broken?.name ?? null, options);
+    const failedComponent = components.find((each) => !each.ready && each.restarts >= restartsMax);
+    if (failedComponent !== undefined || performance.now() > deadline) {
+      throw await notReady(spec, components, failedComponent?.name ?? null, options);
     }
     await platform.timers.sleep(pollMs);
   }
@@ -123,14 +123,14 @@ async function notReady(
     if (!ready) options.onProgress({ kind: "notReady", name, detail: state });
   }
   for (const line of await failureDetails(spec, components)) options.onProgress({ kind: "log", line });
-  const toKeep = options.retain === false ? "; --retain keeps the cluster for inspection" : "";
+  const retainHint = options.retain === false ? "; --retain keeps the cluster for inspection" : "";
   return broken === null
     ? notReadyError(`Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
-      hint: moreTime(options) + toKeep,
+      hint: waitHint(options) + retainHint,
     })
-    : failedError(`${broken} keeps crashing`, { hint: "its last log lines are above" + toKeep });
+    : failedError(`${broken} keeps crashing`, { hint: "its last log lines are above" + retainHint });
 }
 
-function moreTime({ waitMs }: BringUpOptions): string {
+function waitHint({ waitMs }: BringUpOptions): string {
   return `more time: --wait ${Math.max(120, Math.ceil(waitMs / 500))}s`;
 }

@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { isFree } from "../../host/network/mod.ts";
 import { ownVersions } from "../../host/supervisor/mod.ts";
-import { changeRoster, type Published } from "./roster_object.ts";
+import { changeRoster, type PublishedRoster } from "./roster_object.ts";
 import type { SharedKeys } from "./shared_keys.ts";
 import { closedPorts } from "./survey.ts";
 
@@ -53,10 +53,13 @@ export async function requireAdmissible(
 ): Promise<void> {
   const ready = roster.machines.filter(({ state }) => state === "ready");
   if (!ready.some(({ version }) => version === ownVersions.sauropod)) {
-    const theirs = [...new Set(ready.map(({ version }) => version))].join(" and ");
-    throw failedError(`This is Sauropod ${ownVersions.sauropod}, and the cluster's control planes run ${theirs}`, {
-      hint: "join with the cluster's version, or upgrade the cluster first",
-    });
+    const clusterVersions = [...new Set(ready.map(({ version }) => version))].join(" and ");
+    throw failedError(
+      `This is Sauropod ${ownVersions.sauropod}, and the cluster's control planes run ${clusterVersions}`,
+      {
+        hint: "join with the cluster's version, or upgrade the cluster first",
+      },
+    );
   }
   freeControlPlane({ ...roster, machines: roster.machines.filter((each) => !isLeftover(each, candidate)) }, candidate);
   await Promise.all(ready.map(async (machine) => {
@@ -70,15 +73,15 @@ export async function requireAdmissible(
 
 /** Returns a free control-plane number. @throws CliError if the candidate is a duplicate or the roster is full */
 function freeControlPlane({ machines, nextMember }: MachineRoster, { name, address }: Candidate): number {
-  const same = machines.find((each) => each.name === name || each.address === address);
-  if (same !== undefined) {
-    throw failedError(`The cluster has a control-plane machine ${same.name} at ${same.address} already`, {
-      hint: `${same.address === address ? "" : "choose another --node-name; "}if that one is gone for good: ` +
-        `deno task cluster machine remove ${same.name}`,
+  const duplicate = machines.find((each) => each.name === name || each.address === address);
+  if (duplicate !== undefined) {
+    throw failedError(`The cluster has a control-plane machine ${duplicate.name} at ${duplicate.address} already`, {
+      hint: `${duplicate.address === address ? "" : "choose another --node-name; "}if that one is gone for good: ` +
+        `deno task cluster machine remove ${duplicate.name}`,
     });
   }
-  const taken = machines.flatMap(({ controlPlanes }) => controlPlanes);
-  const number = Array.from({ length: maxControlPlanes }, (_, i) => i).find((each) => !taken.includes(each));
+  const usedNumbers = machines.flatMap(({ controlPlanes }) => controlPlanes);
+  const number = Array.from({ length: maxControlPlanes }, (_, i) => i).find((each) => !usedNumbers.includes(each));
   if (number === undefined) throw failedError(`The cluster has ${maxControlPlanes} control planes, which is the limit`);
   if (nextMember > maxStoreNumber) throw failedError("Cannot add a member to the store: all its addresses were used");
   return number;
@@ -92,14 +95,14 @@ export async function issueAdmin({ files }: SharedKeys): Promise<{ cert: string;
 }
 
 /** Adds the machine to the roster as joining. It is dropped unless {@linkcode finishJoin} runs before its deadline. */
-export async function enterRoster(
+export async function addToRoster(
   admin: RestClient,
   entry: Candidate & Pick<RosterMachine, "id" | "apiPort">,
   { waitMs, clockAheadMs }: { readonly waitMs: number; readonly clockAheadMs: number },
   platform: Platform,
-): Promise<Published> {
+): Promise<PublishedRoster> {
   const port = freeMemberPort(entry.address, [entry.apiPort]);
-  const entered = await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
+  const joinResult = await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
     const published = await changeRoster(admin, ({ roster, settings }) => {
       const leftover = roster.machines.find((each) => isLeftover(each, entry));
       if (leftover?.state === "leaving") return null;
@@ -119,12 +122,12 @@ export async function enterRoster(
     });
     return published.roster.machines.some(({ id }) => id === entry.id) && published;
   });
-  if (entered !== undefined) return entered;
+  if (joinResult !== undefined) return joinResult;
   throw notReadyError(`The cluster has not yet dropped the earlier join of ${entry.name}`, { hint: "try again" });
 }
 
 /** Marks an unfinished join as leaving, so that the cluster drops the machine. */
-export async function withdraw(admin: RestClient, id: string): Promise<Published> {
+export async function withdrawFromRoster(admin: RestClient, id: string): Promise<PublishedRoster> {
   return await changeRoster(admin, ({ roster }) => {
     const isJoining = ownMachine({ roster, machineId: id })?.state === "joining";
     return isJoining ? { roster: withMachine(roster, id, { state: "leaving" }) } : null;

@@ -43,7 +43,7 @@ type ControllerDeps = Pick<Platform, "clock" | "timers" | "random" | "log"> & {
 };
 
 /** How often routes are reconciled, because network managers silently delete routes they do not own. */
-const renewMs = 10_000;
+const reconcileIntervalMs = 10_000;
 const retryMs = 1_000;
 
 /**
@@ -57,11 +57,11 @@ export function startMachineController(
   const { client, timers, log } = deps;
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
   const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
-  let open = new Map<string, Neighbour>();
+  let routedNeighbours = new Map<string, Neighbour>();
   /** The peers last allowed, or null if unknown because a previous run set them. */
-  let admitted: string | null = null;
+  let admittedPeers: string | null = null;
   let timer: Timer | null = null;
-  let working: Promise<void> = Promise.resolve();
+  let reconcilePromise: Promise<void> = Promise.resolve();
   let isStopped = false;
 
   async function reconcile(): Promise<void> {
@@ -89,12 +89,14 @@ export function startMachineController(
     neighbours: readonly Neighbour[],
     collectError: (work: Promise<unknown>) => Promise<unknown>,
   ): Promise<void> {
-    const wanted = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
+    const desiredNeighbours = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
-    if (peers.join() !== admitted) await routes.admit(peers);
-    admitted = peers.join();
-    for (const [key, neighbour] of open) if (!wanted.has(key)) await collectError(routes.close(neighbour));
-    open = wanted;
+    if (peers.join() !== admittedPeers) await routes.admit(peers);
+    admittedPeers = peers.join();
+    for (const [key, neighbour] of routedNeighbours) {
+      if (!desiredNeighbours.has(key)) await collectError(routes.close(neighbour));
+    }
+    routedNeighbours = desiredNeighbours;
     const problems: string[] = [];
     const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
     for (const neighbour of neighbours) {
@@ -114,11 +116,11 @@ export function startMachineController(
     if (spec.signerName !== "kubernetes.io/kubelet-serving" || (status?.conditions ?? []).length > 0) return;
     const username = spec.username ?? "";
     const pem = fromUtf8(decodeBase64(spec.request) ?? new Uint8Array(0));
-    const asked = await deps.certificates.readRequest(pem).catch(() => null);
+    const parsedRequest = await deps.certificates.readRequest(pem).catch(() => null);
     const node = nodes.get(username.replace(/^system:node:/, ""));
-    if (asked === null || !mayServeAs(node, { ...asked, username })) return;
+    if (parsedRequest === null || !mayServeAs(node, { ...parsedRequest, username })) return;
     if (node === undefined || !hasOwnRange(node, nodes.list(), identity.podPrefix)) return;
-    if ([...asked.dnsNames, ...asked.ipAddresses].some((name) => apiNames.includes(name))) return;
+    if ([...parsedRequest.dnsNames, ...parsedRequest.ipAddresses].some((name) => apiNames.includes(name))) return;
     const message = "The names are those of the node that asks.";
     const approved = { type: "Approved", status: "True", reason: "OwnNames", message };
     const target = { name: metadata?.name ?? "", subresource: "approval" };
@@ -126,19 +128,22 @@ export function startMachineController(
   }
 
   /** Schedules a reconciliation. Runs are serialized, and the next one picks up changes made in the meantime. */
-  function wake(afterMs = 0): void {
+  function scheduleReconcile(afterMs = 0): void {
     if (isStopped) return;
     timer?.cancel();
     timer = timers.schedule(afterMs, () => {
-      working = working.then(reconcile).then(() => wake(renewMs), (error) => {
-        log.warn("cannot reconcile the cluster's machines, retrying", { error: String(error) });
-        wake(retryMs);
-      });
+      reconcilePromise = reconcilePromise.then(reconcile).then(
+        () => scheduleReconcile(reconcileIntervalMs),
+        (error) => {
+          log.warn("cannot reconcile the cluster's machines, retrying", { error: String(error) });
+          scheduleReconcile(retryMs);
+        },
+      );
     });
   }
 
   function changed(): void {
-    if (nodes.hasSynced) wake();
+    if (nodes.hasSynced) scheduleReconcile();
   }
 
   async function start(): Promise<void> {
@@ -151,7 +156,7 @@ export function startMachineController(
       await requests.synced;
     }
     await nodes.synced;
-    wake();
+    scheduleReconcile();
   }
 
   return {
@@ -162,7 +167,7 @@ export function startMachineController(
       timer?.cancel();
       nodes.stop();
       requests.stop();
-      await working;
+      await reconcilePromise;
     },
   };
 }

@@ -27,7 +27,7 @@ const pollIntervalMs = 200;
 const responseTimeoutMs = 10_000;
 export const signaturePrefix = "jws-kubeconfig-";
 
-export interface Discovered {
+export interface DiscoveryResult {
   /** The cluster's CA certificate, in PEM. */
   readonly ca: string;
   /** The offset of this machine's clock from the cluster's, accurate to a second. */
@@ -35,10 +35,10 @@ export interface Discovered {
 }
 
 /** @throws {CliError} */
-export async function discoverAuthority(
+export async function discoverCa(
   { server, token, hashes }: JoinTarget,
   deps: Pick<Platform, "clock" | "timers"> & { readonly callHttps: CallHttps },
-): Promise<Discovered> {
+): Promise<DiscoveryResult> {
   const signed = await poll(deps, { timeoutMs: signedWithinMs, intervalMs: pollIntervalMs }, async () => {
     const { info, date } = await readClusterInfo(server, deps.callHttps);
     const data = dig(info, "data");
@@ -48,7 +48,10 @@ export async function discoverAuthority(
   });
   if (signed === undefined) throw unknownToken(token);
   await requireSigned(signed.kubeconfig, signed.signature, token);
-  return { ca: await requireHash(authorityIn(signed.kubeconfig, server), hashes), clockAheadMs: signed.clockAheadMs };
+  return {
+    ca: await requireHash(caCertificateIn(signed.kubeconfig, server), hashes),
+    clockAheadMs: signed.clockAheadMs,
+  };
 }
 
 async function readClusterInfo(server: string, callHttps: CallHttps): Promise<{ info: unknown; date: string }> {
@@ -73,7 +76,7 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<{ 
 }
 
 /** @throws {CliError} */
-export function requireClockWithin(limitMs: number, { clockAheadMs }: Discovered): void {
+export function requireClockWithin(limitMs: number, { clockAheadMs }: DiscoveryResult): void {
   if (Math.abs(clockAheadMs) <= limitMs) return;
   const difference = `${Math.round(Math.abs(clockAheadMs) / 1000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
   throw failedError(`This machine's clock is ${difference} the cluster's, and the limit is ${limitMs / 1000} s`, {
@@ -95,7 +98,7 @@ async function requireSigned(content: string, signature: string, token: Bootstra
   });
 }
 
-function authorityIn(kubeconfig: string, server: string): string {
+function caCertificateIn(kubeconfig: string, server: string): string {
   try {
     // As kubeadm writes it, this kubeconfig has one cluster, without a name, and no context.
     return inlinePem(findEntry([parseKubeconfig(kubeconfig, "cluster-info")], "cluster", ""), "certificate-authority");

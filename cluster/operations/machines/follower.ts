@@ -23,19 +23,19 @@ import {
 } from "../../model/mod.ts";
 import { ownVersions } from "../../host/supervisor/mod.ts";
 import { isPublishing, publishAddress } from "./readdress.ts";
-import { changeRoster, directClient, type Published, readRoster } from "./roster_object.ts";
+import { changeRoster, directClient, type PublishedRoster, readRoster } from "./roster_object.ts";
 
 const controlPlanePeriodMs = 1_000;
 const workerPeriodMs = 2_000;
 const responseMs = 2_000;
 
 /** Returns the spec with the published roster and settings applied, or unchanged if they are not newer. */
-export function withRoster(spec: ClusterSpec, { roster, settings }: Published): ClusterSpec {
+export function withRoster(spec: ClusterSpec, { roster, settings }: PublishedRoster): ClusterSpec {
   if (spec.isRemoved || settings.clusterId !== spec.clusterId || !isNewer(roster, spec.roster)) return spec;
   const state = ownMachine({ ...spec, roster })?.state;
-  const isOut = state === undefined || (state === "leaving" && roster.epoch !== spec.roster?.epoch);
+  const isRemovedMachine = state === undefined || (state === "leaving" && roster.epoch !== spec.roster?.epoch);
   // A removed machine keeps its last roster and its store id: its data can still be recovered.
-  if (spec.machineId !== undefined && isOut) return { ...spec, isRemoved: true };
+  if (spec.machineId !== undefined && isRemovedMachine) return { ...spec, isRemoved: true };
   return { ...withSettings(spec, settings), version: 2, ...withAddressChanges(roster, spec) };
 }
 
@@ -49,7 +49,7 @@ export async function prepareMembers(control: MachineControl, known: readonly nu
 }
 
 /** Writes the published roster and settings into the spec. @returns whether the spec changed */
-export async function adoptRoster(control: MachineControl, published: Published): Promise<boolean> {
+export async function adoptRoster(control: MachineControl, published: PublishedRoster): Promise<boolean> {
   const before = await control.readSpec();
   const after = withRoster(before, published);
   if (after === before) return false;
@@ -81,7 +81,7 @@ export function serversOf({ roster, joined }: ClusterSpec): string[] {
  * Returns the roster that a server publishes, or null if it does not list that server, as with a store restored
  * elsewhere.
  */
-export async function rosterAt(server: string, client: RestClient): Promise<Published | null> {
+export async function rosterAt(server: string, client: RestClient): Promise<PublishedRoster | null> {
   const published = await readRoster(client);
   return published?.roster.machines.some((each) => serverOf(each) === server) ? published : null;
 }
@@ -110,15 +110,15 @@ export async function refreshRoster(control: MachineControl): Promise<boolean> {
 export async function followRoster(control: MachineControl, stopped: AbortSignal): Promise<void> {
   const { platform } = control;
   const clients = new Map<string, RestClient & Disposable>();
-  const asking = new Set<string>();
-  const changes = new Mutex();
+  const pollingServers = new Set<string>();
+  const changeMutex = new Mutex();
   // A previous process may have exited between writing the spec and reloading the supervisor.
   let isReloadDue = true;
 
   async function follow(server: string, client: RestClient): Promise<void> {
     const published = await rosterAt(server, client).catch(() => null);
     if (published === null) return;
-    await changes.run(async () => {
+    await changeMutex.run(async () => {
       if (await adoptRoster(control, published)) isReloadDue = true;
       if (!isReloadDue) return;
       await control.reload();
@@ -151,13 +151,13 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
     for (const [server, client] of clients) {
       if (!servers.includes(server) && clients.delete(server)) client[Symbol.dispose]();
     }
-    for (const server of servers.filter((each) => !asking.has(each))) {
+    for (const server of servers.filter((each) => !pollingServers.has(each))) {
       const client = clients.get(server) ?? clientOf(server, spec, platform);
       clients.set(server, client);
-      asking.add(server);
+      pollingServers.add(server);
       follow(server, client)
         .catch((error) => platform.log.warn("cannot follow the roster", { error: errorMessage(error) }))
-        .finally(() => asking.delete(server));
+        .finally(() => pollingServers.delete(server));
     }
     await platform.timers.sleep(isWorkerOnly(spec) ? workerPeriodMs : controlPlanePeriodMs, stopped).catch(() => {});
   }

@@ -45,7 +45,7 @@ export interface ImageCopierParts {
   readonly sources: () => ImageSources;
 }
 
-interface Offer {
+interface ImageCandidate {
   readonly id: string;
   readonly createdAtMs: number;
   /** Absent if the image is local. */
@@ -53,9 +53,9 @@ interface Offer {
 }
 
 export function createImageCopier({ images, client, connect, timers, sources }: ImageCopierParts): CopyImage {
-  const running = new Map<string, Promise<boolean>>();
+  const pendingCopies = new Map<string, Promise<boolean>>();
 
-  async function lookUp(http: HttpClient, url: string): Promise<Offer[]> {
+  async function lookUp(http: HttpClient, url: string): Promise<ImageCandidate[]> {
     using deadline = abortAfter(timers, lookupMs);
     const response = await http.fetch(url, { signal: deadline.signal });
     if (!response.ok) {
@@ -67,16 +67,17 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
   }
 
   async function* download(http: HttpClient, url: string): AsyncGenerator<Uint8Array> {
-    const stalled = new AbortController();
-    const watch = () => timers.schedule(stallMs, () => stalled.abort(new Error(`${url} has stopped sending`)));
-    let timer = watch();
+    const stallAbort = new AbortController();
+    const startStallTimer = () =>
+      timers.schedule(stallMs, () => stallAbort.abort(new Error(`${url} has stopped sending`)));
+    let timer = startStallTimer();
     try {
-      const response = await http.fetch(`${url}&archive`, { signal: stalled.signal });
+      const response = await http.fetch(`${url}&archive`, { signal: stallAbort.signal });
       if (!response.ok) throw new Error(`${url} responded with ${response.status}`);
       for await (const chunk of response.body ?? []) {
         timer.cancel();
         yield chunk;
-        timer = watch();
+        timer = startStallTimer();
       }
     } finally {
       timer.cancel();
@@ -88,15 +89,17 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
     const all = await client.list<Node>(nodes).then(({ items }) => items, () => []);
     const urls = imageOrigins(all, from, sources())
       .map((origin) => `${origin}${imagesPath}?${new URLSearchParams({ name })}`);
-    const own = await findLocalImage(images, name);
-    if (urls.length === 0) return own !== null;
+    const localImage = await findLocalImage(images, name);
+    if (urls.length === 0) return localImage !== null;
     // A worker must not replace what this machine has pulled from a registry.
-    if (own === null && from === "workers" && await images.find(name) !== null) return false;
+    if (localImage === null && from === "workers" && await images.find(name) !== null) return false;
     const http = connect();
     try {
-      const offers = await Promise.all(urls.map((url) => lookUp(http, url).catch(() => [])));
-      const [newest]: Offer[] = [own ?? [], ...offers].flat().sort((a, b) => b.createdAtMs - a.createdAtMs);
-      if (newest?.url !== undefined && newest.id !== own?.id) {
+      const candidates = await Promise.all(urls.map((url) => lookUp(http, url).catch(() => [])));
+      const [newest]: ImageCandidate[] = [localImage ?? [], ...candidates].flat().sort((a, b) =>
+        b.createdAtMs - a.createdAtMs
+      );
+      if (newest?.url !== undefined && newest.id !== localImage?.id) {
         await images.load(ReadableStream.from(download(http, newest.url)), { name });
       }
       return newest !== undefined;
@@ -109,6 +112,9 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
     const parsed = parseImage(reference);
     if (parsed === null || parsed.digest !== "") return Promise.resolve(false);
     const key = `${from} ${fullName(parsed)}`;
-    return running.getOrInsertComputed(key, () => copy(fullName(parsed), from).finally(() => running.delete(key)));
+    return pendingCopies.getOrInsertComputed(
+      key,
+      () => copy(fullName(parsed), from).finally(() => pendingCopies.delete(key)),
+    );
   };
 }

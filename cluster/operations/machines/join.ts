@@ -21,12 +21,18 @@ import {
 } from "../../host/network/mod.ts";
 import { clusterCidr, type ClusterSpec } from "../../model/mod.ts";
 import type { MachineControl } from "./control.ts";
-import { type Candidate, enterRoster, issueAdmin, requireAdmissible, withdraw } from "./control_plane_join.ts";
-import { discoverAuthority, type JoinTarget, requireClockWithin, unknownToken } from "./discovery.ts";
+import {
+  addToRoster,
+  type Candidate,
+  issueAdmin,
+  requireAdmissible,
+  withdrawFromRoster,
+} from "./control_plane_join.ts";
+import { discoverCa, type JoinTarget, requireClockWithin, unknownToken } from "./discovery.ts";
 import { prepareMembers, rosterAt, withRoster } from "./follower.ts";
-import { directClient, type Published } from "./roster_object.ts";
+import { directClient, type PublishedRoster } from "./roster_object.ts";
 import { fetchKeys, installKeys } from "./shared_keys.ts";
-import { announceLeaving, awaitRange, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
+import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
 
@@ -57,7 +63,7 @@ export async function provisionJoined(
   const { name, nodeName, server, token, certificateKey } = request;
   checkNodeName(nodeName);
   const { hasNftables } = await requireIsolation();
-  const discovered = await discoverAuthority(request, { ...platform, callHttps });
+  const discovered = await discoverCa(request, { ...platform, callHttps });
   const { ca } = discovered;
   if (certificateKey !== undefined) requireClockWithin(controlPlaneSkewMs, discovered);
   using tokenClient = directClient([server], { tls: { ca }, token: tokenText(token) }, platform);
@@ -80,9 +86,10 @@ export async function provisionJoined(
   await requireFreeName(tokenClient, nodeName);
 
   const directory = await claims.directory();
-  const wanted = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
-  const other = (await readUsedCidrs()).find((used) => wanted.some((each) => overlap(each, used))) ?? null;
-  claims.hold(await claimGivenSlice(name, shared.slice, () => other, wanted.join(" and ")));
+  const clusterRanges = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
+  const conflictingRange = (await readUsedCidrs()).find((used) => clusterRanges.some((each) => overlap(each, used))) ??
+    null;
+  claims.hold(await claimGivenSlice(name, shared.slice, () => conflictingRange, clusterRanges.join(" and ")));
   await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
   await using onFailure = new AsyncDisposableStack();
   const port = keys === null ? pickPort(undefined) : apiPortLike(server, address);
@@ -91,8 +98,8 @@ export async function provisionJoined(
     await installKeys(directory, keys);
     const admin = directClient([server], { tls: { ca, ...await issueAdmin(keys) } }, platform);
     const machineId = platform.random.uuid().slice(0, 13);
-    onFailure.defer(() => withdraw(admin, machineId).then(() => {}, () => {}));
-    published = await enterRoster(
+    onFailure.defer(() => withdrawFromRoster(admin, machineId).then(() => {}, () => {}));
+    published = await addToRoster(
       admin,
       { ...candidate, id: machineId, apiPort: port },
       { ...discovered, waitMs },
@@ -105,11 +112,11 @@ export async function provisionJoined(
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
   const number = await registerNode({ ...candidate, server, ca, directory }, tokenClient, platform);
-  const own = {
+  const localSpec = {
     ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
     ...controlPlane,
   };
-  const spec = published === null ? own : withRoster(own, published);
+  const spec = published === null ? localSpec : withRoster(localSpec, published);
   await prepareMembers(control, [], spec);
   await writeSpec(directory, spec);
   onFailure.move(); // From here on, removing the directory also deregisters the machine.
@@ -135,7 +142,7 @@ async function registerNode(
   using client = directClient([server], { tls: { ca, ...own } }, platform);
   await makeNode(client, { name: node, address }, platform.timers);
   try {
-    const podCidr = await awaitRange(client, node, platform);
+    const podCidr = await awaitPodCidr(client, node, platform);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
     const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
     await write(`${node}-serving.crt`, serving.cert);
@@ -178,7 +185,7 @@ function requireHoldable(virtualIp: string | undefined, server: string, address:
 }
 
 /** Rejects the name of a control-plane machine, even one that is down and whose Node is not Ready. */
-function requireNoControlPlane(published: Published | null, name: string): void {
+function requireNoControlPlane(published: PublishedRoster | null, name: string): void {
   if (!published?.roster.machines.some((each) => each.name === name && !each.isFirst)) return;
   throw failedError(`The cluster has a control-plane machine ${name} already`, {
     hint: "choose another name with --node-name",

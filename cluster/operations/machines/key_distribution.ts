@@ -65,8 +65,8 @@ export function keyFollower(control: MachineControl): (client: RestClient) => Pr
     if (next === undefined || next.id !== spec.machineId) return;
     const text = await unseal(control.directory, spec);
     if (text !== null && text !== applied) {
-      const { readsWrites } = await import("../../host/apiserver/mod.ts");
-      if (!readsWrites(text, await readConfiguration(control.directory))) {
+      const { canDecryptCurrent } = await import("../../host/apiserver/mod.ts");
+      if (!canDecryptCurrent(text, await readConfiguration(control.directory))) {
         throw new Error(`${layout.encryption} writes with a key that the rotating machine lacks: copy that key there`);
       }
       await applyConfiguration(control, text, restartMs);

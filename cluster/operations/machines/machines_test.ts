@@ -3,7 +3,7 @@ import { detachedJws } from "../../../controllers/mod.ts";
 import type { HttpsCall, Timers } from "../../../platform/mod.ts";
 import { createAuthority } from "../../host/authority/mod.ts";
 import { authorityHash } from "./authority_hash.ts";
-import { discoverAuthority, requireClockWithin } from "./discovery.ts";
+import { discoverCa, requireClockWithin } from "./discovery.ts";
 import { sharedSpec } from "./join_objects.ts";
 import { hasOwnRange, highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
 import { leavingAnnotation } from "../../model/joined.ts";
@@ -103,7 +103,7 @@ Deno.test("newToken() makes what parseToken() takes, of every letter alike", () 
   }
 });
 
-Deno.test("discoverAuthority() believes an authority that the token has signed and the hash names, and shows nobody the token", async () => {
+Deno.test("discoverCa() believes an authority that the token has signed and the hash names, and shows nobody the token", async () => {
   const authority = await createAuthority("test");
   const hash = await authorityHash(authority.cert);
   assert.match(hash, /^sha256:[0-9a-f]{64}$/);
@@ -123,7 +123,7 @@ Deno.test("discoverAuthority() believes an authority that the token has signed a
     let nowMs = 0;
     const clock = { now: () => nowMs, monotonic: () => nowMs };
     const timers = { sleep: async (ms: number) => void (nowMs += ms) } as unknown as Timers;
-    return discoverAuthority({ server: "192.168.1.1:6443", token, hashes: [over.hash ?? hash] }, {
+    return discoverCa({ server: "192.168.1.1:6443", token, hashes: [over.hash ?? hash] }, {
       callHttps,
       clock,
       timers,

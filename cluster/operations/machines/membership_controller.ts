@@ -9,7 +9,7 @@ import { connectStore, type RemoteStoreConfig, type Store } from "../../../store
 import { type ClusterSpec, type MachineRoster, type RosterMachine, storeName } from "../../model/mod.ts";
 import { planMembership, type Step } from "./membership_plan.ts";
 import { publishedRoster, type StoredRoster, writeRoster } from "./roster_object.ts";
-import { askMembers, closedPorts, membersUp } from "./survey.ts";
+import { closedPorts, membersUp, queryMembers } from "./survey.ts";
 
 export interface MembershipDeps {
   readonly currentSpec: () => ClusterSpec;
@@ -54,7 +54,9 @@ async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSig
   const optimisticSteps = plan(new Set(members.map(({ id }) => id)));
   const isSurveyNeeded = optimisticSteps.length > 0 && optimisticSteps[0]?.action !== "add";
   const failures: unknown[] = [];
-  for (const step of isSurveyNeeded ? plan(await findUp(stored.roster, deps)) : optimisticSteps.slice(0, 1)) {
+  for (
+    const step of isSurveyNeeded ? plan(await findHealthyMembers(stored.roster, deps)) : optimisticSteps.slice(0, 1)
+  ) {
     if (leadership.aborted) return false;
     if (await perform(step, stored, store, deps).then(() => true, (error) => void failures.push(error))) return true;
   }
@@ -62,13 +64,15 @@ async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSig
   return false;
 }
 
-async function findUp(roster: MachineRoster, { access, platform }: MembershipDeps): Promise<Set<string>> {
-  const up = membersUp(await askMembers(roster, access, platform));
+async function findHealthyMembers(roster: MachineRoster, { access, platform }: MembershipDeps): Promise<Set<string>> {
+  const healthyMembers = membersUp(await queryMembers(roster, access, platform));
   for (const machine of roster.machines.filter(({ state }) => state === "joining")) {
-    const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => up.has(id));
-    if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) ids.forEach((id) => up.delete(id));
+    const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => healthyMembers.has(id));
+    if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) {
+      ids.forEach((id) => healthyMembers.delete(id));
+    }
   }
-  return up;
+  return healthyMembers;
 }
 
 async function perform(step: Step, stored: StoredRoster, store: Store, deps: MembershipDeps): Promise<void> {

@@ -52,24 +52,25 @@ function listMembers({ machines }: MachineRoster, { voters, learners, up }: Stor
 /** Returns the possible steps, most urgent first. Perform one, then plan again. @param now epoch milliseconds */
 export function planMembership(roster: MachineRoster, view: StoreView, now: number): Step[] {
   const listed = listMembers(roster, view);
-  const staying = listed.filter(({ stays }) => stays);
+  const remainingMembers = listed.filter(({ stays }) => stays);
   const leaving = listed.filter(({ stays }) => !stays);
-  const hasVoter = staying.some(({ votes }) => votes);
-  const due = dueToVote(staying);
+  const hasVoter = remainingMembers.some(({ votes }) => votes);
+  const promotable = dueToVote(remainingMembers);
   const unlistedLearners = [...view.learners].filter((learner) => !listed.some(({ id }) => id === learner));
   const removableNow = leaving.filter(({ votes, learns, isUp }) => learns || (votes && !isUp && hasVoter));
   // A healthy voter is removed last, after all its possible replacements have been promoted.
   const replaced = leaving.filter(({ votes, isUp, machine }) =>
-    votes && isUp && hasVoter && due.length === 0 && staying.every((each) => each.machine !== machine || each.votes)
+    votes && isUp && hasVoter && promotable.length === 0 &&
+    remainingMembers.every((each) => each.machine !== machine || each.votes)
   );
   return [
     ...roster.machines.flatMap((machine) => machineSteps(roster, machine, listed, now)),
     ...[...unlistedLearners, ...removableNow.map(({ id }) => id)].map((id): Step => ({ action: "remove", id })),
-    ...staying.filter(({ votes, learns }) => !votes && !learns)
+    ...remainingMembers.filter(({ votes, learns }) => !votes && !learns)
       .map(({ machine, member }): Step => ({ action: "add", member: publishedMember(machine, member) })),
-    ...due.map(({ id }): Step => ({ action: "promote", id })),
+    ...promotable.map(({ id }): Step => ({ action: "promote", id })),
     ...replaced.map(({ id }): Step => ({ action: "remove", id })),
-    ...(due.length === 0 ? retireSurplus(roster, staying) : []),
+    ...(promotable.length === 0 ? retireSurplus(roster, remainingMembers) : []),
   ];
 }
 
@@ -82,15 +83,23 @@ function machineSteps(
   const write = (reason: string, fields: Partial<RosterMachine>): Step[] => [
     { action: "write", roster: withMachine(roster, machine.id, fields), reason: `${machine.name} ${reason}` },
   ];
-  const own = listed.filter((each) => each.machine === machine);
-  const isLate = now >= (machine.deadline ?? 0);
-  if (machine.state === "joining" && isLate) return write("has not finished its join", { state: "leaving" });
-  if (machine.state === "joining" && !machine.isReachable && own.every(({ isUp, learns }) => isUp && learns)) {
+  const machineMembers = listed.filter((each) => each.machine === machine);
+  const isPastDeadline = now >= (machine.deadline ?? 0);
+  if (machine.state === "joining" && isPastDeadline) return write("has not finished its join", { state: "leaving" });
+  if (
+    machine.state === "joining" && !machine.isReachable && machineMembers.every(({ isUp, learns }) => isUp && learns)
+  ) {
     return write("is reachable", { isReachable: true });
   }
-  const members = own.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) => member);
-  if (members.length < own.length) return write("has one member less", { members, deadline: now + kubeletsStopMs });
-  return machine.state === "leaving" && own.length === 0 && isLate ? [{ action: "forget", machine }] : [];
+  const members = machineMembers.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) =>
+    member
+  );
+  if (members.length < machineMembers.length) {
+    return write("has one member less", { members, deadline: now + kubeletsStopMs });
+  }
+  return machine.state === "leaving" && machineMembers.length === 0 && isPastDeadline
+    ? [{ action: "forget", machine }]
+    : [];
 }
 
 function dueToVote(staying: readonly RosterEntry[]): RosterEntry[] {
@@ -105,11 +114,11 @@ function dueToVote(staying: readonly RosterEntry[]): RosterEntry[] {
 
 /** Retires all but one voter per machine. The first machine starts with several, so losing it would lose the quorum. */
 function retireSurplus(roster: MachineRoster, staying: readonly RosterEntry[]): Step[] {
-  const working = staying.filter(({ votes, isUp }) => votes && isUp);
-  if (machinesOf(working).size < votingMachinesMin) return [];
+  const healthyVoters = staying.filter(({ votes, isUp }) => votes && isUp);
+  if (machinesOf(healthyVoters).size < votingMachinesMin) return [];
   const surplus = staying.filter((each) => {
-    const kept = working.find(({ machine }) => machine === each.machine);
-    return kept !== undefined && kept !== each;
+    const retainedMember = healthyVoters.find(({ machine }) => machine === each.machine);
+    return retainedMember !== undefined && retainedMember !== each;
   });
   if (surplus.length === 0) return [];
   const retired = withRetired(roster, surplus.map(({ member }) => member.number));
@@ -121,20 +130,20 @@ function machinesOf(members: readonly RosterEntry[]): Set<RosterMachine> {
 }
 
 /** Returns why the store would fail if this machine were removed, or null if it would not. */
-export function whyIndispensable(roster: MachineRoster, view: StoreView, id: string): string | null {
+export function removalBlocker(roster: MachineRoster, view: StoreView, id: string): string | null {
   const rest = listMembers(roster, view).filter(({ stays, machine }) =>
     stays && machine.id !== id && machine.state === "ready"
   );
   const voters = rest.filter(({ votes }) => votes);
   if (voters.length === 0) return rest.some(({ isUp }) => isUp) ? null : "no other machine with the data responds";
-  const silent = voters.filter(({ isUp }) => !isUp);
-  if (silent.length * 2 < voters.length) return null;
-  const names = [...machinesOf(silent)].map(({ name }) => name).join(", ");
+  const downVoters = voters.filter(({ isUp }) => !isUp);
+  if (downVoters.length * 2 < voters.length) return null;
+  const names = [...machinesOf(downVoters)].map(({ name }) => name).join(", ");
   return `the store would have no quorum, because there is no response from ${names}`;
 }
 
 /** Returns the machines whose individual loss would leave a majority of voters up. */
-export function dispensableMachines(roster: MachineRoster, view: StoreView): RosterMachine[] {
+export function removableMachines(roster: MachineRoster, view: StoreView): RosterMachine[] {
   const working = listMembers(roster, view).filter(({ votes, isUp }) => votes && isUp);
   return roster.machines.filter((lost) =>
     lost.state === "ready" && working.filter(({ machine }) => machine !== lost).length * 2 > view.voters.size

@@ -8,7 +8,7 @@ import {
 } from "../../model/roster.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
 import { withRoster } from "./follower.ts";
-import { dispensableMachines, planMembership, whyIndispensable } from "./membership_plan.ts";
+import { planMembership, removableMachines, removalBlocker } from "./membership_plan.ts";
 import { decryptKeys, encryptKeys } from "./shared_keys.ts";
 
 function machine(name: string, numbers: number[], fields: Partial<RosterMachine> = {}): RosterMachine {
@@ -104,12 +104,12 @@ Deno.test("planMembership() removes a learner that the roster does not list, and
   assert.deepEqual(settle(rosterOf(a), viewOf([0, 1, 2, 4], [3])).steps, ["remove store-3"]);
 });
 
-Deno.test("whyIndispensable() and dispensableMachines() count the voters that are up", () => {
-  assert.equal(whyIndispensable(three, viewOf([0, 3, 4]), "a"), null);
-  assert.equal(whyIndispensable(three, viewOf([0, 3, 4], [], [4]), "c"), null);
-  assert.match(whyIndispensable(three, viewOf([0, 3, 4], [], [4]), "a") ?? "", /no quorum.* from c$/);
-  assert.match(whyIndispensable(rosterOf(a), viewOf([0, 1, 2]), "a") ?? "", /no other machine/);
-  const names = (...args: Parameters<typeof dispensableMachines>) => dispensableMachines(...args).map(({ id }) => id);
+Deno.test("removalBlocker() and removableMachines() count the voters that are up", () => {
+  assert.equal(removalBlocker(three, viewOf([0, 3, 4]), "a"), null);
+  assert.equal(removalBlocker(three, viewOf([0, 3, 4], [], [4]), "c"), null);
+  assert.match(removalBlocker(three, viewOf([0, 3, 4], [], [4]), "a") ?? "", /no quorum.* from c$/);
+  assert.match(removalBlocker(rosterOf(a), viewOf([0, 1, 2]), "a") ?? "", /no other machine/);
+  const names = (...args: Parameters<typeof removableMachines>) => removableMachines(...args).map(({ id }) => id);
   assert.deepEqual(names(three, viewOf([0, 3, 4])), ["a", "b", "c"]);
   assert.deepEqual(names(three, viewOf([0, 3, 4], [], [4])), ["c"]);
   assert.deepEqual(names(rosterOf(a, b), viewOf([0, 1, 2], [3])), ["b"]);

@@ -37,7 +37,7 @@ export function planMachines(
   { podPrefix, homeAddress, joinedAs }: MachineIdentity,
 ): MachinePlan {
   const rangeOf = (number: number) => `${podPrefix}.${number}.0/24`;
-  const taken = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
+  const usedCidrs = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
   const owners = rangeOwners(nodes);
   const assignments: { node: string; podCidr: string }[] = [];
   const leaving: string[] = [];
@@ -54,9 +54,9 @@ export function planMachines(
       const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
       if (machine !== null && isMachineAddress(machine, podPrefix)) neighbours.push({ node, podCidr, machine });
     } else if (joinedFrom !== undefined) {
-      const number = firstFree((each) => taken.has(rangeOf(each)));
+      const number = firstFree((each) => usedCidrs.has(rangeOf(each)));
       if (number === null) continue;
-      taken.add(rangeOf(number));
+      usedCidrs.add(rangeOf(number));
       assignments.push({ node, podCidr: rangeOf(number) });
     }
   }

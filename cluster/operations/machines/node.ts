@@ -59,7 +59,7 @@ export function workerNumberOf(podCidr: string): number {
 }
 
 /** Waits for the machine controller to assign the Node's pod CIDR. */
-export async function awaitRange(
+export async function awaitPodCidr(
   client: RestClient,
   name: string,
   time: Pick<Platform, "clock" | "timers">,

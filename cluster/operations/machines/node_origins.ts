@@ -46,10 +46,10 @@ export function imageOrigins(
   return nodes.flatMap((node) => {
     const { name, annotations, labels } = node.metadata ?? {};
     const address = annotations?.[machineAnnotation];
-    const isHere = machine === (address === undefined ? "" : name);
+    const isLocal = machine === (address === undefined ? "" : name);
     const isControlPlane = address === undefined ||
       controlPlanes.some((each) => each.name === name && each.address === address);
-    const isAsked = !isHere && labels?.[diskLabel] !== undefined && isControlPlane === (from === "controlPlanes");
-    return isAsked && hasCondition(node, "Ready") ? kubeletOrigin(node, owners, podPrefix) ?? [] : [];
+    const shouldQuery = !isLocal && labels?.[diskLabel] !== undefined && isControlPlane === (from === "controlPlanes");
+    return shouldQuery && hasCondition(node, "Ready") ? kubeletOrigin(node, owners, podPrefix) ?? [] : [];
   });
 }

@@ -6,8 +6,8 @@ import type { MachineControl } from "./control.ts";
 import { type ClusterSpec, type MachineRoster, otherMachines, portsOf, storeName } from "../../model/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { storeAccess } from "../../host/store_client/mod.ts";
-import { dispensableMachines, type StoreView } from "./membership_plan.ts";
-import { askMembers, closedPorts, membersUp } from "./survey.ts";
+import { removableMachines, type StoreView } from "./membership_plan.ts";
+import { closedPorts, membersUp, queryMembers } from "./survey.ts";
 import { connectStore } from "../../../store/mod.ts";
 
 export interface Overview extends StoreView {
@@ -40,7 +40,7 @@ export async function readOverview(control: MachineControl): Promise<Overview> {
   const [statuses, listed] = await control.inDirectory(() => {
     const store = connectStore({ ...access, requestTimeoutMs: responseMs }, platform);
     const listing = store.membership.list().catch(() => null).finally(() => store.close());
-    return Promise.all([askMembers(roster, access, platform), listing]);
+    return Promise.all([queryMembers(roster, access, platform), listing]);
   });
   const members = listed ?? [...statuses].map(([id, { isLearner }]) => ({ id, isLearner }));
   const named = (isLearner: boolean) =>
@@ -58,7 +58,7 @@ export async function readOverview(control: MachineControl): Promise<Overview> {
 
 export function machineRows(overview: Overview): MachineRow[] {
   const { roster, voters, learners, up, responding, leader } = overview;
-  const dispensable = dispensableMachines(roster, overview);
+  const removable = removableMachines(roster, overview);
   const roleOf = (id: string) =>
     id === leader ? "leader" : voters.has(id) ? "voter" : learners.has(id) ? "learner" : "unknown";
   return roster.machines.map((machine) => {
@@ -73,18 +73,20 @@ export function machineRows(overview: Overview): MachineRow[] {
       state: state === "joining" ? "Joining" : state === "leaving" ? "Leaving" : health,
       members: ids.map((id) => ({ name: id, role: roleOf(id) })),
       version,
-      survivesLoss: dispensable.includes(machine),
+      survivesLoss: removable.includes(machine),
     };
   });
 }
 
 /** Describes which machine losses the cluster can survive. */
-export function survivalSentence(rows: readonly MachineRow[]): string {
+export function faultToleranceText(rows: readonly MachineRow[]): string {
   const ready = rows.filter(({ state }) => state === "Ready");
-  const needed = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);
+  const criticalMachines = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);
   if (ready.length === 0) return "The store has no quorum: start the other machines, or see deno task cluster recover";
-  if (needed.length === 0) return "The cluster survives the loss of any one machine";
-  return `The cluster does not survive the loss of ${needed.join(" or ")}: that takes three machines that run`;
+  if (criticalMachines.length === 0) return "The cluster survives the loss of any one machine";
+  return `The cluster does not survive the loss of ${
+    criticalMachines.join(" or ")
+  }: that takes three machines that run`;
 }
 
 /** Guards a restore or recovery that replaces the whole store. @throws CliError if another machine is still running */

@@ -38,13 +38,15 @@ export function addressProblem(
   const address = ownAddressOf(spec);
   if (address === undefined || Deno.networkInterfaces().some((each) => each.address === address)) return null;
   const others = present.filter((each) => each !== spec.virtualIp);
-  const has = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
+  const currentAddressesText = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
   // If this machine now has another's address, that one has moved too, and one command must name both.
   const displaced = topologyOf(spec).machines.slice(0, -1).filter((each) => others.includes(each.address ?? ""));
   const moves = [others.length === 1 ? others[0] : "ADDRESS", ...displaced.map(({ name }) => `${name}=ADDRESS`)];
-  const taken = displaced.map((each) => `; ${each.name} had ${each.address}, so its new address is needed too`);
+  const conflictNotes = displaced.map((each) => `; ${each.name} had ${each.address}, so its new address is needed too`);
   return {
-    cause: `This machine no longer has ${address}, the address at which others reach it: ${has}${taken.join("")}`,
+    cause: `This machine no longer has ${address}, the address at which others reach it: ${currentAddressesText}${
+      conflictNotes.join("")
+    }`,
     cure: `deno task cluster machine address ${moves.join(" ")} --name ${spec.name}`,
   };
 }
@@ -58,11 +60,11 @@ export function withAddresses(spec: ClusterSpec, moves: readonly (readonly [stri
   const moved = moves.reduce((each, [name, address]) => withAddress(each, name, address), spec);
   const { machines } = topologyOf(moved);
   const addresses = [...machines.slice(0, -1).map(({ address }) => address), ownAddressOf(moved)];
-  const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
-  if (twice === undefined) return moved;
-  const names = machines.filter((_, i) => addresses[i] === twice).map(({ name }) => name);
+  const duplicate = addresses.find((address, i) => addresses.indexOf(address) !== i);
+  if (duplicate === undefined) return moved;
+  const names = machines.filter((_, i) => addresses[i] === duplicate).map(({ name }) => name);
   const moving = names.map((name) => `${name}=ADDRESS`).join(" ");
-  throw usageError(`Two machines cannot both have the address ${twice}: ${names.join(" and ")}`, {
+  throw usageError(`Two machines cannot both have the address ${duplicate}: ${names.join(" and ")}`, {
     hint: `if both have moved, name both: deno task cluster machine address ${moving} --name ${spec.name}`,
   });
 }
@@ -122,9 +124,9 @@ export async function publishAddress(control: MachineControl, client: RestClient
       control.platform,
     );
     try {
-      const known = (await store.membership.list()).map(({ id }) => id);
+      const memberIds = (await store.membership.list()).map(({ id }) => id);
       for (const { id, ...addresses } of own.members.map((member) => publishedMember(own, member))) {
-        if (known.includes(id)) await store.membership.update(id, addresses);
+        if (memberIds.includes(id)) await store.membership.update(id, addresses);
       }
     } finally {
       store.close();

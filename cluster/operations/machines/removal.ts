@@ -2,12 +2,12 @@
 import { poll } from "../../../platform/async/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { adminTls, identityOf } from "../../host/access/mod.ts";
-import { CliError, defaultWaitMs, failedError, notReadyError, stretched, usageError } from "../../system/mod.ts";
+import { CliError, defaultWaitMs, failedError, notReadyError, scaledTimeout, usageError } from "../../system/mod.ts";
 import type { MachineControl } from "./control.ts";
 import { type ClusterSpec, otherMachines, ownMachine, serverOf, withMachine } from "../../model/mod.ts";
-import { withdraw } from "./control_plane_join.ts";
+import { withdrawFromRoster } from "./control_plane_join.ts";
 import { adoptRoster, refreshRoster, serversOf } from "./follower.ts";
-import { whyIndispensable } from "./membership_plan.ts";
+import { removalBlocker } from "./membership_plan.ts";
 import { announceLeaving } from "./node.ts";
 import { readOverview } from "./overview.ts";
 import { changeRoster, directClient, readRoster } from "./roster_object.ts";
@@ -30,9 +30,9 @@ export async function removeMachine(control: MachineControl, name: string, waitM
   const machines = spec.roster?.machines ?? [];
   const machine = machines.find((each) => each.name === name);
   if (machine === undefined) {
-    const known = machines.length === 0 ? "" : `it has ${machines.map((each) => each.name).join(", ")}; `;
+    const machinesHint = machines.length === 0 ? "" : `it has ${machines.map((each) => each.name).join(", ")}; `;
     throw usageError(`The cluster has no control-plane machine "${name}"`, {
-      hint: `${known}kubectl delete node removes a worker that is gone`,
+      hint: `${machinesHint}kubectl delete node removes a worker that is gone`,
     });
   }
   if (machines.every((each) => each === machine || each.state !== "ready")) {
@@ -51,17 +51,17 @@ export async function removeMachine(control: MachineControl, name: string, waitM
   await changeRoster(client, ({ roster }) => {
     const state = ownMachine({ roster, machineId: machine.id })?.state;
     if (state === undefined || state === "leaving") return null;
-    const reason = state === "ready" ? whyIndispensable(roster, overview, machine.id) : null;
+    const reason = state === "ready" ? removalBlocker(roster, overview, machine.id) : null;
     if (reason === null) return { roster: withMachine(roster, machine.id, { state: "leaving" }) };
     throw failedError(`Cannot remove ${name}: ${reason}`, {
       hint: "start the machines that are down, or remove them first; deno task cluster status shows them",
     });
   });
-  const gone = await poll(control.platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
+  const isRemoved = await poll(control.platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
     const published = await readRoster(client).catch(() => null);
     return published?.roster.machines.every(({ id }) => id !== machine.id) && published;
   });
-  if (gone !== undefined) return void await adoptRoster(control, gone);
+  if (isRemoved !== undefined) return void await adoptRoster(control, isRemoved);
   throw notReadyError(`The removal of ${name} has begun, and has not finished in time`, {
     hint: "it goes on by itself; deno task cluster status shows it, and logs machines says what it waits for",
   });
@@ -86,7 +86,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   }
   if (own.state === "joining") {
     using client = clientOf(spec, others.map(serverOf), control);
-    const published = await withdraw(client, own.id).catch(() => null);
+    const published = await withdrawFromRoster(client, own.id).catch(() => null);
     if (published === null) return notNotifiedMessage;
     if (ownMachine({ ...spec, roster: published.roster })?.state !== "ready") return null;
   }
@@ -95,7 +95,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   if ((await readOverview(control)).leader === null) {
     return `${notNotifiedMessage}, or recover if the store has no quorum`;
   }
-  await removeMachine(control, own.name, stretched(defaultWaitMs)).catch((cause) => {
+  await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch((cause) => {
     if (!(cause instanceof CliError)) throw cause;
     const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;
     throw new CliError(cause.code, cause.message, { hint, cause });

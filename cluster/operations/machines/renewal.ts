@@ -2,8 +2,8 @@ import { X509Certificate } from "node:crypto";
 import type { RestClient } from "../../../client/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { writeTextAtomic } from "../../system/mod.ts";
-import { type JoinedMachine, leafDays, renewalPart } from "../../model/mod.ts";
-import type { Renewed } from "../../host/pki/mod.ts";
+import { type JoinedMachine, leafValidityDays, renewalFraction } from "../../model/mod.ts";
+import type { RenewalResult } from "../../host/pki/mod.ts";
 
 /**
  * Renews a joined worker's certificates with CSRs for the same keys, because it has no CA key.
@@ -14,7 +14,7 @@ export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
   { directory, now }: { readonly directory: string; readonly now: number },
   { client, ...time }: Pick<Platform, "clock" | "timers"> & { readonly client: RestClient },
-): Promise<Renewed> {
+): Promise<RenewalResult> {
   const certificates = new Map<string, string>();
   for (const [file, purpose] of [[node, "client"], [`${node}-serving`, "server"]] as const) {
     const [cert, key] = await Promise.all(
@@ -36,6 +36,6 @@ export async function renewByRequest(
 function isDue(cert: string, now: number): boolean {
   const { validFromDate, validToDate } = new X509Certificate(cert);
   // Backdating does not count toward the certificate's lifetime.
-  const lifeMs = Math.min(validToDate.getTime() - validFromDate.getTime(), leafDays * 86_400_000);
-  return now >= validToDate.getTime() - lifeMs * renewalPart;
+  const lifetimeMs = Math.min(validToDate.getTime() - validFromDate.getTime(), leafValidityDays * 86_400_000);
+  return now >= validToDate.getTime() - lifetimeMs * renewalFraction;
 }

@@ -22,8 +22,8 @@ export async function lockRestarts(control: MachineControl, waitMs: number): Pro
   const lease = { namespace: "kube-system", name: "sauropod-restart", identity: own.name, ...leaseTimers };
   const client = adminClient(spec, platform);
   const election = runLeaderElection({ ...lease, onStartedLeading() {} }, { ...platform, client });
-  await using held = new AsyncDisposableStack();
-  held.defer(() => election.stop());
+  await using resources = new AsyncDisposableStack();
+  resources.defer(() => election.stop());
   if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, () => election.isLeader)) {
     const reason = election.leader === "" ? "the API does not respond" : `${election.leader} is restarting its own`;
     throw notReadyError(`Cannot restart the components of this machine: ${reason}`, {
@@ -31,11 +31,11 @@ export async function lockRestarts(control: MachineControl, waitMs: number): Pro
     });
   }
   const { voters, up } = await readOverview(control);
-  const down = otherMachines(spec).filter(({ members }) =>
+  const downMachines = otherMachines(spec).filter(({ members }) =>
     members.map(({ number }) => storeName(number)).some((id) => voters.has(id) && !up.has(id))
   );
-  if (down.length === 0) return held.move();
-  throw notReadyError(`Cannot restart this machine's store member while ${down[0]?.name} does not respond`, {
-    hint: `start it, or remove it: deno task cluster machine remove ${down[0]?.name}`,
+  if (downMachines.length === 0) return resources.move();
+  throw notReadyError(`Cannot restart this machine's store member while ${downMachines[0]?.name} does not respond`, {
+    hint: `start it, or remove it: deno task cluster machine remove ${downMachines[0]?.name}`,
   });
 }

@@ -17,12 +17,12 @@ import {
 /** The ConfigMap that holds the roster and the cluster's settings. Nodes and joining machines may read it. */
 export const rosterConfig = { namespace: "kube-system", name: "sauropod-machines" } as const;
 
-export interface Published {
+export interface PublishedRoster {
   readonly roster: MachineRoster;
   readonly settings: ClusterSettings;
 }
 
-export interface StoredRoster extends Published {
+export interface StoredRoster extends PublishedRoster {
   readonly resourceVersion: string;
 }
 
@@ -64,7 +64,7 @@ export async function readRoster(client: RestClient): Promise<StoredRoster | nul
 }
 
 /** @throws ApiError Conflict if it has changed since `before` was read */
-export async function writeRoster(client: RestClient, before: StoredRoster, change: Partial<Published>) {
+export async function writeRoster(client: RestClient, before: StoredRoster, change: Partial<PublishedRoster>) {
   const { roster, settings } = { ...before, ...change };
   const written = { roster: { ...roster, serial: roster.serial + 1 }, settings };
   await client.update(configMaps, objectOf(written, before.resourceVersion));
@@ -74,8 +74,8 @@ export async function writeRoster(client: RestClient, before: StoredRoster, chan
 /** Updates the roster by compare-and-swap. @param change called again on a conflict, returns null for no change */
 export async function changeRoster(
   client: RestClient,
-  change: (published: Published) => Partial<Published> | null,
-): Promise<Published> {
+  change: (published: PublishedRoster) => Partial<PublishedRoster> | null,
+): Promise<PublishedRoster> {
   for (let conflicts = 0;; conflicts++) {
     const before = await readRoster(client);
     if (before === null) throw notReadyError("The cluster has not published its list of machines yet");
@@ -101,7 +101,7 @@ export async function publishedRoster(client: RestClient, spec: ClusterSpec): Pr
   return { ...own, resourceVersion: metadata?.resourceVersion ?? "" };
 }
 
-function objectOf({ roster, settings }: Published, resourceVersion?: string): RosterObject {
+function objectOf({ roster, settings }: PublishedRoster, resourceVersion?: string): RosterObject {
   return {
     metadata: { ...rosterConfig, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
     data: { roster: JSON.stringify(roster), settings: JSON.stringify(settings) },

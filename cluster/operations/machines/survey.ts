@@ -5,7 +5,7 @@ import { type MachineRoster, portsOf, publishedMember, type RosterMachine } from
 const responseMs = 2_000;
 
 /** Returns the status of each member in the roster, by name. Members that do not respond are left out. */
-export async function askMembers(
+export async function queryMembers(
   { machines }: MachineRoster,
   access: RemoteStoreConfig,
   platform: Platform,

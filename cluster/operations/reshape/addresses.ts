@@ -1,6 +1,6 @@
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { notReadyError, stretchDeadlines, usageError } from "../../system/mod.ts";
+import { notReadyError, scaleDeadlines, usageError } from "../../system/mod.ts";
 import { changeSpec, dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
 import { type BringUpOptions, requireMembership, resumeLocked } from "../lifecycle/mod.ts";
 import { stopProcesses } from "../control/mod.ts";
@@ -23,7 +23,7 @@ export async function changeAddresses(
   options: BringUpOptions,
   platform: Platform,
 ): Promise<ClusterSpec> {
-  stretchDeadlines(options.waitMs);
+  scaleDeadlines(options.waitMs);
   using _lock = await lockLifecycle(name, platform);
   const before = await requireSpec(name);
   requireMembership(before);

@@ -3,10 +3,10 @@ import { replaceComponent } from "../control/mod.ts";
 import { addMember, listMembers, removeMember, requireOneMachine } from "./members.ts";
 import { firstStoreMembers, numberInName, storeMembers, storeName } from "../../model/mod.ts";
 import { checkCounts } from "../lifecycle/mod.ts";
-import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
+import { applySpecChange, requireReshapable, type ReshapeContext } from "./reshaping.ts";
 
 /** Scales a running cluster's store members, apiservers, schedulers and controller managers. */
-export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
+export async function scaleControlPlanes(reshaping: ReshapeContext, controlPlanes: number): Promise<void> {
   const { spec, waitMs, tell } = reshaping;
   requireOneMachine(spec);
   checkCounts({ ...spec, controlPlanes });
@@ -29,7 +29,7 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
 }
 
 /** Adds or removes members one at a time, so that the quorum is never lost. */
-async function scaleMembers(reshaping: Reshaping, wanted: number): Promise<void> {
+async function scaleMembers(reshaping: ReshapeContext, wanted: number): Promise<void> {
   const { waitMs, tell } = reshaping;
   for (;;) {
     const spec = await reshaping.readSpec();

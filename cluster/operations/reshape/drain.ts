@@ -2,35 +2,35 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError, isNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
-import { type Reshaping, waitFor } from "./reshaping.ts";
+import { type ReshapeContext, waitFor } from "./reshaping.ts";
 
 /** The maximum number of pods named in a message. */
-const namedMax = 5;
+const listedPodsMax = 5;
 
 /**
  * Drains nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
  * @param options.force also deletes pods without a controller, and ignores disruption budgets
  */
 export async function drain(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   names: readonly string[],
   { force }: { readonly force: boolean },
 ): Promise<void> {
   const { client } = reshaping;
-  const movable = async () => (await podsOn(reshaping, names)).filter((pod) => !staysWithNode(pod));
-  const unowned = (await movable()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
+  const evictablePods = async () => (await podsOn(reshaping, names)).filter((pod) => !staysWithNode(pod));
+  const unowned = (await evictablePods()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
   if (unowned.length > 0 && !force) {
-    throw failedError(`No controller would recreate these pods: ${named(unowned)}`, {
+    throw failedError(`No controller would recreate these pods: ${podNamesText(unowned)}`, {
       hint: "nothing was changed; --force deletes them",
     });
   }
   for (const name of names) {
-    await client.patch(nodes, { name }, "merge", { spec: { unschedulable: true } }).catch(unlessGone);
+    await client.patch(nodes, { name }, "merge", { spec: { unschedulable: true } }).catch(ignoreNotFound);
   }
   await waitFor(reshaping, async () => {
-    const left = await movable();
+    const remainingPods = await evictablePods();
     let reason = "";
-    for (const { metadata: { name = "", namespace = "", deletionTimestamp } = {} } of left) {
+    for (const { metadata: { name = "", namespace = "", deletionTimestamp } = {} } of remainingPods) {
       if (deletionTimestamp !== undefined) continue;
       const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
       try {
@@ -41,20 +41,20 @@ export async function drain(
         if (!isNotFound(error)) reason = `. ${error.message}`;
       }
     }
-    return left.length === 0 ? null : `These pods have not left: ${named(left)}${reason}`;
+    return remainingPods.length === 0 ? null : `These pods have not left: ${podNamesText(remainingPods)}${reason}`;
   }, "the nodes stay cordoned until kubectl uncordon; --wait 5m allows more time, --force ignores disruption budgets");
 }
 
-export async function podsOn({ client }: Reshaping, names: readonly string[]): Promise<Pod[]> {
+export async function podsOn({ client }: ReshapeContext, names: readonly string[]): Promise<Pod[]> {
   const { items } = await client.list<Pod>(
     pods,
     names.length === 1 ? { fieldSelector: `spec.nodeName=${names[0]}` } : {},
   );
-  const wanted = new Set(names);
-  return items.filter(({ spec }) => wanted.has(spec?.nodeName ?? ""));
+  const nodeNames = new Set(names);
+  return items.filter(({ spec }) => nodeNames.has(spec?.nodeName ?? ""));
 }
 
-export function unlessGone(error: unknown): void {
+export function ignoreNotFound(error: unknown): void {
   if (!isNotFound(error)) throw error;
 }
 
@@ -70,7 +70,9 @@ function hasEnded({ status }: Pod): boolean {
   return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
-function named(some: readonly Pod[]): string {
-  const names = some.slice(0, namedMax).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`).join(", ");
-  return some.length > namedMax ? `${names} and ${some.length - namedMax} more` : names;
+function podNamesText(some: readonly Pod[]): string {
+  const names = some.slice(0, listedPodsMax).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`).join(
+    ", ",
+  );
+  return some.length > listedPodsMax ? `${names} and ${some.length - listedPodsMax} more` : names;
 }

@@ -56,8 +56,8 @@ function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps
   return {
     list(nodes) {
       const spec = readSpec();
-      const vacancies = freeWorkerNumbers(spec, nodes).map(describe);
-      return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies });
+      const freeInstances = freeWorkerNumbers(spec, nodes).map(describe);
+      return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies: freeInstances });
     },
     create: (names) =>
       reshape(

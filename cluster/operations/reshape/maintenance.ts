@@ -3,13 +3,15 @@ import { maintenanceLease } from "../../../api/maintenance.ts";
 import { leases } from "../../../api/resources.ts";
 import { formatMicroTime } from "../../../api/time.ts";
 import { isWorkerOnly } from "../../model/mod.ts";
-import type { Reshaping } from "./reshaping.ts";
+import type { ReshapeContext } from "./reshaping.ts";
 
 /**
  * Tells a federation's hub not to fail over until the result is disposed, because restarting the only apiserver can
  * exceed the hub's timeout. Errors are ignored, since the upgrade may be what repairs the API.
  */
-export async function announceMaintenance({ spec, client, platform, waitMs }: Reshaping): Promise<AsyncDisposable> {
+export async function announceMaintenance(
+  { spec, client, platform, waitMs }: ReshapeContext,
+): Promise<AsyncDisposable> {
   const { namespace, name } = maintenanceLease;
   const lease: Lease = {
     metadata: { namespace, name },
@@ -20,12 +22,12 @@ export async function announceMaintenance({ spec, client, platform, waitMs }: Re
     },
   };
   // Leave an administrator's own Lease alone, but take over one left by a killed upgrade.
-  const isOurs = !isWorkerOnly(spec) && await client.create(leases, lease)
+  const ownsLease = !isWorkerOnly(spec) && await client.create(leases, lease)
     .catch(() => client.get<Lease>(leases, name, namespace))
     .then((stored) => stored.spec?.holderIdentity === holderIdentity, () => false);
   return {
     async [Symbol.asyncDispose]() {
-      if (isOurs) await client.delete(leases, name, namespace).catch(() => {});
+      if (ownsLease) await client.delete(leases, name, namespace).catch(() => {});
     },
   };
 }

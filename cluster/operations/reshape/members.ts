@@ -56,11 +56,11 @@ export async function addMember(
 ): Promise<{ readonly name: string; readonly endpoint: string | null }> {
   requireOneMachine(await control.readSpec());
   return await withMembership(control, async (store) => {
-    const present = await store.membership.list();
+    const currentMembers = await store.membership.list();
     const recorded = await readRecord<number>(control, addingRecord);
-    const isInterrupted = recorded !== null && present.some(({ id }) => id === storeName(recorded));
-    if (!isInterrupted && present.length >= membersMax) {
-      throw failedError(`Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`);
+    const isInterrupted = recorded !== null && currentMembers.some(({ id }) => id === storeName(recorded));
+    if (!isInterrupted && currentMembers.length >= membersMax) {
+      throw failedError(`Cannot add a member: the store has ${currentMembers.length}, and the limit is ${membersMax}`);
     }
     const number = isInterrupted ? recorded : await claimNumber(control);
     await writeRecord(control, addingRecord, number);
@@ -97,14 +97,14 @@ async function joinMember(
   if (!(await store.membership.list()).some(({ id }) => id === member.id)) {
     await store.membership.add({ ...member, isLearner: true });
   }
-  const grown = await control.changeSpec((spec) =>
+  const expandedSpec = await control.changeSpec((spec) =>
     withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }))
   );
   await control.reload();
-  const own = control.processesOf(grown).filter((each) =>
+  const memberProcesses = control.processesOf(expandedSpec).filter((each) =>
     components[each.kind].per === "store member" && each.number === number
   );
-  await componentsReady(control, own.map(({ name }) => name), deadline - platform.clock.monotonic());
+  await componentsReady(control, memberProcesses.map(({ name }) => name), deadline - platform.clock.monotonic());
   const timeoutMs = deadline - platform.clock.monotonic();
   if (learner || await poll(platform, { timeoutMs, intervalMs }, () => tryPromote(store, member.id))) return member.id;
   throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
@@ -224,7 +224,7 @@ function requireOwnMembers(spec: ClusterSpec): void {
 }
 
 /** Waits until a member has applied everything committed so far, so that it is safe to restart another. */
-export async function caughtUp(
+export async function waitForCatchUp(
   control: ClusterControl,
   { name, address }: Pick<Instance, "name" | "address">,
   timeoutMs: number,

@@ -3,15 +3,19 @@ import { nodes, pods } from "../../../api/resources.ts";
 import { failedError, usageError } from "../../system/mod.ts";
 import { type ClusterSpec, isReady, maxWorkers, workerName, workerNumbers, workerOf } from "../../model/mod.ts";
 import { checkCounts } from "../lifecycle/mod.ts";
-import { drain, podsOn, unlessGone } from "./drain.ts";
-import { applySpecChange, requireFirstMachine, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
+import { drain, ignoreNotFound, podsOn } from "./drain.ts";
+import { applySpecChange, requireFirstMachine, requireReshapable, type ReshapeContext, waitFor } from "./reshaping.ts";
 
 /** Adds and removes this machine's nodes while the cluster runs. */
 
 type DrainOptions = Parameters<typeof drain>[2];
 
 /** Scales the workers. New ones take the lowest free numbers, and the highest-numbered are removed first. */
-export async function scaleWorkers(reshaping: Reshaping, workers: number, drainOptions: DrainOptions): Promise<void> {
+export async function scaleWorkers(
+  reshaping: ReshapeContext,
+  workers: number,
+  drainOptions: DrainOptions,
+): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, client } = reshaping;
   checkCounts({ ...spec, workers });
@@ -33,36 +37,36 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, drainO
 
 /** Returns the unused worker numbers in ascending order, skipping the names and ranges of joined machines. */
 export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
-  const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
-  for (const number of workerNumbers(spec)) taken.add(workerName(spec, number));
+  const usedNames = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
+  for (const number of workerNumbers(spec)) usedNames.add(workerName(spec, number));
   return Array.from({ length: maxWorkers }, (_, i) => i + 1)
-    .filter((number) => !taken.has(workerName(spec, number)) && !taken.has(workerOf(spec, number).podCidr));
+    .filter((number) => !usedNames.has(workerName(spec, number)) && !usedNames.has(workerOf(spec, number).podCidr));
 }
 
 /** Adds workers and waits until their Nodes are Ready. */
-export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
+export async function addWorkers(reshaping: ReshapeContext, added: readonly number[]): Promise<void> {
   const { spec } = reshaping;
   const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);
   await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
   const names = added.map((number) => workerName(spec, number));
-  await nodesReady(reshaping, names);
+  await waitForNodesReady(reshaping, names);
   reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
 }
 
 /** Drains workers, then removes their Nodes, processes, networks and files. Persistent volumes are kept. */
 export async function removeWorkers(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   names: readonly string[],
   drainOptions: DrainOptions,
 ): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, platform: { disk }, tell } = reshaping;
   const present = workerNumbers(spec);
-  const known = present.map((number) => workerName(spec, number));
-  const unknownName = names.find((name) => !known.includes(name));
+  const workerNames = present.map((number) => workerName(spec, number));
+  const unknownName = names.find((name) => !workerNames.includes(name));
   if (unknownName !== undefined) {
     throw usageError(
-      `This machine has no worker "${unknownName}": it has ${known.join(", ") || "none"}`,
+      `This machine has no worker "${unknownName}": it has ${workerNames.join(", ") || "none"}`,
       { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
     );
   }
@@ -73,25 +77,27 @@ export async function removeWorkers(
   for (const name of names) {
     const manifests = `${directoryOf(name)}/manifests`;
     if ((await disk.list(manifests).catch(() => [])).length === 0) continue;
-    const kept = `${reshaping.directory}/manifests-${name}-${reshaping.platform.random.uuid().slice(0, 8)}`;
-    await disk.rename(manifests, kept);
-    tell(`the files of ${name}'s static pods are kept in ${kept}`);
+    const savedManifestsPath = `${reshaping.directory}/manifests-${name}-${
+      reshaping.platform.random.uuid().slice(0, 8)
+    }`;
+    await disk.rename(manifests, savedManifestsPath);
+    tell(`the files of ${name}'s static pods are kept in ${savedManifestsPath}`);
   }
   await waitFor(reshaping, async () => {
     await deleteNodes(reshaping, names);
     for (const name of names) {
-      const left = await disk.directories(`${directoryOf(name)}/pods`).catch(() => []);
-      if (left.length > 0) return `${left.length} pods of ${name} have not ended`;
+      const leftoverPods = await disk.directories(`${directoryOf(name)}/pods`).catch(() => []);
+      if (leftoverPods.length > 0) return `${leftoverPods.length} pods of ${name} have not ended`;
     }
     return null;
   });
-  const staying = present.filter((number) => !names.includes(workerName(spec, number)));
-  await applySpecChange(reshaping, { workers: staying.length, workerNumbers: staying });
+  const remainingWorkers = present.filter((number) => !names.includes(workerName(spec, number)));
+  await applySpecChange(reshaping, { workers: remainingWorkers.length, workerNumbers: remainingWorkers });
   tell(`removed ${names.join(", ")}`);
 }
 
 export async function scaleHollowNodes(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   hollowNodes: number,
   drainOptions: DrainOptions,
 ): Promise<void> {
@@ -103,19 +109,19 @@ export async function scaleHollowNodes(
   await drain(reshaping, names.slice(hollowNodes), drainOptions);
   await deleteNodes(reshaping, names.slice(hollowNodes));
   await applySpecChange(reshaping, { hollowNodes });
-  await nodesReady(reshaping, names.slice(spec.hollowNodes));
+  await waitForNodesReady(reshaping, names.slice(spec.hollowNodes));
   tell(`simulated nodes: ${hollowNodes}`);
 }
 
 /** Drains any nodes of the cluster, not only this machine's. */
 export async function drainNodes(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   names: readonly string[],
   drainOptions: DrainOptions,
 ): Promise<void> {
   for (const name of names) {
     await reshaping.client.get(nodes, name).catch((error) => {
-      unlessGone(error);
+      ignoreNotFound(error);
       throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
     });
   }
@@ -124,19 +130,19 @@ export async function drainNodes(
 }
 
 /** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */
-async function deleteNodes(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+async function deleteNodes(reshaping: ReshapeContext, names: readonly string[]): Promise<void> {
   const { client } = reshaping;
-  for (const name of names) await client.delete(nodes, name).catch(unlessGone);
+  for (const name of names) await client.delete(nodes, name).catch(ignoreNotFound);
   for (const { metadata: { name = "", namespace, deletionTimestamp } = {} } of await podsOn(reshaping, names)) {
-    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(unlessGone);
+    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(ignoreNotFound);
   }
 }
 
-async function nodesReady(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+async function waitForNodesReady(reshaping: ReshapeContext, names: readonly string[]): Promise<void> {
   await waitFor(reshaping, async () => {
     const { items } = await reshaping.client.list<Node>(nodes);
     const ready = new Set(items.filter(isReady).map(({ metadata }) => metadata?.name));
-    const late = names.find((name) => !ready.has(name));
-    return late === undefined ? null : `${late} was added, but is not Ready yet`;
+    const unreadyNode = names.find((name) => !ready.has(name));
+    return unreadyNode === undefined ? null : `${unreadyNode} was added, but is not Ready yet`;
   });
 }

@@ -4,7 +4,7 @@ import { reserveRevision } from "./revision.ts";
 import { finishExchange } from "../lifecycle/mod.ts";
 import { dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
 import { failedError } from "../../system/mod.ts";
-import { askStatus, liveControl, stopProcesses } from "../control/mod.ts";
+import { liveControl, queryStatus, stopProcesses } from "../control/mod.ts";
 import { problemPath } from "../../host/store/mod.ts";
 import { hasQuorum } from "./members.ts";
 import { type ClusterSpec, otherMachines, storeMembers, storeName } from "../../model/mod.ts";
@@ -13,7 +13,7 @@ import { installStaged, memberDirectory, reseedStore, storeIdOf, watermarkOf } f
 
 /** Disaster recovery: a new store from one member's data, as etcd's `--force-new-cluster` makes one. */
 
-export interface Recovered {
+export interface RecoveryResult {
   readonly survivor: string;
   readonly keys: number;
   readonly revision: number;
@@ -34,14 +34,14 @@ export async function recoverStore(
   name: string,
   from: string | undefined,
   platform: Platform,
-): Promise<Recovered | null> {
+): Promise<RecoveryResult | null> {
   const root = dataDirectory(name);
   const { disk } = platform;
   using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
   const spec = await requireSpec(name);
   const names = requireMembers(spec, from);
-  const isRunning = await askStatus(name, platform) !== null;
+  const isRunning = await queryStatus(name, platform) !== null;
   if (!isRunning) { for (const member of names) await installStaged(disk, root, spec, member); }
   const members = await inspect(spec, platform);
   const isServing = isRunning && await hasQuorum(liveControl(name, platform));
@@ -58,9 +58,9 @@ export async function recoverStore(
       logOf(spec, survivor, platform),
       (saved) => reserveRevision(saved, platform.clock),
     );
-    const setAside = await reseedStore(disk, root, state);
+    const oldDataPaths = await reseedStore(disk, root, state);
     for (const member of names) await disk.remove(problemPath(root, member));
-    return { survivor, keys: state.keys, revision: state.revision, setAside };
+    return { survivor, keys: state.keys, revision: state.revision, setAside: oldDataPaths };
   } catch (cause) {
     if (!(cause instanceof StoreError || cause instanceof DiskError)) throw cause;
     throw failedError(cause.message, { hint: "no data were deleted: repeat the command", cause });
@@ -124,11 +124,11 @@ function isNeeded(
  * Chooses the member with the most recent log in Raft's order. Among a majority, that one has every acknowledged write.
  */
 function chooseSurvivor(spec: ClusterSpec, members: readonly Member[], from: string | undefined): string {
-  const asked = members.filter(({ name }) => from === undefined || name === from);
-  const [best] = asked.flatMap(({ name, last }) => last === null ? [] : [{ name, ...last }])
+  const candidates = members.filter(({ name }) => from === undefined || name === from);
+  const [best] = candidates.flatMap(({ name, last }) => last === null ? [] : [{ name, ...last }])
     .sort((a, b) => b.term - a.term || b.index - a.index);
   if (best !== undefined) return best.name;
-  const reasons = asked.map(({ name, problem }) => problem ?? `The log of ${name} is empty`);
+  const reasons = candidates.map(({ name, problem }) => problem ?? `The log of ${name} is empty`);
   throw failedError(`There are no data to recover from. ${reasons.join(". ")}`, {
     hint: `from a snapshot: deno task cluster snapshot restore --replace FILE --name ${spec.name}`,
   });

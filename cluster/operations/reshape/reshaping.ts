@@ -7,7 +7,7 @@ import { applySpec, type ClusterControl, componentsReady, liveControl, markStale
 import type { ClusterSpec } from "../../model/mod.ts";
 
 /** The context of a change to a running cluster. Any change can be interrupted, and is finished by repeating it. */
-export interface Reshaping extends ClusterControl {
+export interface ReshapeContext extends ClusterControl {
   /** The spec at the start of the change. */
   readonly spec: ClusterSpec;
   readonly client: RestClient;
@@ -22,8 +22,8 @@ const pollMs = 100;
 /** Runs `change` under the reshape lock. @throws CliError if the cluster is not running */
 export async function reshape<T>(
   name: string,
-  options: Pick<Reshaping, "waitMs" | "tell"> & Partial<Pick<Reshaping, "client" | "platform">>,
-  change: (reshaping: Reshaping) => Promise<T>,
+  options: Pick<ReshapeContext, "waitMs" | "tell"> & Partial<Pick<ReshapeContext, "client" | "platform">>,
+  change: (reshaping: ReshapeContext) => Promise<T>,
 ): Promise<T> {
   const control = liveControl(name, options.platform);
   await control.status();
@@ -36,7 +36,7 @@ export async function reshape<T>(
 }
 
 /** @throws CliError if the running version does not support reconfiguration */
-export async function requireReshapable({ spec, status }: Reshaping): Promise<void> {
+export async function requireReshapable({ spec, status }: ReshapeContext): Promise<void> {
   if ((await status()).versions !== undefined) return;
   throw failedError(`Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`, {
     hint: `deno task cluster upgrade --name ${spec.name}`,
@@ -44,7 +44,7 @@ export async function requireReshapable({ spec, status }: Reshaping): Promise<vo
 }
 
 /** @throws CliError on a machine that has joined, which has exactly one worker */
-export function requireFirstMachine({ spec }: Reshaping): void {
+export function requireFirstMachine({ spec }: ReshapeContext): void {
   if (spec.joined === undefined) return;
   throw failedError(`This machine has joined cluster "${spec.name}" with one node, ${spec.joined.node}`, {
     hint: "other machines join to add nodes, and leave to remove theirs",
@@ -52,7 +52,7 @@ export function requireFirstMachine({ spec }: Reshaping): void {
 }
 
 /** Updates the spec, reconciles the processes with it, and waits until the new ones are ready. */
-export async function applySpecChange(reshaping: Reshaping, fields: Partial<ClusterSpec>): Promise<void> {
+export async function applySpecChange(reshaping: ReshapeContext, fields: Partial<ClusterSpec>): Promise<void> {
   const { processesOf, waitMs } = reshaping;
   const before = await reshaping.readSpec();
   await reshaping.issueCertificates({ ...before, ...fields });
@@ -62,14 +62,14 @@ export async function applySpecChange(reshaping: Reshaping, fields: Partial<Clus
   await markStale(reshaping, before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : []);
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);
-  const known = new Set(processesOf(before).map(({ name }) => name));
-  const added = processesOf(after).map(({ name }) => name).filter((name) => !known.has(name));
+  const existingNames = new Set(processesOf(before).map(({ name }) => name));
+  const added = processesOf(after).map(({ name }) => name).filter((name) => !existingNames.has(name));
   await componentsReady(reshaping, added, waitMs);
 }
 
 /** Polls until `missing` returns null. @throws CliError with its last message on timeout */
 export async function waitFor(
-  { platform, waitMs }: Reshaping,
+  { platform, waitMs }: ReshapeContext,
   missing: () => Promise<string | null>,
   hint = "more time: --wait 120s",
 ): Promise<void> {

@@ -1,11 +1,11 @@
 import type { ProfileSettings } from "../../../scheduler/mod.ts";
 import { replaceComponent } from "../control/mod.ts";
 import { otherMachines, processesOf } from "../../model/mod.ts";
-import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
+import { applySpecChange, requireReshapable, type ReshapeContext } from "./reshaping.ts";
 
 /** Restarts the schedulers with new profiles, one at a time so that a standby can take over. */
 export async function configureSchedulers(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   schedulerProfiles: readonly ProfileSettings[],
 ): Promise<void> {
   const { spec, waitMs, tell } = reshaping;

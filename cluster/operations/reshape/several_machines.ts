@@ -22,8 +22,8 @@ import {
   withRetired,
 } from "../../model/mod.ts";
 import { ownVersions } from "../../host/supervisor/mod.ts";
-import { caughtUp, listMembers } from "./members.ts";
-import { type Reshaping, waitFor } from "./reshaping.ts";
+import { listMembers, waitForCatchUp } from "./members.ts";
+import { type ReshapeContext, waitFor } from "./reshaping.ts";
 
 /** The store's clients restart before its members, so that they understand the members' new addresses. */
 const restartOrder: readonly ComponentKind[] = [
@@ -40,7 +40,7 @@ const restartOrder: readonly ComponentKind[] = [
  * Converts a single-machine cluster for several machines: adds a roster, TLS member ports and the `network` timers. The
  * control plane restarts one process at a time, and pods keep running. Idempotent. @throws CliError
  */
-export async function openToControlPlanes(reshaping: Reshaping, machineName: string): Promise<void> {
+export async function openToControlPlanes(reshaping: ReshapeContext, machineName: string): Promise<void> {
   const { spec, client, waitMs, tell } = reshaping;
   if (spec.roster === undefined) {
     await requireExtensible(reshaping);
@@ -55,7 +55,7 @@ export async function openToControlPlanes(reshaping: Reshaping, machineName: str
     await reshaping.changeSpec((current) => ({ ...current, ...fields }));
     for (const [i, component] of stale.entries()) {
       await replaceComponent(reshaping, component.name, waitMs);
-      if (definitionOf(component).isRaftMember) await caughtUp(reshaping, component, waitMs);
+      if (definitionOf(component).isRaftMember) await waitForCatchUp(reshaping, component, waitMs);
       await markStale(reshaping, stale.slice(i + 1).map(({ name }) => name));
     }
     await applySpec(reshaping, waitMs);
@@ -65,7 +65,7 @@ export async function openToControlPlanes(reshaping: Reshaping, machineName: str
   await waitFor(reshaping, () => publishedRoster(client, current).then(() => null, String));
 }
 
-async function requireExtensible(reshaping: Reshaping): Promise<void> {
+async function requireExtensible(reshaping: ReshapeContext): Promise<void> {
   const { spec } = reshaping;
   const refuse = (reason: string, hint?: string) =>
     failedError(`Cluster "${spec.name}" cannot have control planes on other machines: ${reason}`, { hint });
@@ -76,21 +76,26 @@ async function requireExtensible(reshaping: Reshaping): Promise<void> {
   }
   const { rosterFormat: known, components } = await reshaping.status();
   if (known !== rosterFormat) throw refuse("it runs an older version", `deno task cluster upgrade --name ${spec.name}`);
-  const broken = components.find((each) => !each.ready && !definitionOf(each).isOptional);
-  if (broken !== undefined) throw refuse(`${broken.name} is not ready`, "deno task cluster status");
-  const own = storeMembers(spec).map(storeName);
+  const unreadyComponent = components.find((each) => !each.ready && !definitionOf(each).isOptional);
+  if (unreadyComponent !== undefined) throw refuse(`${unreadyComponent.name} is not ready`, "deno task cluster status");
+  const localMembers = storeMembers(spec).map(storeName);
   const members = await listMembers(reshaping);
-  const odd = members.find(({ id, isLearner }) => isLearner || !own.includes(id))?.id ??
-    own.find((name) => !members.some(({ id }) => id === name));
-  if (odd !== undefined) throw refuse(`${odd} is no voter that runs here`, `deno task cluster member remove ${odd}`);
+  const unexpectedMember = members.find(({ id, isLearner }) => isLearner || !localMembers.includes(id))?.id ??
+    localMembers.find((name) => !members.some(({ id }) => id === name));
+  if (unexpectedMember !== undefined) {
+    throw refuse(
+      `${unexpectedMember} is no voter that runs here`,
+      `deno task cluster member remove ${unexpectedMember}`,
+    );
+  }
 }
 
-function rosterFields({ spec, platform: { clock, random } }: Reshaping, name: string): Partial<ClusterSpec> {
+function rosterFields({ spec, platform: { clock, random } }: ReshapeContext, name: string): Partial<ClusterSpec> {
   const address = must(spec.listen, "the cluster listens for other machines");
-  const taken = [spec.port];
+  const usedPorts = [spec.port];
   const members = storeMembers(spec).map((number) => {
-    const port = freeMemberPort(address, taken);
-    taken.push(port);
+    const port = freeMemberPort(address, usedPorts);
+    usedPorts.push(port);
     return { number, port };
   });
   const machine: RosterMachine = {
@@ -114,7 +119,7 @@ function rosterFields({ spec, platform: { clock, random } }: Reshaping, name: st
 }
 
 /** Implements `member replace` for a cluster with a roster. It can be retried. @returns the successor's name */
-export async function replaceListedMember(reshaping: Reshaping, name: string): Promise<string> {
+export async function replaceListedMember(reshaping: ReshapeContext, name: string): Promise<string> {
   const { spec, client } = reshaping;
   const published = await changeRoster(client, ({ roster }) => {
     const own = ownMachine({ ...spec, roster });
@@ -126,8 +131,8 @@ export async function replaceListedMember(reshaping: Reshaping, name: string): P
     if (roster.nextMember > maxStoreNumber) throw failedError("Cannot add a member: all its addresses were used");
     const taken = [...portsOf(own), ...own.members.map(({ port }) => port)];
     const members = [...own.members, { number: roster.nextMember, port: freeMemberPort(own.address, taken) }];
-    const grown = withMachine({ ...roster, nextMember: roster.nextMember + 1 }, own.id, { members });
-    return { roster: withRetired(grown, [old.number]) };
+    const expandedRoster = withMachine({ ...roster, nextMember: roster.nextMember + 1 }, own.id, { members });
+    return { roster: withRetired(expandedRoster, [old.number]) };
   });
   await adoptRoster(reshaping, published);
   await reshaping.reload();
@@ -138,6 +143,6 @@ export async function replaceListedMember(reshaping: Reshaping, name: string): P
     const isListed = storeMembers(await reshaping.readSpec()).map(storeName).includes(name);
     return isListed ? `${name} has not been removed from the store yet` : null;
   }, "it goes on by itself; deno task cluster logs machines says what it waits for");
-  await caughtUp(reshaping, successor, reshaping.waitMs);
+  await waitForCatchUp(reshaping, successor, reshaping.waitMs);
   return successor.name;
 }

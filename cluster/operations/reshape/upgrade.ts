@@ -1,33 +1,33 @@
 import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
 import { daemonSets, deployments } from "../../../api/resources.ts";
-import { endProcesses, failedError, findOnPath, identify, killAlone } from "../../system/mod.ts";
+import { endProcesses, failedError, findOnPath, identify, killProcessOnly } from "../../system/mod.ts";
 import {
-  askFaults,
   endRecorded,
   fetchDependencies,
   launchPortForwarder,
   launchSupervisor,
   recordedProcesses,
   replaceComponent,
+  requestFaults,
   requireRunning,
   withNodeLeasesRenewed,
 } from "../control/mod.ts";
 import { type ComponentStatus, writeHandover } from "../../host/supervisor/mod.ts";
-import { dataDirectory, keepProgram, layout, requireWritable } from "../../directory/mod.ts";
+import { dataDirectory, installProgram, layout, requireWritable } from "../../directory/mod.ts";
 import { lockRestarts } from "../machines/mod.ts";
-import { caughtUp } from "./members.ts";
+import { waitForCatchUp } from "./members.ts";
 import { announceMaintenance } from "./maintenance.ts";
-import type { Reshaping } from "./reshaping.ts";
+import type { ReshapeContext } from "./reshaping.ts";
 import { definitionOf, isRootless, isWorkerOnly } from "../../model/mod.ts";
 
-const endMs = 5_000;
+const exitTimeoutMs = 5_000;
 
 /**
  * Upgrades a running cluster to this program, one process at a time (ADR 46). Pods keep running. It stops at the first
  * process that fails to come back, so that the others of its kind keep serving.
  * @param options.all also restarts the balancer and port forwarder, which drops all client connections
  */
-export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
+export async function upgrade(reshaping: ReshapeContext, { all }: { readonly all: boolean }): Promise<void> {
   const { spec, platform, tell } = reshaping;
   const { name } = spec;
   await prepare(reshaping);
@@ -45,7 +45,7 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
 
 /** The rolling part of an upgrade. @param components as the previous supervisor reported them */
 export async function replaceComponents(
-  reshaping: Reshaping,
+  reshaping: ReshapeContext,
   components: readonly ComponentStatus[],
   all: boolean,
 ): Promise<void> {
@@ -54,13 +54,13 @@ export async function replaceComponents(
   for (const component of inUpgradeOrder(components)) {
     const definition = definitionOf(component);
     if (definition.upgrade === "on request" && !all) continue;
-    const silent = definition.renewsNodeLease && component.node !== null ? [component.node] : [];
+    const affectedNodes = definition.renewsNodeLease && component.node !== null ? [component.node] : [];
     await withNodeLeasesRenewed(
-      silent,
+      affectedNodes,
       { ...platform, client },
       () => replaceComponent(reshaping, component.name, waitMs),
     );
-    if (definition.isRaftMember) await caughtUp(reshaping, component, waitMs);
+    if (definition.isRaftMember) await waitForCatchUp(reshaping, component, waitMs);
     tell(component.name);
   }
 }
@@ -75,14 +75,16 @@ export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" |
 ): T[] {
   const rank = ({ kind }: T) =>
     definitionOf({ kind }).upgrade === "first" ? -1 : components.findIndex((each) => each.kind === kind);
-  const leads = ({ role }: T) => Number(role === "leader");
-  return components.toSorted((a, b) => Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leads(a) - leads(b));
+  const leaderRank = ({ role }: T) => Number(role === "leader");
+  return components.toSorted((a, b) =>
+    Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leaderRank(a) - leaderRank(b)
+  );
 }
 
 /** Runs the checks and downloads that can fail without affecting the cluster. */
-async function prepare({ spec, platform }: Reshaping): Promise<void> {
+async function prepare({ spec, platform }: ReshapeContext): Promise<void> {
   const { name } = spec;
-  const { table } = await askFaults(name, null, platform);
+  const { table } = await requestFaults(name, null, platform);
   if (table.links.length + table.disks.length > 0) {
     throw failedError(`Parts of cluster "${name}" have injected faults, so restarting components is unsafe`, {
       hint: `deno task cluster chaos heal --name ${name}`,
@@ -94,20 +96,20 @@ async function prepare({ spec, platform }: Reshaping): Promise<void> {
     });
   }
   await requireWritable(dataDirectory(name));
-  await fetchDependencies(await keepProgram(name));
+  await fetchDependencies(await installProgram(name));
 }
 
-async function replaceSupervisor({ spec, platform, directory }: Reshaping): Promise<readonly ComponentStatus[]> {
+async function replaceSupervisor({ spec, platform, directory }: ReshapeContext): Promise<readonly ComponentStatus[]> {
   const { components, supervisorPid } = await requireRunning(spec.name, platform);
   const inherited = await writeHandover(directory, components);
   const old = identify(supervisorPid);
   // Use SIGKILL, because a graceful shutdown would stop all components.
-  if (old !== null) await killAlone(old, endMs);
+  if (old !== null) await killProcessOnly(old, exitTimeoutMs);
   // The old supervisor may have started a process after the handover was written.
-  const strays = (await recordedProcesses(directory)).filter(({ pid }) =>
+  const orphans = (await recordedProcesses(directory)).filter(({ pid }) =>
     inherited.every(({ process }) => process.pid !== pid)
   );
-  await endProcesses(strays, endMs);
+  await endProcesses(orphans, exitTimeoutMs);
   await launchSupervisor(spec, platform, {
     beside: (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process,
   });
@@ -115,7 +117,7 @@ async function replaceSupervisor({ spec, platform, directory }: Reshaping): Prom
 }
 
 /** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
-async function rollAddOns({ client, platform, tell }: Reshaping): Promise<void> {
+async function rollAddOns({ client, platform, tell }: ReshapeContext): Promise<void> {
   const namespace = "kube-system";
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
   for (const info of [deployments, daemonSets]) {

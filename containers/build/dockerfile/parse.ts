@@ -1,7 +1,7 @@
 import { goDurationMs } from "../../../base/go_duration.ts";
 import { BuildError } from "../errors.ts";
 import { parseMount } from "./mounts.ts";
-import { readStatements, readTexts, type Statement } from "./statements.ts";
+import { parseStringArray, readStatements, type Statement } from "./statements.ts";
 import type {
   Argument,
   Command,
@@ -41,7 +41,7 @@ export function parseDockerfile(text: string): Dockerfile {
   return { escape, args, stages, notes };
 }
 
-const refusedFlags: Readonly<Record<string, string>> = {
+const unsupportedFlags: Readonly<Record<string, string>> = {
   "ADD --keep-git-dir": "RUN git clone",
 };
 const keywords = [
@@ -62,12 +62,13 @@ export function parseTrigger(trigger: string, line: number): Instruction {
     return new Reader({ ...statement, line }, escape, []).instruction();
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
-    const why = error.message.replace(/^line \d+: /, "");
-    throw new BuildError(line, `ONBUILD ${trigger.split("\n")[0]?.slice(0, 80)}: ${why}`, { cause: error });
+    const reason = error.message.replace(/^line \d+: /, "");
+    throw new BuildError(line, `ONBUILD ${trigger.split("\n")[0]?.slice(0, 80)}: ${reason}`, { cause: error });
   }
 }
 
-type Meaning = Instruction extends infer Each ? Each extends unknown ? Omit<Each, "line" | "text"> : never : never;
+type InstructionBody = Instruction extends infer Each ? Each extends unknown ? Omit<Each, "line" | "text"> : never
+  : never;
 
 class Reader {
   readonly #statement: Statement;
@@ -106,16 +107,16 @@ class Reader {
     if (!keywords.includes(keyword)) {
       this.fail(`${keyword.slice(0, 40)} is no instruction: there are ${keywords.join(", ")}`);
     }
-    const said = this.#statement.flags.map(({ name, value }) => `--${name}${value === "" ? "" : `=${value}`}`);
-    const below = this.#statement.heredocs.map(({ name, content }) => `\n${content}${name}`);
-    const text = [keyword, ...said, rest].join(" ").trim() + below.join("");
+    const flagTexts = this.#statement.flags.map(({ name, value }) => `--${name}${value === "" ? "" : `=${value}`}`);
+    const heredocTexts = this.#statement.heredocs.map(({ name, content }) => `\n${content}${name}`);
+    const text = [keyword, ...flagTexts, rest].join(" ").trim() + heredocTexts.join("");
     if (rest === "") this.fail(`${keyword} requires an argument`);
-    const instruction: Instruction = { line, text, ...this.#meaning(keyword) };
+    const instruction: Instruction = { line, text, ...this.#parseBody(keyword) };
     this.#noMoreFlags();
     return instruction;
   }
 
-  #meaning(keyword: string): Meaning {
+  #parseBody(keyword: string): InstructionBody {
     const { rest, heredocs } = this.#statement;
     switch (keyword) {
       case "ARG":
@@ -156,7 +157,7 @@ class Reader {
       case "EXPOSE":
         return { kind: "expose", words: splitWords(rest, this.#escape) };
       case "VOLUME":
-        return { kind: "volume", words: readTexts(rest) ?? splitWords(rest, this.#escape) };
+        return { kind: "volume", words: parseStringArray(rest) ?? splitWords(rest, this.#escape) };
       case "ONBUILD":
         return { kind: "onbuild", trigger: this.#trigger() };
       default:
@@ -174,12 +175,12 @@ class Reader {
 
   /** Consumes a flag and returns its value. Flags left unconsumed are reported as unsupported. */
   #flag(name: string): string {
-    const [value = "", ...others] = this.#allOf(name);
+    const [value = "", ...others] = this.#flagValues(name);
     if (others.length > 0) this.fail(`--${name} is given twice`);
     return value;
   }
 
-  #allOf(name: string): string[] {
+  #flagValues(name: string): string[] {
     const values = this.#flags.get(name) ?? [];
     this.#flags.delete(name);
     return values;
@@ -188,14 +189,14 @@ class Reader {
   #noMoreFlags(): void {
     const { keyword } = this.#statement;
     for (const name of this.#flags.keys()) {
-      const instead = refusedFlags[`${keyword} --${name}`] ?? "leave it out";
-      this.fail(`${keyword} --${name} is not supported: ${instead}`);
+      const alternative = unsupportedFlags[`${keyword} --${name}`] ?? "leave it out";
+      this.fail(`${keyword} --${name} is not supported: ${alternative}`);
     }
   }
 
   #command(): Command {
     const { rest, line, keyword } = this.#statement;
-    const argv = readTexts(rest);
+    const argv = parseStringArray(rest);
     if (argv !== null) return { kind: "exec", argv };
     if (/^\[.*\]$/s.test(rest) && rest.includes("'")) {
       this.#notes.push(`line ${line}: ${keyword} is no JSON, and goes to the shell as it is: write "..." for '...'`);
@@ -204,7 +205,7 @@ class Reader {
   }
 
   #shell(): string[] {
-    const argv = readTexts(this.#statement.rest);
+    const argv = parseStringArray(this.#statement.rest);
     return argv === null || argv.length === 0 ? this.fail('SHELL takes a list: SHELL ["/bin/bash", "-c"]') : argv;
   }
 
@@ -237,7 +238,7 @@ class Reader {
 
   #copy(): Omit<CopyInstruction, "kind"> {
     const { keyword, rest, heredocs } = this.#statement;
-    const words = readTexts(rest) ?? splitWords(rest, this.#escape);
+    const words = parseStringArray(rest) ?? splitWords(rest, this.#escape);
     const target = words.at(-1) ?? "";
     if (words.length < 2) this.fail(`${keyword} takes what to copy, and where to: ${keyword} . /app`);
     this.#flag("link"); // Ignored: it only affects caching.
@@ -248,7 +249,7 @@ class Reader {
       chown: this.#flag("chown"),
       chmod: this.#flag("chmod"),
       parents: keyword === "COPY" && this.#booleanFlag("parents") === true,
-      exclude: this.#allOf("exclude"),
+      exclude: this.#flagValues("exclude"),
       checksum: keyword === "ADD" ? this.#flag("checksum") : "",
       unpack: keyword === "ADD" ? this.#booleanFlag("unpack") : false,
       heredocs,
@@ -272,7 +273,9 @@ class Reader {
   }
 
   #mounts(): RunMount[] {
-    return this.#allOf("mount").map(parseMount).map((mount) => typeof mount === "string" ? this.fail(mount) : mount);
+    return this.#flagValues("mount").map(parseMount).map((mount) =>
+      typeof mount === "string" ? this.fail(mount) : mount
+    );
   }
 
   #healthcheck(): Healthcheck {
@@ -295,7 +298,7 @@ class Reader {
     if (kind.toUpperCase() !== "CMD" || command === "") {
       this.fail("HEALTHCHECK takes CMD and a command, or NONE: HEALTHCHECK CMD wget -q localhost");
     }
-    const argv = readTexts(command);
+    const argv = parseStringArray(command);
     return { test: argv === null ? ["CMD-SHELL", command] : ["CMD", ...argv], numbers };
   }
 }

@@ -38,7 +38,7 @@ export interface Statements {
   readonly statements: readonly Statement[];
 }
 
-const withHeredocs = new Set(["ADD", "COPY", "RUN"]);
+const heredocKeywords = new Set(["ADD", "COPY", "RUN"]);
 
 /** Splits a Dockerfile into statements, handling continuations, comments and directives. @throws {BuildError} */
 export function readStatements(text: string): Statements {
@@ -117,7 +117,7 @@ function readHeredocs(
   const heredocs: Heredoc[] = [];
   let next = at;
   const inner = keyword === "ONBUILD" ? rest.split(/\s/, 1)[0]?.toUpperCase() ?? "" : keyword;
-  if (!withHeredocs.has(inner) || !rest.includes("<<") || readTexts(rest) !== null) return { heredocs, next };
+  if (!heredocKeywords.has(inner) || !rest.includes("<<") || parseStringArray(rest) !== null) return { heredocs, next };
   for (const word of splitWords(rest, escape)) {
     const named = heredocOf(word, escape);
     if (named === null) continue;
@@ -147,7 +147,7 @@ export function withoutTabs(content: string): string {
 }
 
 /** Parses a JSON array of strings such as `["a", "b"]`. Returns null for any other text. */
-export function readTexts(text: string): string[] | null {
+export function parseStringArray(text: string): string[] | null {
   if (!text.startsWith("[")) return null;
   const value = tryParseJson(text);
   return Array.isArray(value) && value.every((each) => typeof each === "string") ? value : null;

@@ -11,7 +11,7 @@ export function trimPattern(value: string, operator: string, pattern: string): s
   const inOrder = <T>(items: readonly T[]) => operator.startsWith("#") ? items : items.toReversed();
   const text = inOrder([...value]);
   const segments = inOrder(segmentsOf(pattern).map(inOrder));
-  const end = fitsAt(text, segments[0] ?? [], 0) ? endOfMatch(text, segments, 0, operator.length === 2) : -1;
+  const end = matchesAt(text, segments[0] ?? [], 0) ? endOfMatch(text, segments, 0, operator.length === 2) : -1;
   return inOrder(text.slice(Math.max(end, 0))).join("");
 }
 
@@ -53,11 +53,11 @@ function endOfMatch(text: readonly string[], segments: readonly Segment[], start
 function find(text: readonly string[], segment: Segment, from: number, isLast: boolean): number {
   const to = text.length - segment.length;
   for (let at = isLast ? to : from; from <= at && at <= to; at += isLast ? -1 : 1) {
-    if (fitsAt(text, segment, at)) return at;
+    if (matchesAt(text, segment, at)) return at;
   }
   return -1;
 }
 
-function fitsAt(text: readonly string[], segment: Segment, at: number): boolean {
+function matchesAt(text: readonly string[], segment: Segment, at: number): boolean {
   return at + segment.length <= text.length && segment.every((each, i) => each === null || each === text[at + i]);
 }

@@ -60,7 +60,7 @@ class Expander {
   readonly #escape: string;
   readonly #lookup: Lookup;
   readonly #keepsQuotes: boolean;
-  #at = 0;
+  #position = 0;
   #nesting = 0;
 
   constructor(word: string, escape: string, lookup: Lookup, keepsQuotes: boolean) {
@@ -71,22 +71,22 @@ class Expander {
   }
 
   all(): string {
-    return this.#until("");
+    return this.#readUntil("");
   }
 
   /**
    * Expands the text up to and including the terminator `end`; "" means the end of the word.
    * @param escaped a prefix to emit before each escaped character
    */
-  #until(end: string, escaped = ""): string {
+  #readUntil(end: string, escaped = ""): string {
     let text = "";
-    while (this.#at < this.#word.length) {
-      const character = this.#word[this.#at++] ?? "";
+    while (this.#position < this.#word.length) {
+      const character = this.#word[this.#position++] ?? "";
       if (character === end) return text;
       if (character === "'" && !this.#keepsQuotes) text += this.#literal();
       else if (character === '"' && !this.#keepsQuotes) text += this.#quoted();
       else if (character === "$") text += this.#variable();
-      else if (character === this.#escape) text += escaped + (this.#word[this.#at++] ?? "");
+      else if (character === this.#escape) text += escaped + (this.#word[this.#position++] ?? "");
       else text += character;
       if (text.length > maxWordLength) throw new WordError(`a value is longer than ${maxWordLength} characters`);
     }
@@ -95,23 +95,23 @@ class Expander {
   }
 
   #literal(): string {
-    const end = this.#word.indexOf("'", this.#at);
+    const end = this.#word.indexOf("'", this.#position);
     if (end < 0) throw new WordError(`${this.#word.slice(0, 80)}: the other ' is missing`);
-    const text = this.#word.slice(this.#at, end);
-    this.#at = end + 1;
+    const text = this.#word.slice(this.#position, end);
+    this.#position = end + 1;
     return text;
   }
 
   #quoted(): string {
     let text = "";
-    while (this.#at < this.#word.length) {
-      const character = this.#word[this.#at++] ?? "";
+    while (this.#position < this.#word.length) {
+      const character = this.#word[this.#position++] ?? "";
       if (character === '"') return text;
-      const next = this.#word[this.#at] ?? "";
+      const next = this.#word[this.#position] ?? "";
       if (character === "$") text += this.#variable();
       else if (character === this.#escape && ['"', "$", this.#escape].includes(next)) {
         text += next;
-        this.#at++;
+        this.#position++;
       } else text += character;
       if (text.length > maxWordLength) throw new WordError(`a value is longer than ${maxWordLength} characters`);
     }
@@ -120,22 +120,22 @@ class Expander {
 
   /** Expands the variable reference whose `$` was just consumed. */
   #variable(): string {
-    if (this.#word[this.#at] !== "{") {
+    if (this.#word[this.#position] !== "{") {
       const name = this.#name();
       return name === "" ? "$" : this.#lookup(name) ?? "";
     }
-    this.#at++;
+    this.#position++;
     const name = this.#name();
     if (name === "") throw new WordError(`${this.#word.slice(0, 80)}: \${ wants the name of a variable`);
     const value = this.#lookup(name);
-    let modifier = this.#word[this.#at++] ?? "";
+    let modifier = this.#word[this.#position++] ?? "";
     if (modifier === "}") return value ?? "";
     if (["#", "%", "/"].includes(modifier)) return this.#applyPattern(value ?? "", modifier);
     const treatsEmptyAsUnset = modifier === ":";
-    if (treatsEmptyAsUnset) modifier = this.#word[this.#at++] ?? "";
+    if (treatsEmptyAsUnset) modifier = this.#word[this.#position++] ?? "";
     if (!["-", "+", "?"].includes(modifier)) {
-      const how = modifier === "" ? "a } is missing" : "write ${X}, ${X:-otherwise} or ${X:+instead}";
-      throw new WordError(`\${${name}${treatsEmptyAsUnset ? ":" : ""}${modifier}: ${how}`);
+      const hint = modifier === "" ? "a } is missing" : "write ${X}, ${X:-otherwise} or ${X:+instead}";
+      throw new WordError(`\${${name}${treatsEmptyAsUnset ? ":" : ""}${modifier}: ${hint}`);
     }
     const word = this.#nested("}");
     const isSet = value !== undefined && !(treatsEmptyAsUnset && value === "");
@@ -147,8 +147,8 @@ class Expander {
 
   /** Applies the pattern operation that follows `${X#`, `${X%` or `${X/`. */
   #applyPattern(value: string, modifier: string): string {
-    const isDoubled = this.#word[this.#at] === modifier;
-    if (isDoubled) this.#at++;
+    const isDoubled = this.#word[this.#position] === modifier;
+    if (isDoubled) this.#position++;
     if (modifier !== "/") return trimPattern(value, modifier.repeat(isDoubled ? 2 : 1), this.#pattern("}"));
     const parts = splitAtPattern(value, this.#pattern("/"), isDoubled);
     const replacement = this.#nested("}");
@@ -164,16 +164,16 @@ class Expander {
 
   #nested(end: string, escaped = ""): string {
     if (++this.#nesting > maxNesting) throw new WordError(`variables are nested more than ${maxNesting} deep`);
-    const word = this.#until(end, escaped);
+    const word = this.#readUntil(end, escaped);
     this.#nesting--;
     return word;
   }
 
   #name(): string {
     const pattern = /[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?!-]/y;
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#position;
     const [name = ""] = pattern.exec(this.#word) ?? [];
-    this.#at += name.length;
+    this.#position += name.length;
     return name;
   }
 }

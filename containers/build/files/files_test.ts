@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
-import { Ignored } from "./ignore.ts";
+import { IgnoreRules } from "./ignore.ts";
 import { compilePattern } from "./patterns.ts";
 
 Deno.test("compilePattern() fits what Go's filepath.Match fits, and ** directories within each other", () => {
@@ -45,7 +45,7 @@ Deno.test("compilePattern() says what a regular expression says, and takes no lo
 });
 
 Deno.test("Ignored takes the last line that fits, and all that is in a directory with it", () => {
-  const ignored = new Ignored("# said\nnode_modules\n**/*.log\n!keep.log\n/dist/\n!dist/public\n");
+  const ignored = new IgnoreRules("# said\nnode_modules\n**/*.log\n!keep.log\n/dist/\n!dist/public\n");
   const paths = ["node_modules/a/b", "x/a.log", "keep.log", "dist/a", "dist/public/a", "src/a", "sub/node_modules"];
   deepEqual(paths.filter((path) => ignored.has(path)), ["node_modules/a/b", "x/a.log", "dist/a"]);
   deepEqual(["dist", "node_modules"].map((path) => ignored.mayHoldExceptions(path)), [true, false]);

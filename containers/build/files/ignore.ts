@@ -1,7 +1,7 @@
 import { tarText } from "../../images/tar/writer.ts";
 import { BuildError } from "../errors.ts";
 import { compilePattern, hasWildcard, type Matcher } from "./patterns.ts";
-import { cleaned, join, type SourceFiles } from "./source.ts";
+import { join, normalizedParts, type SourceFiles } from "./source.ts";
 
 interface Rule {
   readonly matches: Matcher;
@@ -12,7 +12,7 @@ interface Rule {
 }
 
 /** The rules of a .dockerignore, which hide files from a build. The last rule that matches decides. */
-export class Ignored {
+export class IgnoreRules {
   readonly #rules: readonly Rule[];
 
   /** @throws {BuildError} */
@@ -21,12 +21,16 @@ export class Ignored {
       const trimmed = line.trim();
       if (trimmed === "" || trimmed.startsWith("#")) return [];
       const isException = trimmed.startsWith("!");
-      const parts = cleaned(isException ? trimmed.slice(1).trim() : trimmed);
+      const parts = normalizedParts(isException ? trimmed.slice(1).trim() : trimmed);
       if (parts.length === 0) return [];
       const matches = compilePattern(tarText(parts.join("/")), { deep: true });
       if (matches === null) throw new BuildError(0, `${name}, line ${index + 1}: ${trimmed}: a ] is missing`);
-      const wild = parts.findIndex(hasWildcard);
-      return [{ matches, isException, fixed: parts.slice(0, wild < 0 ? undefined : wild).map(tarText) }];
+      const wildcardIndex = parts.findIndex(hasWildcard);
+      return [{
+        matches,
+        isException,
+        fixed: parts.slice(0, wildcardIndex < 0 ? undefined : wildcardIndex).map(tarText),
+      }];
     });
   }
 
@@ -51,7 +55,7 @@ export class Ignored {
 }
 
 /** Returns a view of `files` that hides the ignored paths. */
-export function without(ignored: Ignored, files: SourceFiles): SourceFiles {
+export function withoutIgnored(ignored: IgnoreRules, files: SourceFiles): SourceFiles {
   const isVisible = (path: string): boolean => {
     if (path === "" || !ignored.has(path)) return true;
     if (!ignored.mayHoldExceptions(path) || files.stat(path)?.kind !== "directory") return false;

@@ -1,14 +1,14 @@
 import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
 import type { SourceFiles } from "./source.ts";
 
-const opaqueNames = ["trusted.overlay.opaque", "user.overlay.opaque"];
+const opaqueXattrs = ["trusted.overlay.opaque", "user.overlay.opaque"];
 
 export function isWhiteout({ kind, major, minor }: TreeEntry): boolean {
   return kind === "character" && major === 0 && minor === 0;
 }
 
 export function isOpaque(attributes: ReadonlyMap<string, Uint8Array>): boolean {
-  return opaqueNames.some((name) => attributes.has(name));
+  return opaqueXattrs.some((name) => attributes.has(name));
 }
 
 /** A merged view of layers with overlayfs semantics. It needs no mount, so builds can be unprivileged. */
@@ -23,7 +23,7 @@ export class LayeredFiles implements SourceFiles {
   }
 
   stat(path: string): TreeEntry | null {
-    return this.#top(path)?.entry ?? null;
+    return this.#topmostEntry(path)?.entry ?? null;
   }
 
   list(path: string): string[] {
@@ -33,18 +33,18 @@ export class LayeredFiles implements SourceFiles {
   }
 
   readLink(path: string): string {
-    return this.#top(path)?.layer.readLink(path) ?? "";
+    return this.#topmostEntry(path)?.layer.readLink(path) ?? "";
   }
 
   readExtended(path: string): Map<string, Uint8Array> {
-    return this.#top(path)?.layer.readExtended(path) ?? new Map();
+    return this.#topmostEntry(path)?.layer.readExtended(path) ?? new Map();
   }
 
   read(path: string, offset: number, length: number): Uint8Array {
-    return this.#top(path)?.layer.read(path, offset, length) ?? new Uint8Array(0);
+    return this.#topmostEntry(path)?.layer.read(path, offset, length) ?? new Uint8Array(0);
   }
 
-  #top(path: string): { readonly layer: FileTree; readonly entry: TreeEntry } | null {
+  #topmostEntry(path: string): { readonly layer: FileTree; readonly entry: TreeEntry } | null {
     const slash = path.lastIndexOf("/");
     for (const layer of path === "" ? this.#layers : this.#layersOfDirectory(path.slice(0, Math.max(0, slash)))) {
       const entry = layer.stat(path);
@@ -58,15 +58,15 @@ export class LayeredFiles implements SourceFiles {
     if (path === "") return this.#layers;
     const known = this.#layersByDirectory.get(path);
     if (known !== undefined) return known;
-    const holders: FileTree[] = [];
+    const contributingLayers: FileTree[] = [];
     for (const layer of this.#layersOfDirectory(path.slice(0, Math.max(0, path.lastIndexOf("/"))))) {
       const entry = layer.stat(path);
       if (entry === null) continue;
       if (entry.kind !== "directory") break;
-      holders.push(layer);
+      contributingLayers.push(layer);
       if (isOpaque(layer.readExtended(path))) break;
     }
-    this.#layersByDirectory.set(path, holders);
-    return holders;
+    this.#layersByDirectory.set(path, contributingLayers);
+    return contributingLayers;
   }
 }

@@ -2,7 +2,7 @@ import type { FileTree } from "../../../platform/archives.ts";
 import { textOfTar } from "../../images/tar/writer.ts";
 import type { MountSpec } from "../../launch/types.ts";
 import { LayeredFiles } from "./layers.ts";
-import { placeOf } from "./source.ts";
+import { resolvedPathOf } from "./source.ts";
 
 /**
  * Resolves mount targets through the image's symlinks. The launcher creates a missing mount point, but not the missing
@@ -15,6 +15,9 @@ export function resolveMountPoints(mounts: readonly MountSpec[], layers: readonl
   return mounts.map((mount) => {
     // Below another mount, the image's links are hidden.
     const outermost = covered.find((path) => `${mount.target}/`.startsWith(`${path}/`)) ?? mount.target;
-    return { ...mount, target: `/${textOfTar(placeOf(files, outermost))}${mount.target.slice(outermost.length)}` };
+    return {
+      ...mount,
+      target: `/${textOfTar(resolvedPathOf(files, outermost))}${mount.target.slice(outermost.length)}`,
+    };
   });
 }

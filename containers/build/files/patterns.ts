@@ -68,25 +68,25 @@ function classOf(characters: readonly string[]): (character: string) => boolean 
 
 /** Matches by NFA simulation, without backtracking, in O(pattern length × path length). */
 function matches(tokens: readonly Token[], path: string): boolean {
-  let places = new Set<number>();
-  const enter = (into: Set<number>, at: number): void => {
-    for (let place = at; !into.has(place); place++) {
-      into.add(place);
-      const token = tokens[place];
+  let states = new Set<number>();
+  const addState = (into: Set<number>, at: number): void => {
+    for (let state = at; !into.has(state); state++) {
+      into.add(state);
+      const token = tokens[state];
       if (token === undefined || token.kind === "one") return;
-      if (token.kind === "maybe") enter(into, token.next);
+      if (token.kind === "maybe") addState(into, token.next);
     }
   };
-  enter(places, 0);
+  addState(states, 0);
   for (const character of path) {
     const next = new Set<number>();
-    for (const place of places) {
+    for (const place of states) {
       const token = tokens[place];
-      if (token?.kind === "one" && token.fits(character)) enter(next, place + 1);
-      if (token?.kind === "many" && (token.deep || character !== "/")) enter(next, place);
+      if (token?.kind === "one" && token.fits(character)) addState(next, place + 1);
+      if (token?.kind === "many" && (token.deep || character !== "/")) addState(next, place);
     }
     if (next.size === 0) return false;
-    places = next;
+    states = next;
   }
-  return places.has(tokens.length);
+  return states.has(tokens.length);
 }

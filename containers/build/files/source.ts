@@ -1,12 +1,12 @@
 import { pathParts } from "../../../base/paths.ts";
 import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
 import { tarText } from "../../images/tar/writer.ts";
-import { maxLinks } from "../limits.ts";
+import { maxSymlinks } from "../limits.ts";
 
 /** Read-only access to a host directory or a container's files. Paths are in {@linkcode FileTree} form. */
 export type SourceFiles = Pick<FileTree, "stat" | "list" | "readLink" | "readExtended" | "read">;
 
-export interface Resolved {
+export interface ResolvedPath {
   /** The path with symlinks resolved. It may not exist. */
   readonly path: string;
   readonly entry: TreeEntry | null;
@@ -17,7 +17,7 @@ export function join(directory: string, name: string): string {
 }
 
 /** Normalizes a path into components: `./a//b/../c/` gives `a`, `c`. `..` cannot escape the root. */
-export function cleaned(path: string): string[] {
+export function normalizedParts(path: string): string[] {
   const parts: string[] = [];
   for (const part of pathParts(path)) {
     if (part === "..") parts.pop();
@@ -27,11 +27,11 @@ export function cleaned(path: string): string[] {
 }
 
 /** Resolves symlinks as in a chroot: neither links nor `..` can escape the root. Returns null on a link loop. */
-export function resolve(files: SourceFiles, path: string): Resolved | null {
-  const left = pathParts(path).reverse();
+export function resolve(files: SourceFiles, path: string): ResolvedPath | null {
+  const remainingParts = pathParts(path).reverse();
   const found: string[] = [];
   let [entry, links] = [files.stat(""), 0];
-  for (let name = left.pop(); name !== undefined; name = left.pop()) {
+  for (let name = remainingParts.pop(); name !== undefined; name = remainingParts.pop()) {
     if (name === "..") {
       found.pop();
       entry = files.stat(found.join("/"));
@@ -43,16 +43,16 @@ export function resolve(files: SourceFiles, path: string): Resolved | null {
       found.push(name);
       continue;
     }
-    if (++links > maxLinks) return null;
+    if (++links > maxSymlinks) return null;
     const target = files.readLink(at);
     if (target.startsWith("/")) found.length = 0;
-    left.push(...pathParts(target).reverse());
+    remainingParts.push(...pathParts(target).reverse());
     entry = files.stat(found.join("/"));
   }
   return { path: found.join("/"), entry };
 }
 
 /** Returns the real location of a mount target in the container, with symlinks resolved. */
-export function placeOf(files: SourceFiles, path: string): string {
+export function resolvedPathOf(files: SourceFiles, path: string): string {
   return resolve(files, tarText(path))?.path ?? tarText(path.slice(1));
 }

@@ -6,13 +6,13 @@ import { blockBytes, paddingOf, type TarEntry, TarError } from "../../images/tar
 import { encodeEntry, textOfTar } from "../../images/tar/writer.ts";
 import { compressionOf, decompressed } from "../../images/unpack.ts";
 import { join, resolve, type SourceFiles } from "../files/source.ts";
-import { pieceBytes } from "../limits.ts";
+import { chunkBytes } from "../limits.ts";
 import { CopyError, type Owner } from "./copy.ts";
-import { notAfter, whiteoutPrefix } from "./item.ts";
+import { clampModifiedTime, whiteoutPrefix } from "./item.ts";
 
-function* piecesOf(files: SourceFiles, path: string): Generator<Uint8Array> {
+function* chunksOf(files: SourceFiles, path: string): Generator<Uint8Array> {
   for (let at = 0;;) {
-    const piece = files.read(path, at, pieceBytes);
+    const piece = files.read(path, at, chunkBytes);
     if (piece.length === 0) return;
     at += piece.length;
     yield piece;
@@ -20,19 +20,19 @@ function* piecesOf(files: SourceFiles, path: string): Generator<Uint8Array> {
 }
 
 async function* each(files: SourceFiles, path: string): AsyncGenerator<Uint8Array> {
-  yield* piecesOf(files, path);
+  yield* chunksOf(files, path);
 }
 
 /** Returns whether the file is an archive that ADD extracts. @throws {CopyError} for xz and bzip2 */
 export async function isArchive(archives: Archives, files: SourceFiles, path: string): Promise<boolean> {
   const head = files.read(path, 0, blockBytes);
   const magic = [...head.subarray(0, 6)].map((byte) => String.fromCharCode(byte)).join("");
-  const packer = magic === "\xfd7zXZ\0" ? "xz" : /^BZh[1-9]/.test(magic) ? "bzip2" : null;
-  if (packer !== null) {
+  const compression = magic === "\xfd7zXZ\0" ? "xz" : /^BZh[1-9]/.test(magic) ? "bzip2" : null;
+  if (compression !== null) {
     throw new CopyError(
       `${
         textOfTar(path)
-      } is compressed by ${packer}, which ADD does not read: unpack it with ${packer} -d first, or COPY it as it is`,
+      } is compressed by ${compression}, which ADD does not read: unpack it with ${compression} -d first, or COPY it as it is`,
     );
   }
   try {
@@ -66,7 +66,7 @@ interface ExtractOptions {
 }
 
 /** Re-encodes an archive as layer entries, without the end-of-archive marker. @throws {TarError | CopyError} */
-export async function* unpackedInto(
+export async function* extractArchive(
   archives: Archives,
   files: SourceFiles,
   path: string,
@@ -76,11 +76,11 @@ export async function* unpackedInto(
   let [written, entry]: [number, TarEntry | null] = [0, null];
   /** Fills the holes of a sparse file with zeros. */
   const fill = (to: number) => {
-    for (; written < to; written += Math.min(pieceBytes, to - written)) {
-      pieces.push(new Uint8Array(Math.min(pieceBytes, to - written)));
+    for (; written < to; written += Math.min(chunkBytes, to - written)) {
+      pieces.push(new Uint8Array(Math.min(chunkBytes, to - written)));
     }
   };
-  const placeOf = (name: string, isDirectory: boolean): string => {
+  const destinationOf = (name: string, isDirectory: boolean): string => {
     const parts = pathParts(name);
     if (parts.includes("..")) throw new CopyError(`${textOfTar(path)}: ${textOfTar(name)} leads out of it`);
     const last = isDirectory ? "" : parts.pop() ?? "";
@@ -90,14 +90,14 @@ export async function* unpackedInto(
   const reader = new TarReader({
     entry(found) {
       const isDirectory = found.kind === "directory";
-      const place = placeOf(found.path, isDirectory);
+      const place = destinationOf(found.path, isDirectory);
       if (place.slice(place.lastIndexOf("/") + 1).startsWith(whiteoutPrefix)) {
         throw new CopyError(`${textOfTar(path)} holds ${textOfTar(place)}, which is a whiteout name in an image`);
       }
-      const link = found.kind === "name" ? placeOf(found.link, false) : found.link;
+      const link = found.kind === "name" ? destinationOf(found.link, false) : found.link;
       entry = { ...found, path: isDirectory ? `${place}/` : place, link, ...(owner ?? {}) };
       written = 0;
-      if (place !== "") pieces.push(encodeEntry(notAfter(entry, latest)));
+      if (place !== "") pieces.push(encodeEntry(clampModifiedTime(entry, latest)));
     },
     data(offset, bytes) {
       fill(offset);

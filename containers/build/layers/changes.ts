@@ -18,21 +18,21 @@ export function* changesOf(
   /** Maps the inode of each hard-linked file to the first path at which it was seen. */
   const seen = new Map<string, string>();
 
-  function* within(directory: string): Generator<LayerItem> {
+  function* changesIn(directory: string): Generator<LayerItem> {
     for (const name of upper.list(directory)) {
       const path = join(directory, name);
       const found = upper.stat(path);
       if (found === null || mounted.has(path)) continue;
       if (isWhiteout(found)) {
-        if (below.stat(path) !== null) yield mark(join(directory, `${whiteoutPrefix}${name}`));
+        if (below.stat(path) !== null) yield markerItem(join(directory, `${whiteoutPrefix}${name}`));
         continue;
       }
-      if (found.kind === "directory") yield* ofDirectory(path, found);
-      else yield* ofFile(path, found);
+      if (found.kind === "directory") yield* directoryChanges(path, found);
+      else yield* fileChanges(path, found);
     }
   }
 
-  function* ofDirectory(path: string, found: TreeEntry): Generator<LayerItem> {
+  function* directoryChanges(path: string, found: TreeEntry): Generator<LayerItem> {
     const attributes = upper.readExtended(path);
     if (attributes.has("trusted.overlay.redirect") || attributes.has("user.overlay.redirect")) {
       throw new BuildError(
@@ -41,22 +41,22 @@ export function* changesOf(
       );
     }
     const before = below.stat(path);
-    const inside = within(path);
+    const inside = changesIn(path);
     const first = inside.next();
     // Creating a mount point copies up its parent directories unchanged; those are skipped.
     const isSame = before?.kind === "directory" && before.mode === found.mode && before.uid === found.uid &&
       before.gid === found.gid;
-    const hides = before !== null && isOpaque(attributes);
-    if (first.done && isSame && !hides) return;
+    const hidesLower = before !== null && isOpaque(attributes);
+    if (first.done && isSame && !hidesLower) return;
     if (first.done && before === null && [...mounted].some((target) => target.startsWith(`${path}/`))) return;
     const item = itemOf(upper, path, found, path);
     if (item !== null) yield item;
-    if (hides) yield mark(join(path, opaqueName));
+    if (hidesLower) yield markerItem(join(path, opaqueName));
     if (!first.done) yield first.value;
     yield* inside;
   }
 
-  function* ofFile(path: string, found: TreeEntry): Generator<LayerItem> {
+  function* fileChanges(path: string, found: TreeEntry): Generator<LayerItem> {
     const first = found.names > 1 ? seen.get(found.inode) : undefined;
     if (first !== undefined) {
       yield { entry: { ...plainEntry({ path, kind: "name", link: first }), mode: found.mode } };
@@ -68,9 +68,9 @@ export function* changesOf(
     yield item;
   }
 
-  yield* within("");
+  yield* changesIn("");
 }
 
-function mark(path: string): LayerItem {
+function markerItem(path: string): LayerItem {
   return { entry: plainEntry({ path, kind: "file" }), isWhiteout: true };
 }

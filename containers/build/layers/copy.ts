@@ -2,7 +2,7 @@ import { pathParts } from "../../../base/paths.ts";
 import type { FileTree } from "../../../platform/archives.ts";
 import { plainEntry, tarText, textOfTar } from "../../images/tar/writer.ts";
 import { compilePattern, hasWildcard } from "../files/patterns.ts";
-import { cleaned, join, resolve, type SourceFiles } from "../files/source.ts";
+import { join, normalizedParts, resolve, type SourceFiles } from "../files/source.ts";
 import { directoryItem, itemOf, type LayerItem, whiteoutPrefix } from "./item.ts";
 import type { ModeChange } from "./mode.ts";
 
@@ -48,7 +48,7 @@ export class CopyError extends Error {
  */
 export function sourcesOf(files: SourceFiles, pattern: string, { deep = false } = {}): string[] {
   let found = [""];
-  const parts = cleaned(pattern);
+  const parts = normalizedParts(pattern);
   const namesIn = (directory: string) => directoryNames(files, resolve(files, directory)?.path ?? directory);
   /** Links are not followed: they may form a cycle. */
   const below = (directory: string): string[] => {
@@ -84,7 +84,7 @@ function directoryNames(files: SourceFiles, path: string): string[] {
  */
 export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Generator<LayerItem> {
   const { below, owner, mode } = plan;
-  const made = new Set<string>();
+  const createdDirectories = new Set<string>();
   const newOwner = owner ?? { uid: 0, gid: 0 };
 
   /** Resolves a path through the image's symlinks. */
@@ -97,8 +97,8 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
   }
 
   function* directoryAt(path: string): Generator<LayerItem> {
-    if (path === "" || made.has(path) || isDirectory(path)) return;
-    made.add(path);
+    if (path === "" || createdDirectories.has(path) || isDirectory(path)) return;
+    createdDirectories.add(path);
     yield directoryItem(path, newOwner);
   }
 
@@ -128,8 +128,8 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
       : join(resolveInImage(to.slice(0, Math.max(0, to.lastIndexOf("/")))), name);
     if (found.kind === "directory") {
       const item = itemOf(files, from, found, place);
-      if (item !== null && place !== "" && !made.has(place)) {
-        made.add(place);
+      if (item !== null && place !== "" && !createdDirectories.has(place)) {
+        createdDirectories.add(place);
         yield withOwnerAndMode(item);
       }
       for (const child of files.list(from)) {

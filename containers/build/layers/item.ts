@@ -3,7 +3,7 @@ import { paddingOf, type TarEntry } from "../../images/tar/types.ts";
 import { encodeEntry, plainEntry, textOfTar } from "../../images/tar/writer.ts";
 import { BuildError } from "../errors.ts";
 import type { SourceFiles } from "../files/source.ts";
-import { pieceBytes } from "../limits.ts";
+import { chunkBytes } from "../limits.ts";
 
 /** One entry of a layer. */
 export interface LayerItem {
@@ -24,7 +24,7 @@ const hostAttributes = /^(trusted\.|system\.|user\.overlay\.|security\.(selinux|
 export function itemOf(files: SourceFiles, from: string, found: TreeEntry, path: string): LayerItem | null {
   const { kind, mode, uid, gid, modified, major, minor } = found;
   if (kind === "socket") return null;
-  const extended = new Map([...files.readExtended(from)].filter(([name]) => !hostAttributes.test(name)));
+  const xattrs = new Map([...files.readExtended(from)].filter(([name]) => !hostAttributes.test(name)));
   const isFile = kind === "file";
   return {
     entry: {
@@ -38,7 +38,7 @@ export function itemOf(files: SourceFiles, from: string, found: TreeEntry, path:
       link: kind === "link" ? files.readLink(from) : "",
       major: kind === "character" || kind === "block" ? major : 0,
       minor: kind === "character" || kind === "block" ? minor : 0,
-      extended,
+      extended: xattrs,
     },
     ...(isFile ? { read: (offset: number, length: number) => files.read(from, offset, length) } : {}),
   };
@@ -50,7 +50,7 @@ export function directoryItem(path: string, owner: { readonly uid: number; reado
 
 function* contentOf({ entry, read }: LayerItem): Generator<Uint8Array> {
   for (let at = 0; read !== undefined && at < entry.sizeBytes;) {
-    const piece = read(at, Math.min(pieceBytes, entry.sizeBytes - at));
+    const piece = read(at, Math.min(chunkBytes, entry.sizeBytes - at));
     if (piece.length === 0) {
       throw new BuildError(0, `${textOfTar(entry.path)} became shorter while it was read: build again`);
     }
@@ -74,13 +74,13 @@ export function* encodeItems(items: Iterable<LayerItem>, latest: number | null):
       const why = `in an image a name that begins with ${whiteoutPrefix} means that a file is deleted: rename it`;
       throw new BuildError(0, `/${textOfTar(item.entry.path)} cannot be kept: ${why}`);
     }
-    yield encodeEntry(notAfter(item.entry, latest));
+    yield encodeEntry(clampModifiedTime(item.entry, latest));
     yield* contentOf(item);
     yield new Uint8Array(paddingOf(item.entry.sizeBytes));
   }
 }
 
-export function notAfter(entry: TarEntry, latest: number | null): TarEntry {
+export function clampModifiedTime(entry: TarEntry, latest: number | null): TarEntry {
   if (latest === null || entry.modified.seconds < latest) return entry;
   return { ...entry, modified: { seconds: latest, nanoseconds: 0 } };
 }

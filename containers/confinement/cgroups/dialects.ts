@@ -31,8 +31,8 @@ export interface Dialect {
 
 function hugePages(resources: CgroupResources, pageSizes: readonly string[], limitFile: string): Setting[] {
   if (resources.hugePages === undefined) return [];
-  const wanted = { ...Object.fromEntries(pageSizes.map((size) => [size, 0])), ...resources.hugePages };
-  return Object.entries(wanted).flatMap(([size, bytes]) => {
+  const limitsByPageSize = { ...Object.fromEntries(pageSizes.map((size) => [size, 0])), ...resources.hugePages };
+  return Object.entries(limitsByPageSize).flatMap(([size, bytes]) => {
     const name = hugePageFileSize(size);
     return name === null ? [] : [{ controller: "hugetlb", file: `hugetlb.${name}.${limitFile}`, value: String(bytes) }];
   });
@@ -52,12 +52,12 @@ export const version1: Dialect = {
     }
     if (memoryLimitBytes !== undefined || !isNew) {
       const value = String(memoryLimitBytes ?? -1);
-      const both = { controller: "memory", file: "memory.memsw.limit_in_bytes", value } as const;
+      const memswSetting = { controller: "memory", file: "memory.memsw.limit_in_bytes", value } as const;
       // The memory+swap limit may never be below the memory limit, so it is written first when growing and last when
       // shrinking.
-      if (!isNew) settings.push({ ...both, tolerate: "refused" });
+      if (!isNew) settings.push({ ...memswSetting, tolerate: "refused" });
       settings.push({ controller: "memory", file: "memory.limit_in_bytes", value });
-      settings.push({ ...both, tolerate: "missing" });
+      settings.push({ ...memswSetting, tolerate: "missing" });
     }
     if (memoryLimitBytes === undefined) {
       settings.push({ controller: "memory", file: "memory.swappiness", value: "0", tolerate: "refused" });

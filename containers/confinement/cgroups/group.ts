@@ -63,10 +63,10 @@ export function openGroup(context: GroupContext, path: string): Cgroup {
 
 function directoryOf({ found }: GroupContext, path: string, controller: Controller): string | null {
   // Cgroup v2 accounts CPU time without a controller.
-  const holder = found.version === 2
+  const hierarchy = found.version === 2
     ? found.hierarchies[0]
     : found.hierarchies.find(({ controllers }) => controllers.includes(controller));
-  return holder === undefined ? null : `${holder.base}/${path}`;
+  return hierarchy === undefined ? null : `${hierarchy.base}/${path}`;
 }
 
 /**
@@ -106,10 +106,12 @@ async function childrenOf(disk: Disk, directory: string): Promise<string[]> {
 }
 
 async function pidsBelow(disk: Disk, directory: string, depth = 0): Promise<number[]> {
-  const own = (await textOf(disk, `${directory}/cgroup.procs`) ?? "").split("\n").map(Number);
-  if (depth >= maxCgroupDepth) return own.filter((pid) => pid > 0);
-  const below = await Promise.all((await childrenOf(disk, directory)).map((each) => pidsBelow(disk, each, depth + 1)));
-  return [...own, ...below.flat()].filter((pid) => pid > 0); // 0 stands for a process in another PID namespace
+  const ownPids = (await textOf(disk, `${directory}/cgroup.procs`) ?? "").split("\n").map(Number);
+  if (depth >= maxCgroupDepth) return ownPids.filter((pid) => pid > 0);
+  const descendantPids = await Promise.all(
+    (await childrenOf(disk, directory)).map((each) => pidsBelow(disk, each, depth + 1)),
+  );
+  return [...ownPids, ...descendantPids.flat()].filter((pid) => pid > 0); // 0 stands for a process in another PID namespace
 }
 
 /**
@@ -131,9 +133,9 @@ async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean>
  */
 async function killBySignals(context: GroupContext, path: string): Promise<void> {
   const { disk, timers, signal } = context;
-  const limiter = directoryOf(context, path, "pids");
-  if (limiter !== null) {
-    await applySetting(disk, limiter, { controller: "pids", file: "pids.max", value: "0", tolerate: "refused" });
+  const pidsDirectory = directoryOf(context, path, "pids");
+  if (pidsDirectory !== null) {
+    await applySetting(disk, pidsDirectory, { controller: "pids", file: "pids.max", value: "0", tolerate: "refused" });
   }
   for (let waitedMs = 0;; waitedMs += cgroupPollMs) {
     const pids = await openGroup(context, path).pids();

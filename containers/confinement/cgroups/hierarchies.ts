@@ -69,53 +69,61 @@ export function cgroupMounts(mountinfo: string): CgroupMount[] {
 /** Detects the cgroup version, and the hierarchies in which this process may create cgroups below `name`. */
 export async function findHierarchies(disk: Disk, name: string): Promise<Hierarchies> {
   const mountinfo = await textOf(disk, "/proc/self/mountinfo");
-  if (mountinfo === null) return none("Cgroups need Linux, and there is no /proc here: pods run without limits");
+  if (mountinfo === null) {
+    return noHierarchies("Cgroups need Linux, and there is no /proc here: pods run without limits");
+  }
   const mounts = cgroupMounts(mountinfo);
   const unified = mounts.find(({ version }) => version === 2);
   if (unified !== undefined) {
-    const offered = controllersIn(await textOf(disk, `${unified.at}/cgroup.controllers`) ?? "");
+    const availableControllers = controllersIn(await textOf(disk, `${unified.at}/cgroup.controllers`) ?? "");
     // The hybrid layout mounts an empty v2 hierarchy beside v1. The version that has the memory or CPU controller is
     // used.
-    if (offered.includes("memory") || offered.includes("cpu")) return await findV2(disk, unified.at, name);
+    if (availableControllers.includes("memory") || availableControllers.includes("cpu")) {
+      return await findV2(disk, unified.at, name);
+    }
   }
   return await findV1(disk, mounts, name);
 }
 
-function none(...notes: string[]): Hierarchies {
+function noHierarchies(...notes: string[]): Hierarchies {
   return { version: null, hierarchies: [], others: [], notes };
 }
 
 async function findV1(disk: Disk, mounts: readonly CgroupMount[], name: string): Promise<Hierarchies> {
   const hierarchies: Hierarchy[] = [];
-  const refused: string[] = [];
+  const unwritableMounts: string[] = [];
   const others: string[] = [];
   for (const { version, at, options } of mounts) {
     const controllers = version === 2 ? [] : version1Controllers.filter((each) => options.includes(each));
     if (controllers.length === 0) others.push(at);
     else if (await canCreate(disk, `${at}/${name}`)) hierarchies.push({ controllers, base: at });
-    else refused.push(at);
+    else unwritableMounts.push(at);
   }
-  if (hierarchies.length === 0 && refused.length === 0) {
-    return none("No cgroups are mounted at /sys/fs/cgroup: pods run without limits of CPU and memory");
+  if (hierarchies.length === 0 && unwritableMounts.length === 0) {
+    return noHierarchies("No cgroups are mounted at /sys/fs/cgroup: pods run without limits of CPU and memory");
   }
-  if (hierarchies.length === 0) return none(`No cgroup can be made in ${refused.join(", ")}: ${limitsNeedRights}`);
-  const notes = refused.map((at) => `No cgroup can be made in ${at}: the limits of its controllers are not enforced`);
+  if (hierarchies.length === 0) {
+    return noHierarchies(`No cgroup can be made in ${unwritableMounts.join(", ")}: ${limitsNeedRights}`);
+  }
+  const notes = unwritableMounts.map((at) =>
+    `No cgroup can be made in ${at}: the limits of its controllers are not enforced`
+  );
   notes.push(...missingControllers(hierarchies.flatMap((each) => each.controllers)));
   return { version: 1, hierarchies, others, notes };
 }
 
 async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarchies> {
-  const own = /^0::(.*)$/m.exec(await textOf(disk, "/proc/self/cgroup") ?? "")?.[1] ?? "/";
+  const ownCgroup = /^0::(.*)$/m.exec(await textOf(disk, "/proc/self/cgroup") ?? "")?.[1] ?? "/";
   // The first writable ancestor from the top is used: the root for root, and the cgroup that systemd delegated for a
   // user.
-  const parts = own.split("/").filter((each) => each !== "" && each !== "..");
+  const parts = ownCgroup.split("/").filter((each) => each !== "" && each !== "..");
   const ancestors = [mount, ...parts.map((_, i) => [mount, ...parts.slice(0, i + 1)].join("/"))];
   for (const base of parts.at(-1) === componentsCgroup ? ancestors.slice(-2, -1) : ancestors) {
     if (!await canCreate(disk, `${base}/${name}`)) continue;
     const offered = controllersIn(await textOf(disk, `${base}/cgroup.controllers`) ?? "");
     const controllers = wantedControllers.filter((each) => offered.includes(each));
     if (!await enableControllers(disk, base, controllers)) {
-      return none(`The cgroup ${base} cannot enable controllers for its children: ${limitsNeedRights}`);
+      return noHierarchies(`The cgroup ${base} cannot enable controllers for its children: ${limitsNeedRights}`);
     }
     // Cgroup v2 always accounts CPU time.
     const notes = missingControllers(
@@ -124,7 +132,7 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
     );
     return { version: 2, hierarchies: [{ controllers, base }], others: [], notes };
   }
-  return none(`No cgroup can be made in ${mount}: ${limitsNeedRights}`);
+  return noHierarchies(`No cgroup can be made in ${mount}: ${limitsNeedRights}`);
 }
 
 /**
@@ -133,13 +141,13 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
  * @param held the controllers that the host has, including those not delegated to this user
  */
 export function missingControllers(present: readonly string[], held: readonly string[] = []): string[] {
-  const what = {
+  const consequences = {
     cpu: "CPU limits and requests do not hold",
     cpuacct: "CPU time of pods is not counted",
     memory: "memory limits do not hold",
     pids: "the number of a pod's processes is not limited",
   };
-  return Object.entries(what).filter(([each]) => !present.includes(each)).map(([each, effect]) => {
+  return Object.entries(consequences).filter(([each]) => !present.includes(each)).map(([each, effect]) => {
     if (!held.includes(each)) return `The kernel offers no cgroup controller ${each} here: ${effect}`;
     return `systemd hands the cgroup controller ${each} down to no user here: ${effect}. ` +
       "Delegate=yes below [Service] in /etc/systemd/system/user@.service.d/delegate.conf changes that, from the next login";

@@ -13,14 +13,14 @@ export * from "./types.ts";
 export { podCgroup, qosCgroup, qosResources } from "./layout.ts";
 
 /** The top-level cgroup, which contains all that Sauropod creates. */
-const top = "sauropod";
+const defaultRoot = "sauropod";
 
 /**
  * Opens the host's cgroups, v1 or v2. If this user cannot create any, the returned cgroups enforce nothing and `notes`
  * says why.
  * @param root the top-level cgroup, below which all paths must lie
  */
-export async function openCgroups(deps: CgroupDeps, root: string = top): Promise<Cgroups> {
+export async function openCgroups(deps: CgroupDeps, root: string = defaultRoot): Promise<Cgroups> {
   const { version, hierarchies, others, notes } = await findHierarchies(deps.disk, root);
   if (version === null) return noCgroups(notes);
   const bases = [...hierarchies.map(({ base }) => base), ...others];
@@ -33,7 +33,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
   /** The v2 cgroups whose `cgroup.subtree_control` has been written. There is about one per pod. */
   const controllersEnabled = new Set<string>();
 
-  async function make(path: string, resources: CgroupResources): Promise<void> {
+  async function createCgroup(path: string, resources: CgroupResources): Promise<void> {
     if (version === 2) await enableControllersAbove(context, path, controllersEnabled);
     await Promise.all(hierarchies.map(async ({ base, controllers }) => {
       await deps.disk.mkdir(`${base}/${path}`);
@@ -66,12 +66,12 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
     async create(path, resources) {
       const group = open(path);
       try {
-        await make(path, resources);
+        await createCgroup(path, resources);
       } catch (error) {
         if (!(error instanceof DiskError || error instanceof CgroupError)) throw error;
         // Another process may have just removed an empty ancestor, and its enabled controllers with it.
-        for (const above of pathsAbove(path)) controllersEnabled.delete(above);
-        await make(path, resources);
+        for (const ancestor of ancestorPaths(path)) controllersEnabled.delete(ancestor);
+        await createCgroup(path, resources);
       }
       return group;
     },
@@ -79,7 +79,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
       const group = open(path);
       await group.kill();
       await group.remove();
-      for (const above of pathsAbove(path).reverse()) {
+      for (const above of ancestorPaths(path).reverse()) {
         const emptied = await Promise.all(bases.map((base) => removeEmpty(deps.disk, `${base}/${above}`)));
         if (emptied.includes(false)) break;
         controllersEnabled.delete(above);
@@ -95,7 +95,7 @@ async function enableControllersAbove(
 ): Promise<void> {
   const { disk, found } = context;
   for (const { base, controllers } of found.hierarchies) {
-    for (const above of pathsAbove(path)) {
+    for (const above of ancestorPaths(path)) {
       if (controllersEnabled.has(above)) continue;
       await disk.mkdir(`${base}/${above}`);
       await write(disk, `${base}/${above}/cgroup.subtree_control`, controllers.map((each) => `+${each}`).join(" "));
@@ -105,7 +105,7 @@ async function enableControllersAbove(
 }
 
 /** Returns the ancestors of a path: `a` and `a/b` for `a/b/c`. */
-function pathsAbove(path: string): string[] {
+function ancestorPaths(path: string): string[] {
   const parts = path.split("/");
   return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join("/"));
 }

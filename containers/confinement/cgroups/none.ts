@@ -2,7 +2,7 @@ import type { Cgroup, Cgroups, CgroupStats } from "./types.ts";
 
 /** Returns a no-op implementation for hosts without usable cgroups. It enforces no limits and reports no statistics. */
 export function noCgroups(notes: readonly string[]): Cgroups {
-  const nothing: CgroupStats = {
+  const emptyStats: CgroupStats = {
     cpuNanoseconds: null,
     cpuPeriods: null,
     cpuThrottledPeriods: null,
@@ -19,7 +19,7 @@ export function noCgroups(notes: readonly string[]): Cgroups {
     path,
     directories: [],
     update: () => Promise.resolve(),
-    stats: () => Promise.resolve(nothing),
+    stats: () => Promise.resolve(emptyStats),
     oomKills: () => Promise.resolve(0),
     pids: () => Promise.resolve([]),
     kill: () => Promise.resolve(),

@@ -128,12 +128,12 @@ export class FakeCgroups {
     this.directories.add(path);
     if (this.#machine.v2 !== undefined) {
       this.files.set(`${path}/cgroup.subtree_control`, "");
-      return this.#offer(path, (this.files.get(`${parentOf(path)}/cgroup.subtree_control`) ?? "").split(" "));
+      return this.#setControllers(path, (this.files.get(`${parentOf(path)}/cgroup.subtree_control`) ?? "").split(" "));
     }
     for (const file of v1Files[path.split("/")[4] ?? ""] ?? []) this.files.set(`${path}/${file}`, "");
   }
 
-  #offer(path: string, controllers: readonly string[]): void {
+  #setControllers(path: string, controllers: readonly string[]): void {
     this.files.set(`${path}/cgroup.controllers`, controllers.join(" "));
     for (const each of controllers) for (const file of v2Files[each] ?? []) this.files.set(`${path}/${file}`, "");
   }
@@ -144,23 +144,25 @@ export class FakeCgroups {
     if (!this.#isDelegated(path)) throw failure("permission", path);
     if (path.endsWith("/cgroup.procs")) return this.#join(directory, Number(text));
     if (!path.endsWith("/cgroup.subtree_control")) return void this.files.set(path, text);
-    const isTop = directory === "/sys/fs/cgroup" && this.#machine.topIsTrue !== false;
+    const isRoot = directory === "/sys/fs/cgroup" && this.#machine.topIsTrue !== false;
     const busy = (this.#machine.processes?.get(directory) ?? []).length > 0;
-    if (busy && !isTop) throw failure("io", `${path}: Device or resource busy`);
-    const wanted = text.split(" ").map((each) => each.slice(1));
-    const offered = (this.files.get(`${directory}/cgroup.controllers`) ?? "").trim().split(" ");
-    if (wanted.some((each) => !offered.includes(each))) throw failure("notFound", path);
-    this.files.set(path, wanted.join(" "));
-    for (const each of this.directories) if (parentOf(each) === directory) this.#offer(each, wanted);
+    if (busy && !isRoot) throw failure("io", `${path}: Device or resource busy`);
+    const requestedControllers = text.split(" ").map((each) => each.slice(1));
+    const availableControllers = (this.files.get(`${directory}/cgroup.controllers`) ?? "").trim().split(" ");
+    if (requestedControllers.some((each) => !availableControllers.includes(each))) throw failure("notFound", path);
+    this.files.set(path, requestedControllers.join(" "));
+    for (const each of this.directories) {
+      if (parentOf(each) === directory) this.#setControllers(each, requestedControllers);
+    }
   }
 
   #join(directory: string, pid: number): void {
     const processes = this.#machine.processes;
     const [from = directory] = [...processes ?? []].find(([, pids]) => pids.includes(pid)) ?? [];
     // To move a process, the caller must own the common ancestor of both cgroups.
-    let shared = directory;
-    while (!`${from}/`.startsWith(`${shared}/`)) shared = parentOf(shared);
-    if (!this.#isDelegated(`${shared}/cgroup.procs`)) throw failure("permission", `${directory}/cgroup.procs`);
+    let commonAncestor = directory;
+    while (!`${from}/`.startsWith(`${commonAncestor}/`)) commonAncestor = parentOf(commonAncestor);
+    if (!this.#isDelegated(`${commonAncestor}/cgroup.procs`)) throw failure("permission", `${directory}/cgroup.procs`);
     for (const [at, pids] of processes ?? []) processes?.set(at, pids.filter((each) => each !== pid));
     processes?.set(directory, [...processes.get(directory) ?? [], pid]);
   }

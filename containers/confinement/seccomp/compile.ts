@@ -31,7 +31,7 @@ const architectures: Readonly<Record<Abi, number>> = {
   i386: 0x4000_0003,
   arm: 0x4000_0028,
 };
-const companions = { x86_64: "i386", aarch64: "arm" } as const;
+const compatAbis = { x86_64: "i386", aarch64: "arm" } as const;
 
 /** The kernel's BPF_MAXINSNS. */
 const maxInstructions = 4096;
@@ -47,10 +47,10 @@ const maxJump = 255;
 export function compileSeccomp(profile: SeccompProfile, context: SeccompContext): Uint8Array {
   const { processor } = context;
   const abis: Abi[] = [processor];
-  if (profile.abis.includes(companions[processor])) abis.push(companions[processor]);
+  if (profile.abis.includes(compatAbis[processor])) abis.push(compatAbis[processor]);
   const program: Instruction[] = [[load, 0, 0, architectureOffset]];
   for (const abi of abis) {
-    const part = [[load, 0, 0, numberOffset] as const, ...search(rangesOf(profile, abi, context))];
+    const part = [[load, 0, 0, numberOffset] as const, ...binarySearch(rangesOf(profile, abi, context))];
     program.push([ifEqual, 1, 0, architectures[abi]], [jump, 0, 0, part.length], ...part);
   }
   program.push([ret, 0, 0, seccompActions.killProcess]);
@@ -64,12 +64,12 @@ export function compileSeccomp(profile: SeccompProfile, context: SeccompContext)
 }
 
 /** Emits the binary search. It expects the system call's number in the accumulator, and every path ends in a return. */
-function search(ranges: readonly Range[]): Instruction[] {
+function binarySearch(ranges: readonly Range[]): Instruction[] {
   const middle = ranges.length >> 1;
   const at = ranges[middle];
   if (at === undefined || middle === 0) return at === undefined ? [] : compileDecision(at.decision);
-  const below = search(ranges.slice(0, middle));
-  const above = search(ranges.slice(middle));
+  const below = binarySearch(ranges.slice(0, middle));
+  const above = binarySearch(ranges.slice(middle));
   if (below.length <= maxJump) return [[ifAtLeast, below.length, 0, at.from], ...below, ...above];
   return [[ifAtLeast, 0, 1, at.from], [jump, 0, 0, below.length], ...below, ...above];
 }

@@ -89,7 +89,7 @@ function actionOf(value: unknown, errno: number | undefined, where: string): num
   }
   const action = typeof value === "string" && Object.hasOwn(plainActions, value) ? plainActions[value] : undefined;
   if (action !== undefined) return action;
-  throw new SeccompError(`${where} must be an action like SCMP_ACT_ERRNO, not ${shown(value)}`);
+  throw new SeccompError(`${where} must be an action like SCMP_ACT_ERRNO, not ${formatValue(value)}`);
 }
 
 /** Returns the additional ABIs, from OCI's `architectures` and the sub-architectures in Docker's `archMap`. */
@@ -141,7 +141,7 @@ const comparisons: readonly Comparison[] = ["NE", "LT", "LE", "EQ", "GE", "GT", 
 function comparisonOf(value: unknown, where: string): Comparison {
   const found = comparisons.find((each) => value === `SCMP_CMP_${each}`);
   if (found !== undefined) return found;
-  throw new SeccompError(`${where} must be a comparison like SCMP_CMP_EQ, not ${shown(value)}`);
+  throw new SeccompError(`${where} must be a comparison like SCMP_CMP_EQ, not ${formatValue(value)}`);
 }
 
 function wordOf(value: unknown, where: string): bigint {
@@ -162,10 +162,10 @@ function scopeOf(fields: Fields, where: string): SeccompScope {
 
 function versionOf(value: unknown, where: string): [number, number] {
   const match = /^(\d{1,4})\.(\d{1,4})$/.exec(typeof value === "string" ? value : "");
-  if (match === null) throw new SeccompError(`${where} must be a version like "4.8", not ${shown(value)}`);
+  if (match === null) throw new SeccompError(`${where} must be a version like "4.8", not ${formatValue(value)}`);
   return [Number(match[1]), Number(match[2])];
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return typeof value === "string" ? JSON.stringify(value.slice(0, 64)) : typeof value;
 }

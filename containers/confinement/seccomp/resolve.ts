@@ -30,9 +30,9 @@ export interface Range {
 }
 
 /** The bit that marks x32 system calls. They return ENOSYS: few kernels support them, and no known image needs them. */
-const x32 = 0x4000_0000;
+const x32SyscallBit = 0x4000_0000;
 /** The first of ARM's private system call numbers, which lie far above all others. */
-const armPrivate = 0xf_0000;
+const armPrivateSyscallBase = 0xf_0000;
 
 /**
  * Resolves a profile for one ABI into ranges of system call numbers. They start at 0, and equal neighbours are merged.
@@ -54,24 +54,24 @@ export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompCont
     if (last?.from === from) ranges.pop();
     if (!isSame(ranges.at(-1)?.decision, decision)) ranges.push({ from, decision });
   };
-  const otherwise = always(profile.defaultAction);
-  add(0, otherwise);
-  for (const number of numbers.filter((each) => each < armPrivate)) {
+  const defaultDecision = constantDecision(profile.defaultAction);
+  add(0, defaultDecision);
+  for (const number of numbers.filter((each) => each < armPrivateSyscallBase)) {
     add(number, decisionOf(byNumber.get(number) ?? [], profile.defaultAction));
-    add(number + 1, otherwise);
+    add(number + 1, defaultDecision);
   }
   // Calls newer than the profile return ENOSYS, as in runc, because programs fall back on that error and not on EPERM.
-  const newest = numbers.findLast((each) => each < armPrivate) ?? 0;
-  if (!isPermissive(profile.defaultAction)) add(newest + 1, always(notImplemented));
-  for (const number of numbers.filter((each) => each >= armPrivate)) {
+  const newest = numbers.findLast((each) => each < armPrivateSyscallBase) ?? 0;
+  if (!isPermissive(profile.defaultAction)) add(newest + 1, constantDecision(notImplemented));
+  for (const number of numbers.filter((each) => each >= armPrivateSyscallBase)) {
     add(number, decisionOf(byNumber.get(number) ?? [], profile.defaultAction));
-    add(number + 1, otherwise);
+    add(number + 1, defaultDecision);
   }
-  if (abi === "x86_64") add(x32, always(notImplemented));
+  if (abi === "x86_64") add(x32SyscallBit, constantDecision(notImplemented));
   return ranges;
 }
 
-function always(action: number): Decision {
+function constantDecision(action: number): Decision {
   return { cases: [], otherwise: action };
 }
 
@@ -89,7 +89,9 @@ function isPermissive(action: number): boolean {
  */
 function decisionOf(rules: readonly SeccompRule[], defaultAction: number): Decision {
   const unconditional = rules.find(({ conditions }) => conditions.length === 0);
-  return unconditional === undefined ? { cases: rules, otherwise: defaultAction } : always(unconditional.action);
+  return unconditional === undefined
+    ? { cases: rules, otherwise: defaultAction }
+    : constantDecision(unconditional.action);
 }
 
 const architectureOf = { x86_64: "amd64", aarch64: "arm64" } as const;

@@ -1,7 +1,7 @@
 import { notImplemented, notPermitted, seccompActions, type SeccompProfile, type SeccompRule } from "./profile.ts";
 
 /** The system calls that are always allowed. A new one is added once it is known to respect namespaces. */
-const always = `
+const alwaysAllowed = `
 _llseek _newselect accept accept4 access adjtimex alarm bind brk cachestat capget capset chdir chmod chown chown32
 clock_adjtime clock_adjtime64 clock_getres clock_getres_time64 clock_gettime clock_gettime64 clock_nanosleep
 clock_nanosleep_time64 close close_range connect copy_file_range creat dup dup2 dup3 epoll_create epoll_create1
@@ -67,7 +67,7 @@ const byCapability: Readonly<Record<string, string>> = {
 };
 
 /** The mask of CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET. */
-const newNamespaces = 0x7e02_0000n;
+const namespaceCloneFlags = 0x7e02_0000n;
 /** The allowed arguments of personality(2): PER_LINUX, PER_LINUX32, each of them with UNAME26, and the query value. */
 const personalities = [0x0n, 0x8n, 0x2_0000n, 0x2_0008n, 0xffff_ffffn];
 /**
@@ -92,14 +92,14 @@ export const runtimeDefault: SeccompProfile = {
   defaultAction: notPermitted,
   abis: ["i386", "arm"],
   rules: [
-    allow(always),
+    allow(alwaysAllowed),
     ...personalities.map((value) => allowIf("personality", "EQ", value)),
     allowIf("socket", "LT", AF_ALG),
     allowIf("socket", "EQ", AF_ALG + 1n),
     allowIf("socket", "GT", AF_VSOCK),
     ...Object.entries(byArchitecture).map(([name, names]) => allow(names, { includes: { architectures: [name] } })),
     ...Object.entries(byCapability).map(([name, names]) => allow(names, { includes: { capabilities: [name] } })),
-    { ...allowIf("clone", "MASKED_EQ", newNamespaces), excludes: { capabilities: ["SYS_ADMIN"] } },
+    { ...allowIf("clone", "MASKED_EQ", namespaceCloneFlags), excludes: { capabilities: ["SYS_ADMIN"] } },
     // A filter cannot inspect the flags of clone3, which are in memory. On ENOSYS every libc falls back to clone.
     { names: ["clone3"], action: notImplemented, conditions: [], excludes: { capabilities: ["SYS_ADMIN"] } },
   ],

@@ -1,5 +1,5 @@
 /** A system call as a seccomp filter sees it (struct seccomp_data). */
-export interface ShownCall {
+export interface SeccompData {
   readonly architecture: number;
   readonly number: number;
   readonly args: readonly bigint[];
@@ -9,7 +9,7 @@ export interface ShownCall {
  * Interprets the BPF program as the kernel does, and returns its result.
  * @throws if the kernel would reject the program
  */
-export function runFilter(program: Uint8Array, call: ShownCall): { readonly action: number; readonly steps: number } {
+export function runFilter(program: Uint8Array, call: SeccompData): { readonly action: number; readonly steps: number } {
   const view = new DataView(program.buffer, program.byteOffset, program.length);
   const data = new DataView(new ArrayBuffer(64));
   data.setUint32(0, call.number, true);

@@ -12,8 +12,8 @@ export interface LayerFiles {
 }
 
 /** The most symbolic links that the kernel follows in one path (MAXSYMLINKS). */
-const maxLinks = 40;
-const opaqueNames = ["trusted.overlay.opaque", "user.overlay.opaque"];
+const maxSymlinks = 40;
+const opaqueXattrs = ["trusted.overlay.opaque", "user.overlay.opaque"];
 
 /**
  * Reads a file as the container would see it, without mounting anything. Layers are merged as by overlayfs, and
@@ -25,9 +25,9 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
   /** The components of the current directory. For each level, `places` has the layers that contribute to it. */
   let names: string[] = [];
   let places = [layers];
-  const left = pathParts(path).reverse();
+  const remainingParts = pathParts(path).reverse();
   for (let links = 0;;) {
-    const name = left.pop();
+    const name = remainingParts.pop();
     if (name === undefined) return null; // the path names a directory
     if (name === "..") {
       if (names.length > 0) [names, places] = [names.slice(0, -1), places.slice(0, -1)];
@@ -41,12 +41,12 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
       names.push(name);
       places = [...places, [top, ...below]];
     } else if (kind === "link") {
-      if (++links > maxLinks) return null;
+      if (++links > maxSymlinks) return null;
       const target = top.readLink(at);
       if (target.startsWith("/")) [names, places] = [[], [layers]];
-      left.push(...pathParts(target).reverse());
+      remainingParts.push(...pathParts(target).reverse());
     } else {
-      return kind === "file" && left.length === 0 ? top.read(at, 0, maxBytes) : null;
+      return kind === "file" && remainingParts.length === 0 ? top.read(at, 0, maxBytes) : null;
     }
   }
 }
@@ -61,7 +61,7 @@ function contributingLayers(layers: readonly LayerFiles[], path: string): LayerF
     if (entry.kind !== "directory") return holders.length > 0 ? holders : [layer];
     holders.push(layer);
     const attributes = layer.readExtended(path);
-    if (opaqueNames.some((name) => attributes.has(name))) break;
+    if (opaqueXattrs.some((name) => attributes.has(name))) break;
   }
   return holders;
 }

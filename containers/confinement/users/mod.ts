@@ -49,13 +49,13 @@ export function resolveUser(imageUser: string, requested: UserRequest, layers: r
   const gid = requested.gid ?? (groupPart === "" ? account.gid : groupOf(groupPart, groups));
   // Memberships from /etc/group are ignored if the image names a group or the policy is `Strict`.
   const isMember = ({ members }: Group) => members.includes(account.name);
-  const own = groupPart !== "" || requested.groupsPolicy === "Strict" || account.name === ""
+  const imageGroups = groupPart !== "" || requested.groupsPolicy === "Strict" || account.name === ""
     ? []
     : groups.filter(isMember);
   return {
     uid: account.uid,
     gid,
-    groups: [...new Set([gid, ...own.map((each) => each.gid), ...requested.groups])],
+    groups: [...new Set([gid, ...imageGroups.map((each) => each.gid), ...requested.groups])],
     home: account.home === "" ? "/" : account.home,
   };
 }

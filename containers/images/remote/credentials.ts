@@ -21,14 +21,14 @@ function matchesRegistry(key: string, registry: string): boolean {
   return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
 }
 
-type Parts = Pick<Platform, "disk" | "processes" | "timers">;
+type Deps = Pick<Platform, "disk" | "processes" | "timers">;
 
 /**
  * Returns the user's saved credentials, or null if there are none that can be read.
  * @param note receives warnings, which matter only if the registry then denies access
  */
 export async function savedCredentials(
-  parts: Parts,
+  parts: Deps,
   { path, env }: DockerConfig,
   registry: string,
   note: (text: string) => void,
@@ -78,7 +78,7 @@ export function credentialsOf(entry: Readonly<Record<string, unknown>>): Registr
 
 /** Runs a Docker credential helper: the server name goes to stdin and JSON comes back. @throws if it fails */
 async function runCredentialHelper(
-  { processes, timers }: Parts,
+  { processes, timers }: Deps,
   program: string,
   env: Readonly<Record<string, string>>,
   registry: string,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
-import { simulated } from "../test_registry.ts";
+import { simTest } from "../test_registry.ts";
 import { savedCredentials } from "./credentials.ts";
 
-simulated(
+simTest(
   "savedCredentials() goes on without a broken config.json or helper, and says what was wrong",
   async (world) => {
     const { platform, programs } = world.host("node");

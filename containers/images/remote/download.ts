@@ -5,7 +5,7 @@ import { digestOf } from "../digest.ts";
 import { downloadStallMs, maxStalledDownloads, readChunkBytes } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
-export interface DownloadParts {
+export interface DownloadDeps {
   readonly disk: Disk;
   readonly timers: Timers;
   readonly archives: Archives;
@@ -22,18 +22,18 @@ export interface Download {
 }
 
 /** Downloads a blob into a file, resuming after lost connections and verifying the digest. @throws {ImageError} */
-export async function download(parts: DownloadParts, options: Download): Promise<void> {
+export async function download(parts: DownloadDeps, options: Download): Promise<void> {
   const { digest, size } = options.descriptor;
   const file = await parts.disk.open(options.partial, { create: true });
   const hash = parts.archives.sha256();
   try {
     let receivedBytes = await rehash(file, hash, size);
     options.onBytes(receivedBytes);
-    for (let stalled = 0; receivedBytes < size;) {
+    for (let stalledAttempts = 0; receivedBytes < size;) {
       const before = receivedBytes;
       receivedBytes = await receive(parts, options, { file, hash, have: receivedBytes });
-      stalled = receivedBytes > before ? 0 : stalled + 1;
-      if (stalled >= maxStalledDownloads) {
+      stalledAttempts = receivedBytes > before ? 0 : stalledAttempts + 1;
+      if (stalledAttempts >= maxStalledDownloads) {
         throw new ImageError(
           "unreachable",
           `the download of ${digest} broke off at byte ${receivedBytes} of ${size}, again and again`,
@@ -73,15 +73,15 @@ async function rehash(file: DiskFile, hash: Hash, size: number): Promise<number>
 
 /** Makes one download attempt. @return the total bytes stored when the connection closed or failed */
 async function receive(
-  { timers }: DownloadParts,
+  { timers }: DownloadDeps,
   { descriptor: { digest, size }, open, onBytes, signal }: Download,
   { file, hash, have }: { readonly file: DiskFile; readonly hash: Hash; have: number },
 ): Promise<number> {
   const stall = new AbortController();
   let timer = timers.schedule(downloadStallMs, () => stall.abort());
-  const both = signal === undefined ? stall.signal : AbortSignal.any([signal, stall.signal]);
+  const combinedSignal = signal === undefined ? stall.signal : AbortSignal.any([signal, stall.signal]);
   try {
-    const response = await open(have, both);
+    const response = await open(have, combinedSignal);
     // A server that ignores Range sends the whole blob, so skip the bytes already stored.
     let skip = response.status === 206 ? 0 : have;
     let timerResetAtBytes = have;

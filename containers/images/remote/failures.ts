@@ -49,7 +49,10 @@ export async function failureOf(response: Response, path: string, server: string
           `${serverMessage || status}; check the name, and log in or name an imagePullSecret for ${host}`,
       );
     case 404:
-      return new ImageError("notFound", `not found: ${host} has no ${thingOf(path)}; check its name and tag${quoted}`);
+      return new ImageError(
+        "notFound",
+        `not found: ${host} has no ${describeResource(path)}; check its name and tag${quoted}`,
+      );
     case 429:
       return new ImageError(
         "failed",
@@ -59,18 +62,18 @@ export async function failureOf(response: Response, path: string, server: string
   return new ImageError("failed", `unexpected status from ${host}: ${status}${quoted}`);
 }
 
-function thingOf(path: string): string {
+function describeResource(path: string): string {
   return path.startsWith("blobs/") ? `part ${path.slice("blobs/".length)} of it` : "such image";
 }
 
 /** Converts a connection or TLS failure to an ImageError. */
 export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
-  const why = errorMessage(error);
-  const certificate = /certificate|UnknownIssuer/i.test(why)
+  const reason = errorMessage(error);
+  const certificate = /certificate|UnknownIssuer/i.test(reason)
     ? `: if ${url.host} uses a private CA, put the CA certificate into certs.d/${url.host}/ca.crt`
     : `: is ${url.host} running, and can this machine reach it?`;
-  const refused = /refused/i.test(why) ? "connection refused" : why;
+  const refused = /refused/i.test(reason) ? "connection refused" : reason;
   return new ImageError("unreachable", `failed to do request to ${url.origin}: ${refused}${certificate}`, {
     cause: error,
   });

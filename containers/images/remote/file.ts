@@ -8,7 +8,7 @@ import { attemptsPerRequest, downloadStallMs, requestBackoff } from "../limits.t
 import { tarText } from "../tar/writer.ts";
 import { ImageError } from "../types.ts";
 
-export interface FetchParts {
+export interface FetchDeps {
   readonly http: Http;
   readonly timers: Timers;
   readonly archives: Archives;
@@ -28,7 +28,7 @@ export function nameInUrl(url: string): string {
  * Last-Modified. @throws {ImageError}
  */
 export async function fetchFile(
-  { http, timers, archives, roots }: FetchParts,
+  { http, timers, archives, roots }: FetchDeps,
   url: string,
   { directory, signal }: { readonly directory: string; readonly signal?: AbortSignal | undefined },
 ): Promise<Digest> {
@@ -60,17 +60,18 @@ async function receive(
     readonly tree: ReturnType<Archives["openTree"]>;
     readonly signal: AbortSignal | undefined;
   },
-  { timers, archives }: Pick<FetchParts, "timers" | "archives">,
+  { timers, archives }: Pick<FetchDeps, "timers" | "archives">,
 ): Promise<Digest> {
-  const quiet = new AbortController();
-  const late = () => quiet.abort(new NetworkError(`nothing came from ${url} for ${downloadStallMs / 1000} s`));
-  let timer = timers.schedule(downloadStallMs, late);
+  const idleTimeout = new AbortController();
+  const abortOnIdle = () =>
+    idleTimeout.abort(new NetworkError(`nothing came from ${url} for ${downloadStallMs / 1000} s`));
+  let timer = timers.schedule(downloadStallMs, abortOnIdle);
   tree.remove(name);
   const file = tree.makeFile(name);
   const hash = archives.sha256();
   try {
-    const both = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
-    const response = await client.fetch(url, { signal: both });
+    const combinedSignal = signal === undefined ? idleTimeout.signal : AbortSignal.any([signal, idleTimeout.signal]);
+    const response = await client.fetch(url, { signal: combinedSignal });
     if (!response.ok) {
       await response.body?.cancel();
       const status = `${response.status} ${response.statusText}`.trim();
@@ -83,7 +84,7 @@ async function receive(
       hash.update(bytes);
       length += bytes.length;
       timer.cancel();
-      timer = timers.schedule(downloadStallMs, late);
+      timer = timers.schedule(downloadStallMs, abortOnIdle);
     }
     const seconds = Math.floor(Date.parse(response.headers.get("last-modified") ?? "") / 1000) || 0;
     tree.setAttributes(name, "file", { mode: 0o600, uid: 0, gid: 0, modified: { seconds, nanoseconds: 0 } });

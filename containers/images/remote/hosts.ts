@@ -62,12 +62,14 @@ async function readHosts(disk: Disk, directory: string, registry: string): Promi
   const endpoints: Endpoint[] = [];
   for (const { url, capabilities, authorities } of file?.hosts ?? []) {
     if (!capabilities.includes("pull")) continue;
-    const own = (await Promise.all(authorities.map(read))).join("\n");
-    endpoints.push({ url, isMirror: true, resolves: capabilities.includes("resolve"), ca: `${ca}\n${own}`.trim() });
+    const hostCa = (await Promise.all(authorities.map(read))).join("\n");
+    endpoints.push({ url, isMirror: true, resolves: capabilities.includes("resolve"), ca: `${ca}\n${hostCa}`.trim() });
   }
   const server = file?.server ?? serverOf(registry, ca !== "");
-  const itself = endpoints.find(({ url }) => url === server);
-  if (itself !== undefined) return endpoints.map((each) => each === itself ? { ...each, isMirror: false } : each);
+  const serverEndpoint = endpoints.find(({ url }) => url === server);
+  if (serverEndpoint !== undefined) {
+    return endpoints.map((each) => each === serverEndpoint ? { ...each, isMirror: false } : each);
+  }
   const own = await Promise.all((file?.authorities ?? []).map(read));
   return [...endpoints, { url: server, isMirror: false, resolves: true, ca: [ca, ...own].join("\n").trim() }];
 }

@@ -16,11 +16,11 @@ export interface RegistrySettings {
   readonly roots: string | null;
 }
 
-type OpenParts = Pick<Platform, "disk" | "processes" | "network" | "timers">;
+type OpenDeps = Pick<Platform, "disk" | "processes" | "network" | "timers">;
 
 /** Opens a client for each mirror and, last, for the registry itself. The caller must close them. */
 export async function openRepositories(
-  parts: OpenParts,
+  parts: OpenDeps,
   { hosts, dockerConfig, roots }: RegistrySettings,
   name: ImageName,
   { actions, credentials }: { readonly actions: Actions; readonly credentials: readonly RegistryCredentials[] },
@@ -33,7 +33,7 @@ export async function openRepositories(
     const saved = dockerConfig === null ? null : await savedCredentials(parts, dockerConfig, registry, note);
     return [...credentials, ...(saved === null ? [] : [saved])];
   };
-  const trusted = roots === null ? "" : fromUtf8(await disk.readFile(roots));
+  const trustedRoots = roots === null ? "" : fromUtf8(await disk.readFile(roots));
   return (await endpointsOf(disk, hosts, registry, note)).map((endpoint) =>
     new Repository({ http, timers }, {
       endpoint,
@@ -43,7 +43,7 @@ export async function openRepositories(
       // A registry's credentials are never sent to its mirrors.
       credentials: endpoint.isMirror ? () => Promise.resolve([]) : loadCredentials,
       notes,
-      roots: endpoint.url.startsWith("https:") ? trusted : "",
+      roots: endpoint.url.startsWith("https:") ? trustedRoots : "",
     })
   );
 }

@@ -15,7 +15,7 @@ import { type Challenge, parseChallenges } from "./challenge.ts";
 import { failureOf, readText, unreachable } from "./failures.ts";
 import type { Endpoint } from "./hosts.ts";
 
-export interface RemoteParts {
+export interface RemoteDeps {
   readonly http: Http;
   readonly timers: Timers;
 }
@@ -44,7 +44,7 @@ interface FinalResponse {
 /** A client for one repository on one server. It negotiates authentication and reuses the result. */
 export class Repository {
   readonly endpoint: Endpoint;
-  readonly #parts: RemoteParts;
+  readonly #deps: RemoteDeps;
   readonly #registry: string;
   readonly #path: string;
   readonly #actions: Actions;
@@ -59,7 +59,7 @@ export class Repository {
   #wasAccepted = false;
 
   constructor(
-    parts: RemoteParts,
+    parts: RemoteDeps,
     { endpoint, registry, path, actions, credentials, notes, roots }: {
       readonly endpoint: Endpoint;
       readonly registry: string;
@@ -74,7 +74,7 @@ export class Repository {
     },
   ) {
     this.endpoint = endpoint;
-    this.#parts = parts;
+    this.#deps = parts;
     this.#registry = registry;
     this.#path = path;
     this.#actions = actions;
@@ -111,10 +111,10 @@ export class Repository {
       const answer = await this.#tryOnce(url, request, attempt);
       if (answer === null) continue; // #tryOnce has already backed off.
       const { response, isElsewhere } = answer;
-      const isRefused = !isElsewhere && (response.status === 401 || response.status === 403);
-      this.#wasAccepted ||= !isRefused && this.#authorization !== null;
+      const isAuthFailure = !isElsewhere && (response.status === 401 || response.status === 403);
+      this.#wasAccepted ||= !isAuthFailure && this.#authorization !== null;
       if (response.ok) return response;
-      if (isRefused) {
+      if (isAuthFailure) {
         const refused = await failureOf(response, request.path, this.endpoint.url);
         if (await this.#authorize(response, request.signal)) {
           attempt = 0;
@@ -126,7 +126,7 @@ export class Repository {
       // Redirect URLs of blobs expire, so errors from them are retried to obtain a fresh URL.
       const isTransient = response.status === 429 || response.status >= 500 || isElsewhere;
       if (!isTransient || attempt >= this.#attemptsFor(request)) throw failure;
-      await this.#pause(attempt, response.headers.get("retry-after"), request.signal);
+      await this.#backOff(attempt, response.headers.get("retry-after"), request.signal);
     }
   }
 
@@ -138,22 +138,24 @@ export class Repository {
       request.signal?.throwIfAborted();
       const isDown = error instanceof NetworkError && error.notSent; // The caller retries the whole pull.
       if (isDown || attempt >= this.#attemptsFor(request) || error instanceof ImageError) throw unreachable(url, error);
-      await this.#pause(attempt, null, request.signal);
+      await this.#backOff(attempt, null, request.signal);
       return null;
     }
   }
 
   /** Follows redirects manually, so that the Authorization header is never sent to another origin. */
   async #follow(start: URL, { method, headers = {}, body, signal }: RemoteRequest): Promise<FinalResponse> {
-    const home = new URL(this.endpoint.url).origin;
+    const endpointOrigin = new URL(this.endpoint.url).origin;
     let url = start;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-      const sent = new Headers(headers);
-      if (url.origin === home && this.#authorization !== null) sent.set("authorization", this.#authorization);
-      const response = await this.#fetch(url, { method, headers: sent, redirect: "manual" }, signal, body);
+      const requestHeaders = new Headers(headers);
+      if (url.origin === endpointOrigin && this.#authorization !== null) {
+        requestHeaders.set("authorization", this.#authorization);
+      }
+      const response = await this.#fetch(url, { method, headers: requestHeaders, redirect: "manual" }, signal, body);
       const location = response.headers.get("location");
       if (![301, 302, 303, 307, 308].includes(response.status) || location === null) {
-        return { response, isElsewhere: url.origin !== home };
+        return { response, isElsewhere: url.origin !== endpointOrigin };
       }
       await response.body?.cancel();
       const next = URL.parse(location, url);
@@ -166,20 +168,20 @@ export class Repository {
   /** Fetches with a timeout on the response headers, counted from the last upload chunk. The body has none. */
   async #fetch(url: URL, init: RequestInit, signal?: AbortSignal, body?: RemoteRequest["body"]): Promise<Response> {
     const timeout = new AbortController();
-    const watch = () =>
-      this.#parts.timers.schedule(
+    const scheduleTimeout = () =>
+      this.#deps.timers.schedule(
         responseTimeoutMs,
         () => timeout.abort(new Error(`no answer within ${responseTimeoutMs / 1000} s`)),
       );
-    let timer = watch();
-    async function* watched(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let timer = scheduleTimeout();
+    async function* withIdleTimeout(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
       for await (const piece of pieces) {
         yield piece;
         timer.cancel();
-        timer = watch();
+        timer = scheduleTimeout();
       }
     }
-    const sent = typeof body === "function" ? { body: ReadableStream.from(watched(body())) } : body && { body };
+    const sent = typeof body === "function" ? { body: ReadableStream.from(withIdleTimeout(body())) } : body && { body };
     try {
       const signals = signal === undefined ? [timeout.signal] : [timeout.signal, signal];
       return await this.#client.fetch(url.href, { ...init, ...sent, signal: AbortSignal.any(signals) });
@@ -188,10 +190,10 @@ export class Repository {
     }
   }
 
-  async #pause(attempt: number, retryAfter: string | null, signal?: AbortSignal): Promise<void> {
-    const asked = Number(retryAfter ?? 0) * 1000;
-    await this.#parts.timers.sleep(
-      Math.min(Math.max(asked || 0, backoffMs(requestBackoff, attempt - 1)), maxRetryAfterMs),
+  async #backOff(attempt: number, retryAfter: string | null, signal?: AbortSignal): Promise<void> {
+    const retryAfterMs = Number(retryAfter ?? 0) * 1000;
+    await this.#deps.timers.sleep(
+      Math.min(Math.max(retryAfterMs || 0, backoffMs(requestBackoff, attempt - 1)), maxRetryAfterMs),
       signal,
     );
   }
@@ -220,7 +222,7 @@ export class Repository {
     credentials: RegistryCredentials | null,
     signal?: AbortSignal,
   ): Promise<string | null> {
-    if (challenge.scheme === "basic") return credentials === null ? null : basic(credentials);
+    if (challenge.scheme === "basic") return credentials === null ? null : basicAuthorization(credentials);
     if (challenge.scheme !== "bearer") return null;
     const realm = URL.parse(challenge.parameters.get("realm") ?? "");
     if (realm === null || !["http:", "https:"].includes(realm.protocol)) return null;
@@ -240,7 +242,7 @@ export class Repository {
   }
 }
 
-function basic({ username, password }: RegistryCredentials): string {
+function basicAuthorization({ username, password }: RegistryCredentials): string {
   return `Basic ${new TextEncoder().encode(`${username}:${password}`).toBase64()}`;
 }
 
@@ -265,5 +267,5 @@ function tokenRequest(
   }
   if (service !== "") realm.searchParams.set("service", service);
   for (const each of scope.split(" ")) realm.searchParams.append("scope", each);
-  return credentials === null ? {} : { headers: { authorization: basic(credentials) } };
+  return credentials === null ? {} : { headers: { authorization: basicAuthorization(credentials) } };
 }

@@ -11,14 +11,17 @@ const [space, equals, newline] = [0x20, 0x3d, 0x0a];
 export function decodePax(bytes: Uint8Array): PaxRecord[] {
   const records: PaxRecord[] = [];
   for (let at = 0; at < bytes.length;) {
-    const gap = bytes.indexOf(space, at);
-    const digits = toLatin1(bytes.subarray(at, gap < 0 || gap > at + 10 ? at : gap));
+    const spaceIndex = bytes.indexOf(space, at);
+    const digits = toLatin1(bytes.subarray(at, spaceIndex < 0 || spaceIndex > at + 10 ? at : spaceIndex));
     const end = at + Number(digits);
-    const middle = bytes.indexOf(equals, gap);
-    if (!/^[0-9]+$/.test(digits) || end > bytes.length || middle < 0 || middle >= end || bytes[end - 1] !== newline) {
+    const equalsIndex = bytes.indexOf(equals, spaceIndex);
+    if (
+      !/^[0-9]+$/.test(digits) || end > bytes.length || equalsIndex < 0 || equalsIndex >= end ||
+      bytes[end - 1] !== newline
+    ) {
       throw new TarError("A damaged tar archive: an extended header cannot be read");
     }
-    records.push([toLatin1(bytes.subarray(gap + 1, middle)), bytes.slice(middle + 1, end - 1)]);
+    records.push([toLatin1(bytes.subarray(spaceIndex + 1, equalsIndex)), bytes.slice(equalsIndex + 1, end - 1)]);
     at = end;
   }
   return records;

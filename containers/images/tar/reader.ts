@@ -2,7 +2,14 @@ import { concatBytes, toLatin1 } from "../../../base/bytes.ts";
 import { maxTarHeaderBytes } from "../limits.ts";
 import { decodeHeader, numberAt, type TarHeader } from "./header.ts";
 import { decodePax, parsePaxTime, type PaxRecord } from "./pax.ts";
-import { checkSparse, oldSparseParts, type SparseMap, sparseOfRecords, type SparsePart, SparseText } from "./sparse.ts";
+import {
+  checkSparse,
+  oldSparseParts,
+  type SparseMap,
+  SparseMapParser,
+  sparseOfRecords,
+  type SparsePart,
+} from "./sparse.ts";
 import { blockBytes, paddingOf, type TarEntry, TarError } from "./types.ts";
 
 /** Receives an archive's content in order. The bytes belong to the reader, so a sink copies what it keeps. */
@@ -34,7 +41,7 @@ type State =
   /** Reading an extended header, which applies to the next entry. */
   | { readonly at: "extension"; readonly type: string; readonly chunks: Uint8Array[] }
   /** Reading a GNU 1.0 sparse map from the first blocks of a file's content. */
-  | { readonly at: "map"; readonly header: TarHeader; readonly sizeBytes: number; readonly map: SparseText }
+  | { readonly at: "map"; readonly header: TarHeader; readonly sizeBytes: number; readonly map: SparseMapParser }
   | { readonly at: "content" }
   | { readonly at: "end" };
 
@@ -48,7 +55,7 @@ export class TarReader {
   #blockFilled = 0;
   #state: State = { at: "header" };
   /** The bytes that the current state still has to read. */
-  #left = 0;
+  #remainingBytes = 0;
   #padding = 0;
   #offset = 0;
   #sparse: SparsePart[] | null = null;
@@ -62,12 +69,12 @@ export class TarReader {
 
   write(chunk: Uint8Array): void {
     for (let at = 0; at < chunk.length && this.#state.at !== "end";) {
-      if (this.#left > 0) {
-        const part = chunk.subarray(at, at + this.#left);
+      if (this.#remainingBytes > 0) {
+        const part = chunk.subarray(at, at + this.#remainingBytes);
         at += part.length;
-        this.#left -= part.length;
-        this.#take(part);
-        if (this.#left === 0) this.#finishState();
+        this.#remainingBytes -= part.length;
+        this.#consume(part);
+        if (this.#remainingBytes === 0) this.#finishState();
       } else if (this.#padding > 0) {
         const skipped = Math.min(this.#padding, chunk.length - at);
         this.#padding -= skipped;
@@ -90,8 +97,8 @@ export class TarReader {
    * which is accepted.
    */
   finish(): void {
-    const between = this.#state.at === "header" && this.#blockFilled === 0;
-    if (this.#state.at !== "end" && !between) throw new TarError("The tar archive breaks off");
+    const isAtEntryBoundary = this.#state.at === "header" && this.#blockFilled === 0;
+    if (this.#state.at !== "end" && !isAtEntryBoundary) throw new TarError("The tar archive breaks off");
   }
 
   #readBlock(): void {
@@ -128,7 +135,7 @@ export class TarReader {
     if (records.get("GNU.sparse.major") !== "1") return this.#begin(header, sparseOfRecords(this.#records));
     const sizeBytes = Number(records.get("GNU.sparse.realsize") ?? Number.NaN);
     if (!Number.isSafeInteger(sizeBytes)) throw new TarError("A damaged tar archive: a sparse file without its size");
-    this.#state = { at: "map", header, sizeBytes, map: new SparseText() };
+    this.#state = { at: "map", header, sizeBytes, map: new SparseMapParser() };
   }
 
   #readMap({ header, sizeBytes, map }: State & { at: "map" }): void {
@@ -179,10 +186,10 @@ export class TarReader {
       throw new TarError("A damaged tar archive: a name holds a zero byte");
     }
     const time = records.get("mtime");
-    const extended = new Map<string, Uint8Array>();
+    const xattrs = new Map<string, Uint8Array>();
     for (const [key, value] of this.#records) {
       if (key.startsWith(attributePrefix) && !key.includes("\0")) {
-        extended.set(key.slice(attributePrefix.length).replaceAll("%3D", "=").replaceAll("%25", "%"), value);
+        xattrs.set(key.slice(attributePrefix.length).replaceAll("%3D", "=").replaceAll("%25", "%"), value);
       }
     }
     return {
@@ -196,25 +203,25 @@ export class TarReader {
       link,
       major: header.major,
       minor: header.minor,
-      extended,
+      extended: xattrs,
     };
   }
 
   #expect(state: State, bytes: number): void {
     this.#state = state;
-    this.#left = bytes;
+    this.#remainingBytes = bytes;
     this.#padding = paddingOf(bytes);
     if (bytes === 0) this.#finishState();
   }
 
-  #take(part: Uint8Array): void {
+  #consume(part: Uint8Array): void {
     if (this.#state.at === "content") {
-      return this.#sparse === null ? this.#pass(part) : this.#emitSparse(part, this.#sparse);
+      return this.#sparse === null ? this.#emitData(part) : this.#emitSparse(part, this.#sparse);
     }
     if (this.#state.at === "extension") this.#state.chunks.push(part.slice());
   }
 
-  #pass(part: Uint8Array): void {
+  #emitData(part: Uint8Array): void {
     this.#sink.data(this.#offset, part);
     this.#offset += part.length;
   }

@@ -60,7 +60,7 @@ export function sparseOfRecords(records: readonly PaxRecord[]): SparseMap | null
 }
 
 /** Parses a GNU 1.0 sparse map, which has one number per line: the count, then each offset and length. */
-export class SparseText {
+export class SparseMapParser {
   readBytes = 0;
   #text = "";
   #lines = 0;

@@ -48,8 +48,10 @@ export function parseNetworkConfig(text: string, file: string): NetworkConfig {
   if (!Array.isArray(list) || list.length === 0) return refuse("plugins must be a list of at least one");
   const version = versionOf(config) ??
     refuse(`its cniVersion ${JSON.stringify(config.cniVersion ?? "")} is not known: use one of ${versions.join(", ")}`);
-  const isOff = [true, "true"].some((each) => each === disableCheck);
-  if (!isOff && ![false, "false"].some((each) => each === disableCheck)) return refuse("disableCheck is true or false");
+  const isDisabled = [true, "true"].some((each) => each === disableCheck);
+  if (!isDisabled && ![false, "false"].some((each) => each === disableCheck)) {
+    return refuse("disableCheck is true or false");
+  }
   return {
     name,
     version,
@@ -57,7 +59,7 @@ export function parseNetworkConfig(text: string, file: string): NetworkConfig {
       if (isPlugin(each)) return each;
       return refuse(`plug-in ${index + 1} needs a type, the name of its program`);
     }),
-    canCheck: !isOff && versions.indexOf(version) >= versions.indexOf(firstWithCheck),
+    canCheck: !isDisabled && versions.indexOf(version) >= versions.indexOf(firstWithCheck),
   };
 }
 
@@ -68,8 +70,8 @@ function parseObject(text: string): Record<string, unknown> | null {
 
 /** Returns the newest supported version that the configuration offers. Since CNI 1.1 it may list several. */
 function versionOf({ cniVersion, cniVersions }: Record<string, unknown>): string | null {
-  const offered: unknown[] = [cniVersion, ...Array.isArray(cniVersions) ? cniVersions : []];
-  return versions.findLast((each) => offered.includes(each)) ?? null;
+  const offeredVersions: unknown[] = [cniVersion, ...Array.isArray(cniVersions) ? cniVersions : []];
+  return versions.findLast((each) => offeredVersions.includes(each)) ?? null;
 }
 
 function isPlugin(value: unknown): value is PluginConfig {
@@ -90,8 +92,8 @@ function isProgramName(value: unknown): value is string {
  * @param previous the `prevResult`, or null if there is none
  */
 export function requestOf({ name, version }: NetworkConfig, plugin: PluginConfig, previous: unknown): string {
-  const ofList = { name, cniVersion: version };
-  return JSON.stringify({ ...plugin, ...ofList, ...(previous === null ? {} : { prevResult: previous }) });
+  const listFields = { name, cniVersion: version };
+  return JSON.stringify({ ...plugin, ...listFields, ...(previous === null ? {} : { prevResult: previous }) });
 }
 
 /** Returns the pod's IPv4 address from a CNI result, or null if it has none. */

@@ -139,10 +139,10 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
       const connection = await connectionOf(directory);
       if (connection === null) return;
       const { attachment, namespaceId } = connection;
-      const isThere = await disk.readLink(attachment.namespace).catch(() => "") === namespaceId;
+      const namespaceExists = await disk.readLink(attachment.namespace).catch(() => "") === namespaceId;
       await runOnAllPlugins("DEL", {
         ...connection,
-        attachment: isThere ? attachment : { ...attachment, namespace: "" },
+        attachment: namespaceExists ? attachment : { ...attachment, namespace: "" },
       });
       await disk.remove(`${directory}/${recordName}`);
     },

@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { isRecord, tryParseJson } from "../../../base/json.ts";
 import type { Disk, Processes, Timers } from "../../../platform/mod.ts";
-import { pluginMs } from "../limits.ts";
+import { pluginTimeoutMs } from "../limits.ts";
 import { CniError, type NetworkConfig, type PluginConfig, requestOf } from "./config.ts";
 
 export interface PluginDeps {
@@ -23,7 +23,7 @@ export type Command = "ADD" | "CHECK" | "DEL";
 
 const interfaceName = "eth0";
 /** The PATH for plug-ins, which run tools such as iptables. */
-const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export async function findPlugin(
   type: string,
@@ -54,7 +54,7 @@ export async function callPlugin(
   const child = deps.processes.spawn(program, {
     args: [],
     env: {
-      PATH: usualPath,
+      PATH: defaultPath,
       CNI_COMMAND: command,
       CNI_CONTAINERID: attachment.containerId,
       CNI_NETNS: attachment.namespace,
@@ -65,7 +65,7 @@ export async function callPlugin(
     cwd: "/",
     stdin: "piped",
   });
-  const timer = deps.timers.schedule(pluginMs, () => child.kill("SIGKILL"));
+  const timer = deps.timers.schedule(pluginTimeoutMs, () => child.kill("SIGKILL"));
   try {
     const input = child.stdin?.getWriter();
     const inputWritten = input?.write(utf8(requestOf(network, plugin, previous))).then(() => input.close());
@@ -77,8 +77,10 @@ export async function callPlugin(
     ]);
     const answer = tryParseJson(stdout) ?? null;
     if (code === 0) return answer;
-    const words = isRecord(answer) ? [answer.msg, answer.details].filter((each) => typeof each === "string") : [];
-    const reason = words.filter((each) => each !== "").join("; ") || stderr.trim() || `it ended with ${code}`;
+    const errorDetails = isRecord(answer)
+      ? [answer.msg, answer.details].filter((each) => typeof each === "string")
+      : [];
+    const reason = errorDetails.filter((each) => each !== "").join("; ") || stderr.trim() || `it ended with ${code}`;
     throw new CniError(`CNI plug-in ${plugin.type} of network ${network.name} (${command}): ${reason}`);
   } finally {
     timer.cancel();

@@ -37,7 +37,7 @@ export function changeLayout(table: string, old: Layout, next: Layout, elements:
   const onlyIn = <T>(these: ReadonlyMap<string, T>, those: ReadonlyMap<string, T>) =>
     [...these].filter(([name]) => !those.has(name));
   const clear = (chain: string): Change => [messageTypes.deleteRules, [[1, table], [2, chain]]];
-  const goneChains = onlyIn(old.chains, next.chains).map(([name]) => name);
+  const removedChains = onlyIn(old.chains, next.chains).map(([name]) => name);
   return [
     ...onlyIn(next.sets, old.sets).map(([name, shape], i) => newSet(table, name, shape, i)),
     ...elements,
@@ -46,8 +46,8 @@ export function changeLayout(table: string, old: Layout, next: Layout, elements:
       clear(name),
       ...rules.map((rule): Change => [messageTypes.newRule, [[1, table], [2, name], [4, rule]]]),
     ]),
-    ...goneChains.map(clear),
-    ...goneChains.map((name): Change => [messageTypes.deleteChain, [[1, table], [3, name]]]),
+    ...removedChains.map(clear),
+    ...removedChains.map((name): Change => [messageTypes.deleteChain, [[1, table], [3, name]]]),
     ...onlyIn(old.sets, next.sets).map(([name]): Change => [messageTypes.deleteSet, [[1, table], [2, name]]]),
   ];
 }
@@ -60,8 +60,15 @@ function newChain(table: string, name: string, { at }: Chain): Change {
 function newSet(table: string, name: string, { key, value }: SetShape, id: number): Change {
   const typeOf = (fields: readonly Field[]) => fields.reduce((all, { type }) => all << 6 | type, 0);
   const isMap = 8;
-  const ofMap: Attribute[] = value === undefined ? [] : [[3, isMap], [6, typeOf(value)], [7, 4 * value.length]];
-  return [messageTypes.newSet, [[1, table], [2, name], [4, typeOf(key)], [5, 4 * key.length], [10, id], ...ofMap]];
+  const mapAttributes: Attribute[] = value === undefined ? [] : [[3, isMap], [6, typeOf(value)], [7, 4 * value.length]];
+  return [messageTypes.newSet, [
+    [1, table],
+    [2, name],
+    [4, typeOf(key)],
+    [5, 4 * key.length],
+    [10, id],
+    ...mapAttributes,
+  ]];
 }
 
 /** A set or map element, encoded with `value` from fields.ts. */

@@ -14,13 +14,13 @@ const headers = { network: 1, transport: 2 } as const;
 /** The first of the consecutive 32-bit registers (NFT_REG32_00). */
 const firstWord = 8;
 
-function ofHeader(type: number, header: number, offset: number, bytes: number): Field {
+function headerField(type: number, header: number, offset: number, bytes: number): Field {
   return { type, bytes, load: (into) => [expression("payload", [[1, into], [2, header], [3, offset], [4, bytes]])] };
 }
 
-export const sender: Field = ofHeader(types.address, headers.network, 12, 4);
-export const receiver: Field = ofHeader(types.address, headers.network, 16, 4);
-export const port: Field = ofHeader(types.port, headers.transport, 2, 2);
+export const sourceAddress: Field = headerField(types.address, headers.network, 12, 4);
+export const destinationAddress: Field = headerField(types.address, headers.network, 16, 4);
+export const port: Field = headerField(types.port, headers.transport, 2, 2);
 export const protocol: Field = {
   type: types.protocol,
   bytes: 1,
@@ -29,15 +29,15 @@ export const protocol: Field = {
 
 /** The connection's original destination address, before DNAT. */
 export const originalDestination: Field = {
-  ...receiver,
+  ...destinationAddress,
   load: (into) => [expression("ct", [[1, into], [2, 20], [3, Uint8Array.of(0)]])],
 };
 
 /** The source address masked to its /24. */
-export const senderBlock: Field = {
-  ...sender,
+export const sourceSubnet: Field = {
+  ...sourceAddress,
   load: (into) => [
-    ...sender.load(into),
+    ...sourceAddress.load(into),
     expression("bitwise", [[1, into], [2, into], [3, 4], [4, [[1, 0xffffff00]]], [5, [[1, 0]]]]),
   ],
 };
@@ -63,14 +63,14 @@ export const value = {
   protocol: (number: number): string => String.fromCharCode(number << 8, 0),
   port: (number: number): string => String.fromCharCode(number, 0),
   /** Encoded in host byte order. */
-  lot: (number: number): string => String.fromCharCode(swapped(number & 0xffff), swapped(number >>> 16)),
+  lot: (number: number): string => String.fromCharCode(swapBytes(number & 0xffff), swapBytes(number >>> 16)),
 } as const;
 
-function swapped(twoBytes: number): number {
+function swapBytes(twoBytes: number): number {
   return (twoBytes & 0xff) << 8 | twoBytes >> 8;
 }
 
-export function inSpan(
+export function inRange(
   field: Field,
   is: "in" | "outside",
   { first, last }: Record<"first" | "last", number>,

@@ -1,6 +1,6 @@
 import { type Attribute, decodeAttributes, encodeMessage, flags, u32 } from "../netlink.ts";
 import { protocolNumbers } from "../rules.ts";
-import { ask, type Session } from "./session.ts";
+import { sendRequest, type Session } from "./session.ts";
 
 /** Access to UDP flows in the kernel's connection tracking (linux/netfilter/nfnetlink_conntrack.h). */
 
@@ -21,22 +21,26 @@ const nested = 0x8000;
  */
 export function forgetUdpFlows(session: Session, isStale: (flow: TrackedFlow) => boolean): void {
   const byProtocol = 8;
-  const question = message(types.get, flags.dump, [
+  const dumpRequest = message(types.get, flags.dump, [
     [attribute.original | nested, [[2 | nested, [[1, Uint8Array.of(protocolNumbers.UDP)]]]]],
     [attribute.filter | nested, [[1, u32(byProtocol)]]],
   ]);
-  for (const answer of ask(session, question)) {
+  for (const answer of sendRequest(session, dumpRequest)) {
     const flow = decodeAttributes(answer);
     const [original, id] = [flow.get(attribute.original), flow.get(attribute.id)];
-    const [dialled, answeredBy] = [endOf(original, "to"), endOf(flow.get(attribute.reply), "from")];
+    const [dialled, answeredBy] = [endpointOf(original, "to"), endpointOf(flow.get(attribute.reply), "from")];
     if (original === undefined || id === undefined || dialled === null || answeredBy === null) continue;
     if (!isStale({ dialled, answeredBy })) continue;
-    ask(session, message(types.delete, 0, [[attribute.original | nested, original], [attribute.id, id]]), "ENOENT");
+    sendRequest(
+      session,
+      message(types.delete, 0, [[attribute.original | nested, original], [attribute.id, id]]),
+      "ENOENT",
+    );
   }
 }
 
 /** Returns one end of a tuple as `ip:port`, or null for non-UDP flows, which kernels before 5.8 do not filter out. */
-function endOf(tuple: Uint8Array | undefined, side: "from" | "to"): string | null {
+function endpointOf(tuple: Uint8Array | undefined, side: "from" | "to"): string | null {
   const parts = decodeAttributes(tuple);
   const transport = decodeAttributes(parts.get(2));
   const address = decodeAttributes(parts.get(1)).get(side === "from" ? 1 : 2);
@@ -46,6 +50,6 @@ function endOf(tuple: Uint8Array | undefined, side: "from" | "to"): string | nul
 }
 
 function message(type: number, moreFlags: number, attributes: readonly Attribute[]): Uint8Array {
-  const internet = 2;
-  return encodeMessage({ type, flags: flags.request | moreFlags, head: Uint8Array.of(internet, 0, 0, 0), attributes });
+  const afInet = 2;
+  return encodeMessage({ type, flags: flags.request | moreFlags, head: Uint8Array.of(afInet, 0, 0, 0), attributes });
 }

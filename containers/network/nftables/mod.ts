@@ -1,16 +1,16 @@
 /** The API for components that maintain their own nftables tables over a persistent netlink socket. */
 export { parseRange } from "../addresses.ts";
-export { linksOf, ownCidrs, tablesOf } from "../cluster_network.ts";
+export { linkPrefixOf, ownCidrs, tablesOf } from "../cluster_network.ts";
 export { type Attribute, NetlinkError } from "../netlink.ts";
 export {
   accept,
   address,
-  beginsConnection,
   byLinks,
   type Change,
-  continuesConnection,
   drop,
   dropTable,
+  isEstablished,
+  isNewConnection,
   jump,
   masquerade,
   ofProtocol,

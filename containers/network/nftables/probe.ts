@@ -1,12 +1,12 @@
 import { masquerade, transaction, wasRedirected } from "../rules.ts";
 import { type Chain, changeLayout, emptyLayout, emptyTable } from "./changes.ts";
-import { port, protocol, randomNumber, receiver, redirectBy } from "./fields.ts";
+import { destinationAddress, port, protocol, randomNumber, redirectBy } from "./fields.ts";
 
 /** Returns a transaction that uses every kernel module that Services need. Run it in a throwaway namespace. */
 export function serviceRulesProbe(): Uint8Array {
-  const key = [receiver, protocol, port, randomNumber(2)];
+  const key = [destinationAddress, protocol, port, randomNumber(2)];
   const layout = {
-    sets: new Map([["endpoints", { key, value: [receiver, port] }]]),
+    sets: new Map([["endpoints", { key, value: [destinationAddress, port] }]]),
     chains: new Map<string, Chain>([
       ["prerouting", { at: { hook: "prerouting", type: "nat", priority: 0 }, rules: [redirectBy(key, "endpoints")] }],
       ["postrouting", {

@@ -5,7 +5,7 @@ import { batchOf, type Change, encodeChange, messageTypes } from "../rules.ts";
 
 export type Session = Pick<NetfilterSocket, "exchange" | "maxBytes">;
 
-const answerTypes = { error: 2, done: 3 } as const;
+const replyTypes = { error: 2, done: 3 } as const;
 const emptyBatchBytes = batchOf([]).length;
 
 /**
@@ -19,18 +19,18 @@ export function commit(session: Session, changes: readonly Change[]): void {
   for (const change of changes) {
     const encoded = encodeChange(change);
     if (bytes + encoded.length > session.maxBytes) {
-      ask(session, batchOf(part));
+      sendRequest(session, batchOf(part));
       [part, bytes] = [[], emptyBatchBytes];
     }
     part.push(encoded);
     bytes += encoded.length;
   }
-  if (part.length > 0) ask(session, batchOf(part));
+  if (part.length > 0) sendRequest(session, batchOf(part));
 }
 
 /** Returns whether a chain has any rules; false if the table does not exist. */
 export function hasRules(session: Session, table: string, chain: string): boolean {
-  return ask(session, encodeChange([messageTypes.getRules, [[1, table], [2, chain]]], flags.dump)).length > 0;
+  return sendRequest(session, encodeChange([messageTypes.getRules, [[1, table], [2, chain]]], flags.dump)).length > 0;
 }
 
 /**
@@ -38,10 +38,10 @@ export function hasRules(session: Session, table: string, chain: string): boolea
  * @param unless the name of an errno to ignore
  * @throws {NetlinkError}
  */
-export function ask(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {
+export function sendRequest(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {
   return decodeMessages(session.exchange(messages)).flatMap(([type, body]) => {
     if (body.length < 4) throw new NetlinkError("Invalid netlink response: a message has no header");
-    if (type !== answerTypes.error && type !== answerTypes.done) return [body.subarray(4)];
+    if (type !== replyTypes.error && type !== replyTypes.done) return [body.subarray(4)];
     const errno = -new DataView(body.buffer, body.byteOffset).getInt32(0, true);
     if (errno <= 0 || errorName(errno) === unless) return [];
     throw new NetlinkError(`The kernel's packet filter refuses: ${errorName(errno)}`);

@@ -2,11 +2,11 @@
 import type { DaemonSet, Node, Pod } from "../../../api/gen/types.ts";
 import { controllerOf, podRequests } from "../../../api/pods.ts";
 import { milliValue, parseMilli } from "../../../api/quantity.ts";
-import { daemonPod, placementOf, verdictOn } from "../../core/daemon_pods.ts";
+import { daemonPod, eligibilityOf, placementOf } from "../../core/daemon_pods.ts";
 import { type Instance, labelsOf } from "./instance.ts";
 
 /** Runs the scheduler's filters on hypothetical nodes and pods. */
-export interface Fit {
+export interface SchedulingSimulator {
   setNode(node: Readonly<Node>): void;
   removeNode(name: string): void;
   /** Assigns the pod to `node`, or unassigns it if `node` is null. */
@@ -16,7 +16,7 @@ export interface Fit {
 }
 
 /** The labels and resources of every new machine of a pool. */
-export interface Template {
+export interface NodeTemplate {
   readonly labels: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
 }
@@ -25,7 +25,7 @@ export interface Template {
  * Builds a template from a node, omitting custom labels and resources: a new node would lack them, and the pod that
  * triggered the scale-up would stay Pending.
  */
-export function templateOf({ metadata, status }: Readonly<Node>): Template {
+export function templateOf({ metadata, status }: Readonly<Node>): NodeTemplate {
   const pickKeys = (fields: Readonly<Record<string, string>> = {}, keys: RegExp) =>
     Object.fromEntries(Object.entries(fields).filter(([key]) => keys.test(key)));
   return {
@@ -35,7 +35,7 @@ export function templateOf({ metadata, status }: Readonly<Node>): Template {
 }
 
 /** Returns the fraction of allocatable CPU or memory that the pods request, whichever is larger. */
-export function shareOf(pods: readonly Readonly<Pod>[], allocatable: Template["allocatable"] = {}): number {
+export function utilizationOf(pods: readonly Readonly<Pod>[], allocatable: NodeTemplate["allocatable"] = {}): number {
   const requests = pods.map(podRequests);
   return Math.max(...["cpu", "memory"].map((resource) => {
     const sum = requests.flatMap((each) => each.get(resource) ?? []).reduce((sum, it) => sum + milliValue(it), 0);
@@ -43,16 +43,16 @@ export function shareOf(pods: readonly Readonly<Pod>[], allocatable: Template["a
   }));
 }
 
-export class Layout {
-  readonly #fit: Fit;
+export class ClusterSnapshot {
+  readonly #simulator: SchedulingSimulator;
   readonly #daemonSets: readonly Readonly<DaemonSet>[];
   readonly #names: string[] = [];
   readonly #pods = new Map<string, Set<Readonly<Pod>>>();
   /** The index of the node that took the last pod. The next search starts there, to skip full nodes. */
-  #last = 0;
+  #lastNodeIndex = 0;
 
-  constructor(fit: Fit, daemonSets: readonly Readonly<DaemonSet>[]) {
-    this.#fit = fit;
+  constructor(fit: SchedulingSimulator, daemonSets: readonly Readonly<DaemonSet>[]) {
+    this.#simulator = fit;
     this.#daemonSets = daemonSets;
   }
 
@@ -62,21 +62,21 @@ export class Layout {
 
   add(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): void {
     const name = node.metadata?.name ?? "";
-    this.#fit.setNode(node);
+    this.#simulator.setNode(node);
     this.#names.push(name);
     this.#pods.set(name, new Set());
     for (const pod of pods) this.put(pod, name);
   }
 
   /** Adds the future node of an instance, with its DaemonSet pods. @param pods the pods already assigned to it */
-  expect(instance: Instance, template: Template, pods: readonly Readonly<Pod>[] = []): void {
+  expect(instance: Instance, template: NodeTemplate, pods: readonly Readonly<Pod>[] = []): void {
     const { name } = instance;
     const labels = { ...template.labels, ...labelsOf(instance), "kubernetes.io/hostname": name };
     const node = { metadata: { name, labels }, status: { allocatable: template.allocatable } };
     const present = new Set(pods.map(({ metadata }) => controllerOf(metadata)?.uid));
     this.add(node, pods);
     for (const set of this.#daemonSets) {
-      if (present.has(set.metadata?.uid) || verdictOn(node, placementOf(set)) !== "run") continue;
+      if (present.has(set.metadata?.uid) || eligibilityOf(node, placementOf(set)) !== "run") continue;
       const pod = daemonPod(set, name, "");
       const daemon = { ...pod, metadata: { ...pod.metadata, uid: `${set.metadata?.uid} ${name}` } };
       if (this.objections(daemon, name).length === 0) this.put(daemon, name);
@@ -88,31 +88,31 @@ export class Layout {
     for (const pod of this.podsOn(name)) this.take(pod, name);
     this.#pods.delete(name);
     this.#names.splice(this.#names.lastIndexOf(name), 1);
-    this.#fit.removeNode(name);
+    this.#simulator.removeNode(name);
   }
 
   put(pod: Readonly<Pod>, name: string): void {
     this.#pods.get(name)?.add(pod);
-    this.#fit.place(pod, name);
+    this.#simulator.place(pod, name);
   }
 
   take(pod: Readonly<Pod>, name: string): void {
     this.#pods.get(name)?.delete(pod);
-    this.#fit.place(pod, null);
+    this.#simulator.place(pod, null);
   }
 
   objections(pod: Readonly<Pod>, name: string): readonly string[] {
-    return this.#fit.filterRunner(pod)(name);
+    return this.#simulator.filterRunner(pod)(name);
   }
 
   /** Places the pod on a node where it fits. Returns the node's name, or undefined if there is none. */
   settle(pod: Readonly<Pod>): string | undefined {
-    const objections = this.#fit.filterRunner(pod);
+    const filterFailures = this.#simulator.filterRunner(pod);
     for (let i = 0; i < this.#names.length; i++) {
-      const at = (this.#last + i) % this.#names.length;
+      const at = (this.#lastNodeIndex + i) % this.#names.length;
       const name = this.#names[at] ?? "";
-      if (objections(name).length > 0) continue;
-      this.#last = at;
+      if (filterFailures(name).length > 0) continue;
+      this.#lastNodeIndex = at;
       this.put(pod, name);
       return name;
     }

@@ -3,17 +3,17 @@ import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { DaemonSet, Node, Pod, Taint } from "../../../api/gen/types.ts";
 import { isPodActive, isPodTerminal } from "../../../api/pods.ts";
 import { nodes as nodesInfo } from "../../../api/resources.ts";
-import { parseTime, type Rebase, unstepped } from "../../../api/time.ts";
+import { identityRebase, parseTime, type Rebase } from "../../../api/time.ts";
 import { type Action, eventsFor } from "../../core/action.ts";
 import { isNodeReady, notReadyTaint } from "../../core/node_lifecycle.ts";
 import { taintOf } from "./instance.ts";
-import { type Fit, Layout } from "./layout.ts";
-import { type BudgetsOf, endsWithNode, planShrinking, scaleDownBlocker } from "./scale_down.ts";
-import { type Growth, needsScaleUp, planGrowth, type PoolView } from "./scale_up.ts";
+import { ClusterSnapshot, type SchedulingSimulator } from "./layout.ts";
+import { type BudgetsOf, endsWithNode, planScaleDown, scaleDownBlocker } from "./scale_down.ts";
+import { needsScaleUp, planScaleUp, type PoolView, type ScaleUpPlan } from "./scale_up.ts";
 
 /** The value of each taint is the time it was set, in seconds since the epoch. */
 export const unneededTaint: Taint = { key: "DeletionCandidateOfClusterAutoscaler", effect: "PreferNoSchedule" };
-export const leavingTaint: Taint = { key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" };
+export const toBeDeletedTaint: Taint = { key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" };
 
 export interface ScalingTimers {
   /** Changes are batched for this long (--scan-interval). */
@@ -36,7 +36,7 @@ export interface RoundView {
 }
 
 export interface Round {
-  readonly growth: Growth;
+  readonly growth: ScaleUpPlan;
   /** The taint updates and their events. */
   readonly actions: Action[];
   readonly evicted: Readonly<Pod>[];
@@ -48,7 +48,7 @@ export interface Round {
 }
 
 /** A machine's node, with the pods that must be evicted before it is removed. */
-interface Member {
+interface PoolNode {
   readonly name: string;
   readonly node: Readonly<Node>;
   readonly guests: readonly Readonly<Pod>[];
@@ -60,23 +60,23 @@ interface RoundTime {
 }
 
 /** @param now ms since the epoch */
-export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now: number): Round {
-  const time = { now, rebase: view.rebase ?? unstepped };
+export function planRound(view: RoundView, fit: SchedulingSimulator, timers: ScalingTimers, now: number): Round {
+  const time = { now, rebase: view.rebase ?? identityRebase };
   const { pool } = view;
   const nodes = new Map(view.nodes.map((node) => [node.metadata?.name ?? "", node]));
   const pods = Map.groupBy(
     view.pods.filter((pod) => !isPodTerminal(pod)),
     ({ spec, status }) => spec?.nodeName || status?.nominatedNodeName,
   );
-  const layout = new Layout(fit, view.daemonSets);
-  const members: Member[] = [];
+  const layout = new ClusterSnapshot(fit, view.daemonSets);
+  const members: PoolNode[] = [];
   const removed: string[] = [];
   const states: Round["states"] = {};
   for (const instance of pool.instances) {
     const { name } = instance;
     const node = nodes.get(name);
     const waitedMs = node === undefined ? view.missedForMs(name) : ageOf(node, time);
-    if (waitedMs < timers.patienceMs && (node === undefined || !hasArrived(node))) {
+    if (waitedMs < timers.patienceMs && (node === undefined || !isInitialized(node))) {
       // Count a starting machine as capacity, or its pods would trigger another scale-up in every round.
       layout.expect(instance, pool.template, pods.get(name));
       nodes.delete(name);
@@ -85,29 +85,35 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
     else members.push({ name, node, guests: (pods.get(name) ?? []).filter((pod) => !endsWithNode(pod)) });
   }
   for (const [name, node] of nodes) layout.add(node, pods.get(name) ?? []);
-  const growth = planGrowth(pool, view.pods.filter(needsScaleUp), layout);
+  const growth = planScaleUp(pool, view.pods.filter(needsScaleUp), layout);
   const isAtRest = growth.added.length === 0 && members.length === pool.instances.length;
   const round: Round = { growth, actions: [], evicted: [], removed, states, isAtRest };
-  const spare = members.length - pool.min;
-  const leaving = members.filter(({ node }) => taintOf(node, leavingTaint.key) !== undefined);
+  const removableCount = members.length - pool.min;
+  const leaving = members.filter(({ node }) => taintOf(node, toBeDeletedTaint.key) !== undefined);
   for (const { name, node } of members) states[name] = isNodeReady(node) ? "ready" : "not ready";
-  for (const [i, member] of leaving.entries()) drainAndRemove(round, member, i < spare, timers, time);
+  for (const [i, member] of leaving.entries()) drainAndRemove(round, member, i < removableCount, timers, time);
   if (!round.isAtRest) return round;
   const ready = members.filter(({ node }) => isNodeReady(node));
-  const needed = planShrinking(ready.map(({ node }) => node), ready.length - pool.min, view.budgetsOf, layout);
+  const needed = planScaleDown(ready.map(({ node }) => node), ready.length - pool.min, view.budgetsOf, layout);
   markUnneeded(round, ready, needed, timers, time);
   return round;
 }
 
 /** Drains a node that is marked for deletion and then removes its machine, or cancels the scale-down. */
-function drainAndRemove(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, time: RoundTime): void {
+function drainAndRemove(
+  round: Round,
+  member: PoolNode,
+  isSpare: boolean,
+  timers: ScalingTimers,
+  time: RoundTime,
+): void {
   const { name, node, guests } = member;
-  const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, time) >= timers.patienceMs;
-  const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : scaleDownBlocker(node, guests);
+  const isOverdue = guests.length > 0 && taintedForMs(node, toBeDeletedTaint, time) >= timers.patienceMs;
+  const blocker = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : scaleDownBlocker(node, guests);
   round.isAtRest = false;
   round.states[name] = "leaving";
-  if (obstacle !== undefined) {
-    const event = eventsFor(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
+  if (blocker !== undefined) {
+    const event = eventsFor(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${blocker}`);
     round.actions.push(setAutoscalerTaint(node, null, time.now), { kind: "announce", event });
   } else if (guests.length === 0) round.removed.push(name);
   else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
@@ -116,12 +122,12 @@ function drainAndRemove(round: Round, member: Member, isSpare: boolean, timers: 
 /** Taints unneeded nodes. Of those unneeded for long enough, marks all empty ones for deletion, or else one other. */
 function markUnneeded(
   round: Round,
-  members: readonly Member[],
+  members: readonly PoolNode[],
   needed: ReadonlyMap<string, string>,
   { unneededMs }: ScalingTimers,
   time: RoundTime,
 ): void {
-  const due: Member[] = [];
+  const due: PoolNode[] = [];
   for (const member of members) {
     const { name, node } = member;
     const isUnneeded = !needed.has(name);
@@ -135,13 +141,15 @@ function markUnneeded(
   const empty = due.filter(({ guests }) => guests.length === 0);
   for (const { node } of empty.length > 0 ? empty : due.slice(-1)) {
     const event = eventsFor(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
-    round.actions.push(setAutoscalerTaint(node, leavingTaint, time.now), { kind: "announce", event });
+    round.actions.push(setAutoscalerTaint(node, toBeDeletedTaint, time.now), { kind: "announce", event });
   }
 }
 
 /** Replaces the node's autoscaler taints with `taint`, or removes them if it is null. */
 function setAutoscalerTaint(node: Readonly<Node>, taint: Taint | null, now: number): Action {
-  const taints = (node.spec?.taints ?? []).filter(({ key }) => key !== unneededTaint.key && key !== leavingTaint.key);
+  const taints = (node.spec?.taints ?? []).filter(({ key }) =>
+    key !== unneededTaint.key && key !== toBeDeletedTaint.key
+  );
   if (taint !== null) taints.push({ ...taint, value: String(Math.ceil(now / 1_000)) });
   return { kind: "patch", info: nodesInfo, object: node, patch: { spec: { taints } } };
 }
@@ -154,6 +162,6 @@ function ageOf({ metadata }: Readonly<Node>, { now, rebase }: RoundTime): number
   return now - rebase(parseTime(metadata?.creationTimestamp ?? "") ?? 0);
 }
 
-function hasArrived(node: Readonly<Node>): boolean {
+function isInitialized(node: Readonly<Node>): boolean {
   return isNodeReady(node) && [uninitializedTaint.key, notReadyTaint].every((key) => taintOf(node, key) === undefined);
 }

@@ -3,20 +3,20 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { controllerOf, isPodActive, podCondition } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { Instance } from "./instance.ts";
-import { type Layout, shareOf, type Template } from "./layout.ts";
+import { type ClusterSnapshot, type NodeTemplate, utilizationOf } from "./layout.ts";
 
 /** Pods below this priority neither trigger scale-up nor block scale-down (--expendable-pods-priority-cutoff). */
-const expendableBelow = -10;
+const expendablePriorityCutoff = -10;
 
 export interface PoolView {
   readonly min: number;
   readonly max: number;
   readonly instances: readonly Instance[];
   readonly vacancies: readonly Instance[];
-  readonly template: Template;
+  readonly template: NodeTemplate;
 }
 
-export interface Growth {
+export interface ScaleUpPlan {
   readonly added: readonly string[];
   /** The pods that will fit once the machines are added. */
   readonly helped: readonly Readonly<Pod>[];
@@ -25,7 +25,7 @@ export interface Growth {
 }
 
 export function isExpendable({ spec }: Readonly<Pod>): boolean {
-  return (spec?.priority ?? 0) < expendableBelow;
+  return (spec?.priority ?? 0) < expendablePriorityCutoff;
 }
 
 /** Returns whether a pod is unschedulable, is not waiting for preemption, and may trigger a scale-up. */
@@ -35,11 +35,11 @@ export function needsScaleUp(pod: Readonly<Pod>): boolean {
 }
 
 /** Plans a scale-up, and adds the new nodes and the placed pods to `layout`. */
-export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], layout: Layout): Growth {
+export function planScaleUp(pool: PoolView, pending: readonly Readonly<Pod>[], layout: ClusterSnapshot): ScaleUpPlan {
   const added = new Set<string>();
-  const helped: Readonly<Pod>[] = [];
-  const refused = new Map<Readonly<Pod>, string>();
-  const refusedKinds = new Map<unknown, string>();
+  const schedulablePods: Readonly<Pod>[] = [];
+  const unschedulablePods = new Map<Readonly<Pod>, string>();
+  const reasonsByPodClass = new Map<unknown, string>();
   const zones = [...Map.groupBy(pool.vacancies, ({ zone }) => zone)].map(([zone, vacancies]) => ({
     vacancies,
     size: pool.instances.filter((each) => each.zone === zone).length,
@@ -53,14 +53,14 @@ export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], la
       const [instance] = zone.vacancies;
       if (instance === undefined) continue;
       layout.expect(instance, pool.template);
-      const objections = objectionsTo(instance.name);
-      if (objections.length === 0) {
+      const filterFailures = objectionsTo(instance.name);
+      if (filterFailures.length === 0) {
         added.add(instance.name);
         zone.vacancies.shift();
         zone.size++;
         return undefined;
       }
-      reasons.push(...objections);
+      reasons.push(...filterFailures);
       layout.remove(instance.name);
     }
     const counted = [...Map.groupBy(reasons, (reason) => reason)].map(([reason, all]) => `${all.length} ${reason}`);
@@ -69,22 +69,22 @@ export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], la
 
   for (let size = pool.instances.length; size < pool.min; size++) grow(() => []);
   for (const pod of inPackingOrder(pending, pool.template)) {
-    let refusal = refusedKinds.get(equivalenceKeyOf(pod));
+    let refusal = reasonsByPodClass.get(equivalenceKeyOf(pod));
     let node = refusal === undefined ? layout.settle(pod) : undefined;
     if (node === undefined) refusal ??= grow((name) => layout.objections(pod, name));
     if (refusal !== undefined) {
-      refused.set(pod, refusal);
-      refusedKinds.set(equivalenceKeyOf(pod), refusal);
+      unschedulablePods.set(pod, refusal);
+      reasonsByPodClass.set(equivalenceKeyOf(pod), refusal);
       continue;
     }
     node ??= layout.settle(pod);
-    if (added.has(node ?? "")) helped.push(pod);
+    if (added.has(node ?? "")) schedulablePods.push(pod);
   }
-  return { added: [...added], helped, refused };
+  return { added: [...added], helped: schedulablePods, refused: unschedulablePods };
 }
 
-function inPackingOrder(pods: readonly Readonly<Pod>[], { allocatable }: Template): Readonly<Pod>[] {
-  return pods.map((pod) => ({ pod, priority: pod.spec?.priority ?? 0, share: shareOf([pod], allocatable) }))
+function inPackingOrder(pods: readonly Readonly<Pod>[], { allocatable }: NodeTemplate): Readonly<Pod>[] {
+  return pods.map((pod) => ({ pod, priority: pod.spec?.priority ?? 0, share: utilizationOf([pod], allocatable) }))
     .sort((a, b) => b.priority - a.priority || b.share - a.share).map(({ pod }) => pod);
 }
 

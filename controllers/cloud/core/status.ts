@@ -4,7 +4,7 @@ import { equalJson } from "../../../api/json_value.ts";
 import { tryParseQuantity } from "../../../api/quantity.ts";
 import { configMaps } from "../../../api/resources.ts";
 import type { Action } from "../../core/action.ts";
-import type { Template } from "./layout.ts";
+import type { NodeTemplate } from "./layout.ts";
 import type { PoolView } from "./scale_up.ts";
 
 export const statusConfigMap = { namespace: "kube-system", name: "cluster-autoscaler-status" } as const;
@@ -25,10 +25,10 @@ export function writeStatus(present: Readonly<ConfigMap> | undefined, pool: Pool
 }
 
 /** Reads the stored node template. Returns undefined if the ConfigMap is missing or corrupt. */
-export function rememberedTemplate(status: Readonly<ConfigMap> | undefined): Template | undefined {
+export function savedTemplate(status: Readonly<ConfigMap> | undefined): NodeTemplate | undefined {
   const allocatable = fromLines(status?.data?.["allocatable"]);
-  const isWhole = "pods" in allocatable && Object.values(allocatable).every(tryParseQuantity);
-  return isWhole ? { allocatable, labels: fromLines(status?.data?.["labels"]) } : undefined;
+  const isComplete = "pods" in allocatable && Object.values(allocatable).every(tryParseQuantity);
+  return isComplete ? { allocatable, labels: fromLines(status?.data?.["labels"]) } : undefined;
 }
 
 function toLines(fields: Fields): string {

@@ -1,10 +1,10 @@
 import { hasCondition } from "../../../api/conditions.ts";
-import { csiMarks } from "../../../api/csi.ts";
+import { csiMarkers } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import { isDeleted } from "../../../api/meta.ts";
 import { nodes, pods, volumeAttachments } from "../../../api/resources.ts";
 import * as limits from "../../limits.ts";
-import { type Action, decide, type Decision, sooner } from "../action.ts";
+import { type Action, decide, type Decision, minDelay } from "../action.ts";
 import { eventAction, patchStatus } from "./objects.ts";
 
 /** One volume on one node. */
@@ -26,7 +26,7 @@ export interface AttachView {
 }
 
 export function isManaged(node: Readonly<Node> | undefined): boolean {
-  return node?.metadata?.annotations?.[csiMarks.managedNode] !== undefined;
+  return node?.metadata?.annotations?.[csiMarkers.managedNode] !== undefined;
 }
 
 /**
@@ -38,7 +38,7 @@ export function isManaged(node: Readonly<Node> | undefined): boolean {
 export function reconcileAttachments(view: AttachView): Decision {
   const { volume, sites } = view;
   const isShared = (volume?.spec?.accessModes ?? []).some((mode) => mode.endsWith("Many"));
-  let holder = sites.find(({ attachment }) => attachment !== undefined);
+  let attachedNode = sites.find(({ attachment }) => attachment !== undefined);
   const actions: Action[] = [];
   let requeueAfterMs: number | undefined;
   for (const site of sites) {
@@ -50,13 +50,15 @@ export function reconcileAttachments(view: AttachView): Decision {
       if (waitMs <= 0) {
         // Patch the Node even if nothing changes, because its precondition proves that the cached Node is current.
         actions.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
-      } else if (waitMs < Infinity) requeueAfterMs = sooner(requeueAfterMs, waitMs);
+      } else if (waitMs < Infinity) requeueAfterMs = minDelay(requeueAfterMs, waitMs);
     }
     if (attachment !== undefined || site.pods.length === 0 || volume === undefined) continue;
     actions.push(
-      ...isShared || holder === undefined ? [attach(volume, site)] : multiAttachEvents(volume, site, holder),
+      ...isShared || attachedNode === undefined
+        ? [attach(volume, site)]
+        : multiAttachEvents(volume, site, attachedNode),
     );
-    holder ??= site;
+    attachedNode ??= site;
   }
   return decide(actions, requeueAfterMs);
 }

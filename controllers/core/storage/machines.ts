@@ -44,7 +44,7 @@ export function serverOn(machine: string, nodes: readonly Readonly<Node>[]): Rea
   return nodes.find((node) => machineOf(node) === machine && servesVolumes(node));
 }
 
-export function hasLeft(machine: string, nodes: readonly Readonly<Node>[]): boolean {
+export function isMachineGone(machine: string, nodes: readonly Readonly<Node>[]): boolean {
   return !nodes.some((node) => machineOf(node) === machine && node.metadata?.labels?.[hollowNodeLabel] !== "true");
 }
 

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { snapshotGroup } from "../../../api/snapshots.ts";
-import { bindingMarks, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
+import { bindingAnnotations, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
 import { type Action, eventsFor, type PendingEvent } from "../action.ts";
 import { formatHandle } from "./machines.ts";
 
@@ -21,7 +21,7 @@ export const finalizers = {
 
 /** Returns a volume's driver and handle. A local volume is identified by its name, never by its path. */
 export function driverVolume(volume: Readonly<PersistentVolume> | undefined): CSIPersistentVolumeSource | undefined {
-  if (volume?.metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return volume?.spec?.csi;
+  if (volume?.metadata?.annotations?.[bindingAnnotations.provisionedBy] !== localProvisioner) return volume?.spec?.csi;
   const { name = "", annotations } = volume.metadata;
   return { driver: localProvisioner, volumeHandle: formatHandle({ name, machine: annotations[diskLabel] ?? "" }) };
 }
@@ -35,7 +35,7 @@ export function areBound(
 
 /** Returns the provisioner that the binder assigned to the claim, or "". */
 export function provisionerOf(claim: Readonly<PersistentVolumeClaim>): string {
-  return claim.metadata?.annotations?.[bindingMarks.provisioner[0]] ?? "";
+  return claim.metadata?.annotations?.[bindingAnnotations.provisioner[0]] ?? "";
 }
 
 export interface DataSource {
@@ -50,9 +50,11 @@ export function dataSourceOf({ metadata, spec }: Readonly<PersistentVolumeClaim>
   const source = spec?.dataSourceRef ?? spec?.dataSource;
   if (source === undefined) return undefined;
   const place = { name: source.name, key: `${metadata?.namespace}/${source.name}` };
-  const isHere = (spec?.dataSourceRef?.namespace || metadata?.namespace) === metadata?.namespace;
-  if (isHere && !source.apiGroup && source.kind === "PersistentVolumeClaim") return { kind: "claim", ...place };
-  const isSnapshot = isHere && source.apiGroup === snapshotGroup && source.kind === "VolumeSnapshot";
+  const isSameNamespace = (spec?.dataSourceRef?.namespace || metadata?.namespace) === metadata?.namespace;
+  if (isSameNamespace && !source.apiGroup && source.kind === "PersistentVolumeClaim") {
+    return { kind: "claim", ...place };
+  }
+  const isSnapshot = isSameNamespace && source.apiGroup === snapshotGroup && source.kind === "VolumeSnapshot";
   return { kind: isSnapshot ? "snapshot" : "populator", ...place };
 }
 

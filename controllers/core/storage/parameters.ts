@@ -2,28 +2,28 @@
 import type { SecretReference } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 
-export type Texts = Readonly<Record<string, string>>;
+export type StringMap = Readonly<Record<string, string>>;
 
-export const reserved = "csi.storage.k8s.io/";
+export const reservedPrefix = "csi.storage.k8s.io/";
 
-export function driverParameters(parameters: Texts = {}): Texts {
-  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reserved)));
+export function driverParameters(parameters: StringMap = {}): StringMap {
+  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reservedPrefix)));
 }
 
 /** The values for `${...}` templates. The user-controlled `inName` may select a Secret's name, not its namespace. */
 export interface Tokens {
-  readonly anywhere: Texts;
-  readonly inName: Texts;
+  readonly anywhere: StringMap;
+  readonly inName: StringMap;
 }
 
 /** Resolves a driver call's Secret, or returns an error message. @param use such as `provisioner` or `node-stage` */
-export function secretOf(parameters: Texts, use: string, tokens: Tokens): SecretReference | undefined | string {
-  const key = `${reserved}${use === "" ? "" : `${use}-`}secret-name`;
+export function secretOf(parameters: StringMap, use: string, tokens: Tokens): SecretReference | undefined | string {
+  const key = `${reservedPrefix}${use === "" ? "" : `${use}-`}secret-name`;
   const [name, namespace] = [parameters[key], parameters[`${key}space`]];
   if (name === undefined && namespace === undefined) return use === "" ? undefined : secretOf(parameters, "", tokens);
   if (!name || !namespace) return `${key} and ${key}space must both be specified`;
   const unknown: string[] = [];
-  const fill = (template: string, values: Texts) =>
+  const fill = (template: string, values: StringMap) =>
     template.replace(/\$\{([^${}]*)\}/g, (_, token: string) => {
       if (!Object.hasOwn(values, token)) unknown.push(token);
       return values[token] ?? "";
@@ -38,19 +38,19 @@ export function secretOf(parameters: Texts, use: string, tokens: Tokens): Secret
 }
 
 /** Annotations that record a Secret reference, because the class may be deleted before it is needed. */
-export const secretMarks = {
+export const secretAnnotationPrefixes = {
   volume: "volume.kubernetes.io/provisioner-deletion-secret",
   modify: "volume.kubernetes.io/controller-modify-secret",
   snapshot: "snapshot.storage.kubernetes.io/deletion-secret",
 } as const;
 
-export function rememberSecret(mark: string, secret: SecretReference | undefined): Texts {
+export function secretAnnotations(mark: string, secret: SecretReference | undefined): StringMap {
   return secret === undefined
     ? {}
     : { [`${mark}-name`]: secret.name ?? "", [`${mark}-namespace`]: secret.namespace ?? "" };
 }
 
-export function rememberedSecret(mark: string, { metadata }: Readonly<KubeObject>): SecretReference | undefined {
+export function secretFromAnnotations(mark: string, { metadata }: Readonly<KubeObject>): SecretReference | undefined {
   const name = metadata?.annotations?.[`${mark}-name`];
   return name ? { name, namespace: metadata?.annotations?.[`${mark}-namespace`] ?? "" } : undefined;
 }

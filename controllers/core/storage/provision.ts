@@ -7,13 +7,20 @@ import type {
   StorageClass,
   VolumeAttributesClass,
 } from "../../../api/gen/types.ts";
-import { bindingMarks, classOf, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
+import { bindingAnnotations, classOf, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { type Origin, requestedBytes } from "./data_source.ts";
 import { affinityToMachine, parseHandle } from "./machines.ts";
 import { finalizers, provisionerOf, sizeText } from "./objects.ts";
-import { driverParameters, rememberSecret, reserved, secretMarks, secretOf, type Texts } from "./parameters.ts";
+import {
+  driverParameters,
+  reservedPrefix,
+  secretAnnotationPrefixes,
+  secretAnnotations,
+  secretOf,
+  type StringMap,
+} from "./parameters.ts";
 import { affinityTo, allowedTopologies } from "./topology.ts";
 
 export interface ProvisionView {
@@ -23,18 +30,18 @@ export interface ProvisionView {
   /** The claim's data source, or an error message if it cannot be used. */
   readonly origin: Origin | string | undefined;
   /** The topology of each node; undefined if the driver's volumes are reachable from everywhere. */
-  readonly places: ReadonlyMap<string, Texts> | undefined;
+  readonly places: ReadonlyMap<string, StringMap> | undefined;
   readonly can: (ability: "create" | "clone" | "snapshot" | "modify") => boolean;
 }
 
-export interface VolumeOrder {
+export interface VolumeRequest {
   readonly name: string;
   readonly driver: string;
   readonly bytes: number;
-  readonly parameters: Texts;
-  readonly mutableParameters: Texts;
+  readonly parameters: StringMap;
+  readonly mutableParameters: StringMap;
   readonly origin: Origin | undefined;
-  readonly places: readonly Texts[];
+  readonly places: readonly StringMap[];
   readonly secrets: Secrets;
   /** The part of the PersistentVolume's spec that is known before the driver responds. */
   readonly spec: PersistentVolumeSpec;
@@ -56,36 +63,36 @@ export function volumeNameFor(claim: Readonly<PersistentVolumeClaim>): string {
 }
 
 /** Builds the request for a new volume, or returns an error message. */
-export function orderVolume(view: ProvisionView): VolumeOrder | string {
+export function buildVolumeRequest(view: ProvisionView): VolumeRequest | string {
   const { claim, storageClass, origin } = view;
   const { namespace = "", name = "", uid = "", annotations } = claim.metadata ?? {};
   if (storageClass === undefined) return `storageclass.storage.k8s.io "${classOf(claim)}" not found`;
   if (typeof origin === "string") return origin;
-  const refused = refusal(view, origin);
+  const refused = rejectionReason(view, origin);
   if (refused !== null) return refused;
   const { parameters = {}, reclaimPolicy = "Delete", mountOptions } = storageClass;
   const secrets = secretsFor(claim, parameters);
   if (typeof secrets === "string") return secrets;
-  const places = view.places === undefined
+  const topologies = view.places === undefined
     ? []
-    : allowedTopologies(view.places, storageClass, annotations?.[bindingMarks.selectedNode], crc32c(utf8(name)));
-  if (typeof places === "string") return `error generating accessibility requirements: ${places}`;
+    : allowedTopologies(view.places, storageClass, annotations?.[bindingAnnotations.selectedNode], crc32c(utf8(name)));
+  if (typeof topologies === "string") return `error generating accessibility requirements: ${topologies}`;
   const { accessModes = [], volumeMode = "Filesystem", volumeAttributesClassName } = claim.spec ?? {};
   const driver = provisionerOf(claim);
-  const fsType = volumeMode === "Block" ? undefined : parameters[`${reserved}fstype`];
+  const fsType = volumeMode === "Block" ? undefined : parameters[`${reservedPrefix}fstype`];
   return {
     name: volumeNameFor(claim),
     driver,
     bytes: requestedBytes(claim),
     parameters: {
       ...driverParameters(parameters),
-      [`${reserved}pv/name`]: volumeNameFor(claim),
-      [`${reserved}pvc/name`]: name,
-      [`${reserved}pvc/namespace`]: namespace,
+      [`${reservedPrefix}pv/name`]: volumeNameFor(claim),
+      [`${reservedPrefix}pvc/name`]: name,
+      [`${reservedPrefix}pvc/namespace`]: namespace,
     },
     mutableParameters: view.attributesClass?.parameters ?? {},
     origin,
-    places,
+    places: topologies,
     secrets,
     spec: {
       accessModes,
@@ -100,7 +107,7 @@ export function orderVolume(view: ProvisionView): VolumeOrder | string {
   };
 }
 
-function refusal({ claim, attributesClass, can }: ProvisionView, origin: Origin | undefined): string | null {
+function rejectionReason({ claim, attributesClass, can }: ProvisionView, origin: Origin | undefined): string | null {
   const driver = provisionerOf(claim);
   const { selector, volumeAttributesClassName: attributes } = claim.spec ?? {};
   if (selector !== undefined) return "claim Selector is not supported";
@@ -113,7 +120,7 @@ function refusal({ claim, attributesClass, can }: ProvisionView, origin: Origin 
   return can("modify") ? null : `${driver} does not support VolumeAttributesClasses`;
 }
 
-function secretsFor(claim: Readonly<PersistentVolumeClaim>, parameters: Texts): Secrets | string {
+function secretsFor(claim: Readonly<PersistentVolumeClaim>, parameters: StringMap): Secrets | string {
   const { namespace = "", name = "", annotations = {} } = claim.metadata ?? {};
   const annotated = Object.entries(annotations).map(([key, value]) => [`pvc.annotations['${key}']`, value]);
   const tokens = {
@@ -129,15 +136,15 @@ function secretsFor(claim: Readonly<PersistentVolumeClaim>, parameters: Texts): 
   return secrets;
 }
 
-export interface MadeVolume {
+export interface CreatedVolume {
   readonly handle: string;
   /** The capacity, or 0 if the driver does not report it. */
   readonly bytes: number;
-  readonly attributes: Texts;
-  readonly places: readonly Texts[];
+  readonly attributes: StringMap;
+  readonly places: readonly StringMap[];
 }
 
-export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolume {
+export function volumeFor(order: VolumeRequest, made: CreatedVolume): PersistentVolume {
   const { name, driver, spec: { csi, ...spec }, secrets: { provisioner, modify, ...references } } = order;
   const machine = driver === localProvisioner ? parseHandle(made.handle).machine : "";
   // A local volume is a host path, so that kubelets need no driver for it.
@@ -152,10 +159,10 @@ export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolum
       ...affinityTo(made.places),
     };
   const annotations = {
-    [bindingMarks.provisionedBy]: driver,
+    [bindingAnnotations.provisionedBy]: driver,
     ...machine === "" ? {} : { [diskLabel]: machine },
-    ...rememberSecret(secretMarks.volume, provisioner),
-    ...rememberSecret(secretMarks.modify, modify),
+    ...secretAnnotations(secretAnnotationPrefixes.volume, provisioner),
+    ...secretAnnotations(secretAnnotationPrefixes.modify, modify),
   };
   const held = spec.persistentVolumeReclaimPolicy === "Delete" ? { finalizers: [finalizers.reclaim] } : {};
   return {

@@ -42,18 +42,18 @@ export function nextResize({ claim, volume, now }: BoundView): Action[] | number
 
 export function resized({ claim, volume, now }: BoundView, bytes: number, needsNode: boolean): Action[] {
   const capacity = { storage: sizeText(bytes) };
-  const grown: Action = { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { capacity } } };
+  const volumePatch: Action = { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { capacity } } };
   const message = "Waiting for user to (re-)start a pod to finish file system resize of volume on node.";
   const conditions = claimConditions(claim, "resize", needsNode ? { FileSystemResizePending: message } : {}, now);
   if (needsNode) {
     return [
-      grown,
+      volumePatch,
       patchStatus(claims, claim, { allocatedResourceStatuses: { storage: "NodeResizePending" }, conditions }),
       eventAction(claims, claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node"),
     ];
   }
   return [
-    grown,
+    volumePatch,
     patchStatus(claims, claim, { capacity, allocatedResourceStatuses: null, conditions }),
     eventAction(claims, claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded"),
   ];

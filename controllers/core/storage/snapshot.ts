@@ -13,10 +13,10 @@ import {
 import { formatTime } from "../../../api/time.ts";
 import { type Action, setFinalizer } from "../action.ts";
 import { annotate, areBound, driverVolume, eventAction, finalizers, patchStatus, sizeText } from "./objects.ts";
-import { rememberSecret, secretMarks, secretOf, type Tokens } from "./parameters.ts";
+import { secretAnnotationPrefixes, secretAnnotations, secretOf, type Tokens } from "./parameters.ts";
 
 /** VolumeSnapshotContent annotations that coordinate the snapshot controller and the code that calls the driver. */
-export const contentMarks = {
+export const contentAnnotations = {
   released: "snapshot.storage.kubernetes.io/volumesnapshot-being-deleted",
   /** CreateSnapshot was called, and its result is not recorded yet. */
   asked: "snapshot.storage.kubernetes.io/volumesnapshot-being-created",
@@ -52,7 +52,9 @@ export function reconcileSnapshot(view: SnapshotView): Action[] {
   if (content === undefined) {
     // Never retake a snapshot whose content is missing, because it would hold newer data under the old name.
     const named = snapshot.spec.source.volumeSnapshotContentName ?? snapshot.status?.boundVolumeSnapshotContentName;
-    return named === undefined ? take(view) : fail(view, "SnapshotContentMissing", "VolumeSnapshotContent is missing");
+    return named === undefined
+      ? takeSnapshot(view)
+      : fail(view, "SnapshotContentMissing", "VolumeSnapshotContent is missing");
   }
   const { namespace, name, uid } = snapshot.metadata ?? {};
   const owner = content.spec.volumeSnapshotRef;
@@ -73,7 +75,7 @@ export function reconcileSnapshot(view: SnapshotView): Action[] {
   ];
 }
 
-function take(view: SnapshotView): Action[] {
+function takeSnapshot(view: SnapshotView): Action[] {
   const { snapshot, claim, volume } = view;
   const { namespace = "", name = "", uid = "" } = snapshot.metadata ?? {};
   const refuse = (why: string) =>
@@ -102,7 +104,7 @@ function take(view: SnapshotView): Action[] {
     metadata: {
       name: contentName,
       finalizers: [finalizers.content],
-      annotations: rememberSecret(secretMarks.snapshot, secret),
+      annotations: secretAnnotations(secretAnnotationPrefixes.snapshot, secret),
     },
     spec: {
       driver: source.driver,
@@ -159,8 +161,8 @@ function release({ snapshot, content, isRead }: SnapshotView): Action[] {
     ];
   }
   if (content !== undefined && content.spec.volumeSnapshotRef.uid === snapshot.metadata?.uid) {
-    if (content.metadata?.annotations?.[contentMarks.released] === undefined) {
-      return [annotate(contents, content, { [contentMarks.released]: "yes" })];
+    if (content.metadata?.annotations?.[contentAnnotations.released] === undefined) {
+      return [annotate(contents, content, { [contentAnnotations.released]: "yes" })];
     }
     if (content.spec.deletionPolicy === "Delete") {
       return isDeleted(content) ? [] : [{ kind: "delete", info: contents, objects: [content], sameVersion: true }];
@@ -180,12 +182,12 @@ function fail({ snapshot, now }: SnapshotView, reason: string, message: string):
 /** Returns the next writes for a content, or the driver call that is due. */
 export function nextForContent(content: Readonly<VolumeSnapshotContent>): Action[] | "create" | "look" | "delete" {
   const { spec, status, metadata } = content;
-  const wasAsked = metadata?.annotations?.[contentMarks.asked] !== undefined;
+  const wasRequested = metadata?.annotations?.[contentAnnotations.asked] !== undefined;
   const isRecorded = status?.snapshotHandle !== undefined;
   // Repeat a pending create even during deletion, because only its response identifies what to delete.
-  if (wasAsked) return isRecorded ? [annotate(contents, content, { [contentMarks.asked]: null })] : "create";
+  if (wasRequested) return isRecorded ? [annotate(contents, content, { [contentAnnotations.asked]: null })] : "create";
   if (isDeleted(content)) {
-    const isFree = !spec.volumeSnapshotRef.uid || metadata?.annotations?.[contentMarks.released] !== undefined;
+    const isFree = !spec.volumeSnapshotRef.uid || metadata?.annotations?.[contentAnnotations.released] !== undefined;
     if (!isFree || !hasFinalizer(content, finalizers.content)) return [];
     const hasData = isRecorded || spec.source.snapshotHandle !== undefined;
     return hasData && spec.deletionPolicy === "Delete"
@@ -194,5 +196,5 @@ export function nextForContent(content: Readonly<VolumeSnapshotContent>): Action
   }
   if (status?.readyToUse === true) return [];
   if (spec.source.volumeHandle === undefined) return "look";
-  return isRecorded ? "create" : [annotate(contents, content, { [contentMarks.asked]: "yes" })];
+  return isRecorded ? "create" : [annotate(contents, content, { [contentAnnotations.asked]: "yes" })];
 }

@@ -1,26 +1,26 @@
 import type { CSINode, Node, StorageClass, VolumeNodeAffinity } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
-import type { Texts } from "./parameters.ts";
+import type { StringMap } from "./parameters.ts";
 
 /** Returns each node's labels under the driver's topology keys. Nodes without the driver are left out. */
 export function topologiesOf(
   driver: string,
   csiNodes: readonly Readonly<CSINode>[],
   nodeOf: (name: string) => Readonly<Node> | undefined,
-): Map<string, Texts> {
-  const places = new Map<string, Texts>();
+): Map<string, StringMap> {
+  const topologies = new Map<string, StringMap>();
   for (const { metadata, spec } of csiNodes) {
     const name = metadata?.name ?? "";
     const keys = spec?.drivers?.find((each) => each.name === driver)?.topologyKeys ?? [];
     const labels = nodeOf(name)?.metadata?.labels ?? {};
     if (keys.length === 0 || keys.some((key) => labels[key] === undefined)) continue;
-    places.set(name, Object.fromEntries(keys.toSorted().map((key) => [key, labels[key] ?? ""])));
+    topologies.set(name, Object.fromEntries(keys.toSorted().map((key) => [key, labels[key] ?? ""])));
   }
-  return places;
+  return topologies;
 }
 
 /** Deduplicates topologies and sorts them, so that the result does not depend on node order. */
-export function distinct(places: Iterable<Texts>): Texts[] {
+export function distinct(places: Iterable<StringMap>): StringMap[] {
   const byText = new Map([...places].map((place) => [JSON.stringify(place), place]));
   return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
 }
@@ -30,11 +30,11 @@ export function distinct(places: Iterable<Texts>): Texts[] {
  * @param spread a number that is stable for the claim, used to spread volumes over topologies
  */
 export function allowedTopologies(
-  places: ReadonlyMap<string, Texts>,
+  places: ReadonlyMap<string, StringMap>,
   { allowedTopologies = [] }: Readonly<StorageClass>,
   selectedNode: string | undefined,
   spread: number,
-): Texts[] | string {
+): StringMap[] | string {
   const allowed = distinct(places.values()).filter((place) =>
     allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions = [] }) =>
@@ -49,7 +49,7 @@ export function allowedTopologies(
   return [...allowed.slice(first), ...allowed.slice(0, first)];
 }
 
-export function affinityTo(places: readonly Texts[]): { nodeAffinity?: VolumeNodeAffinity } {
+export function affinityTo(places: readonly StringMap[]): { nodeAffinity?: VolumeNodeAffinity } {
   const nodeSelectorTerms = places.filter((place) => Object.keys(place).length > 0).map((place) => ({
     matchExpressions: Object.entries(place).map(([key, value]) => ({ key, operator: "In", values: [value] })),
   }));

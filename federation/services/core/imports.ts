@@ -34,9 +34,9 @@ const maxNameLength = 63;
 
 /** Returns the name of an import's derived Service, which matches Karmada's. */
 export function derivedName(name: string): string {
-  const whole = `derived-${name}`;
+  const fullName = `derived-${name}`;
   const suffix = `-${shortHash(name)}`;
-  return whole.length <= maxNameLength ? whole : whole.slice(0, maxNameLength - suffix.length) + suffix;
+  return fullName.length <= maxNameLength ? fullName : fullName.slice(0, maxNameLength - suffix.length) + suffix;
 }
 
 /**
@@ -53,10 +53,10 @@ function isManaged(object: Readonly<KubeObject> | undefined, hubId: string): boo
 function isForeign({ serviceImport, derived, hubId }: Importer): boolean {
   if (serviceImport === undefined || isManaged(serviceImport, hubId)) return false;
   const { metadata, spec } = serviceImport;
-  const program = metadata?.labels?.[managedByLabel];
+  const managedBy = metadata?.labels?.[managedByLabel];
   if (
     controllerOf(metadata) !== undefined ||
-    (program !== undefined && program !== manager && !/^(Helm|kustomize)/.test(program))
+    (managedBy !== undefined && managedBy !== manager && !/^(Helm|kustomize)/.test(managedBy))
   ) {
     return true;
   }
@@ -107,13 +107,16 @@ function importWrites(
   const copies = sources.filter(({ cluster, state }) => state === "live" && clusters.includes(cluster))
     .flatMap((source) => copySlices(source, target))
     .map((copy) => ({ ...copy, labels: { ...copy.labels, [importNameLabel]: name, [hubLabel]: hubId } }));
-  const wanted = [...isHeadless ? copies : preferLocal(copies, importer.cluster), ...retainedSlices(slices, sources)];
+  const desiredSlices = [
+    ...isHeadless ? copies : preferLocal(copies, importer.cluster),
+    ...retainedSlices(slices, sources),
+  ];
   const ready = isCurrent
     ? { type: "Ready", status: "True", reason: "Ready", message: "" }
     : { type: "Ready", status: "False", reason: "Pending", message: `Creating the Service ${derivedName(name)}` };
   const ip = isCurrent && !isHeadless ? derived.spec?.clusterIP : undefined;
   return [
-    ...sliceWrites(namespace, slices, wanted),
+    ...sliceWrites(namespace, slices, desiredSlices),
     ...derived === undefined || isCurrent
       ? put("Service", derived, derivedService(importer, merged, ports))
       : remove("Service", derived),

@@ -90,14 +90,14 @@ export function sliceWrites(
   existing: readonly Readonly<EndpointSlice>[],
   wanted: readonly SliceCopy[],
 ): Write[] {
-  const unwanted = new Map(existing.map((slice) => [slice.metadata?.name, slice]));
+  const obsolete = new Map(existing.map((slice) => [slice.metadata?.name, slice]));
   const writes = wanted.flatMap(({ name, labels, ports, endpoints }): Write[] => {
-    const old = unwanted.get(name);
-    unwanted.delete(name);
+    const old = obsolete.get(name);
+    obsolete.delete(name);
     const before = [old?.metadata?.labels, old?.ports ?? [], old?.endpoints ?? []];
     if (equalJson(before, [labels, ports, endpoints])) return [];
     const object = { metadata: { ...old?.metadata, namespace, name, labels }, addressType: "IPv4", ports, endpoints };
     return [{ verb: old === undefined ? "create" : "update", kind: "EndpointSlice", object }];
   });
-  return [...writes, ...[...unwanted.values()].flatMap((slice) => remove("EndpointSlice", slice))];
+  return [...writes, ...[...obsolete.values()].flatMap((slice) => remove("EndpointSlice", slice))];
 }

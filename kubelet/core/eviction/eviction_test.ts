@@ -4,13 +4,13 @@ import { evictionMessage, refuseUnderPressure } from "./messages.ts";
 import { type PodUsage, rankForEviction } from "./rank.ts";
 import { hasStorageLimits, storageExcess } from "./storage_limits.ts";
 import {
-  crossed,
   defaultThresholds,
   type Observation,
   parseThresholds,
   type Pressure,
   pressuresOf,
   type Signal,
+  thresholdsMet,
 } from "./thresholds.ts";
 
 const mebi = 2 ** 20;
@@ -47,9 +47,9 @@ Deno.test("parseThresholds() reads amounts and percentages, turns off at 0%, and
   for (const [text, message] of wrong) assert.throws(() => parseThresholds(text), message, text);
 });
 
-Deno.test("crossed() puts memory first and takes what nobody observed for enough", () => {
+Deno.test("thresholdsMet() puts memory first and takes what nobody observed for enough", () => {
   const thresholds = parseThresholds("nodefs.available<10%,memory.available<100Mi,pid.available<10");
-  const met = crossed(
+  const met = thresholdsMet(
     thresholds,
     observed({
       "nodefs.available": { available: 9, capacity: 100 },
@@ -57,7 +57,7 @@ Deno.test("crossed() puts memory first and takes what nobody observed for enough
     }),
   );
   assert.deepEqual(met.map(({ signal }) => signal), ["memory.available", "nodefs.available"]);
-  assert.deepEqual(crossed(thresholds, observed({ "nodefs.available": { available: 10, capacity: 100 } })), []);
+  assert.deepEqual(thresholdsMet(thresholds, observed({ "nodefs.available": { available: 10, capacity: 100 } })), []);
 });
 
 Deno.test("pressuresOf() keeps a condition for the transition period after it was last observed", () => {

@@ -7,7 +7,7 @@ import {
   type Observations,
   type Pressure,
   signals,
-  type Starved,
+  type StarvedResource,
   type Threshold,
   thresholdAmount,
 } from "./thresholds.ts";
@@ -16,7 +16,7 @@ import {
 export function evictionMessage(
   pod: Readonly<Pod>,
   usage: PodUsage | null,
-  resource: Starved,
+  resource: StarvedResource,
   met: readonly Threshold[],
   observations: Observations,
 ): string {
@@ -42,16 +42,22 @@ export function evictionMessage(
   return sentences.join("");
 }
 
-function requestOf({ resources }: Readonly<Container>, resource: Starved): string {
+function requestOf({ resources }: Readonly<Container>, resource: StarvedResource): string {
   return resources?.requests?.[resource] ?? "0";
 }
 
-function excessText(what: "Pod" | "Container", name: string, used: number, request: string, resource: Starved): string {
+function excessText(
+  what: "Pod" | "Container",
+  name: string,
+  used: number,
+  request: string,
+  resource: StarvedResource,
+): string {
   const usage = amountText(used, resource);
   return `${what} ${name} was using ${usage}, request is ${request}, has larger consumption of ${resource}. `;
 }
 
-function amountText(amount: number, resource: Starved): string {
+function amountText(amount: number, resource: StarvedResource): string {
   const isCount = resource === "inodes" || resource === "pids";
   return formatQuantity(quantityFromInteger(amount, isCount ? "DecimalSI" : "BinarySI"));
 }

@@ -1,7 +1,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { podRequests } from "../../../api/pods.ts";
 import { integerValue } from "../../../api/quantity.ts";
-import type { Starved } from "./thresholds.ts";
+import type { StarvedResource } from "./thresholds.ts";
 
 /** A pod's resource usage. A field is absent if it was not measured. */
 export interface PodUsage {
@@ -27,28 +27,30 @@ export interface Candidate {
 }
 
 /** Sorts pods into eviction order: those above their request first, then lowest priority, then largest excess. */
-export function rankForEviction<T extends Candidate>(candidates: readonly T[], resource: Starved): T[] {
-  const ranked = candidates.map((candidate) => ({ candidate, ...weigh(candidate, resource) }));
-  const byExcess = resource === "pids" ? () => 0 : (a: Weight, b: Weight) => Number(b.exceeds) - Number(a.exceeds);
+export function rankForEviction<T extends Candidate>(candidates: readonly T[], resource: StarvedResource): T[] {
+  const ranked = candidates.map((candidate) => ({ candidate, ...rankOf(candidate, resource) }));
+  const byExcess = resource === "pids"
+    ? () => 0
+    : (a: EvictionRank, b: EvictionRank) => Number(b.exceeds) - Number(a.exceeds);
   ranked.sort((a, b) =>
     byExcess(a, b) || a.priority - b.priority || (b.excess > a.excess ? 1 : b.excess < a.excess ? -1 : 0)
   );
   return ranked.map(({ candidate }) => candidate);
 }
 
-interface Weight {
+interface EvictionRank {
   readonly exceeds: boolean;
   readonly priority: number;
   readonly excess: number;
 }
 
-function weigh({ pod, usage }: Candidate, resource: Starved): Weight {
+function rankOf({ pod, usage }: Candidate, resource: StarvedResource): EvictionRank {
   const used = usage === null ? undefined : usedOf(usage, resource);
   const excess = used === undefined ? Infinity : used - requestOf(pod, resource);
   return { exceeds: excess > 0, priority: pod.spec?.priority ?? 0, excess };
 }
 
-function usedOf(usage: PodUsage, resource: Starved): number | undefined {
+function usedOf(usage: PodUsage, resource: StarvedResource): number | undefined {
   switch (resource) {
     case "memory":
       return usage.memoryBytes;
@@ -62,7 +64,7 @@ function usedOf(usage: PodUsage, resource: Starved): number | undefined {
 }
 
 /** Returns a pod's request for a resource. It is 0 for inodes and PIDs, which cannot be requested. */
-function requestOf(pod: Readonly<Pod>, resource: Starved): number {
+function requestOf(pod: Readonly<Pod>, resource: StarvedResource): number {
   const request = podRequests(pod).get(resource);
   return request === undefined ? 0 : integerValue(request);
 }

@@ -12,7 +12,7 @@ export const signals = {
 
 export type Signal = keyof typeof signals;
 export type Pressure = (typeof signals)[Signal]["condition"];
-export type Starved = (typeof signals)[Signal]["resource"];
+export type StarvedResource = (typeof signals)[Signal]["resource"];
 
 /** A hard eviction threshold: an absolute amount or, with `isShare`, a fraction of the capacity. */
 export interface Threshold {
@@ -52,7 +52,7 @@ export function parseThresholds(text: string): Threshold[] {
     if (!isSignal(signal)) {
       throw new RangeError(`unsupported eviction signal ${signal}: there are ${Object.keys(signals).join(", ")}`);
     }
-    const threshold = value.endsWith("%") ? shareOf(signal, value) : amountOf(signal, value);
+    const threshold = value.endsWith("%") ? percentThreshold(signal, value) : amountOf(signal, value);
     // 0% and 100% both disable the threshold.
     if (threshold.isShare && (threshold.amount === 0 || threshold.amount === 1)) found.delete(signal);
     else found.set(signal, threshold);
@@ -64,7 +64,7 @@ function isSignal(text: string): text is Signal {
   return Object.hasOwn(signals, text);
 }
 
-function shareOf(signal: Signal, value: string): Threshold {
+function percentThreshold(signal: Signal, value: string): Threshold {
   const percent = /^\d+(\.\d+)?%$/.test(value) ? Number(value.slice(0, -1)) : NaN;
   if (!(percent <= 100)) {
     throw new RangeError(`eviction percentage threshold ${signal} must be between 0% and 100%: ${value}`);
@@ -86,7 +86,7 @@ export function thresholdAmount({ amount, isShare }: Threshold, { capacity }: Ob
 }
 
 /** Returns the thresholds that are crossed, with memory first. */
-export function crossed(thresholds: readonly Threshold[], observations: Observations): Threshold[] {
+export function thresholdsMet(thresholds: readonly Threshold[], observations: Observations): Threshold[] {
   const isCrossed = (threshold: Threshold) => {
     const observation = observations.get(threshold.signal);
     return observation !== undefined && observation.available < thresholdAmount(threshold, observation);

@@ -27,9 +27,9 @@ export interface BuiltInRoot {
   readonly mounts: readonly MountSpec[];
 }
 
-const home = "/sauropod";
-const denoInContainer = `${home}/deno`;
-const mainInContainer = `${home}/main.js`;
+const installDirectory = "/sauropod";
+const denoInContainer = `${installDirectory}/deno`;
+const mainInContainer = `${installDirectory}/main.js`;
 
 const etcFiles = {
   "passwd": "root:x:0:0:root:/:/sbin/nologin\nnobody:x:65534:65534:nobody:/:/sbin/nologin\n",
@@ -126,7 +126,10 @@ export class BuiltInRoots {
     if (sources.length === 0) {
       // The module has no imports, so a world-readable copy is enough.
       await replaceFile(disk, `${directory}/${name}`, await disk.readFile(module), 0o644);
-      return await install(importOf(`${home}/${name}`), readOnlyMount(`${directory}/${name}`, `${home}/${name}`, true));
+      return await install(
+        importOf(`${installDirectory}/${name}`),
+        readOnlyMount(`${directory}/${name}`, `${installDirectory}/${name}`, true),
+      );
     }
     const packaged = bundle ?? module.replace(/\.[jt]s$/, ".bundle.js");
     if (await disk.stat(packaged) !== null) return await install(await disk.readFile(packaged));

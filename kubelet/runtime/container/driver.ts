@@ -20,7 +20,7 @@ import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { HostMounts, SandboxStats } from "../host_types.ts";
 import type {
-  ContainerEnd,
+  ContainerExit,
   ContainerInstance,
   ContainerProcess,
   Driver,
@@ -40,11 +40,11 @@ import {
   type Sandbox,
   type SandboxConfig,
 } from "../types.ts";
-import { QosLevels } from "../qos_levels.ts";
+import { QosCgroups } from "../qos_levels.ts";
 import { BuiltInRoots } from "./built_in.ts";
 import { createFilterFinder } from "./filters.ts";
 import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
-import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
+import { builtInInfo, findImage, infoOf, type ResolvedImage } from "./images.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 import { devicesOf, mountsOf, startWithMounts } from "./mounts.ts";
 import { NodeNamespace } from "./node_namespace.ts";
@@ -90,7 +90,7 @@ export function createContainerRuntime(config: ContainerRuntimeConfig, deps: Con
 
 /** The stop signal when neither the image nor the spec sets one. */
 const defaultStopSignal = "SIGTERM";
-const killedCode = 137;
+const sigkillExitCode = 137;
 
 class ContainerDriver implements Driver {
   readonly name = "container";
@@ -104,7 +104,7 @@ class ContainerDriver implements Driver {
   readonly #node: NodeNamespace | null;
   readonly #programDeps: ProgramDeps;
   readonly #usage: ProcessUsage;
-  readonly #levels: QosLevels;
+  readonly #levels: QosCgroups;
 
   constructor(config: ContainerRuntimeConfig, deps: ContainerRuntimeDeps) {
     this.#config = config;
@@ -116,12 +116,12 @@ class ContainerDriver implements Driver {
     const { podCidr, servedPorts } = config;
     this.#node = servedPorts === undefined ? null : new NodeNamespace(
       `${dataDirectory}/node-network`,
-      this.#marks("node"),
+      this.#markerEnv("node"),
       createNodeNetwork({ podCidr, servedPorts }, deps),
       deps,
     );
     this.#usage = new ProcessUsage(deps.disk);
-    this.#levels = new QosLevels(config, deps.cgroups, deps.log);
+    this.#levels = new QosCgroups(config, deps.cgroups, deps.log);
     const filters = createFilterFinder(deps.disk, config.processor);
     this.#programDeps = { ...deps, users: createUserFinder(deps.archives), filters, node: config.node };
   }
@@ -145,7 +145,7 @@ class ContainerDriver implements Driver {
     await disk.mkdir(directory);
     await Promise.all([
       cgroups.create(this.#cgroupOf(sandbox, config), isolation?.resources ?? {}),
-      writeNames(disk, directory, config),
+      writeNameFiles(disk, directory, config),
     ]);
     const ids = this.#config.ids ?? "machine";
     const users = isolation?.hostUsers === false ? await usersOf(sandbox.ip, ids, disk) : null;
@@ -165,7 +165,7 @@ class ContainerDriver implements Driver {
         users,
         // The sandbox process joins no cgroup: the pod's cannot hold processes directly, and this one only sleeps.
         cgroups: [],
-        marks: this.#marks(sandbox.id),
+        marks: this.#markerEnv(sandbox.id),
       });
     try {
       const { pid } = await run().catch(async (error) => {
@@ -267,10 +267,10 @@ class ContainerDriver implements Driver {
         terminal: config.tty,
         stdin: config.stdin,
         maxOutputBytes: limits.maxRawOutputBytes,
-        marks: { ...this.#marks(sandbox.id), SAUROPOD_CONTAINER_ID: instance.id },
+        marks: { ...this.#markerEnv(sandbox.id), SAUROPOD_CONTAINER_ID: instance.id },
       });
       const process = { ...await identify(disk, shimPid), first: pid, boundsOutput: true };
-      return this.#handle(instance, process, ended.then(() => killedCode), group, { ...program, image });
+      return this.#handle(instance, process, ended.then(() => sigkillExitCode), group, { ...program, image });
     } catch (error) {
       await group.kill();
       await group.remove();
@@ -338,7 +338,7 @@ class ContainerDriver implements Driver {
     return podCgroup({ cluster, node, pod, ...(container === undefined ? {} : { container }) });
   }
 
-  #marks(sandboxId: string): Record<string, string> {
+  #markerEnv(sandboxId: string): Record<string, string> {
     return { ...this.#config.marks, SAUROPOD_CONTAINER_OF: this.#config.owner, SAUROPOD_SANDBOX_ID: sandboxId };
   }
 
@@ -348,7 +348,7 @@ class ContainerDriver implements Driver {
     process: ContainerProcess,
     ended: Promise<number> | null,
     group: Cgroup,
-    program: PlannedProgram & { readonly image: Found },
+    program: PlannedProgram & { readonly image: ResolvedImage },
   ): Handle {
     const { disk, launcher } = this.#deps;
     const hasOneUser = this.#config.ids === "one" && program.spec.uid === 0;
@@ -368,11 +368,11 @@ class ContainerDriver implements Driver {
       exec: (options) => this.#exec(instance, first, group, program.spec, options),
       attachStdin: () => launcher.attachStdin(instance.directory),
       resizeTerminal: ({ height, width }) => launcher.resizeTerminal(first, height, width),
-      async end(): Promise<ContainerEnd | null> {
+      async end(): Promise<ContainerExit | null> {
         const { exitCode } = await launcher.state(instance.directory);
         if (exitCode === null) return null;
         // Report OOMKilled only if the main process was killed. It may survive the OOM kill of a child.
-        const isOutOfMemory = exitCode === killedCode && await group.oomKills() > 0;
+        const isOutOfMemory = exitCode === sigkillExitCode && await group.oomKills() > 0;
         if (isOutOfMemory) return { exitCode, reason: "OOMKilled" };
         const cause = hasOneUser && exitCode !== 0
           ? await oneUserProblem(program.image, instance.directory, disk)
@@ -382,10 +382,10 @@ class ContainerDriver implements Driver {
       sweep: () => group.kill(),
       updateResources: (resources) => group.update(resources),
       stats: async () => {
-        const counted = usageOf(await group.stats());
+        const cgroupUsage = usageOf(await group.stats());
         // Rootless, cgroup counters exist only for delegated controllers, so fall back to per-process usage.
-        const isComplete = counted.cpuMicros !== undefined && counted.memory !== undefined;
-        return isComplete ? counted : { ...await this.#usage.of([process.first ?? process.pid]), ...counted };
+        const isComplete = cgroupUsage.cpuMicros !== undefined && cgroupUsage.memory !== undefined;
+        return isComplete ? cgroupUsage : { ...await this.#usage.of([process.first ?? process.pid]), ...cgroupUsage };
       },
     };
   }
@@ -437,13 +437,13 @@ function podDirectoryOf({ directory }: ContainerInstance): string {
 }
 
 /** The files must be world-readable, because containers can run as any user. */
-const readable = 0o644;
+const worldReadableMode = 0o644;
 
 /** Writes the /etc/hostname and /etc/resolv.conf that the pod's containers share. */
-async function writeNames(disk: Disk, directory: string, { hostname, isolation }: SandboxConfig): Promise<void> {
-  await replaceFile(disk, `${directory}/hostname`, utf8(`${hostname}\n`), readable);
+async function writeNameFiles(disk: Disk, directory: string, { hostname, isolation }: SandboxConfig): Promise<void> {
+  await replaceFile(disk, `${directory}/hostname`, utf8(`${hostname}\n`), worldReadableMode);
   if (isolation === undefined) return;
-  await replaceFile(disk, `${directory}/resolv.conf`, utf8(formatResolvConf(isolation.dns)), readable);
+  await replaceFile(disk, `${directory}/resolv.conf`, utf8(formatResolvConf(isolation.dns)), worldReadableMode);
 }
 
 function hasOwnUsers({ config }: Readonly<SandboxRecord>): boolean {

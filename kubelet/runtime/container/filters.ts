@@ -10,15 +10,15 @@ export type FilterFinder = (
 
 /** Creates a cache of compiled seccomp filters. Localhost profiles are not cached, because their files may change. */
 export function createFilterFinder(disk: Disk, processor: "x86_64" | "aarch64"): FilterFinder {
-  const known = new Map<string, Uint8Array | null>();
+  const cache = new Map<string, Uint8Array | null>();
   return async (setting, capabilities) => {
     const key = "path" in setting ? null : JSON.stringify([setting.type, capabilities]);
-    const found = key === null ? undefined : known.get(key);
+    const found = key === null ? undefined : cache.get(key);
     if (found !== undefined) return found;
     const filter = await seccompFilter(setting, disk, { processor, capabilities });
     if (key === null) return filter;
-    if (known.size >= limits.maxKnownFilters) known.clear();
-    known.set(key, filter);
+    if (cache.size >= limits.maxKnownFilters) cache.clear();
+    cache.set(key, filter);
     return filter;
   };
 }

@@ -1,9 +1,9 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { UserMapping } from "../../../containers/mod.ts";
 import type { Disk } from "../../../platform/mod.ts";
-import { readEnd } from "../../files.ts";
+import { readTail } from "../../files.ts";
 import { RuntimeError } from "../types.ts";
-import type { Found } from "./images.ts";
+import type { ResolvedImage } from "./images.ts";
 
 /**
  * The user IDs available to containers: all of the host's (`machine`), 65,537 in a rootless cluster with subordinate
@@ -51,20 +51,20 @@ const privilegeDropTools = ["gosu", "su-exec"].flatMap((name) => {
   return ["usr/local/bin", "usr/bin", "usr/sbin", "sbin", "bin"].map((directory) => `${directory}/${name}`);
 });
 
-const moreIds = "give the cluster more (apt install uidmap, a line in /etc/subuid and /etc/subgid, stop and start)";
+const moreIdsHint = "give the cluster more (apt install uidmap, a line in /etc/subuid and /etc/subgid, stop and start)";
 
 /**
  * Diagnoses a root container's failure when only one UID is mapped. Returns the cause and remedy, or null.
  * @param directory the container's directory, which holds its raw output
  */
-export async function oneUserProblem({ root }: Found, directory: string, disk: Disk): Promise<string | null> {
-  const tails = await Promise.all(["stdout", "stderr"].map((name) => readEnd(disk, `${directory}/${name}`, 4096)));
+export async function oneUserProblem({ root }: ResolvedImage, directory: string, disk: Disk): Promise<string | null> {
+  const tails = await Promise.all(["stdout", "stderr"].map((name) => readTail(disk, `${directory}/${name}`, 4096)));
   const output = tails.map((bytes) => fromUtf8(bytes)).join("\n");
   if (/^E: set(groups|e[ug]id) \d+ failed/m.test(output)) {
-    return `apt switches to the user _apt, and this cluster has one user: add -o APT::Sandbox::User=root, or ${moreIds}`;
+    return `apt switches to the user _apt, and this cluster has one user: add -o APT::Sandbox::User=root, or ${moreIdsHint}`;
   }
   const because = (how: string) =>
-    `its image steps down from root by ${how}, and this cluster has one user: set runAsUser, or ${moreIds}`;
+    `its image steps down from root by ${how}, and this cluster has one user: set runAsUser, or ${moreIdsHint}`;
   // All Debian images contain setpriv, so only the output shows whether it was used.
   if (/setpriv: setres[ug]id failed/.test(output)) return because("setpriv");
   for (const layer of root.kind === "layers" ? root.lower : []) {

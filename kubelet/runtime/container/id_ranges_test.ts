@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, throws } from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
-import type { Found } from "./images.ts";
+import type { ResolvedImage } from "./images.ts";
 import { oneUserProblem, sameIds, usersOf } from "./id_ranges.ts";
 
 Deno.test("sameIds() splits the ids of a pod where the kernel's ranges end, and needs all of them", () => {
@@ -21,7 +21,7 @@ Deno.test("usersOf() gives pods of root's clusters ids that no other has", async
 Deno.test("oneUserProblem() knows gosu by the image, and setpriv and apt by the container's output", async () => {
   const world = createWorld({ seed: 1 });
   const { disk } = world.host("node").platform;
-  const image = (...lower: string[]) => ({ root: { kind: "layers", lower } }) as unknown as Found;
+  const image = (...lower: string[]) => ({ root: { kind: "layers", lower } }) as unknown as ResolvedImage;
   const write = (path: string, text: string) => disk.writeFileAtomic(path, utf8(text));
   await world.complete((async () => {
     for (const path of ["/c", "/l/2/usr/local/bin"]) await disk.mkdir(path);

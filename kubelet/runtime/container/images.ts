@@ -5,7 +5,7 @@ import { type ImageInfo, RuntimeError } from "../types.ts";
 import { inContainer } from "./built_in.ts";
 
 /** An image that was found, whether built in or in the image store. */
-export interface Found {
+export interface ResolvedImage {
   readonly id: string;
   /** The image's reference for the pod's status: its source with the digest if it was pulled, or else its ID. */
   readonly reference: string;
@@ -15,7 +15,7 @@ export interface Found {
   readonly builtIn: BuiltInImage | null;
 }
 
-const nothing = {
+const emptyConfig = {
   entrypoint: [],
   cmd: [],
   env: [],
@@ -27,7 +27,7 @@ const nothing = {
   labels: {},
 };
 
-function foundBuiltIn(image: string, host: ImageHost): Found | null {
+function foundBuiltIn(image: string, host: ImageHost): ResolvedImage | null {
   const found = builtInImage(image, host);
   if (found === null) return null;
   const { entrypoint, env } = inContainer(found);
@@ -35,12 +35,12 @@ function foundBuiltIn(image: string, host: ImageHost): Found | null {
     id: found.id,
     reference: found.id,
     root: { kind: "host" },
-    config: { ...nothing, entrypoint, env: Object.entries(env).map(([name, value]) => `${name}=${value}`) },
+    config: { ...emptyConfig, entrypoint, env: Object.entries(env).map(([name, value]) => `${name}=${value}`) },
     builtIn: found,
   };
 }
 
-function foundStored(image: string, { id, names, config, layers }: StoredImage): Found {
+function fromStoredImage(image: string, { id, names, config, layers }: StoredImage): ResolvedImage {
   const name = parseImage(image);
   const [first, ...others] = names.filter((each) => each.includes("@"));
   const own = name === null
@@ -56,12 +56,12 @@ function foundStored(image: string, { id, names, config, layers }: StoredImage):
 }
 
 /** Looks up a built-in or stored image. @throws {RuntimeError} if it is missing */
-export async function findImage(image: string, store: ImageStore, host: ImageHost): Promise<Found> {
+export async function findImage(image: string, store: ImageStore, host: ImageHost): Promise<ResolvedImage> {
   const builtIn = foundBuiltIn(image, host);
   if (builtIn !== null) return builtIn;
   const stored = await store.find(image);
   if (stored === null) throw new RuntimeError("imagePull", `image "${image}" is no longer on this node`);
-  return foundStored(image, stored);
+  return fromStoredImage(image, stored);
 }
 
 export function infoOf({ id, names, sizeBytes, config }: StoredImage): ImageInfo {

@@ -20,7 +20,7 @@ const propagations = { None: "private", HostToContainer: "slave", Bidirectional:
 export async function mountsOf(
   { config, directory, sandbox }: ContainerInstance,
   shared: string,
-  parts: MountParts,
+  parts: MountDeps,
 ): Promise<MountSpec[]> {
   const { disk } = parts;
   const mounts = await Promise.all(config.mounts.map((mount) => {
@@ -90,7 +90,7 @@ export async function devicesOf(
   ).then((devices) => devices.flat());
 }
 
-export interface MountParts {
+export interface MountDeps {
   readonly disk: Disk;
   readonly images: Pick<ImageStore, "find" | "hold">;
 }
@@ -99,7 +99,7 @@ export interface MountParts {
 async function imageVolume(
   { image: { reference, subPath }, containerPath }: Mount & { readonly image: NonNullable<Mount["image"]> },
   holder: string,
-  { images }: MountParts,
+  { images }: MountDeps,
 ): Promise<MountSpec> {
   const image = await images.find(reference);
   if (image === null) throw new RuntimeError("start", `image "${reference}" is no longer on this node`);

@@ -17,7 +17,7 @@ interface Deps extends Pick<Platform, "disk" | "timers" | "log"> {
  */
 export class NodeNamespace {
   readonly #directory: string;
-  readonly #marks: Readonly<Record<string, string>>;
+  readonly #markerEnv: Readonly<Record<string, string>>;
   readonly #network: NodeNetwork;
   readonly #deps: Deps;
   readonly #mutex = new Mutex();
@@ -28,7 +28,7 @@ export class NodeNamespace {
 
   constructor(directory: string, marks: Readonly<Record<string, string>>, network: NodeNetwork, deps: Deps) {
     this.#directory = directory;
-    this.#marks = marks;
+    this.#markerEnv = marks;
     this.#network = network;
     this.#deps = deps;
   }
@@ -94,7 +94,7 @@ export class NodeNamespace {
         network: this.#network.calls,
         users: null,
         cgroups: [],
-        marks: this.#marks,
+        marks: this.#markerEnv,
       });
     const { pid } = await run().catch(async (error) => {
       if (!(error instanceof LaunchError && error.code === "EEXIST")) throw error;

@@ -1,11 +1,11 @@
-import { containerCapabilities, heldCapabilities, type ProgramSpec, UserError } from "../../../containers/mod.ts";
+import { boundingCapabilities, containerCapabilities, type ProgramSpec, UserError } from "../../../containers/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import type { ContainerInstance } from "../local/driver.ts";
 import { type ContainerConfig, type ContainerIsolation, RuntimeError } from "../types.ts";
 import { podEnvironment } from "./built_in.ts";
 import type { FilterFinder } from "./filters.ts";
-import type { Found } from "./images.ts";
+import type { ResolvedImage } from "./images.ts";
 import type { UserFinder } from "./users.ts";
 
 export interface PlannedProgram {
@@ -37,20 +37,24 @@ const defaultIsolation: ContainerIsolation = {
 };
 
 /** Checks a container's command and user before anything is created for it. @throws {RuntimeError} */
-export function checkProgram(config: ContainerConfig, image: Found, users: UserFinder): void {
+export function checkProgram(config: ContainerConfig, image: ResolvedImage, users: UserFinder): void {
   argvOf(config, image);
   userOf(config.isolation ?? defaultIsolation, image, users);
 }
 
 /** Plans a container's command, user and privileges. Its spec overrides its image's defaults. @throws {RuntimeError} */
-export async function planProgram(place: ContainerInstance, image: Found, deps: ProgramDeps): Promise<PlannedProgram> {
+export async function planProgram(
+  place: ContainerInstance,
+  image: ResolvedImage,
+  deps: ProgramDeps,
+): Promise<PlannedProgram> {
   const { config, sandbox } = place;
   const isolation = config.isolation ?? defaultIsolation;
   const argv = argvOf(config, image);
   const user = userOf(isolation, image, deps.users);
-  const held = heldCapabilities(fromUtf8(await deps.disk.readFile("/proc/self/status")));
+  const boundingSet = boundingCapabilities(fromUtf8(await deps.disk.readFile("/proc/self/status")));
   const { add, drop } = isolation.capabilities;
-  const capabilities = containerCapabilities({ privileged: isolation.privileged, add, drop }, held);
+  const capabilities = containerCapabilities({ privileged: isolation.privileged, add, drop }, boundingSet);
   const seccomp = isolation.privileged ? { type: "Unconfined" } as const : isolation.seccomp;
   return {
     spec: {
@@ -77,7 +81,7 @@ export async function planProgram(place: ContainerInstance, image: Found, deps: 
 }
 
 /** Returns the command line. As upstream, `command` replaces the entrypoint and discards the image's `CMD`. */
-function argvOf(config: ContainerConfig, { config: image }: Found): string[] {
+function argvOf(config: ContainerConfig, { config: image }: ResolvedImage): string[] {
   const argv = config.command.length > 0
     ? [...config.command, ...config.args]
     : [...image.entrypoint, ...(config.args.length > 0 ? config.args : image.cmd)];
@@ -88,7 +92,7 @@ function argvOf(config: ContainerConfig, { config: image }: Found): string[] {
   );
 }
 
-function userOf({ user }: ContainerIsolation, image: Found, users: UserFinder) {
+function userOf({ user }: ContainerIsolation, image: ResolvedImage, users: UserFinder) {
   try {
     return users(image, user);
   } catch (error) {

@@ -1,18 +1,18 @@
 import { type ContainerUser, type LayerFiles, resolveUser, type UserRequest } from "../../../containers/mod.ts";
 import type { Archives } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
-import type { Found } from "./images.ts";
+import type { ResolvedImage } from "./images.ts";
 
 /** Resolves a container's user and groups. @throws {UserError} */
-export type UserFinder = (image: Found, request: UserRequest) => ContainerUser;
+export type UserFinder = (image: ResolvedImage, request: UserRequest) => ContainerUser;
 
 /** Creates a caching user lookup. Layers are immutable, and opening them dominates the cost of planning a start. */
 export function createUserFinder(archives: Pick<Archives, "openTree">): UserFinder {
-  const known = new Map<string, ContainerUser>();
+  const cache = new Map<string, ContainerUser>();
   return ({ config, root }, request) => {
     const directories = root.kind === "layers" ? root.lower : [];
     const key = JSON.stringify([directories, config.user, request]);
-    let user = known.get(key);
+    let user = cache.get(key);
     if (user !== undefined) return user;
     const layers: (LayerFiles & { close(): void })[] = [];
     try {
@@ -21,8 +21,8 @@ export function createUserFinder(archives: Pick<Archives, "openTree">): UserFind
     } finally {
       for (const layer of layers) layer.close();
     }
-    if (known.size >= limits.maxKnownUsers) known.clear();
-    known.set(key, user);
+    if (cache.size >= limits.maxKnownUsers) cache.clear();
+    cache.set(key, user);
     return user;
   };
 }

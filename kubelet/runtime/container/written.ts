@@ -1,4 +1,4 @@
-import type { Written } from "../../../containers/mod.ts";
+import type { WritableLayer } from "../../../containers/mod.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { readPods } from "../local/records.ts";
 
@@ -6,11 +6,11 @@ import { readPods } from "../local/records.ts";
  * Returns the writable layer of a container's newest instance, or null if there is none.
  * @param dataDirectory the kubelet's data directory
  */
-export async function findWritten(
+export async function findWritableLayer(
   disk: Disk,
   dataDirectory: string,
   { podUid, container }: { readonly podUid: string; readonly container: string },
-): Promise<Written | null> {
+): Promise<WritableLayer | null> {
   const { containers } = await readPods(disk, dataDirectory);
   const [newest] = containers
     .filter(({ stored }) => stored.container.podUid === podUid && stored.container.name === container)

@@ -62,7 +62,7 @@ function securityContext(
   imageUser: string,
 ): CriInput<"LinuxContainerSecurityContext"> {
   const { privileged, user, capabilities, seccomp } = isolation;
-  const isOpen = privileged || isolation.procMount === "Unmasked";
+  const isProcUnmasked = privileged || isolation.procMount === "Unmasked";
   return {
     privileged,
     ...userOf(user, imageUser),
@@ -72,7 +72,7 @@ function securityContext(
     no_new_privs: !isolation.allowPrivilegeEscalation,
     readonly_rootfs: isolation.readOnlyRoot,
     seccomp: { profile_type: profileTypes[seccomp.type], localhost_ref: "path" in seccomp ? seccomp.path : "" },
-    ...isOpen ? { masked_paths: [], readonly_paths: [] } : {},
+    ...isProcUnmasked ? { masked_paths: [], readonly_paths: [] } : {},
   };
 }
 

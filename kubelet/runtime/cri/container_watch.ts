@@ -24,7 +24,7 @@ export interface KnownContainer extends RuntimeContainer {
 }
 
 /** The exit code and reason reported for a container whose state is unknown. */
-const unknownEnd = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
+const unknownExit = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
 
 /**
  * Tracks container states, like upstream's PLEG. It relists every second and on runtime events. Listings lack details,
@@ -178,8 +178,8 @@ function containerOf(listed: CriMessage<"Container">, status: CriMessage<"Contai
     createdAtMs: millisOf(status.created_at),
     startedAtMs: millisOf(status.started_at),
     finishedAtMs: millisOf(status.finished_at),
-    exitCode: isUnknown ? unknownEnd.exitCode : status.exit_code,
-    reason: isUnknown ? unknownEnd.reason : status.reason,
+    exitCode: isUnknown ? unknownExit.exitCode : status.exit_code,
+    reason: isUnknown ? unknownExit.reason : status.reason,
     message: status.message,
     image: valueOf(annotations, imageAnnotation) || (status.image?.image ?? ""),
     imageId: valueOf(annotations, imageIdAnnotation) || status.image_ref,

@@ -14,12 +14,12 @@ export interface LogLocation {
 /** A container's log, which the runtime writes and the kubelet reads and rotates. */
 export class LogFiles {
   readonly #disk: Disk;
-  readonly #place: LogLocation;
+  readonly #location: LogLocation;
   /** The generation of the file that is being written; null until the directory has been read. */
   #generation: number | null = null;
 
   constructor(place: LogLocation, disk: Disk) {
-    this.#place = place;
+    this.#location = place;
     this.#disk = disk;
   }
 
@@ -28,14 +28,16 @@ export class LogFiles {
     let { generation, offset } = cursor ?? { generation: newest, offset: 0 };
     for (;;) {
       const current = generation >= (this.#generation ?? newest);
-      const bytes = await this.#part(current ? this.#place.name : this.#rotated(generation), offset);
+      const bytes = await this.#readChunk(current ? this.#location.name : this.#rotated(generation), offset);
       // The file was rotated during the read, so read it again under its new name.
       if (current && generation < (this.#generation ?? newest)) continue;
       // If the runtime does not split long lines, a full chunk may have no newline. Return it, or reading would stall.
       const isStuck = bytes.length === limits.logChunkBytes && !bytes.includes(lineFeed);
-      const whole = isStuck ? bytes : bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
-      if (whole.length > 0) return { bytes: whole, cursor: { generation, offset: offset + whole.length } };
-      if (current) return { bytes: whole, cursor: { generation, offset } };
+      const completeLines = isStuck ? bytes : bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
+      if (completeLines.length > 0) {
+        return { bytes: completeLines, cursor: { generation, offset: offset + completeLines.length } };
+      }
+      if (current) return { bytes: completeLines, cursor: { generation, offset } };
       generation++;
       offset = 0;
     }
@@ -43,7 +45,7 @@ export class LogFiles {
 
   /** Rotates the log if it is too large. @param reopen makes the runtime open a new log file */
   async rotate(reopen: () => Promise<void>): Promise<void> {
-    const { directory, name } = this.#place;
+    const { directory, name } = this.#location;
     const newest = await this.#newest();
     const found = await this.#disk.stat(`${directory}/${name}`);
     if (found === null || found.size <= limits.maxLogFileBytes) return;
@@ -54,7 +56,7 @@ export class LogFiles {
   }
 
   async remove(): Promise<void> {
-    const { directory, name } = this.#place;
+    const { directory, name } = this.#location;
     for (const each of await listIfPresent(this.#disk, directory)) {
       if (each === name || each.startsWith(`${name}.`)) await this.#disk.remove(`${directory}/${each}`);
     }
@@ -62,7 +64,7 @@ export class LogFiles {
 
   /** Returns the total size of the log's files. */
   async size(): Promise<number> {
-    const { directory, name } = this.#place;
+    const { directory, name } = this.#location;
     const names = (await listIfPresent(this.#disk, directory)).filter((each) =>
       each === name || each.startsWith(`${name}.`)
     );
@@ -73,18 +75,18 @@ export class LogFiles {
   }
 
   #rotated(generation: number): string {
-    return `${this.#place.name}.${generation}`;
+    return `${this.#location.name}.${generation}`;
   }
 
   /** Returns the current generation, scanning the directory once for files that an earlier kubelet rotated. */
   async #newest(): Promise<number> {
     if (this.#generation !== null) return this.#generation;
-    const prefix = `${this.#place.name}.`;
-    const old = (await listIfPresent(this.#disk, this.#place.directory)).filter((each) => each.startsWith(prefix));
+    const prefix = `${this.#location.name}.`;
+    const old = (await listIfPresent(this.#disk, this.#location.directory)).filter((each) => each.startsWith(prefix));
     return this.#generation ??= Math.max(-1, ...old.map((each) => Number(each.slice(prefix.length)) || 0)) + 1;
   }
 
-  #part(name: string, offset: number): Promise<Uint8Array> {
-    return readLogChunk(this.#disk, `${this.#place.directory}/${name}`, offset);
+  #readChunk(name: string, offset: number): Promise<Uint8Array> {
+    return readLogChunk(this.#disk, `${this.#location.directory}/${name}`, offset);
   }
 }

@@ -1,6 +1,6 @@
 import { type Cgroups, openCgroups, podCgroup } from "../../../containers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { QosLevels } from "../qos_levels.ts";
+import { QosCgroups } from "../qos_levels.ts";
 import type { SandboxConfig } from "../types.ts";
 import { type CriClient, isUnimplemented } from "./client.ts";
 import { cgroupDrivers, type CriMessage } from "./messages.ts";
@@ -44,7 +44,7 @@ export async function openPodCgroups(
   const pathOf = ({ podUid: uid, isolation }: SandboxConfig) => {
     return podCgroup({ cluster, node, pod: { uid, qosClass: isolation?.qosClass ?? "BestEffort" } });
   };
-  const levels = new QosLevels({ cluster, node }, cgroups, deps.log);
+  const levels = new QosCgroups({ cluster, node }, cgroups, deps.log);
   const adopt = async ({ podUid, isolation }: SandboxConfig) => {
     if (isolation !== undefined) await levels.set(podUid, isolation);
   };

@@ -134,13 +134,13 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   stopPodSandbox(id: string): Promise<void> {
-    return this.#unlessGone(this.#client.call("StopPodSandbox", { pod_sandbox_id: id }));
+    return this.#ignoreNotFound(this.#client.call("StopPodSandbox", { pod_sandbox_id: id }));
   }
 
   async removePodSandbox(id: string): Promise<void> {
     const config = await this.#sandboxes.configOf(id);
     await this.stopPodSandbox(id);
-    await this.#unlessGone(this.#client.call("RemovePodSandbox", { pod_sandbox_id: id }));
+    await this.#ignoreNotFound(this.#client.call("RemovePodSandbox", { pod_sandbox_id: id }));
     if (config !== null) await this.#sandboxes.cleanUp(config);
   }
 
@@ -195,12 +195,12 @@ export class CriRuntime implements ContainerRuntime {
   stopContainer(id: string, graceMs: number): Promise<void> {
     const timeout = Math.ceil(graceMs / 1000);
     const call = this.#client.call("StopContainer", { container_id: id, timeout }, timeout * 1000 + criCallMs);
-    return this.#unlessGone(call);
+    return this.#ignoreNotFound(call);
   }
 
   async removeContainer(id: string): Promise<void> {
     const logs = await this.#logsOf(id);
-    await this.#unlessGone(this.#client.call("RemoveContainer", { container_id: id }));
+    await this.#ignoreNotFound(this.#client.call("RemoveContainer", { container_id: id }));
     this.#logs.delete(id);
     this.#attached.delete(id);
     await logs?.remove();
@@ -351,7 +351,7 @@ export class CriRuntime implements ContainerRuntime {
     }
   }
 
-  async #unlessGone(call: Promise<unknown>): Promise<void> {
+  async #ignoreNotFound(call: Promise<unknown>): Promise<void> {
     try {
       await call;
     } catch (error) {

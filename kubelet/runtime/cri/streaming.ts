@@ -1,7 +1,7 @@
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { record, tryParseJson } from "../../../base/json.ts";
 import { type ByteConnection, type HttpClient, NetworkError } from "../../../platform/mod.ts";
-import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../../platform/spdy/mod.ts";
+import { byteTransport, SpdyConnection, type SpdyStream } from "../../../platform/spdy/mod.ts";
 import { streamReadBytes } from "../../limits.ts";
 import { type ExecOptions, type ExecSession, RuntimeError, type TerminalSize } from "../types.ts";
 import { maxStatusBytes } from "./limits.ts";
@@ -19,7 +19,7 @@ async function openStreaming(http: HttpClient, url: string, protocol: string): P
   try {
     const { status, text, connection } = await http.upgrade(url, { method: "POST", headers });
     if (connection === null) throw new RuntimeError("failed", `The container runtime answered ${status}: ${text}`);
-    const spdy = new SpdyConnection(bytesCarrier(connection, streamReadBytes));
+    const spdy = new SpdyConnection(byteTransport(connection, streamReadBytes));
     void spdy.run();
     return spdy;
   } catch (error) {
@@ -35,8 +35,8 @@ export async function execSession(http: HttpClient, url: string, options: ExecOp
   const stdin = options.stdin ? await open("stdin") : null;
   const stdout = await open("stdout");
   const stderr = options.tty ? null : await open("stderr");
-  const sizes = options.tty ? await open("resize") : null;
-  const resize = async (size: TerminalSize) => void await sizes?.write(sizeText(size));
+  const resizeStream = options.tty ? await open("resize") : null;
+  const resize = async (size: TerminalSize) => void await resizeStream?.write(sizeText(size));
   if (options.size !== undefined) await resize(options.size);
   const exitCode = readAll(status).then(exitCodeOf).finally(() => stdin?.end());
   exitCode.catch(() => {}); // Avoid an unhandled rejection while the caller reads the output.
@@ -85,10 +85,10 @@ export async function forwardedPort(http: HttpClient, url: string, port: number)
   const open = (type: string) => {
     return spdy.open(new Map([["streamtype", type], ["port", String(port)], ["requestid", "0"]]));
   };
-  const refused = await open("error");
-  await refused.end();
+  const errorStream = await open("error");
+  await errorStream.end();
   const data = await open("data");
-  const failure = readAll(refused);
+  const failure = readAll(errorStream);
   let rest: Uint8Array = new Uint8Array(0);
   return {
     remote: `tcp:pod:${port}`,

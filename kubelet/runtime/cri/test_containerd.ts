@@ -16,7 +16,7 @@ const platform = createDenoPlatform({ component: "kubelet", logLevel: "error" })
 
 const parts = { address, cluster, dialHttp2: http2.dial };
 
-function under(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime } {
+function runtimeUnderTest(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime } {
   const config = { dataDirectory: `${directory}/${node}`, podCidr: testPodCidr, nodeAddress: "127.0.0.1", node };
   const runtime = createCriRuntime(config, parts, platform);
   return {
@@ -28,13 +28,13 @@ function under(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime }
   };
 }
 
-runtimeContract("cri", () => Promise.resolve(under()));
+runtimeContract("cri", () => Promise.resolve(runtimeUnderTest()));
 
 async function withContainer(
   body: (world: { runtime: CriRuntime; id: string; sandboxId: string }) => Promise<void>,
   over: Parameters<typeof containerConfig>[1] = {},
 ): Promise<void> {
-  const world = under();
+  const world = runtimeUnderTest();
   const { runtime } = world;
   await runtime.start();
   try {
@@ -145,7 +145,7 @@ Deno.test("isolation holds: user, capabilities, a root that cannot be written to
 
 Deno.test("a new kubelet finds the pods of the one before, and none of another node's", async () => {
   await withContainer(async ({ id, sandboxId }) => {
-    const [next, other] = [under(), under("w2")];
+    const [next, other] = [runtimeUnderTest(), runtimeUnderTest("w2")];
     for (const { runtime } of [next, other]) await runtime.start();
     assert.deepEqual((await next.runtime.listContainers()).map((each) => each.id), [id]);
     assert.deepEqual(await other.runtime.listContainers(), []);

@@ -43,7 +43,7 @@ export interface ContainerProcess extends ProcessId {
   readonly boundsOutput?: boolean;
 }
 
-export interface ContainerEnd {
+export interface ContainerExit {
   readonly exitCode: number;
   /** A specific reason such as `OOMKilled`, if there is one. */
   readonly reason?: string;
@@ -65,7 +65,7 @@ export interface Handle {
   /** Resizes the terminal. A driver without this method keeps the initial size. */
   resizeTerminal?(size: TerminalSize): Promise<void>;
   /** Returns how the container exited, or null if that was not recorded. */
-  end(): Promise<ContainerEnd | null>;
+  end(): Promise<ContainerExit | null>;
   /** Kills the processes that the container left behind. */
   sweep(): Promise<void>;
   updateResources(resources: Resources): Promise<void>;

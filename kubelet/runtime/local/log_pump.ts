@@ -10,7 +10,7 @@ import type { LogChunk, LogCursor } from "../types.ts";
 export type LogPumpDeps = Pick<Platform, "disk" | "clock" | "timers" | "log">;
 
 /** Pauses and resumes a container, so that its output files can be truncated safely. */
-export interface Pausing {
+export interface PauseControl {
   pause(): Promise<void>;
   resume(): Promise<void>;
 }
@@ -28,7 +28,7 @@ export class LogPump {
   readonly #directory: string;
   readonly #logPath: string;
   readonly #deps: LogPumpDeps;
-  readonly #pausing: Pausing;
+  readonly #pauseControl: PauseControl;
   readonly #interactive: boolean;
   readonly #offsets: Record<LogStream, number> = { stdout: 0, stderr: 0 };
   readonly #raw: Partial<Record<LogStream, DiskFile>> = {};
@@ -39,7 +39,7 @@ export class LogPump {
   #timer: Timer | null = null;
   readonly #mutex = new Mutex();
   #closed = false;
-  #quietMs: number = limits.logPollBusyMs;
+  #pollIntervalMs: number = limits.logPollBusyMs;
 
   /**
    * @param options.directory the container's directory
@@ -48,13 +48,13 @@ export class LogPump {
    */
   constructor(
     options: { directory: string; logPath?: string; interactive: boolean },
-    pausing: Pausing,
+    pausing: PauseControl,
     deps: LogPumpDeps,
   ) {
     this.#directory = options.directory;
     this.#logPath = options.logPath ?? `${options.directory}/log`;
     this.#interactive = options.interactive;
-    this.#pausing = pausing;
+    this.#pauseControl = pausing;
     this.#deps = deps;
   }
 
@@ -105,9 +105,11 @@ export class LogPump {
       const bytes = await readLogChunk(disk, current ? this.#logPath : `${this.#logPath}.${generation}`, offset);
       // The file was renamed while it was read: read it again under its new name.
       if (current && generation < this.#generation) continue;
-      const whole = bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
-      if (whole.length > 0) return { bytes: whole, cursor: { generation, offset: offset + whole.length } };
-      if (current) return { bytes: whole, cursor: { generation: this.#generation, offset } };
+      const completeLines = bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
+      if (completeLines.length > 0) {
+        return { bytes: completeLines, cursor: { generation, offset: offset + completeLines.length } };
+      }
+      if (current) return { bytes: completeLines, cursor: { generation: this.#generation, offset } };
       generation++;
       offset = 0;
     }
@@ -142,13 +144,19 @@ export class LogPump {
   #schedule(): void {
     if (this.#closed) return;
     const { clock, timers } = this.#deps;
-    const isQuiet = this.#quietMs === limits.logPollQuietMs;
-    this.#timer = timers.schedule(isQuiet ? alignedDelayMs(clock.now(), this.#quietMs) : this.#quietMs, () => {
-      this.flush().catch((error) => {
-        // The disk is probably full. The output stays in its raw file, and the next poll retries.
-        this.#deps.log.warn("failed to write the container log", { directory: this.#directory, error: String(error) });
-      }).finally(() => this.#schedule());
-    });
+    const isQuiet = this.#pollIntervalMs === limits.logPollQuietMs;
+    this.#timer = timers.schedule(
+      isQuiet ? alignedDelayMs(clock.now(), this.#pollIntervalMs) : this.#pollIntervalMs,
+      () => {
+        this.flush().catch((error) => {
+          // The disk is probably full. The output stays in its raw file, and the next poll retries.
+          this.#deps.log.warn("failed to write the container log", {
+            directory: this.#directory,
+            error: String(error),
+          });
+        }).finally(() => this.#schedule());
+      },
+    );
   }
 
   async #poll(final: boolean): Promise<void> {
@@ -163,22 +171,22 @@ export class LogPump {
       }
       busy = true;
       // Pause before draining, because a container can write faster than its output is copied.
-      if (!final) await this.#pausing.pause();
+      if (!final) await this.#pauseControl.pause();
       try {
         await this.#drain(file, stream, await file.size(), true);
         await file.truncate(0);
         this.#offsets[stream] = 0;
         await this.#saveState();
       } finally {
-        if (!final) await this.#pausing.resume();
+        if (!final) await this.#pauseControl.resume();
       }
     }
-    this.#quietMs = busy ? limits.logPollBusyMs : Math.min(limits.logPollQuietMs, this.#quietMs * 2);
+    this.#pollIntervalMs = busy ? limits.logPollBusyMs : Math.min(limits.logPollQuietMs, this.#pollIntervalMs * 2);
   }
 
   /** Copies raw output up to `end`. The fixed bound keeps a constantly writing container from blocking the pump. */
   async #drain(file: DiskFile, stream: LogStream, end: number, final: boolean): Promise<boolean> {
-    let any = false;
+    let hasData = false;
     if (end < this.#offsets[stream]) this.#offsets[stream] = 0; // The file was truncated.
     while (this.#offsets[stream] < end) {
       const raw = await file.readAt(this.#offsets[stream], Math.min(limits.logChunkBytes, end - this.#offsets[stream]));
@@ -191,9 +199,9 @@ export class LogPump {
       await this.#append(concatBytes(lines));
       this.#offsets[stream] += consumed;
       await this.#saveState();
-      any = true;
+      hasData = true;
     }
-    return any;
+    return hasData;
   }
 
   async #append(bytes: Uint8Array): Promise<void> {

@@ -3,7 +3,7 @@ import type { Disk, Processes } from "../../../platform/mod.ts";
 
 /** Returns the PIDs whose environment contains `NAME=value`. Other users' processes are not visible. */
 export async function processesWith(disk: Disk, name: string, value: string): Promise<number[]> {
-  const wanted = `${name}=${value}\0`;
+  const envEntry = `${name}=${value}\0`;
   const found: number[] = [];
   let names: string[];
   try {
@@ -14,7 +14,9 @@ export async function processesWith(disk: Disk, name: string, value: string): Pr
   for (const pid of names) {
     if (!/^\d+$/.test(pid)) continue;
     try {
-      if (`\0${fromUtf8(await disk.readFile(`/proc/${pid}/environ`))}`.includes(`\0${wanted}`)) found.push(Number(pid));
+      if (`\0${fromUtf8(await disk.readFile(`/proc/${pid}/environ`))}`.includes(`\0${envEntry}`)) {
+        found.push(Number(pid));
+      }
     } catch {
       continue; // The process has exited or belongs to another user.
     }

@@ -10,7 +10,7 @@ const tickMicros = 10_000;
 export class ProcessUsage {
   readonly #disk: Disk;
   /** The /proc scan in progress, which concurrent callers share. */
-  #walk: Promise<Map<number, string[]>> | null = null;
+  #scan: Promise<Map<number, string[]>> | null = null;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -21,7 +21,7 @@ export class ProcessUsage {
    * pages, which are shared.
    */
   async of(leaders: readonly number[]): Promise<UsageStats> {
-    const all = await (this.#walk ??= this.#statsByRelative().finally(() => this.#walk = null));
+    const all = await (this.#scan ??= this.#statsByRelative().finally(() => this.#scan = null));
     const found = new Set(leaders.flatMap((pid) => all.get(pid) ?? []));
     for (const stat of found) for (const relative of all.get(parseInt(stat)) ?? []) found.add(relative);
     const stats = [...found];

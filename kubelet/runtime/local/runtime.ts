@@ -6,7 +6,7 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { isAlive } from "../../../platform/process_id.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
-import { readEnd } from "../../files.ts";
+import { readTail } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { HostMounts, RuntimeStats } from "../host_types.ts";
 import { createdContainer, newId } from "../records.ts";
@@ -28,7 +28,7 @@ import {
   type TerminalSize,
 } from "../types.ts";
 import { PodLogs } from "../pod_logs.ts";
-import type { ContainerEnd, ContainerInstance, ContainerProcess, Driver, Handle, SandboxRecord } from "./driver.ts";
+import type { ContainerExit, ContainerInstance, ContainerProcess, Driver, Handle, SandboxRecord } from "./driver.ts";
 import { LogPump } from "./log_pump.ts";
 import { containerDirectory, podDirectory, readPods, saveContainer, saveProcess, saveSandbox } from "./records.ts";
 
@@ -63,7 +63,7 @@ interface TrackedContainer {
 }
 
 /** The exit code after SIGKILL (128 + 9). */
-const killedCode = 137;
+const sigkillExitCode = 137;
 /** The code containerd reports when the program could not be started. */
 const startErrorCode = 128;
 
@@ -91,7 +91,7 @@ export class LocalRuntime implements ContainerRuntime {
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
   readonly #containers = new Map<string, TrackedContainer>();
   /** The container exits that are still being recorded. */
-  readonly #ending = new Set<Promise<void>>();
+  readonly #pendingExits = new Set<Promise<void>>();
   #stopped = false;
 
   constructor(config: LocalRuntimeConfig, driver: Driver, deps: LocalRuntimeDeps) {
@@ -136,7 +136,7 @@ export class LocalRuntime implements ContainerRuntime {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    await Promise.all(this.#ending);
+    await Promise.all(this.#pendingExits);
     for (const live of this.#containers.values()) {
       live.poll?.cancel();
       for (const session of live.sessions) session.kill();
@@ -251,7 +251,7 @@ export class LocalRuntime implements ContainerRuntime {
       handle = live.handle = await this.#driver.startContainer(this.#withTarget(live.instance));
       live.container.state = "running";
       live.container.startedAtMs = clock.now();
-      void handle.ended?.then((code) => this.#ended(live, code));
+      void handle.ended?.then((code) => this.#onExit(live, code));
       await saveProcess(disk, live.instance.directory, handle.process);
       await this.#save(live);
     } catch (error) {
@@ -416,19 +416,19 @@ export class LocalRuntime implements ContainerRuntime {
   async #stats(): Promise<RuntimeStats> {
     const sandboxes = [...this.#sandboxes.values()].filter(({ state }) => state === "ready");
     const running = [...this.#containers.values()].filter(({ container }) => container.state === "running");
-    const ofSandboxes = sandboxes.map(async (sandbox) => {
+    const sandboxStats = sandboxes.map(async (sandbox) => {
       const stats = await this.#driver.sandboxStats?.(sandbox);
       return stats === undefined ? [] : [{ id: sandbox.id, ...stats }];
     });
-    const ofContainers = running.map(async ({ container, handle, pump }) => {
+    const containerStats = running.map(async ({ container, handle, pump }) => {
       const stats = await handle?.stats?.();
       if (stats === undefined) return [];
       return [{ id: container.id, ...stats, logBytes: await pump.size() }];
     });
     return {
       takenAtMs: this.#deps.clock.now(),
-      sandboxes: (await settled(ofSandboxes)).flat(),
-      containers: (await settled(ofContainers)).flat(),
+      sandboxes: (await settled(sandboxStats)).flat(),
+      containers: (await settled(containerStats)).flat(),
     };
   }
 
@@ -447,11 +447,11 @@ export class LocalRuntime implements ContainerRuntime {
     const send = async (signal: "SIGSTOP" | "SIGCONT") => {
       if (live.handle?.process.boundsOutput !== true) await live.handle?.signal(signal);
     };
-    const pausing = { pause: () => send("SIGSTOP"), resume: () => send("SIGCONT") };
+    const pauseControl = { pause: () => send("SIGSTOP"), resume: () => send("SIGCONT") };
     const live: TrackedContainer = {
       container,
       instance,
-      pump: new LogPump({ directory, logPath, interactive: config.stdin || config.tty }, pausing, this.#deps),
+      pump: new LogPump({ directory, logPath, interactive: config.stdin || config.tty }, pauseControl, this.#deps),
       handle: null,
       poll: null,
       isAwaited: false,
@@ -495,8 +495,10 @@ export class LocalRuntime implements ContainerRuntime {
     process: ContainerProcess | null,
   ): Promise<void> {
     const { disk, log } = this.#deps;
-    const earlier = `${instance.directory}/log`;
-    const logPath = await disk.stat(earlier) === null ? this.#logs.fileOf(instance.sandbox, container) : earlier;
+    const legacyLogPath = `${instance.directory}/log`;
+    const logPath = await disk.stat(legacyLogPath) === null
+      ? this.#logs.fileOf(instance.sandbox, container)
+      : legacyLogPath;
     await disk.mkdir(logPath.slice(0, logPath.lastIndexOf("/")));
     const live = this.#track(container, instance, logPath);
     if (container.state === "exited") {
@@ -544,12 +546,12 @@ export class LocalRuntime implements ContainerRuntime {
       live.poll = this.#deps.timers.schedule(waitMs, () => void this.#watchAdopted(live));
       return;
     }
-    await this.#ended(live, killedCode);
+    await this.#onExit(live, sigkillExitCode);
   }
 
-  #ended(live: TrackedContainer, code: number): Promise<void> {
-    const ending = this.#recordExit(live, code).finally(() => this.#ending.delete(ending));
-    this.#ending.add(ending);
+  #onExit(live: TrackedContainer, code: number): Promise<void> {
+    const ending = this.#recordExit(live, code).finally(() => this.#pendingExits.delete(ending));
+    this.#pendingExits.add(ending);
     return ending;
   }
 
@@ -558,7 +560,7 @@ export class LocalRuntime implements ContainerRuntime {
     // After stop(), exits are recorded by the next kubelet.
     if (live.container.state !== "running" || this.#stopped) return;
     const { clock, log } = this.#deps;
-    let end: ContainerEnd = { exitCode: code };
+    let end: ContainerExit = { exitCode: code };
     try {
       await live.handle?.sweep();
       for (const session of live.sessions) session.kill();
@@ -580,7 +582,7 @@ export class LocalRuntime implements ContainerRuntime {
   async #terminationMessage(live: TrackedContainer): Promise<string> {
     const path = this.#driver.terminationFile(live.instance);
     if (path === null) return "";
-    return fromUtf8(await readEnd(this.#deps.disk, path, limits.maxTerminationMessageBytes));
+    return fromUtf8(await readTail(this.#deps.disk, path, limits.maxTerminationMessageBytes));
   }
 }
 

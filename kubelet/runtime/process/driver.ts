@@ -54,7 +54,7 @@ class ProcessDriver implements Driver {
   readonly #deps: ProcessRuntimeDeps;
   readonly #imageHost: ImageHost;
   /** The sandboxes in which a container was started. Only these are scanned for leftover processes. */
-  readonly #used = new Set<string>();
+  readonly #usedSandboxes = new Set<string>();
   /** The process groups of the running containers, by sandbox. */
   readonly #groups = new Map<string, Set<number>>();
   readonly #usage: ProcessUsage;
@@ -79,7 +79,7 @@ class ProcessDriver implements Driver {
   /** Kills a sandbox's processes by their environment marker, which also finds those that left their group. */
   async endSandbox(sandbox: Readonly<Sandbox>): Promise<void> {
     this.#groups.delete(sandbox.id);
-    if (!this.#used.delete(sandbox.id)) return;
+    if (!this.#usedSandboxes.delete(sandbox.id)) return;
     const { log, disk, processes } = this.#deps;
     // A killed process takes a moment to exit, and its address must not go to another pod before that.
     let pids: number[] = [];
@@ -116,14 +116,14 @@ class ProcessDriver implements Driver {
       const message = errorMessage(error);
       throw new RuntimeError(error instanceof ProcessError ? "start" : "failed", message, { cause: error });
     }
-    this.#used.add(instance.sandbox.id);
+    this.#usedSandboxes.add(instance.sandbox.id);
     void child.stderr.cancel();
     await waitForStartMarker(child.stdout);
     return this.#handle(instance, await identify(disk, child.pid), child, launch);
   }
 
   async adopt(instance: ContainerInstance, process: ContainerProcess): Promise<Handle> {
-    this.#used.add(instance.sandbox.id);
+    this.#usedSandboxes.add(instance.sandbox.id);
     return this.#handle(instance, process, null, await this.#plan(instance));
   }
 
@@ -167,12 +167,12 @@ class ProcessDriver implements Driver {
   #plan({ id, directory, config, sandbox }: ContainerInstance): Promise<Launch> {
     const image = builtInImage(config.image, this.#imageHost);
     if (image === null) throw new RuntimeError("imagePull", unknownImageText(config.image, this.#containerObstacle));
-    const marks = {
+    const markerEnv = {
       SAUROPOD_CONTAINER_OF: this.#owner,
       SAUROPOD_CONTAINER_ID: id,
       SAUROPOD_SANDBOX_ID: sandbox.id,
     };
-    return planLaunch(image, config, `${directory}/root`, marks, this.#deps.disk);
+    return planLaunch(image, config, `${directory}/root`, markerEnv, this.#deps.disk);
   }
 
   /** Creates the handle of a running container. @param child null if an earlier kubelet started it */

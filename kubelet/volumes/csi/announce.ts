@@ -1,4 +1,4 @@
-import { csiMarks } from "../../../api/csi.ts";
+import { csiMarkers } from "../../../api/csi.ts";
 import type { CSINode, Node } from "../../../api/gen/types.ts";
 import { csiNodes, nodes } from "../../../api/resources.ts";
 import type { RestClient } from "../../../client/mod.ts";
@@ -6,7 +6,7 @@ import { find } from "../sources.ts";
 import type { Plugin } from "./plugins.ts";
 
 /** Publishes the node's CSI drivers: first their topology as Node labels, then the CSINode object. */
-export async function announcePlugins(client: RestClient, name: string, plugins: readonly Plugin[]): Promise<void> {
+export async function publishPlugins(client: RestClient, name: string, plugins: readonly Plugin[]): Promise<void> {
   const { uid = "", labels: present = {}, annotations: marks = {} } = (await client.get<Node>(nodes, name)).metadata ??
     {};
   const labels: Record<string, string> = {};
@@ -19,9 +19,9 @@ export async function announcePlugins(client: RestClient, name: string, plugins:
     }
     labels[key] = value;
   }
-  if (plugins.length > 0 || marks[csiMarks.nodeIds] !== undefined) {
+  if (plugins.length > 0 || marks[csiMarkers.nodeIds] !== undefined) {
     const ids = JSON.stringify(Object.fromEntries(plugins.map((plugin) => [plugin.name, plugin.nodeId])));
-    const annotations = { [csiMarks.managedNode]: "true", [csiMarks.nodeIds]: plugins.length > 0 ? ids : null };
+    const annotations = { [csiMarkers.managedNode]: "true", [csiMarkers.nodeIds]: plugins.length > 0 ? ids : null };
     await client.patch(nodes, { name }, "merge", { metadata: { labels, annotations } });
   }
   const drivers = plugins.map((plugin) => ({

@@ -11,7 +11,7 @@ import { giveToPod } from "../ownership.ts";
 import { find } from "../sources.ts";
 import { VolumeError } from "../types.ts";
 import type { Plugins } from "./plugins.ts";
-import { expand, isStaged, publish, stage, takesGroup, type Use, type WantedVolume } from "./publish.ts";
+import { appliesFsGroup, type DesiredVolume, expand, isStaged, publish, stage, type VolumeUse } from "./publish.ts";
 import { idOf, pathsOf, type Publication, type Records } from "./records.ts";
 
 export interface CsiVolumesDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
@@ -37,16 +37,16 @@ export class CsiVolumes {
   /** The unique names of the staged volumes. */
   readonly #staged = new Set<string>();
   /** The published volumes, by the ID of their record. */
-  readonly #published = new Map<string, Use>();
+  readonly #published = new Map<string, VolumeUse>();
   /** The record IDs that are being refreshed or released in the background. */
-  readonly #busy = new Set<string>();
+  readonly #refreshing = new Set<string>();
 
   constructor(deps: CsiVolumesDeps) {
     this.#deps = deps;
   }
 
   /** Stages and publishes a volume. @return its path on the host @throws VolumeError */
-  async setUp(wanted: WantedVolume): Promise<string> {
+  async setUp(wanted: DesiredVolume): Promise<string> {
     const { pod, name, spec: { csi: { driver, volumeHandle }, claimRef } } = wanted;
     const publication = this.#deps.records.placed({
       podUid: pod.metadata?.uid ?? "",
@@ -66,9 +66,9 @@ export class CsiVolumes {
 
   /** Unpublishes a pod's volumes after its containers have stopped. @throws if a driver call fails */
   async release(podUid: string): Promise<void> {
-    const own = this.#deps.records.all().filter((each) => each.podUid === podUid);
+    const podPublications = this.#deps.records.all().filter((each) => each.podUid === podUid);
     const outcomes = await Promise.allSettled(
-      own.map((each) => this.#mutex.run(uniqueVolumeName(each), () => this.#unpublish(each))),
+      podPublications.map((each) => this.#mutex.run(uniqueVolumeName(each), () => this.#unpublish(each))),
     );
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
@@ -81,8 +81,8 @@ export class CsiVolumes {
   async maintain(hasPod: (uid: string) => boolean, inUse: readonly string[]): Promise<void> {
     for (const publication of this.#deps.records.all()) {
       const id = idOf(publication);
-      if (this.#busy.has(id)) continue;
-      this.#busy.add(id);
+      if (this.#refreshing.has(id)) continue;
+      this.#refreshing.add(id);
       void this.#mutex.run(
         uniqueVolumeName(publication),
         () => hasPod(publication.podUid) ? this.#refresh(id) : this.#unpublish(publication),
@@ -93,24 +93,24 @@ export class CsiVolumes {
             error: describeFailure(error),
           })
         )
-        .finally(() => this.#busy.delete(id));
+        .finally(() => this.#refreshing.delete(id));
     }
     if (inUse.join() !== this.#inUse().join()) await this.#reportInUse();
   }
 
-  async #publish(wanted: WantedVolume, planned: Publication): Promise<void> {
+  async #publish(wanted: DesiredVolume, planned: Publication): Promise<void> {
     const { client, disk, plugins, records, root, hasOwners } = this.#deps;
     const { driver, isInline, name } = planned;
     const plugin = plugins.named(driver);
-    const terms = (await find(() => client.get<CSIDriver>(csiDrivers, driver)))?.spec ?? {};
-    const { volumeLifecycleModes: modes = ["Persistent"], attachRequired = true } = terms;
+    const driverSpec = (await find(() => client.get<CSIDriver>(csiDrivers, driver)))?.spec ?? {};
+    const { volumeLifecycleModes: modes = ["Persistent"], attachRequired = true } = driverSpec;
     const mode = isInline ? "Ephemeral" : "Persistent";
     if (!modes.includes(mode)) {
       throw new Error(
         `volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`,
       );
     }
-    if (wanted.spec.accessModes?.includes("ReadWriteOncePod") && this.#sharers(planned).length > 0) {
+    if (wanted.spec.accessModes?.includes("ReadWriteOncePod") && this.#otherPublications(planned).length > 0) {
       throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
     }
     const publication = { ...planned, isAttached: attachRequired && !isInline };
@@ -118,7 +118,7 @@ export class CsiVolumes {
       ? await this.#claimAttached(publication).catch(failing(name, "WaitForAttach"))
       : {};
     await records.add(publication);
-    const use = { ...wanted, publication, terms, attachment };
+    const use = { ...wanted, publication, terms: driverSpec, attachment };
     const paths = pathsOf(publication);
     if (isStaged(plugin, publication) && !this.#staged.has(uniqueVolumeName(publication))) {
       await disk.mkdir(root + paths.staging);
@@ -128,7 +128,7 @@ export class CsiVolumes {
     // Create only the parent, because the driver creates the target path.
     await disk.mkdir(root + paths.home);
     await publish(client, plugin, use);
-    if (hasOwners && takesGroup(plugin, use)) await giveToPod(disk, root + paths.target, wanted.pod);
+    if (hasOwners && appliesFsGroup(plugin, use)) await giveToPod(disk, root + paths.target, wanted.pod);
     this.#published.set(idOf(publication), use);
     await this.#expand(use);
   }
@@ -139,12 +139,12 @@ export class CsiVolumes {
    */
   async #claimAttached(publication: Publication): Promise<Readonly<Record<string, string>>> {
     const { client, nodeName, records, timers, signal } = this.#deps;
-    const shows = ({ status }: Node) =>
+    const isListedAsAttached = ({ status }: Node) =>
       status?.volumesAttached?.some(({ name }) => name === uniqueVolumeName(publication));
     for (const pauseMs of limits.responsePausesMs) {
-      if (shows(await client.get<Node>(nodes, nodeName))) {
+      if (isListedAsAttached(await client.get<Node>(nodes, nodeName))) {
         await records.add(publication);
-        if (!shows(await this.#reportInUse())) break;
+        if (!isListedAsAttached(await this.#reportInUse())) break;
         const { metadata, status } = await client.get<VolumeAttachment>(
           volumeAttachments,
           attachmentName(publication, nodeName),
@@ -167,7 +167,7 @@ export class CsiVolumes {
   }
 
   /** Expands a volume if that is pending. A failure only emits an event, because the volume remains usable. */
-  async #expand(use: Use): Promise<void> {
+  async #expand(use: VolumeUse): Promise<void> {
     const { client, plugins, clock, recordEvent, nodeName } = this.#deps;
     try {
       if (!await expand(client, plugins.named(use.publication.driver), use, clock.now())) return;
@@ -196,7 +196,7 @@ export class CsiVolumes {
     this.#published.delete(idOf(publication));
     await plugin.call("NodeUnpublishVolume", { volume_id, target_path: plugin.root + target });
     await this.#removeEmpty(target, `/pods/${publication.podUid}`);
-    if (isStaged(plugin, publication) && this.#sharers(publication).length === 0) {
+    if (isStaged(plugin, publication) && this.#otherPublications(publication).length === 0) {
       this.#staged.delete(uniqueVolumeName(publication));
       await plugin.call("NodeUnstageVolume", { volume_id, staging_target_path: plugin.root + staging });
       await this.#removeEmpty(staging, parentOf(staging));
@@ -210,12 +210,12 @@ export class CsiVolumes {
     const { disk, root } = this.#deps;
     await disk.remove(root + path);
     // Parent directories may still contain the pod's other volumes.
-    for (let above = parentOf(path); above.startsWith(upTo); above = parentOf(above)) {
-      await disk.remove(root + above).catch(() => {});
+    for (let ancestor = parentOf(path); ancestor.startsWith(upTo); ancestor = parentOf(ancestor)) {
+      await disk.remove(root + ancestor).catch(() => {});
     }
   }
 
-  #sharers(publication: Publication): Publication[] {
+  #otherPublications(publication: Publication): Publication[] {
     return this.#deps.records.all().filter((each) =>
       uniqueVolumeName(each) === uniqueVolumeName(publication) && idOf(each) !== idOf(publication)
     );

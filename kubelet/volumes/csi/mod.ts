@@ -1,4 +1,4 @@
-import { announcePlugins } from "./announce.ts";
+import { publishPlugins } from "./announce.ts";
 import { CsiVolumes, type CsiVolumesDeps } from "./csi_volumes.ts";
 import { Plugins, type PluginsDeps } from "./plugins.ts";
 import { Records } from "./records.ts";
@@ -20,18 +20,18 @@ export async function openCsi(
   deps: Omit<CsiVolumesDeps, "root" | "plugins" | "records" | "signal"> & Pick<PluginsDeps, "connect" | "warn">,
 ): Promise<NodeCsi> {
   const root = `${dataDirectory}/csi`;
-  const life = new AbortController();
+  const shutdown = new AbortController();
   const records = new Records(deps.disk, `${dataDirectory}/csi-volumes`);
   await records.load((path) =>
     deps.log.error("the record of a volume is damaged: it may have to be unmounted by hand", { path })
   );
-  const plugins = new Plugins(root, { ...deps, announce: (all) => announcePlugins(deps.client, deps.nodeName, all) });
+  const plugins = new Plugins(root, { ...deps, announce: (all) => publishPlugins(deps.client, deps.nodeName, all) });
   return {
     root,
-    volumes: new CsiVolumes({ ...deps, root, plugins, records, signal: life.signal }),
+    volumes: new CsiVolumes({ ...deps, root, plugins, records, signal: shutdown.signal }),
     start: () => plugins.start(),
     stop() {
-      life.abort(new Error("the kubelet is stopping"));
+      shutdown.abort(new Error("the kubelet is stopping"));
       plugins.stop();
     },
   };

@@ -5,10 +5,10 @@ import {
   describeFailure,
   fromPairs,
   hasCode,
-  nodeAbility,
+  nodeCapability,
 } from "../../../platform/csi/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
-import { driverDirectories, hostPathOf, usualRoot } from "../../core/csi_paths.ts";
+import { defaultKubeletRoot, driverDirectories, hostPathOf } from "../../core/csi_paths.ts";
 import { listIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
 
@@ -23,7 +23,7 @@ export interface Plugin extends Csi {
   readonly topology: Readonly<Record<string, string>>;
   /** The worker's directory for CSI drivers, as a path that this driver can use. */
   readonly root: string;
-  readonly can: (ability: keyof typeof nodeAbility) => boolean;
+  readonly can: (ability: keyof typeof nodeCapability) => boolean;
 }
 
 export interface PluginsDeps extends Pick<Platform, "clock" | "disk" | "timers" | "log"> {
@@ -108,16 +108,18 @@ export class Plugins {
     }
     for (const path of paths) {
       const socket = this.#sockets.getOrInsertComputed(path, () => ({ connections: [], isCurrent: false }));
-      if (!socket.isCurrent) await this.#register(path, socket).catch((error) => this.#complain(path, socket, error));
+      if (!socket.isCurrent) {
+        await this.#register(path, socket).catch((error) => this.#reportFailure(path, socket, error));
+      }
     }
     if (!this.#isAnnounced && !this.#stopped) await announce(this.#all());
     this.#isAnnounced = true;
   }
 
-  #complain(path: string, socket: Socket, error: unknown): void {
-    const complaint = `Cannot register the plug-in at ${path}: ${describeFailure(error)}`;
-    if (complaint !== socket.complaint && !this.#stopped) this.#deps.warn("FailedPluginRegistration", complaint);
-    socket.complaint = complaint;
+  #reportFailure(path: string, socket: Socket, error: unknown): void {
+    const errorText = `Cannot register the plug-in at ${path}: ${describeFailure(error)}`;
+    if (errorText !== socket.complaint && !this.#stopped) this.#deps.warn("FailedPluginRegistration", errorText);
+    socket.complaint = errorText;
   }
 
   #connect(path: string, socket: Socket): Csi {
@@ -147,7 +149,7 @@ export class Plugins {
         const endpoint = hostPathOf(named, this.#root);
         await this.#admit(socket, this.#connect(endpoint, socket), {
           name: info.name,
-          root: endpoint === named ? this.#root : usualRoot,
+          root: endpoint === named ? this.#root : defaultKubeletRoot,
         });
       } catch (error) {
         // A registrar exits on this error, often before it has responded.
@@ -173,7 +175,7 @@ export class Plugins {
       nodeId: node.node_id,
       maxVolumes: node.max_volumes_per_node,
       topology: fromPairs(node.accessible_topology?.segments),
-      can: (ability) => capabilities.some(({ service }) => service?.type === nodeAbility[ability]),
+      can: (ability) => capabilities.some(({ service }) => service?.type === nodeCapability[ability]),
     };
     await this.#deps.announce(this.#all(plugin));
     socket.plugin = plugin;

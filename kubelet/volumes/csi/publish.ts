@@ -1,5 +1,5 @@
 /** The idempotent CSI calls that stage, publish and expand a volume. */
-import { claimConditions, volumeUse } from "../../../api/csi.ts";
+import { claimConditions, volumeCapability } from "../../../api/csi.ts";
 import type {
   CSIDriverSpec,
   CSIPersistentVolumeSource,
@@ -19,7 +19,7 @@ import type { Plugin } from "./plugins.ts";
 import { pathsOf, type Publication } from "./records.ts";
 
 /** A CSI volume that a pod requests. An inline volume is represented as a PersistentVolume spec. */
-export interface WantedVolume {
+export interface DesiredVolume {
   readonly pod: Readonly<Pod>;
   readonly name: string;
   readonly spec: Readonly<PersistentVolumeSpec> & { readonly csi: CSIPersistentVolumeSource };
@@ -27,7 +27,7 @@ export interface WantedVolume {
   readonly tokens: Tokens;
 }
 
-export interface Use extends WantedVolume {
+export interface VolumeUse extends DesiredVolume {
   readonly publication: Publication;
   readonly terms: Readonly<CSIDriverSpec>;
   /** The publish context that the driver returned when it attached the volume. */
@@ -36,7 +36,7 @@ export interface Use extends WantedVolume {
 
 const prefix = "csi.storage.k8s.io/";
 
-export function inlineVolume(pod: Readonly<Pod>, name: string, source: CSIVolumeSource): Omit<WantedVolume, "tokens"> {
+export function inlineVolume(pod: Readonly<Pod>, name: string, source: CSIVolumeSource): Omit<DesiredVolume, "tokens"> {
   const { uid = "", namespace = "" } = pod.metadata ?? {};
   const nodePublishSecretRef = { name: source.nodePublishSecretRef?.name ?? "", namespace };
   const csi = { ...source, nodePublishSecretRef, volumeHandle: `csi-${digestOf(uid + name)}` };
@@ -47,23 +47,27 @@ export function isStaged(plugin: Plugin, { isInline }: Publication): boolean {
   return plugin.can("stage") && !isInline;
 }
 
-function common(plugin: Plugin, { pod, spec, publication, attachment }: Use) {
+function commonRequestFields(plugin: Plugin, { pod, spec, publication, attachment }: VolumeUse) {
   const group = plugin.can("mountGroup") ? pod.spec?.securityContext?.fsGroup : undefined;
   return {
     volume_id: spec.csi.volumeHandle,
     publish_context: toPairs(attachment),
     staging_target_path: isStaged(plugin, publication) ? plugin.root + pathsOf(publication).staging : "",
-    volume_capability: volumeUse(spec, { countsWriters: plugin.can("countsWriters"), group }),
+    volume_capability: volumeCapability(spec, { countsWriters: plugin.can("countsWriters"), group }),
   };
 }
 
-export async function stage(client: RestClient, plugin: Plugin, use: Use): Promise<void> {
+export async function stage(client: RestClient, plugin: Plugin, use: VolumeUse): Promise<void> {
   const { nodeStageSecretRef, volumeAttributes } = use.spec.csi;
   const secrets = await readSecret(client, nodeStageSecretRef);
-  await plugin.call("NodeStageVolume", { ...common(plugin, use), secrets, volume_context: toPairs(volumeAttributes) });
+  await plugin.call("NodeStageVolume", {
+    ...commonRequestFields(plugin, use),
+    secrets,
+    volume_context: toPairs(volumeAttributes),
+  });
 }
 
-export async function publish(client: RestClient, plugin: Plugin, use: Use): Promise<void> {
+export async function publish(client: RestClient, plugin: Plugin, use: VolumeUse): Promise<void> {
   const { pod, spec: { csi }, terms, publication } = use;
   // These keys override the user-supplied volume attributes, because drivers trust them to identify the pod.
   const identity = terms.podInfoOnMount !== true ? {} : {
@@ -76,7 +80,7 @@ export async function publish(client: RestClient, plugin: Plugin, use: Use): Pro
   const tokens = await tokensFor(use);
   const asSecret = terms.serviceAccountTokenInSecrets === true;
   await plugin.call("NodePublishVolume", {
-    ...common(plugin, use),
+    ...commonRequestFields(plugin, use),
     target_path: plugin.root + pathsOf(publication).target,
     readonly: use.readOnly,
     secrets: [...await readSecret(client, csi.nodePublishSecretRef), ...toPairs(asSecret ? tokens : {})],
@@ -84,7 +88,7 @@ export async function publish(client: RestClient, plugin: Plugin, use: Use): Pro
   });
 }
 
-async function tokensFor({ pod, terms: { tokenRequests = [] }, tokens }: Use): Promise<Record<string, string>> {
+async function tokensFor({ pod, terms: { tokenRequests = [] }, tokens }: VolumeUse): Promise<Record<string, string>> {
   const found = await Promise.all(
     tokenRequests.map(async (
       { audience = "", expirationSeconds = 3600 },
@@ -94,7 +98,7 @@ async function tokensFor({ pod, terms: { tokenRequests = [] }, tokens }: Use): P
 }
 
 /** Returns whether the kubelet must apply the pod's `fsGroup` to the volume's files. */
-export function takesGroup(plugin: Plugin, { spec, terms, readOnly }: Use): boolean {
+export function appliesFsGroup(plugin: Plugin, { spec, terms, readOnly }: VolumeUse): boolean {
   if (readOnly || spec.volumeMode === "Block" || plugin.can("mountGroup") || terms.fsGroupPolicy === "None") {
     return false;
   }
@@ -103,7 +107,7 @@ export function takesGroup(plugin: Plugin, { spec, terms, readOnly }: Use): bool
 }
 
 /** Performs the node side of a pending volume expansion. @return whether the volume was expanded */
-export async function expand(client: RestClient, plugin: Plugin, use: Use, now: number): Promise<boolean> {
+export async function expand(client: RestClient, plugin: Plugin, use: VolumeUse, now: number): Promise<boolean> {
   const { name = "", namespace = "" } = use.spec.claimRef ?? {};
   if (use.publication.isInline || use.readOnly) return false;
   let claim = await client.get<PersistentVolumeClaim>(persistentVolumeClaims, name, namespace);
@@ -122,15 +126,15 @@ export async function expand(client: RestClient, plugin: Plugin, use: Use, now: 
   await report("NodeResizeInProgress");
   try {
     await plugin.call("NodeExpandVolume", {
-      ...common(plugin, use),
+      ...commonRequestFields(plugin, use),
       volume_path: plugin.root + pathsOf(use.publication).target,
       capacity_range: { required_bytes: parseInteger(capacity?.["storage"] ?? "0") },
       secrets: await readSecret(client, use.spec.csi.nodeExpandSecretRef),
     });
   } catch (error) {
     const conditions = claimConditions(claim, "resize", { NodeResizeError: describeFailure(error) }, now);
-    const isHopeless = hasCode(error, "invalidArgument", "outOfRange", "notFound", "unimplemented");
-    if (isFinal(error)) await report(isHopeless ? "NodeResizeInfeasible" : "NodeResizeInProgress", { conditions });
+    const isInfeasible = hasCode(error, "invalidArgument", "outOfRange", "notFound", "unimplemented");
+    if (isFinal(error)) await report(isInfeasible ? "NodeResizeInfeasible" : "NodeResizeInProgress", { conditions });
     throw error;
   }
   await report(null, { capacity, conditions: claimConditions(claim, "resize", {}, now) });

@@ -22,10 +22,10 @@ export interface Publication {
 
 /** Returns a volume's paths within the CSI directory. They follow upstream's layout, which some drivers parse. */
 export function pathsOf({ podUid, name, driver, volumeHandle, isInline, prefix }: Publication) {
-  const home = `/pods/${podUid}/volumes/kubernetes.io~csi/${prefix ?? (isInline ? "inline~" : "")}${name}`;
+  const volumeDirectory = `/pods/${podUid}/volumes/kubernetes.io~csi/${prefix ?? (isInline ? "inline~" : "")}${name}`;
   return {
-    home,
-    target: `${home}/mount`,
+    home: volumeDirectory,
+    target: `${volumeDirectory}/mount`,
     staging: `/plugins/kubernetes.io/csi/${driver}/${digestOf(volumeHandle)}/globalmount`,
   };
 }

@@ -1,7 +1,7 @@
 import type { AllocationResult, DeviceRequestAllocationResult, NodeSelectorTerm } from "../../../api/gen/types.ts";
 import type { Claim } from "./inventory.ts";
 import type { Choice } from "./search.ts";
-import { concerns } from "./requests.ts";
+import { appliesToSubrequest } from "./requests.ts";
 
 /** Builds a claim's `status.allocation`. @param all the device choices for all of the pod's claims */
 export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: string): AllocationResult {
@@ -12,7 +12,7 @@ export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: str
       (deviceClass.spec?.config ?? []).map((each) => ({ ...each, source: "FromClass", requests: [name] }))
     ),
     ...(claim.spec?.devices?.config ?? []).filter((each) =>
-      subrequests.some((subrequest) => concerns(each, subrequest))
+      subrequests.some((subrequest) => appliesToSubrequest(each, subrequest))
     )
       .map((each) => ({ ...each, source: "FromClaim" })),
   ];

@@ -13,22 +13,22 @@ function nanos(text = "0"): bigint {
 }
 
 /** Looks up an attribute or capacity by name. Names without a domain default to the driver's domain. */
-export function named<T>(
+export function lookUpQualified<T>(
   { slice }: AvailableDevice,
   values: Readonly<Record<string, T>> = {},
   name: string,
 ): T | undefined {
-  const full = (each: string) => each.includes("/") ? each : `${slice.driver}/${each}`;
-  return Object.entries(values).find(([key]) => full(key) === full(name))?.[1];
+  const qualifiedName = (each: string) => each.includes("/") ? each : `${slice.driver}/${each}`;
+  return Object.entries(values).find(([key]) => qualifiedName(key) === qualifiedName(name))?.[1];
 }
 
 /** Returns the amount that a request takes of each capacity of the device, or null if the device cannot give that. */
 export function consumption(offer: AvailableDevice, requests: Amounts = {}): Amounts | null {
   const { capacity = {} } = offer.device;
-  if (Object.keys(requests).some((name) => named(offer, capacity, name) === undefined)) return null;
+  if (Object.keys(requests).some((name) => lookUpQualified(offer, capacity, name) === undefined)) return null;
   const taken: [string, string][] = [];
   for (const [name, each] of Object.entries(capacity)) {
-    const amount = roundedUp(named(offer, requests, name), each);
+    const amount = roundedUp(lookUpQualified(offer, requests, name), each);
     if (amount === undefined || nanos(amount) > nanos(each.value)) return null;
     taken.push([name, amount]);
   }
@@ -51,7 +51,7 @@ function roundedUp(
   return nanos(amount) > nanos(max) ? undefined : amount;
 }
 
-export function holdsAll({ device }: AvailableDevice, shares: readonly Amounts[]): boolean {
+export function hasCapacityFor({ device }: AvailableDevice, shares: readonly Amounts[]): boolean {
   return Object.entries(device.capacity ?? {}).every(([name, { value }]) =>
     shares.reduce((sum, share) => sum + (Object.hasOwn(share, name) ? nanos(share[name]) : 0n), 0n) <= nanos(value)
   );
@@ -61,15 +61,16 @@ export function holdsAll({ device }: AvailableDevice, shares: readonly Amounts[]
 export function countersSuffice(offer: AvailableDevice, isUsed: (other: AvailableDevice) => boolean): boolean {
   const { device: { consumesCounters = [] }, pool } = offer;
   if (consumesCounters.length === 0) return true;
-  const draws = pool.offers.filter((other) => other === offer || isUsed(other))
+  const counterConsumptions = pool.offers.filter((other) => other === offer || isUsed(other))
     .flatMap(({ device }) => device.consumesCounters ?? []);
   return consumesCounters.every(({ counterSet, counters = {} }) => {
     const set = pool.slices.flatMap(({ sharedCounters = [] }) => sharedCounters).find(({ name }) =>
       name === counterSet
     );
-    const onSet = draws.filter((draw) => draw.counterSet === counterSet);
+    const consumptionsOfSet = counterConsumptions.filter((draw) => draw.counterSet === counterSet);
     return Object.keys(counters).every((name) =>
-      onSet.reduce((sum, draw) => sum + nanos(draw.counters?.[name]?.value), 0n) <= nanos(set?.counters?.[name]?.value)
+      consumptionsOfSet.reduce((sum, draw) => sum + nanos(draw.counters?.[name]?.value), 0n) <=
+        nanos(set?.counters?.[name]?.value)
     );
   });
 }

@@ -32,7 +32,10 @@ export interface AvailableDevice {
   readonly reach: Pick<Device, "nodeName" | "nodeSelector" | "allNodes">;
 }
 
-export function reaches({ nodeName, nodeSelector, allNodes }: AvailableDevice["reach"], node: Readonly<Node>): boolean {
+export function isAvailableOnNode(
+  { nodeName, nodeSelector, allNodes }: AvailableDevice["reach"],
+  node: Readonly<Node>,
+): boolean {
   if (nodeName) return nodeName === node.metadata?.name;
   return nodeSelector === undefined ? allNodes === true : matchesNodeSelector(nodeSelector, node);
 }
@@ -60,7 +63,7 @@ export class Inventory {
   readonly #pools = new Map<string, Pool>();
   /** Both maps are keyed by claim UID. */
   readonly #written = new Map<string, AllocationResult>();
-  readonly #promised = new Map<string, { readonly allocation: AllocationResult; pods: number }>();
+  readonly #assumed = new Map<string, { readonly allocation: AllocationResult; pods: number }>();
   readonly #uses = new Groups<DeviceRequestAllocationResult>();
 
   /** Adds (1) or removes (-1) a slice. Removal must pass the same object that was added. */
@@ -78,18 +81,18 @@ export class Inventory {
 
   /** Reserves an allocation until it is written, counting the pods that share it. @returns a release function */
   promise(claim: Claim, allocation: AllocationResult): () => void {
-    const promise = this.#promised.get(claim.metadata?.uid ?? "") ?? { allocation, pods: 0 };
-    promise.pods++;
-    this.#change(claim, (uid) => this.#promised.set(uid, promise));
-    return () => this.#change(claim, (uid) => --promise.pods === 0 && this.#promised.delete(uid));
+    const assumed = this.#assumed.get(claim.metadata?.uid ?? "") ?? { allocation, pods: 0 };
+    assumed.pods++;
+    this.#change(claim, (uid) => this.#assumed.set(uid, assumed));
+    return () => this.#change(claim, (uid) => --assumed.pods === 0 && this.#assumed.delete(uid));
   }
 
   allocationOf({ metadata: { uid = "" } = {} }: Claim): AllocationResult | undefined {
-    return this.#written.get(uid) ?? this.#promised.get(uid)?.allocation;
+    return this.#written.get(uid) ?? this.#assumed.get(uid)?.allocation;
   }
 
   isPromised({ metadata: { uid = "" } = {} }: Claim): boolean {
-    return this.#promised.has(uid);
+    return this.#assumed.has(uid);
   }
 
   /** Returns a device's allocations, excluding admin access, which consumes nothing. */
@@ -99,7 +102,9 @@ export class Inventory {
 
   /** Returns the pools that may have a device for the node, in order of name. */
   poolsNear(node: Readonly<Node>): Pool[] {
-    const shared = this.#slicesOfNode.of("").filter(({ spec }) => spec.perDeviceNodeSelection || reaches(spec, node));
+    const shared = this.#slicesOfNode.of("").filter(({ spec }) =>
+      spec.perDeviceNodeSelection || isAvailableOnNode(spec, node)
+    );
     const ids = new Set([...this.#slicesOfNode.of(node.metadata?.name ?? ""), ...shared].map(poolIdOf));
     return [...ids].sort().map((id) => {
       return this.#pools.getOrInsertComputed(id, () => poolOf(id, this.#slicesOfPool.of(id)));

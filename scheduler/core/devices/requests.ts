@@ -71,7 +71,7 @@ export function deviceRequestsOf(claims: readonly Claim[], { classes }: DeviceSo
 }
 
 /** Whether a constraint or a configuration that names these requests applies to the subrequest. */
-export function concerns(
+export function appliesToSubrequest(
   { requests = [] }: { readonly requests?: readonly string[] },
   subrequest: Subrequest,
 ): boolean {

@@ -2,9 +2,9 @@ import type { Node } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { tolerates } from "../../../api/pods.ts";
 import * as limits from "../../limits.ts";
-import { type Amounts, consumption, countersSuffice, holdsAll, named } from "./amounts.ts";
-import { type AvailableDevice, type Pool, reaches } from "./inventory.ts";
-import { concerns, type DeviceSources, type Subrequest } from "./requests.ts";
+import { type Amounts, consumption, countersSuffice, hasCapacityFor, lookUpQualified } from "./amounts.ts";
+import { type AvailableDevice, isAvailableOnNode, type Pool } from "./inventory.ts";
+import { appliesToSubrequest, type DeviceSources, type Subrequest } from "./requests.ts";
 
 /** A device chosen for a subrequest. */
 export interface Choice {
@@ -23,10 +23,10 @@ const devicesOfClaimMax = 32;
 export class DeviceSearch {
   readonly #deviceRequests: readonly (readonly Subrequest[])[];
   readonly #sources: DeviceSources;
-  #steps = limits.deviceStepsPerPod;
+  #stepsLeft = limits.deviceStepsPerPod;
   #chosen: Choice[] = [];
   #candidates = new Map<Subrequest, readonly Choice[]>();
-  #obstacle: string | null = null;
+  #failureReason: string | null = null;
 
   constructor(deviceRequests: readonly (readonly Subrequest[])[], sources: DeviceSources) {
     this.#deviceRequests = deviceRequests;
@@ -36,15 +36,15 @@ export class DeviceSearch {
   /** Returns an allocation for the node, or a message that explains why there is none. */
   on(node: Readonly<Node>): readonly Choice[] | string {
     const pools = this.#sources.inventory.poolsNear(node);
-    this.#steps = Math.max(this.#steps, limits.deviceStepsPerNode);
+    this.#stepsLeft = Math.max(this.#stepsLeft, limits.deviceStepsPerNode);
     this.#chosen = [];
-    this.#obstacle = null;
+    this.#failureReason = null;
     this.#candidates = new Map(
       this.#deviceRequests.flat().map((subrequest) => [subrequest, this.#candidatesOf(subrequest, pools, node)]),
     );
-    if (this.#obstacle !== null) return this.#obstacle;
-    if (this.#serve(0)) return this.#chosen;
-    return this.#steps < 0 ? "timed out trying to allocate devices" : "cannot allocate all claims";
+    if (this.#failureReason !== null) return this.#failureReason;
+    if (this.#allocateRequest(0)) return this.#chosen;
+    return this.#stepsLeft < 0 ? "timed out trying to allocate devices" : "cannot allocate all claims";
   }
 
   #candidatesOf(subrequest: Subrequest, pools: readonly Pool[], node: Readonly<Node>): Choice[] {
@@ -52,7 +52,7 @@ export class DeviceSearch {
     if (wantsAll && !pools.every(({ isWhole }) => isWhole)) return [];
     const found: Choice[] = [];
     for (const offer of pools.flatMap(({ isWhole, offers }) => isWhole ? offers : [])) {
-      if (!reaches(offer.reach, node) || !this.#isSelected(subrequest, offer)) continue;
+      if (!isAvailableOnNode(offer.reach, node) || !this.#isSelected(subrequest, offer)) continue;
       const consumes = subrequest.capacity || offer.device.allowMultipleAllocations
         ? consumption(offer, subrequest.capacity?.requests)
         : {};
@@ -62,20 +62,22 @@ export class DeviceSearch {
       else if (wantsAll) return [];
     }
     // Prefer devices without binding conditions, which are ready immediately.
-    const waits = ({ offer }: Choice) => offer.device.bindingConditions?.length ? 1 : 0;
-    return found.sort((a, b) => waits(a) - waits(b));
+    const hasBindingConditions = ({ offer }: Choice) => offer.device.bindingConditions?.length ? 1 : 0;
+    return found.sort((a, b) => hasBindingConditions(a) - hasBindingConditions(b));
   }
 
   #isSelected({ deviceClass, selectors = [], claim, name }: Subrequest, offer: AvailableDevice): boolean {
     return [...deviceClass.spec?.selectors ?? [], ...selectors].every(({ cel }) => {
-      const answer = cel === undefined || this.#sources.selects?.(cel.expression, offer);
-      if (typeof answer === "string") this.#obstacle ??= `claim ${claim.metadata?.name}, request ${name}: ${answer}`;
-      return answer === true;
+      const result = cel === undefined || this.#sources.selects?.(cel.expression, offer);
+      if (typeof result === "string") {
+        this.#failureReason ??= `claim ${claim.metadata?.name}, request ${name}: ${result}`;
+      }
+      return result === true;
     });
   }
 
   /** Tries to allocate devices for this request and all later ones. */
-  #serve(requestIndex: number): boolean {
+  #allocateRequest(requestIndex: number): boolean {
     return this.#deviceRequests[requestIndex]?.some((subrequest) => {
       const candidates = this.#candidates.get(subrequest) ?? [];
       const count = subrequest.allocationMode === "All" ? candidates.length : subrequest.count ?? 1;
@@ -85,10 +87,10 @@ export class DeviceSearch {
   }
 
   #take(candidates: readonly Choice[], count: number, requestIndex: number): boolean {
-    if (count === 0) return this.#serve(requestIndex + 1);
+    if (count === 0) return this.#allocateRequest(requestIndex + 1);
     for (const [at, choice] of candidates.entries()) {
-      if (candidates.length - at < count || --this.#steps < 0) return false;
-      if (!this.#isFree(choice) || !this.#keepsConstraints(choice)) continue;
+      if (candidates.length - at < count || --this.#stepsLeft < 0) return false;
+      if (!this.#isFree(choice) || !this.#satisfiesConstraints(choice)) continue;
       this.#chosen.push(choice);
       if (this.#take(candidates.slice(at + 1), count - 1, requestIndex)) return true;
       this.#chosen.pop();
@@ -102,7 +104,7 @@ export class DeviceSearch {
     }
     const shares = this.#sharesOf(offer);
     const hasCapacity = offer.device.allowMultipleAllocations
-      ? holdsAll(offer, [...shares, consumes])
+      ? hasCapacityFor(offer, [...shares, consumes])
       : shares.length === 0;
     return hasCapacity && countersSuffice(offer, (other) => this.#sharesOf(other).length > 0);
   }
@@ -116,15 +118,18 @@ export class DeviceSearch {
     ];
   }
 
-  #keepsConstraints(choice: Choice): boolean {
+  #satisfiesConstraints(choice: Choice): boolean {
     const { claim } = choice.subrequest;
     return (claim.spec?.devices?.constraints ?? []).every((constraint) => {
-      if (!concerns(constraint, choice.subrequest)) return true;
+      if (!appliesToSubrequest(constraint, choice.subrequest)) return true;
       const { matchAttribute, distinctAttribute = "" } = constraint;
-      const valueOf = ({ offer }: Choice) => named(offer, offer.device.attributes, matchAttribute ?? distinctAttribute);
+      const valueOf = ({ offer }: Choice) =>
+        lookUpQualified(offer, offer.device.attributes, matchAttribute ?? distinctAttribute);
       const value = valueOf(choice);
       return value !== undefined &&
-        this.#chosen.filter(({ subrequest }) => subrequest.claim === claim && concerns(constraint, subrequest))
+        this.#chosen.filter(({ subrequest }) =>
+          subrequest.claim === claim && appliesToSubrequest(constraint, subrequest)
+        )
           .every((other) => equalJson(valueOf(other), value) === (matchAttribute !== undefined));
     });
   }

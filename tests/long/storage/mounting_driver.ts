@@ -1,4 +1,4 @@
-import { quiet } from "../../../apiserver/testing.ts";
+import { silentLog } from "../../../apiserver/testing.ts";
 import { type CsiHandlers, csiMethods, fromPairs } from "../../../platform/csi/mod.ts";
 import { StrictDriver } from "../../../platform/csi/testing.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
@@ -24,7 +24,7 @@ export class MountingDriver implements AsyncDisposable {
   /** @param node absent: the controller service */
   async listen(socket: string, node?: string): Promise<void> {
     const handlers = node === undefined ? this.books.controller() : this.#node(node);
-    const onStream = grpcHandler(csiMethods(handlers), { timers: createTimers(), log: quiet });
+    const onStream = grpcHandler(csiMethods(handlers), { timers: createTimers(), log: silentLog });
     this.#listeners.set(socket, await http2.serve({ address: `unix:${socket}`, onStream }));
   }
 

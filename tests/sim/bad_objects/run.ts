@@ -1,6 +1,6 @@
 /** One seed: invalid objects of every kind are put into the store of a simulated cluster, and must harm nothing else. */
 import { startDns } from "../../../addons/dns/mod.ts";
-import { ingressHome, startIngress } from "../../../addons/ingress/mod.ts";
+import { controllerLocation, startIngress } from "../../../addons/ingress/mod.ts";
 import type { Deployment, EndpointSlice } from "../../../api/gen/types.ts";
 import { kindOf, kinds } from "../../../api/kinds/mod.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -167,7 +167,7 @@ class Scene {
     await Promise.all([
       startDns({ host: "add-ons", port: 53, ownAddress: "10.0.0.53", corefile: "/Corefile" }, { ...platform, client }),
       startIngress(
-        { host: "add-ons", home: ingressHome, identity: "ingress", skipsSimulated: true },
+        { host: "add-ons", home: controllerLocation, identity: "ingress", skipsSimulated: true },
         { ...platform, client, tls, compile: (expression) => new RegExp(expression) },
       ),
     ].map(({ ready }) => ready));

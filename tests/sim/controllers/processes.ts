@@ -1,11 +1,11 @@
 /** The programs of a seed, each of which may die and be started again. */
-import { quiet, type TestServer } from "../../../apiserver/testing.ts";
+import { silentLog, type TestServer } from "../../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../../client/mod.ts";
 import { startCloudManager } from "../../../controllers/cloud/mod.ts";
 import { startControllerManager } from "../../../controllers/mod.ts";
 import { createMetrics } from "../../../platform/metrics.ts";
 import type { Component, Platform } from "../../../platform/mod.ts";
-import { startScheduler, startTrials } from "../../../scheduler/mod.ts";
+import { startScheduler, startSimulator } from "../../../scheduler/mod.ts";
 import { inProcess } from "../../integration/in_process.ts";
 import { type FaultDeps, faultyClient } from "./faults.ts";
 import type { Play } from "./play.ts";
@@ -69,7 +69,7 @@ export class Supervised {
       life,
       client: faultyClient(transport, { random, strikes, timers: server.time, life }),
       electionClient: createRestClient(transport, { encoding: "json", userAgent: "election" }),
-      platform: { clock: server.time, timers: server.time, random, log: quiet, metrics: createMetrics() },
+      platform: { clock: server.time, timers: server.time, random, log: silentLog, metrics: createMetrics() },
     });
     life.signal.addEventListener("abort", () => components.forEach((each) => void each.stop()));
   }
@@ -99,7 +99,7 @@ export function controllerManager(process: Process): Component[] {
 
 export function cloudManager(process: Process): Component[] {
   const deps = { ...process.platform, client: process.client };
-  const trials = startTrials(deps);
+  const trials = startSimulator(deps);
   const scaling = {
     timers: { scanMs: 1_000, unneededMs: 8_000, patienceMs: 120_000 },
     ready: trials.ready,

@@ -1,6 +1,6 @@
 /** Stories with a CSI driver, which itself insists on the order of calls. It answers late, or acts and does not answer. */
 import { snapshotObjects } from "../../../addons/snapshots/mod.ts";
-import { csiMarks, uniqueVolumeName } from "../../../api/csi.ts";
+import { csiMarkers, uniqueVolumeName } from "../../../api/csi.ts";
 import type { Node, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { dig } from "../../../api/json_value.ts";
 import * as r from "../../../api/resources.ts";
@@ -37,7 +37,7 @@ async function install({ make, insist, sockets }: Stage, name: string): Promise<
   sockets.set(`/${name}`, driver.controller());
   await make(r.storageClasses, name, { provisioner: name, allowVolumeExpansion: true });
   await make(r.csiDrivers, "", {
-    metadata: { name, annotations: { [csiMarks.controllerSocket]: `/${name}` } },
+    metadata: { name, annotations: { [csiMarkers.controllerSocket]: `/${name}` } },
     spec: { storageCapacity: true },
   });
   return driver;
@@ -62,7 +62,7 @@ export async function attachments(stage: Stage): Promise<void> {
   const reportInUse = (volumesInUse: string[]) =>
     client.patch(r.nodes, { name: "n1", subresource: "status" }, "merge", { status: { volumesInUse } });
   for (const name of ["n1", "n2"]) {
-    await change(r.nodes, name, { metadata: { annotations: { [csiMarks.managedNode]: "true" } } });
+    await change(r.nodes, name, { metadata: { annotations: { [csiMarkers.managedNode]: "true" } } });
     await make(r.csiNodes, name, { spec: { drivers: [{ name: "san", nodeID: `host-${name}` }] } });
   }
   await make(r.storageClasses, "san-later", { provisioner: "san", volumeBindingMode: "WaitForFirstConsumer" });

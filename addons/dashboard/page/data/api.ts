@@ -5,7 +5,7 @@ import { sessionHeader, socketProtocol } from "../../types.ts";
 /** Set once by the page, and once by its worker. */
 export const session = { id: "", onEnded: () => {} };
 
-export interface Asking {
+export interface RequestOptions {
   readonly method?: string;
   readonly body?: unknown;
   readonly type?: string;
@@ -14,7 +14,10 @@ export interface Asking {
 }
 
 /** Sends a request to the dashboard's own server. @throws {ApiError} */
-export async function ask<T>(path: string, { method, body, type, accept, signal }: Asking = {}): Promise<T> {
+export async function fetchJson<T>(
+  path: string,
+  { method, body, type, accept, signal }: RequestOptions = {},
+): Promise<T> {
   const json = "application/json";
   const response = await fetch(path, {
     method: method ?? (body === undefined ? "GET" : "POST"),
@@ -31,19 +34,19 @@ export async function ask<T>(path: string, { method, body, type, accept, signal 
 }
 
 /** Sends a request to the Kubernetes API as the signed-in user. */
-export function api<T>(path: string, asking?: Asking): Promise<T> {
-  return ask<T>(`k8s${path}`, asking);
+export function api<T>(path: string, asking?: RequestOptions): Promise<T> {
+  return fetchJson<T>(`k8s${path}`, asking);
 }
 
 export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
 /** Appends a query string, omitting empty values. */
 export function withQuery(path: string, query: Query): string {
-  const given = Object.entries(query).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
-  return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
+  const definedParams = Object.entries(query).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
+  return definedParams.length === 0 ? path : `${path}?${new URLSearchParams(definedParams)}`;
 }
 
-export interface Listening {
+export interface SocketOptions {
   readonly path: string;
   readonly accept?: string;
   /** A message that the server sends to the pod as soon as it has connected. */
@@ -53,7 +56,7 @@ export interface Listening {
 }
 
 /** Reads a WebSocket stream to its end. Rejects if it is refused or interrupted, or if `onBytes` throws. */
-export function listen(route: "stream" | "exec", { signal, onBytes, ...query }: Listening): Promise<void> {
+export function listen(route: "stream" | "exec", { signal, onBytes, ...query }: SocketOptions): Promise<void> {
   const url = new URL(withQuery(route, query), location.href).href.replace(/^http/, "ws");
   const socket = new WebSocket(url, [socketProtocol, session.id]);
   const close = () => socket.close();

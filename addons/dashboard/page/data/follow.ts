@@ -47,7 +47,7 @@ export function atRevision(at: number | null): Query {
 }
 
 /** Lists and watches until `signal` aborts or the request fails permanently. Unlike an informer, it has no cache. */
-export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSignal): Promise<void> {
+export async function listAndWatch<T>(source: Source, sink: Sink<T>, signal: AbortSignal): Promise<void> {
   const { path, at, asTable, ...selectors } = source;
   const accept = asTable ? "application/json;as=Table;v=v1;g=meta.k8s.io,application/json" : "application/json";
   let version = "";

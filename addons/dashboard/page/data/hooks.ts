@@ -4,7 +4,7 @@ import type { ResourceAttributes, SelfSubjectAccessReview } from "../../../../ap
 import type { KubeObject } from "../../../../api/meta.ts";
 import type { Identity } from "../../types.ts";
 import { api, messageOf } from "./api.ts";
-import { type Column, follow, type Source } from "./follow.ts";
+import { type Column, listAndWatch, type Source } from "./follow.ts";
 import type { Kind } from "./kinds.ts";
 
 /** The context that all views share, such as the user and the known kinds. */
@@ -30,14 +30,14 @@ export function useScope(): Scope {
 /** Runs an effect with a signal that aborts on cleanup. */
 export function useTask(task: (signal: AbortSignal) => unknown, inputs: readonly unknown[]): void {
   useEffect(() => {
-    const ended = new AbortController();
-    task(ended.signal);
-    return () => ended.abort();
+    const abortController = new AbortController();
+    task(abortController.signal);
+    return () => abortController.abort();
   }, inputs);
 }
 
 /** Fetches a value whenever `inputs` change. The previous result is kept until the new one arrives. */
-export function useAnswer<T>(fetchValue: (signal: AbortSignal) => Promise<T>, inputs: readonly unknown[]) {
+export function useAsyncValue<T>(fetchValue: (signal: AbortSignal) => Promise<T>, inputs: readonly unknown[]) {
   const [state, set] = useState<{ value?: T; error?: string }>({});
   useTask(async (signal) => {
     const next = await fetchValue(signal).then((value) => ({ value }), (error) => ({ error: messageOf(error) }));
@@ -67,8 +67,8 @@ export function useTick(periodMs: number): number {
 }
 
 /** Returns whether the UI should offer an action; the API still enforces access. Past revisions are read-only. */
-export function useMay(resourceAttributes: ResourceAttributes): boolean {
-  const { value } = useAnswer(
+export function useIsAllowed(resourceAttributes: ResourceAttributes): boolean {
+  const { value } = useAsyncValue(
     (signal) => review<SelfSubjectAccessReview>("SelfSubjectAccessReview", { resourceAttributes }, signal),
     [JSON.stringify(resourceAttributes)],
   );
@@ -87,29 +87,29 @@ export function metadataOf(row: Row) {
   return row.metadata ?? row.object?.metadata ?? {};
 }
 
-export interface Live<T> {
+export interface LiveList<T> {
   readonly items: readonly T[];
   readonly columns: readonly Column[];
   readonly isLoading: boolean;
   readonly error: string;
 }
 
-export function useLive<T extends Row>(source: Source): Live<T> {
-  const [state, set] = useState<Live<T>>({ items: [], columns: [], isLoading: true, error: "" });
+export function useLiveList<T extends Row>(source: Source): LiveList<T> {
+  const [state, set] = useState<LiveList<T>>({ items: [], columns: [], isLoading: true, error: "" });
   useTask((signal) => {
     const all = new Map<string, T>();
-    let rest: Omit<Live<T>, "items"> = { columns: [], isLoading: true, error: "" };
-    let isDue = false;
+    let rest: Omit<LiveList<T>, "items"> = { columns: [], isLoading: true, error: "" };
+    let isUpdateScheduled = false;
     function changed(): void {
-      if (isDue) return;
-      isDue = true;
+      if (isUpdateScheduled) return;
+      isUpdateScheduled = true;
       // Views sort all their items on each update, so larger lists are updated less often.
       setTimeout(() => {
-        isDue = false;
+        isUpdateScheduled = false;
         if (!signal.aborted) set({ ...rest, items: [...all.values()] });
       }, 30 + all.size / 25);
     }
-    return follow<T>(source, {
+    return listAndWatch<T>(source, {
       reset(columns) {
         all.clear();
         rest = { columns, isLoading: true, error: "" };

@@ -54,8 +54,8 @@ function rootOf(apiVersion: string): string {
 export type ObjectKey = Pick<ObjectMeta, "namespace" | "name">;
 
 export function pathOf(kind: Pick<Kind, "apiVersion" | "resource" | "namespaced">, place: ObjectKey = {}): string {
-  const within = kind.namespaced && place.namespace ? ["namespaces", place.namespace] : [];
-  const parts = [...within, kind.resource, ...place.name ? [place.name] : []];
+  const namespaceSegments = kind.namespaced && place.namespace ? ["namespaces", place.namespace] : [];
+  const parts = [...namespaceSegments, kind.resource, ...place.name ? [place.name] : []];
   return `${rootOf(kind.apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
 }
 

@@ -1,38 +1,38 @@
 import { type Cell, isEmpty } from "../../core/census.ts";
-import type { CensusNews, CensusOrder } from "../census_worker.ts";
+import type { UsageRequest, UsageUpdate } from "../census_worker.ts";
 import { session } from "../data/api.ts";
-import { naturally } from "../ui/words.ts";
+import { compareNatural } from "../ui/words.ts";
 
 /** The page's copy of the census. It outlives the map view, so that reopening the map does not relist pods. */
-export class CensusFeed {
+export class NodeUsageFeed {
   readonly #cells = new Map<string, Cell>();
   /** The cells in display order. They are mutated in place; the array is replaced when nodes are added or removed. */
   nodes: readonly Cell[] = [];
-  totals = noTotals();
-  news: CensusNews = { cells: [], errors: { nodes: null, pods: null }, changesPerSecond: 0 };
+  totals = zeroTotals();
+  news: UsageUpdate = { cells: [], errors: { nodes: null, pods: null }, changesPerSecond: 0 };
   onNews = () => {};
   #worker: Worker | null = null;
-  #shown = "";
+  #queryKey = "";
 
   show(namespace: string, at: number | null): void {
-    if (this.#shown === `${namespace}@${at}`) return;
-    this.#shown = `${namespace}@${at}`;
+    if (this.#queryKey === `${namespace}@${at}`) return;
+    this.#queryKey = `${namespace}@${at}`;
     this.#worker?.terminate();
     this.#worker = new Worker("census_worker.js", { type: "module" });
     let isFirst = true;
-    this.#worker.onmessage = ({ data }: MessageEvent<CensusNews>) => {
+    this.#worker.onmessage = ({ data }: MessageEvent<UsageUpdate>) => {
       // Keep showing the previous data until the new worker has some.
       if (isFirst && data.errors.nodes === null && data.cells.length === 0) return;
-      this.#take(data, isFirst);
+      this.#applyUpdate(data, isFirst);
       isFirst = false;
     };
-    this.#worker.postMessage({ session: session.id, namespace, at } satisfies CensusOrder);
+    this.#worker.postMessage({ session: session.id, namespace, at } satisfies UsageRequest);
   }
 
-  #take(news: CensusNews, isFirst: boolean): void {
+  #applyUpdate(news: UsageUpdate, isFirst: boolean): void {
     if (isFirst) {
       this.#cells.clear();
-      this.totals = noTotals();
+      this.totals = zeroTotals();
     }
     let nodesChange = isFirst;
     for (const cell of news.cells) {
@@ -44,7 +44,7 @@ export class CensusFeed {
       else this.#cells.set(cell.name, known === undefined ? cell : Object.assign(known, cell));
     }
     if (nodesChange) {
-      this.nodes = [...this.#cells.values()].filter(({ name }) => name).sort((a, b) => naturally(a.name, b.name));
+      this.nodes = [...this.#cells.values()].filter(({ name }) => name).sort((a, b) => compareNatural(a.name, b.name));
     }
     this.news = news;
     this.onNews();
@@ -63,7 +63,7 @@ export class CensusFeed {
   }
 }
 
-function noTotals() {
+function zeroTotals() {
   return {
     nodes: { ready: 0, notReady: 0, cordoned: 0, absent: 0 },
     pods: { all: 0, unready: 0, waiting: 0 },

@@ -3,7 +3,7 @@ import type { PlaneView, Trial, TrialMark } from "../../types.ts";
 import { Badge, Button, Card, Choice, Dialog, Problem, useSize } from "../ui/parts.tsx";
 import { count, t } from "../ui/words.ts";
 
-const scenarioWords: Readonly<Record<string, string>> = {
+const scenarioLabels: Readonly<Record<string, string>> = {
   "leader-kill": t("Kill the store's leader"),
   "pause-leader": t("Pause the store's leader"),
   "partition-leader": t("Isolate the store's leader"),
@@ -12,7 +12,7 @@ const scenarioWords: Readonly<Record<string, string>> = {
   "controller-kill": t("Kill the controller manager"),
 };
 
-const markWords = {
+const markLabels = {
   fault: "fault {0}",
   leader: "{0} leads",
   write: "first write",
@@ -40,7 +40,7 @@ export function Failover({ view: { scenarios, trial }, mayRun, onRun }: Failover
       <Choice
         label={t("Fault")}
         value={scenario}
-        options={scenarios.map((each) => [each, scenarioWords[each] ?? each])}
+        options={scenarios.map((each) => [each, scenarioLabels[each] ?? each])}
         onChange={choose}
       />
       <Button look="danger" icon="bolt" disabled={trial?.outcome === null} onClick={() => onRun(scenario)}>
@@ -58,7 +58,7 @@ export function Failover({ view: { scenarios, trial }, mayRun, onRun }: Failover
             <ol class="marks">
               {trial.marks.map(({ what, who, atMs }) => (
                 <li key={what} class={what}>
-                  <b>+{count(atMs - faultMs)} ms</b> <small>{t(markWords[what], who)}</small>
+                  <b>+{count(atMs - faultMs)} ms</b> <small>{t(markLabels[what], who)}</small>
                 </li>
               ))}
             </ol>
@@ -98,9 +98,9 @@ function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial
   const { ref, width, height } = useSize();
   const spanMs = Math.max(outcome === null ? 4_000 : 1_000, elapsedMs);
   const decades = Math.ceil(Math.log10(requests.reduce((most, [, tookMs]) => Math.max(most, tookMs), 1_000)));
-  const floor = height - margin.bottom;
+  const baselineY = height - margin.bottom;
   const x = (atMs: number) => margin.left + atMs / spanMs * (width - margin.left - 10);
-  const y = (tookMs: number) => floor - Math.log10(Math.max(1.1, tookMs)) / decades * (floor - margin.top);
+  const y = (tookMs: number) => baselineY - Math.log10(Math.max(1.1, tookMs)) / decades * (baselineY - margin.top);
   const dots = (answered: boolean) =>
     requests.map(([at, took, isAnswered]) => isAnswered === answered ? `M${x(at)} ${y(took)}h0` : "").join("");
   const stepSeconds = Math.ceil(spanMs / 8_000);
@@ -119,7 +119,7 @@ function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial
         ))}
         <path class="dots good" d={dots(true)} />
         <path class="dots bad" d={dots(false)} />
-        {marks.map(({ what, atMs }) => <path key={what} class={`mark ${what}`} d={`M${x(atMs)} 0V${floor}`} />)}
+        {marks.map(({ what, atMs }) => <path key={what} class={`mark ${what}`} d={`M${x(atMs)} 0V${baselineY}`} />)}
       </svg>
     </div>
   );

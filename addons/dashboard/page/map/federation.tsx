@@ -1,11 +1,11 @@
 import type { Condition, ObjectReference, Taint } from "../../../../api/gen/types.ts";
 import { dig } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
-import { useLive, useScope, useTick } from "../data/hooks.ts";
+import { useLiveList, useScope, useTick } from "../data/hooks.ts";
 import { linkTo, pathOf } from "../data/kinds.ts";
 import { Events, Reference } from "../objects/events.tsx";
 import { Badge, Card, Problem, Table, type Tone, Waiting } from "../ui/parts.tsx";
-import { age, count, naturally, t } from "../ui/words.ts";
+import { age, compareNatural, count, t } from "../ui/words.ts";
 
 /** A cluster that serves this kind is the hub of a federation. */
 export const memberKind = "clusters.cluster.karmada.io";
@@ -62,8 +62,8 @@ function isReady(member: Member): boolean {
 
 export function Federation() {
   const { namespace, at } = useScope();
-  const { items, isLoading, error } = useLive<Member>({ path: "/apis/cluster.karmada.io/v1alpha1/clusters", at });
-  const members = items.toSorted((a, b) => naturally(nameOf(a), nameOf(b)));
+  const { items, isLoading, error } = useLiveList<Member>({ path: "/apis/cluster.karmada.io/v1alpha1/clusters", at });
+  const members = items.toSorted((a, b) => compareNatural(nameOf(a), nameOf(b)));
   useTick(1_000);
   return (
     <>
@@ -105,21 +105,26 @@ function unmetConditions({ status }: Binding): string[] {
 /** Renders a row per object and a column per member. Evicting or failing objects come first, then workloads. */
 function Placements({ members }: { members: readonly Member[] }) {
   const { namespace, at } = useScope();
-  const { items, isLoading, error } = useLive<Binding>({ path: pathOf(bindings, { namespace }), at });
+  const { items, isLoading, error } = useLiveList<Binding>({ path: pathOf(bindings, { namespace }), at });
   const rank = (each: Binding) =>
     each.spec.gracefulEvictionTasks?.length || unmetConditions(each).length > 0
       ? 0
       : each.spec.replicas === undefined
       ? 2
       : 1;
-  const shown = items.toSorted((a, b) => rank(a) - rank(b) || naturally(nameOf(a), nameOf(b))).slice(0, shownMax);
-  const rows = shown.map((binding) => [
+  const visibleBindings = items.toSorted((a, b) => rank(a) - rank(b) || compareNatural(nameOf(a), nameOf(b))).slice(
+    0,
+    shownMax,
+  );
+  const rows = visibleBindings.map((binding) => [
     <Reference key="object" to={binding.spec.resource} />,
     binding.metadata?.namespace,
     ...members.map((member) => <MemberReplicas key={nameOf(member)} binding={binding} member={member} />),
     unmetConditions(binding).join(" "),
   ]);
-  const more = items.length > shown.length && <small>{t("{0} of {1}", shown.length, items.length)}</small>;
+  const more = items.length > visibleBindings.length && (
+    <small>{t("{0} of {1}", visibleBindings.length, items.length)}</small>
+  );
   return (
     <Card title={t("Placements")} tools={more}>
       {error && <p class="notice plain">{error}</p>}
@@ -141,11 +146,13 @@ function MemberReplicas({ binding: { spec, status }, member }: { binding: Bindin
     if (spec.replicas === undefined || assigned === undefined) {
       return !isReady(member) ? ["bad", "?"] : reported?.applied ? ["good", t("Applied")] : ["warn", t("Pending")];
     }
-    const wanted = assigned.replicas ?? 0;
+    const desiredReplicas = assigned.replicas ?? 0;
     // Jobs and many custom resources have no such field.
-    const ready = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? wanted : 0));
-    if (!isReady(member)) return ["bad", `? / ${count(wanted)}`];
-    return [ready >= wanted ? "good" : "warn", `${count(ready)} / ${count(wanted)}`];
+    const ready = Number(
+      dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? desiredReplicas : 0),
+    );
+    if (!isReady(member)) return ["bad", `? / ${count(desiredReplicas)}`];
+    return [ready >= desiredReplicas ? "good" : "warn", `${count(ready)} / ${count(desiredReplicas)}`];
   }
   const [tone, words] = share();
   return (

@@ -4,12 +4,12 @@ import { useTask } from "../data/hooks.ts";
 import { linkTo } from "../data/kinds.ts";
 import { Button, Card, useSize } from "../ui/parts.tsx";
 import { count, percent, t } from "../ui/words.ts";
-import type { CensusFeed } from "./census_feed.ts";
-import { HeatPainter, type Measure, podsOf, shades, troubleOf } from "./heat_painter.ts";
+import type { NodeUsageFeed } from "./census_feed.ts";
+import { HeatPainter, type Measure, podsOf, problemLabelOf, shades } from "./heat_painter.ts";
 
 const measures = [["pods", "Pods"], ["cpu", "CPU"], ["memory", t("Memory")]] as const;
 
-export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
+export function HeatMap({ feed: { nodes, news } }: { feed: NodeUsageFeed }) {
   const [measure, setMeasure] = useState<Measure>("pods");
   const [chosen, choose] = useState(-1);
   const [spoken, speak] = useState("");
@@ -18,7 +18,7 @@ export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const painter = useRef<HeatPainter | null>(null);
   // Round the scale up to a multiple of 10, so that one more pod rarely recolours every node.
-  const fullest = useMemo(
+  const maxPodCount = useMemo(
     () => Math.ceil(nodes.reduce((most, { requested }) => Math.max(most, requested.pods), 1) / 10) * 10,
     [news],
   );
@@ -29,7 +29,7 @@ export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
   }, [nodes, size.width, size.height, theme]);
   useLayoutEffect(() => {
     nodes.forEach((cell, i) => {
-      const whole = measure === "pods" ? fullest : cell.allocatable[measure];
+      const whole = measure === "pods" ? maxPodCount : cell.allocatable[measure];
       painter.current?.paint(i, cell, measure, whole > 0 ? cell.requested[measure] / whole : 0);
     });
   }, [news, measure, size.width, size.height, theme]);
@@ -89,7 +89,7 @@ export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
             0<span>
               {Array.from({ length: shades }, (_, i) => <i key={i} style={{ background: `var(--heat-${i})` }} />)}
             </span>
-            <span class="grows">{measure === "pods" ? count(fullest) : "100%"}</span>
+            <span class="grows">{measure === "pods" ? count(maxPodCount) : "100%"}</span>
             <i class="warn" />
             {t("Cordoned")}
             <i class="bad" />
@@ -104,6 +104,6 @@ export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
 function describe(cell: Cell | undefined): string {
   if (cell === undefined) return "";
   const share = (what: Measure) => percent(cell.requested[what], cell.allocatable[what]);
-  return [cell.name, troubleOf(cell), podsOf(cell), `CPU ${share("cpu")}`, `${t("Memory")} ${share("memory")}`]
+  return [cell.name, problemLabelOf(cell), podsOf(cell), `CPU ${share("cpu")}`, `${t("Memory")} ${share("memory")}`]
     .filter(Boolean).join(" · ");
 }

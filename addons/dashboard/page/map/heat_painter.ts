@@ -17,7 +17,7 @@ export class HeatPainter {
   readonly #context: CanvasRenderingContext2D | null;
   readonly #colours: Readonly<Record<string, string>>;
   readonly #font: string;
-  readonly #drawn: (string | number)[] = [];
+  readonly #drawnCellKeys: (string | number)[] = [];
 
   constructor(canvas: HTMLCanvasElement, { width, height }: { width: number; height: number }, cells: number) {
     let side = cellPxMax;
@@ -53,36 +53,38 @@ export class HeatPainter {
   /** @param heat the load, from 0 to 1 */
   paint(index: number, cell: Cell, measure: Measure, heat: number): void {
     const shade = Math.min(shades - 1, Math.ceil(heat * (shades - 1)));
-    const trouble = cell.state === "notReady" ? "bad" : cell.state === "cordoned" ? "warn" : null;
-    const words = this.#height >= labelledPx ? wordsOf(cell, measure) : "";
-    const look = words || trouble ? `${trouble}${shade}${words} ${cell.requested.pods} ${cell.unready}` : shade;
+    const severity = cell.state === "notReady" ? "bad" : cell.state === "cordoned" ? "warn" : null;
+    const caption = this.#height >= labelledPx ? captionOf(cell, measure) : "";
+    const cellKey = caption || severity
+      ? `${severity}${shade}${caption} ${cell.requested.pods} ${cell.unready}`
+      : shade;
     const context = this.#context;
-    if (context === null || this.#drawn[index] === look) return;
-    this.#drawn[index] = look;
+    if (context === null || this.#drawnCellKeys[index] === cellKey) return;
+    this.#drawnCellKeys[index] = cellKey;
 
     const { left, top, width, height } = this.box(index);
-    context.fillStyle = this.#colours[trouble ?? `heat-${shade}`] ?? "";
+    context.fillStyle = this.#colours[severity ?? `heat-${shade}`] ?? "";
     if (width < 10) return context.fillRect(left, top, width, height);
     context.clearRect(left, top, width, height);
     context.beginPath();
     context.roundRect(left, top, width, height, Math.min(8, width / 5));
     context.fill();
-    context.fillStyle = this.#colours[trouble || shade > 4 ? "surface" : "text"] ?? "";
-    if (words !== "") {
+    context.fillStyle = this.#colours[severity || shade > 4 ? "surface" : "text"] ?? "";
+    if (caption !== "") {
       context.font = `500 13px ${this.#font}`;
-      const fits = Math.floor((width - 24) / 7);
+      const maxChars = Math.floor((width - 24) / 7);
       context.fillText(
-        cell.name.length > fits ? `…${cell.name.slice(1 - fits)}` : cell.name,
+        cell.name.length > maxChars ? `…${cell.name.slice(1 - maxChars)}` : cell.name,
         left + 12,
         top + 24,
         width - 24,
       );
       context.font = `600 20px ${this.#font}`;
-      context.fillText(words, left + 12, top + height - 14, width - 24);
+      context.fillText(caption, left + 12, top + height - 14, width - 24);
       paintPods(context, cell, { left: left + 12, top: top + 34, width: width - 24, height: height - 70 });
-    } else if (trouble !== null) {
+    } else if (severity !== null) {
       // Draw a bar so that the state is not conveyed by colour alone.
-      const [across, down] = trouble === "bad" ? [2, height / 2] : [width / 2, 2];
+      const [across, down] = severity === "bad" ? [2, height / 2] : [width / 2, 2];
       context.fillRect(left + (width - across) / 2, top + (height - down) / 2, across, down);
     }
   }
@@ -111,13 +113,14 @@ function paintPods(
   }
 }
 
-export function troubleOf({ state }: Cell): string {
+export function problemLabelOf({ state }: Cell): string {
   return state === "notReady" ? t("Not ready") : state === "cordoned" ? t("Cordoned") : "";
 }
 
-function wordsOf(cell: Cell, measure: Measure): string {
+function captionOf(cell: Cell, measure: Measure): string {
   const { requested, allocatable } = cell;
-  return troubleOf(cell) || (measure === "pods" ? podsOf(cell) : percent(requested[measure], allocatable[measure]));
+  return problemLabelOf(cell) ||
+    (measure === "pods" ? podsOf(cell) : percent(requested[measure], allocatable[measure]));
 }
 
 export function podsOf({ requested: { pods } }: Cell): string {

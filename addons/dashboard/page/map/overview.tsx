@@ -2,11 +2,11 @@ import { useEffect, useState } from "preact/hooks";
 import { useScope } from "../data/hooks.ts";
 import { Events } from "../objects/events.tsx";
 import { count, percent, t } from "../ui/words.ts";
-import type { CensusFeed } from "./census_feed.ts";
+import type { NodeUsageFeed } from "./census_feed.ts";
 import { HeatMap } from "./heat_map.tsx";
 import { ControlPlane, Leaders } from "./plane.tsx";
 
-export function Overview({ feed }: { feed: CensusFeed }) {
+export function Overview({ feed }: { feed: NodeUsageFeed }) {
   const { identity, namespace, at } = useScope();
   useEffect(() => feed.show(namespace, at), [namespace, at]);
   return (
@@ -19,7 +19,7 @@ export function Overview({ feed }: { feed: CensusFeed }) {
   );
 }
 
-function Workers({ feed }: { feed: CensusFeed }) {
+function Workers({ feed }: { feed: NodeUsageFeed }) {
   const [{ errors, changesPerSecond }, setNews] = useState(feed.news);
   useEffect(() => {
     feed.onNews = () => setNews(feed.news);

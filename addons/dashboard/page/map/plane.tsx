@@ -1,16 +1,22 @@
 import { useState } from "preact/hooks";
 import type { Lease } from "../../../../api/gen/types.ts";
-import { type Fault, type PlaneComponent, planeRights, type PlaneView } from "../../types.ts";
-import { ask, codeOf, messageOf, pause } from "../data/api.ts";
-import { useAction, useLive, useMay, useScope, useTask } from "../data/hooks.ts";
+import { type Fault, type PlaneComponent, planePermissions, type PlaneView } from "../../types.ts";
+import { codeOf, fetchJson, messageOf, pause } from "../data/api.ts";
+import { useAction, useIsAllowed, useLiveList, useScope, useTask } from "../data/hooks.ts";
 import { Badge, Button, Card, Dialog, Problem, Table, Waiting } from "../ui/parts.tsx";
 import { count, t } from "../ui/words.ts";
 import { Failover } from "./failover.tsx";
 
 const pollMs = { calm: 700, trial: 150, refused: 5_000 };
 
-const troubles = { ready: "", starting: t("starting"), down: t("down"), paused: t("paused"), isolated: t("isolated") };
-const ranks = [
+const stateLabels = {
+  ready: "",
+  starting: t("starting"),
+  down: t("down"),
+  paused: t("paused"),
+  isolated: t("isolated"),
+};
+const componentRows = [
   ["apiserver", t("API servers")],
   ["scheduler", t("Schedulers")],
   ["controller-manager", t("Controller managers")],
@@ -20,12 +26,12 @@ const ranks = [
 export function ControlPlane() {
   const [{ view, error }, set] = useState<{ view?: PlaneView; error?: string }>({});
   const [chosen, choose] = useState("");
-  const mayBreak = useMay(planeRights.inject);
+  const mayInjectFaults = useIsAllowed(planePermissions.inject);
   const action = useAction();
   useTask(async (signal) => {
     while (!signal.aborted) {
       try {
-        const view = await ask<PlaneView>("plane", { signal });
+        const view = await fetchJson<PlaneView>("plane", { signal });
         set({ view });
         do await pause(view.trial?.outcome === null ? pollMs.trial : pollMs.calm); while (document.hidden);
       } catch (error) {
@@ -39,11 +45,11 @@ export function ControlPlane() {
 
   function inject(fault: Fault["action"], target: string): void {
     choose("");
-    void action.run(() => ask("faults", { body: { action: fault, target } satisfies Fault }));
+    void action.run(() => fetchJson("faults", { body: { action: fault, target } satisfies Fault }));
   }
   const { components, faults } = view;
   const ofKind = (kind: string) => components.filter((each) => each.kind === kind);
-  const others = components.filter(({ kind }) => kind !== "store" && !ranks.some(([each]) => each === kind));
+  const others = components.filter(({ kind }) => kind !== "store" && !componentRows.some(([each]) => each === kind));
   const target = components.find(({ name }) => name === chosen);
   const ready = components.filter(({ state }) => state === "ready").length;
   const isBroken = faults.length > 0 || components.some(({ state }) => state === "paused");
@@ -63,7 +69,7 @@ export function ControlPlane() {
         <div class="plane">
           {ofKind("store").length > 0 && <Ring members={ofKind("store")} onChoose={choose} />}
           <div class="ranks">
-            {ranks.map(([kind, words]) =>
+            {componentRows.map(([kind, words]) =>
               ofKind(kind).length > 0 && (
                 <div key={kind}>
                   <small>{words}</small>
@@ -81,27 +87,35 @@ export function ControlPlane() {
         {target && (
           <Dialog title={target.name} onClose={() => choose("")}>
             <p>{roleOf(target)} · {t("restarts: {0}", target.restarts)}</p>
-            {mayBreak && (
+            {mayInjectFaults && (
               <small>{t("A killed process is started again. A pause or an isolation lasts until you heal it.")}</small>
             )}
             <div class="row end">
               <Button onClick={() => choose("")}>{t("Cancel")}</Button>
               {target.kind === "store" && (
-                <Button disabled={!mayBreak} onClick={() => inject("isolate", chosen)}>{t("Isolate")}</Button>
+                <Button disabled={!mayInjectFaults} onClick={() => inject("isolate", chosen)}>{t("Isolate")}</Button>
               )}
-              <Button disabled={!mayBreak} onClick={() => inject("pause", chosen)}>{t("Pause")}</Button>
-              <Button disabled={!mayBreak} look="danger" onClick={() => inject("kill", chosen)}>{t("Kill")}</Button>
+              <Button disabled={!mayInjectFaults} onClick={() => inject("pause", chosen)}>{t("Pause")}</Button>
+              <Button disabled={!mayInjectFaults} look="danger" onClick={() => inject("kill", chosen)}>
+                {t("Kill")}
+              </Button>
             </div>
           </Dialog>
         )}
       </Card>
-      {view.scenarios.length > 0 && <Failover view={view} mayRun={mayBreak} onRun={(each) => inject("trial", each)} />}
+      {view.scenarios.length > 0 && (
+        <Failover
+          view={view}
+          mayRun={mayInjectFaults}
+          onRun={(each) => inject("trial", each)}
+        />
+      )}
     </>
   );
 }
 
 function roleOf({ state, leads, kind, watches }: PlaneComponent): string {
-  if (state !== "ready") return troubles[state];
+  if (state !== "ready") return stateLabels[state];
   if (watches !== null) return t("{0} watches", watches);
   if (leads) return t("leader");
   return kind === "store"
@@ -114,11 +128,11 @@ function roleOf({ state, leads, kind, watches }: PlaneComponent): string {
 function Process({ of, onChoose }: { of: PlaneComponent; onChoose(name: string): void }) {
   const { name, kind, state, leads, raft } = of;
   const tone = state === "ready" ? leads ? "leads" : "" : state === "down" ? "bad" : "warn";
-  const isRanked = ranks.some(([each]) => each === kind);
+  const hasRow = componentRows.some(([each]) => each === kind);
   return (
     <button type="button" class={`process ${tone}`} title={name} onClick={() => onChoose(name)}>
       <b>
-        {isRanked
+        {hasRow
           ? (
             <>
               <span class="unseen">{kind}</span> #{name.slice(kind.length + 1)}
@@ -140,13 +154,13 @@ function Process({ of, onChoose }: { of: PlaneComponent; onChoose(name: string):
 
 /** Renders the store's members in a ring, highlighting the leader's links to reachable members. */
 function Ring({ members, onChoose }: { members: readonly PlaneComponent[]; onChoose(name: string): void }) {
-  const turn = (i: number) => 2 * Math.PI * i / members.length;
-  const widest = Math.max(0.01, ...members.map((_, i) => Math.sin(turn(i))));
-  const lowest = Math.max(...members.map((_, i) => 1 - Math.cos(turn(i))));
+  const angleOf = (i: number) => 2 * Math.PI * i / members.length;
+  const widest = Math.max(0.01, ...members.map((_, i) => Math.sin(angleOf(i))));
+  const lowest = Math.max(...members.map((_, i) => 1 - Math.cos(angleOf(i))));
   const placed = members.map((member, i) => ({
     member,
-    x: `${50 + 50 * Math.sin(turn(i)) / widest}%`,
-    y: `${lowest === 0 ? 50 : 100 * (1 - Math.cos(turn(i))) / lowest}%`,
+    x: `${50 + 50 * Math.sin(angleOf(i)) / widest}%`,
+    y: `${lowest === 0 ? 50 : 100 * (1 - Math.cos(angleOf(i))) / lowest}%`,
   }));
   return (
     <div class={members.length > 3 ? "ring large" : "ring"}>
@@ -175,7 +189,7 @@ function Ring({ members, onChoose }: { members: readonly PlaneComponent[]; onCho
 /** Renders the control plane's leader Leases. This works on any cluster and for past revisions. */
 export function Leaders() {
   const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
-  const { items, error } = useLive<Lease>({ path, at: useScope().at });
+  const { items, error } = useLiveList<Lease>({ path, at: useScope().at });
   const rows = items.map(({ metadata, spec }) => [metadata?.name, spec?.holderIdentity, spec?.leaseTransitions ?? 0]);
   return (
     <Card title={t("Control plane")}>

@@ -4,32 +4,32 @@ import { formatSelector, selectorFromObject } from "../../../../api/labels.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { rolloutsOf } from "../../core/rollout.ts";
 import { api } from "../data/api.ts";
-import { useAnswer, useLive, useMay, useScope } from "../data/hooks.ts";
+import { useAsyncValue, useIsAllowed, useLiveList, useScope } from "../data/hooks.ts";
 import { type Kind, linkTo, pathOf } from "../data/kinds.ts";
-import { Badge, Card, Confirmed, Problem, Table, Waiting } from "../ui/parts.tsx";
+import { Badge, Card, ConfirmButton, Problem, Table, Waiting } from "../ui/parts.tsx";
 import { age, t } from "../ui/words.ts";
 
-export interface Shown {
+export interface ObjectViewProps {
   readonly kind: Kind;
   readonly object: KubeObject;
 }
 
-export const rolledOut = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
+export const rolloutKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
 
-export function useMayDo({ kind, object }: Shown, verb: string, subresource?: string): boolean {
+export function useMayDo({ kind, object }: ObjectViewProps, verb: string, subresource?: string): boolean {
   const [{ group, resource, verbs }, { name, namespace }] = [kind, object.metadata ?? {}];
-  return useMay({ verb, group, resource, subresource, name, namespace }) && verbs.includes(verb);
+  return useIsAllowed({ verb, group, resource, subresource, name, namespace }) && verbs.includes(verb);
 }
 
 /** Returns the label selector for the object's pods, or "" if it selects none. */
-export function podSelector({ kind, object }: Shown): string {
+export function podSelector({ kind, object }: ObjectViewProps): string {
   if (!["", "apps", "batch", "policy"].includes(kind.group) || kind.id === "persistentvolumeclaims") return "";
   const selector = dig(object, "spec", "selector");
   return formatSelector(selectorFromObject(record(kind.group === "" ? { matchLabels: selector } : selector)) ?? []);
 }
 
 /** Renders buttons for the actions that the user may perform on an object. */
-export function Actions(shown: Shown) {
+export function Actions(shown: ObjectViewProps) {
   const { kind, object } = shown;
   const { say } = useScope();
   const { name = "", uid } = object.metadata ?? {};
@@ -62,32 +62,32 @@ export function Actions(shown: Shown) {
   return (
     <div class="row">
       {kind.scales && mayScale && (
-        <Confirmed
+        <ConfirmButton
           verb={t("Scale")}
           subject={name}
           act={scale}
         >
           <Replicas path={`${path}/scale`} />
-        </Confirmed>
+        </ConfirmButton>
       )}
-      {rolledOut.includes(kind.id) && mayPatch && !dig(object, "spec", "paused") && (
-        <Confirmed verb={t("Restart")} subject={name} act={restart}>
+      {rolloutKinds.includes(kind.id) && mayPatch && !dig(object, "spec", "paused") && (
+        <ConfirmButton verb={t("Restart")} subject={name} act={restart}>
           <p>{t("Its pods are replaced by its update strategy.")}</p>
-        </Confirmed>
+        </ConfirmButton>
       )}
       {kind.id === "nodes" && mayPatch && (
-        <Confirmed
+        <ConfirmButton
           verb={isCordoned ? t("Uncordon") : t("Cordon")}
           subject={name}
           act={() => patch({ unschedulable: !isCordoned })}
         >
           <p>{t("A cordoned node keeps its pods and gets no new ones.")}</p>
-        </Confirmed>
+        </ConfirmButton>
       )}
       {mayDelete && (
-        <Confirmed verb={t("Delete")} subject={name} act={remove} isDangerous>
+        <ConfirmButton verb={t("Delete")} subject={name} act={remove} isDangerous>
           <p>{t("This deletes the {0} and all that belongs to it.", kind.kind)}</p>
-        </Confirmed>
+        </ConfirmButton>
       )}
     </div>
   );
@@ -95,7 +95,7 @@ export function Actions(shown: Shown) {
 
 /** Renders the replica count input. It reads the scale subresource because custom resources may use any field. */
 function Replicas({ path }: { path: string }) {
-  const { value, error } = useAnswer(
+  const { value, error } = useAsyncValue(
     async (signal) => numberOrZero(dig(await api(path, { signal }), "spec", "replicas")),
     [],
   );
@@ -118,12 +118,12 @@ function Replicas({ path }: { path: string }) {
   );
 }
 
-export function Rollouts(shown: Shown) {
+export function Rollouts(shown: ObjectViewProps) {
   const { at, say } = useScope();
   const { name = "", namespace, uid = "" } = shown.object.metadata ?? {};
   const resource = shown.kind.id === "deployments.apps" ? "replicasets" : "controllerrevisions";
   const path = pathOf({ ...shown.kind, resource }, { namespace });
-  const { items, error, isLoading } = useLive({ path, labelSelector: podSelector(shown), at });
+  const { items, error, isLoading } = useLiveList({ path, labelSelector: podSelector(shown), at });
   const mayPatch = useMayDo(shown, "patch") && !dig(shown.object, "spec", "paused");
   async function rollBack(body: unknown): Promise<void> {
     await api(pathOf(shown.kind, { name, namespace }), { method: "PATCH", type: "application/json-patch+json", body });
@@ -137,9 +137,9 @@ export function Rollouts(shown: Shown) {
     i === 0
       ? <Badge key="now" tone="good">{t("current")}</Badge>
       : mayPatch && (
-        <Confirmed key={revision} verb={t("Roll back")} subject={name} act={() => rollBack(patch)}>
+        <ConfirmButton key={revision} verb={t("Roll back")} subject={name} act={() => rollBack(patch)}>
           <p>{t("Its pods return to revision {0}: {1}", revision, images.join(", "))}</p>
-        </Confirmed>
+        </ConfirmButton>
       ),
   ]);
   return (

@@ -2,19 +2,19 @@ import type { ComponentType } from "preact";
 import { dig, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { api } from "../data/api.ts";
-import { useAnswer, useLive, useScope, useTick } from "../data/hooks.ts";
+import { useAsyncValue, useLiveList, useScope, useTick } from "../data/hooks.ts";
 import { type Kind, linkTo, type ObjectKey, pathOf } from "../data/kinds.ts";
 import { Problem, Status, Waiting } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
-import { Actions, rolledOut, Rollouts, type Shown } from "./actions.tsx";
+import { Actions, type ObjectViewProps, rolloutKinds, Rollouts } from "./actions.tsx";
 import { Logs } from "./logs.tsx";
 import { Summary } from "./summary.tsx";
-import { Why } from "./why.tsx";
+import { SchedulingExplanation } from "./why.tsx";
 
 interface Tab {
   readonly id: string;
   readonly title: string;
-  readonly View: ComponentType<Shown>;
+  readonly View: ComponentType<ObjectViewProps>;
   /** The kinds that have this tab. If unset, all kinds do. */
   readonly kinds?: readonly string[];
   readonly hasPast?: boolean;
@@ -22,22 +22,22 @@ interface Tab {
 
 const tabs: readonly Tab[] = [
   { id: "", title: t("Overview"), View: Summary, hasPast: true },
-  { id: "yaml", title: "YAML", View: onDemand(async () => (await import("./yaml.tsx")).Yaml), hasPast: true },
-  { id: "rollouts", title: t("Rollouts"), View: Rollouts, kinds: rolledOut, hasPast: true },
+  { id: "yaml", title: "YAML", View: lazyComponent(async () => (await import("./yaml.tsx")).Yaml), hasPast: true },
+  { id: "rollouts", title: t("Rollouts"), View: Rollouts, kinds: rolloutKinds, hasPast: true },
   { id: "logs", title: t("Logs"), View: Logs, kinds: ["pods"] },
   {
     id: "terminal",
     title: t("Terminal"),
-    View: onDemand(async () => (await import("./terminal.tsx")).Shell),
+    View: lazyComponent(async () => (await import("./terminal.tsx")).Shell),
     kinds: ["pods"],
   },
-  { id: "why", title: t("Why here?"), View: Why, kinds: ["pods"] },
+  { id: "why", title: t("Why here?"), View: SchedulingExplanation, kinds: ["pods"] },
 ];
 
 /** Loads a view lazily, because the editor and the terminal make up most of the bundle. */
-function onDemand(load: () => Promise<ComponentType<Shown>>): ComponentType<Shown> {
+function lazyComponent(load: () => Promise<ComponentType<ObjectViewProps>>): ComponentType<ObjectViewProps> {
   return function Loaded(shown) {
-    const { value: View, error } = useAnswer(load, []);
+    const { value: View, error } = useAsyncValue(load, []);
     return View === undefined ? <Waiting error={error} /> : <View {...shown} />;
   };
 }
@@ -46,19 +46,24 @@ export function Detail({ kind, place, tab }: { kind: Kind; place: ObjectKey; tab
   const { at } = useScope();
   const { namespace, name = "" } = place;
   const fieldSelector = `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`;
-  const live = useLive<KubeObject>({ path: pathOf(kind, { namespace }), fieldSelector, at });
+  const live = useLiveList<KubeObject>({ path: pathOf(kind, { namespace }), fieldSelector, at });
   // A role may allow get and not list.
   const mustGet = live.error !== "" && live.items.length === 0 && at === null;
   const tick = useTick(5_000);
-  const got = useAnswer(async (signal) => mustGet ? await api<KubeObject>(pathOf(kind, place), { signal }) : null, [
-    mustGet && tick,
-  ]);
-  const found = mustGet ? got.value : live.items[0];
-  const error = mustGet ? got.error : live.error;
+  const getResult = useAsyncValue(
+    async (signal) => mustGet ? await api<KubeObject>(pathOf(kind, place), { signal }) : null,
+    [
+      mustGet && tick,
+    ],
+  );
+  const found = mustGet ? getResult.value : live.items[0];
+  const error = mustGet ? getResult.error : live.error;
   // Items of a list come without their kind.
   const object = found && { apiVersion: kind.apiVersion, kind: kind.kind, ...found };
-  const offered = tabs.filter(({ kinds, hasPast }) => (kinds?.includes(kind.id) ?? true) && (at === null || hasPast));
-  const current = offered.find(({ id }) => id === tab) ?? offered[0];
+  const availableTabs = tabs.filter(({ kinds, hasPast }) =>
+    (kinds?.includes(kind.id) ?? true) && (at === null || hasPast)
+  );
+  const current = availableTabs.find(({ id }) => id === tab) ?? availableTabs[0];
   const phase = object?.metadata?.deletionTimestamp ? "Terminating" : text(dig(object, "status", "phase"));
   return (
     <>
@@ -76,7 +81,7 @@ export function Detail({ kind, place, tab }: { kind: Kind; place: ObjectKey; tab
         {object && <Actions kind={kind} object={object} />}
       </div>
       <nav class="tabs" aria-label={name}>
-        {offered.map(({ id, title }) => (
+        {availableTabs.map(({ id, title }) => (
           <a key={id} href={linkTo(kind.id, place, id)} aria-current={id === current?.id ? "page" : undefined}>
             {title}
           </a>

@@ -25,13 +25,13 @@ export function Editor({ text, original, onChange }: EditorProps) {
   const parent = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView | null>(null);
   useLayoutEffect(() => {
-    const editing = [
+    const editExtensions = [
       history(),
       linter(({ state }) => syntaxErrorsOf(state.doc.toString()), { delay: 300 }),
       lintGutter(),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange?.(state.doc.toString())),
     ];
-    const made = view.current = new EditorView({
+    const editorView = view.current = new EditorView({
       parent: parent.current ?? undefined,
       doc: text,
       extensions: [
@@ -41,18 +41,18 @@ export function Editor({ text, original, onChange }: EditorProps) {
         syntaxHighlighting(classHighlighter),
         keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
         EditorView.contentAttributes.of({ "aria-label": "YAML", tabindex: "0" }),
-        onChange === undefined ? EditorState.readOnly.of(true) : editing,
+        onChange === undefined ? EditorState.readOnly.of(true) : editExtensions,
         original === undefined ? [] : unifiedMergeView({ original, mergeControls: false }),
       ],
     });
-    if (onChange !== undefined) made.focus();
-    return () => made.destroy();
+    if (onChange !== undefined) editorView.focus();
+    return () => editorView.destroy();
   }, [original, onChange]);
   useLayoutEffect(() => {
-    const shown = view.current?.state.doc.toString() ?? text;
-    if (shown === text) return;
+    const currentText = view.current?.state.doc.toString() ?? text;
+    if (currentText === text) return;
     // Apply only the diff, to preserve the selection, folds and scroll position.
-    const changes = diff(shown, text, { scanLimit: 500 })
+    const changes = diff(currentText, text, { scanLimit: 500 })
       .map(({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: text.slice(fromB, toB) }));
     view.current?.dispatch({ changes });
   }, [text]);

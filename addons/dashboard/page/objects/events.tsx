@@ -1,6 +1,6 @@
 import { useMemo, useState } from "preact/hooks";
 import type { CoreV1Event, ObjectReference } from "../../../../api/gen/types.ts";
-import { useLive, useScope, useTick } from "../data/hooks.ts";
+import { useLiveList, useScope, useTick } from "../data/hooks.ts";
 import { corePath, groupOf, linkTo } from "../data/kinds.ts";
 import { Badge, Card, Filter } from "../ui/parts.tsx";
 import { age, t } from "../ui/words.ts";
@@ -17,10 +17,10 @@ interface EventsProps {
 /** Renders a list of events, newest first. */
 export function Events({ namespace, fieldSelector, title = t("Latest events"), shownMax, filters }: EventsProps) {
   const source = { path: corePath("events", { namespace }), fieldSelector, at: useScope().at };
-  const { items, error, isLoading } = useLive<CoreV1Event>(source);
+  const { items, error, isLoading } = useLiveList<CoreV1Event>(source);
   const [filter, setFilter] = useState("");
   useTick(5_000);
-  const shown = useMemo(
+  const visibleEvents = useMemo(
     () =>
       matching(items, filter, (each) => `${each.type} ${each.reason} ${each.involvedObject.name} ${each.message}`)
         .map((event) => ({ event, at: Date.parse(lastSeen(event)) }))
@@ -30,11 +30,11 @@ export function Events({ namespace, fieldSelector, title = t("Latest events"), s
   return (
     <Card title={title} tools={filters && <Filter label={t("Filter")} onChange={setFilter} />}>
       {error && <p class="notice plain">{error}</p>}
-      {shown.length === 0
+      {visibleEvents.length === 0
         ? !error && <p class="empty">{isLoading ? t("Loading…") : t("Nothing here")}</p>
         : (
           <ul class="events">
-            {shown.map(({ event }) => {
+            {visibleEvents.map(({ event }) => {
               const times = event.series?.count ?? event.count ?? 1;
               return (
                 <li key={event.metadata?.uid}>
@@ -59,8 +59,8 @@ function lastSeen({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): 
 
 export function Reference({ to: { apiVersion = "v1", kind, name, namespace } }: { to: ObjectReference }) {
   const known = useScope().kinds.find((each) => each.kind === kind && each.group === groupOf(apiVersion));
-  const words = `${kind} ${name}`;
+  const referenceText = `${kind} ${name}`;
   return known
-    ? <a href={linkTo(known.id, known.namespaced ? { name, namespace } : { name })}>{words}</a>
-    : <span>{words}</span>;
+    ? <a href={linkTo(known.id, known.namespaced ? { name, namespace } : { name })}>{referenceText}</a>
+    : <span>{referenceText}</span>;
 }

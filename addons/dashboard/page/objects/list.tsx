@@ -1,8 +1,8 @@
 import { useMemo, useState } from "preact/hooks";
-import { metadataOf, type Row, useLive, useScope, useTick } from "../data/hooks.ts";
+import { metadataOf, type Row, useLiveList, useScope, useTick } from "../data/hooks.ts";
 import { type Kind, linkTo, pathOf } from "../data/kinds.ts";
 import { Button, Filter, Problem, Status } from "../ui/parts.tsx";
-import { age, naturally, t } from "../ui/words.ts";
+import { age, compareNatural, t } from "../ui/words.ts";
 
 interface ListProps {
   readonly kind: Kind;
@@ -25,7 +25,7 @@ const translated = ["Name", "Namespace", "Age", "Status", "Ready", "Restarts", "
 /** Renders a live list of any kind, with the columns of `kubectl get`. */
 export function List({ kind, namespace, isTitled, ...selectors }: ListProps) {
   const { at } = useScope();
-  const { items, columns, isLoading, error } = useLive({
+  const { items, columns, isLoading, error } = useLiveList({
     path: pathOf(kind, { namespace }),
     ...selectors,
     asTable: true,
@@ -52,7 +52,7 @@ export function List({ kind, namespace, isTitled, ...selectors }: ListProps) {
   const rows = useMemo(() => {
     const read = fields.find(({ name }) => name === order.by)?.read ?? (() => "");
     const sign = order.by === "Age" ? -order.sign : order.sign;
-    return matching(items, filter, textOf).sort((a, b) => sign * naturally(read(a), read(b)));
+    return matching(items, filter, textOf).sort((a, b) => sign * compareNatural(read(a), read(b)));
   }, [items, filter, order]);
   const page = Math.max(0, Math.min(wantedPage, Math.ceil(rows.length / pageRows) - 1));
   const [from, to] = [page * pageRows, Math.min(rows.length, (page + 1) * pageRows)];

@@ -7,13 +7,13 @@ import { useTask } from "../data/hooks.ts";
 import { corePath } from "../data/kinds.ts";
 import { Badge, Button, Choice, Filter, Problem } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
-import type { Shown } from "./actions.tsx";
+import type { ObjectViewProps } from "./actions.tsx";
 import { matching } from "./list.tsx";
 import { containersOf, defaultContainer } from "./summary.tsx";
 
 const drawMs = 150;
 
-export function Logs({ object: pod }: Shown) {
+export function Logs({ object: pod }: ObjectViewProps) {
   const [query, setQuery] = useState({ container: defaultContainer(pod), previous: false, timestamps: false });
   const [log, setLog] = useState("");
   /** This is null while streaming, "" after a normal end, and otherwise an error message. */

@@ -6,7 +6,7 @@ import { fromUtf8 } from "../../../../base/bytes.ts";
 import { useScope } from "../data/hooks.ts";
 import { Card, Status, Table } from "../ui/parts.tsx";
 import { age, language, t } from "../ui/words.ts";
-import { podSelector, type Shown } from "./actions.tsx";
+import { type ObjectViewProps, podSelector } from "./actions.tsx";
 import { Events, Reference } from "./events.tsx";
 import { List } from "./list.tsx";
 
@@ -14,7 +14,7 @@ import { List } from "./list.tsx";
 const valueCharsMax = 120;
 
 /** Renders the overview of an object. Only the metadata is typed, because custom resources may have any shape. */
-export function Summary(shown: Shown) {
+export function Summary(shown: ObjectViewProps) {
   const { kind, object } = shown;
   const { kinds } = useScope();
   const { name, namespace = "", uid, creationTimestamp, labels, annotations, ownerReferences } = object.metadata ?? {};
@@ -125,7 +125,7 @@ function Containers({ pod }: { pod: KubeObject }) {
 }
 
 /** Renders ConfigMap or Secret data. Secret values are collapsed until the user expands them. */
-function Data({ kind, object }: Shown) {
+function Data({ kind, object }: ObjectViewProps) {
   const isSecret = kind.id === "secrets";
   return (
     <Card title={t("Data")}>

@@ -9,7 +9,7 @@ import { useTask } from "../data/hooks.ts";
 import { corePath } from "../data/kinds.ts";
 import { Badge, Button, Choice, Problem } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
-import { type Shown, useMayDo } from "./actions.tsx";
+import { type ObjectViewProps, useMayDo } from "./actions.tsx";
 import { containersOf, defaultContainer } from "./summary.tsx";
 
 /** Channel numbers of the channel.k8s.io protocol, sent as the first byte of each message. */
@@ -17,7 +17,7 @@ const channels = { stdin: 0, status: 3, resize: 4 };
 const shell = ["sh", "-c", "export TERM=xterm-256color; command -v bash >/dev/null && exec bash; exec sh"];
 
 /** Renders a terminal. The shell starts only on a click, because any external link can open this tab. */
-export function Shell(shown: Shown) {
+export function Shell(shown: ObjectViewProps) {
   const pod = shown.object;
   const mayExec = useMayDo(shown, "create", "exec");
   const [container, setContainer] = useState(defaultContainer(pod));
@@ -25,7 +25,7 @@ export function Shell(shown: Shown) {
   const [{ isOpen, error }, setState] = useState({ isOpen: false, error: "" });
   const pane = useRef<HTMLDivElement>(null);
   const isRunning = containersOf(pod).some(({ name, status }) => name === container && dig(status, "state", "running"));
-  const obstacle = !mayExec
+  const unavailableReason = !mayExec
     ? t("This needs the right to create pods/exec")
     : isRunning
     ? ""
@@ -51,11 +51,11 @@ export function Shell(shown: Shown) {
           options={containersOf(pod).map(({ name }) => name)}
           onChange={setContainer}
         />
-        <Button look="primary" disabled={obstacle !== ""} onClick={() => setAttempt(attempt + 1)}>
+        <Button look="primary" disabled={unavailableReason !== ""} onClick={() => setAttempt(attempt + 1)}>
           {t("Connect")}
         </Button>
         <small class="grows">
-          {obstacle || t("Shift+Tab leaves the terminal")}
+          {unavailableReason || t("Shift+Tab leaves the terminal")}
         </small>
         <Badge tone={isOpen ? "good" : "plain"}>{isOpen ? t("Connected") : t("Closed")}</Badge>
       </header>

@@ -1,13 +1,13 @@
 import { dig, text } from "../../../../api/json_value.ts";
 import { api, codeOf } from "../data/api.ts";
-import { useAnswer } from "../data/hooks.ts";
+import { useAsyncValue } from "../data/hooks.ts";
 import { pathOf } from "../data/kinds.ts";
 import { Card, Table, Waiting } from "../ui/parts.tsx";
 import { count, t } from "../ui/words.ts";
-import type { Shown } from "./actions.tsx";
+import type { ObjectViewProps } from "./actions.tsx";
 import { Events } from "./events.tsx";
 
-interface Scored {
+interface ScoredNode {
   readonly node: string;
   readonly total?: number;
   readonly scores?: Readonly<Record<string, number>>;
@@ -16,17 +16,19 @@ interface Scored {
 /** The fields of a `pods/why` response that the page displays. */
 interface Explanation {
   readonly gate: string | null;
-  readonly decision: { node: string | null; ties: number; feasible: number; evaluated: number; nodes: Scored[] } | null;
-  readonly fitting: readonly Scored[];
+  readonly decision:
+    | { node: string | null; ties: number; feasible: number; evaluated: number; nodes: ScoredNode[] }
+    | null;
+  readonly fitting: readonly ScoredNode[];
   readonly refusing: readonly { nodes: string[]; objections: { plugin: string; reasons: string[] }[] }[];
 }
 
 const shownMax = 5;
 
-export function Why({ kind, object: pod }: Shown) {
+export function SchedulingExplanation({ kind, object: pod }: ObjectViewProps) {
   const node = text(dig(pod, "spec", "nodeName"));
   const path = `${pathOf({ ...kind, apiVersion: "sauropod.dev/v1" }, pod.metadata)}/why`;
-  const { value, error } = useAnswer(
+  const { value, error } = useAsyncValue(
     (signal) =>
       api<Explanation>(path, { signal }).catch((error) => codeOf(error) === 404 ? null : Promise.reject(error)),
     [node],
@@ -81,7 +83,7 @@ export function Why({ kind, object: pod }: Shown) {
   );
 }
 
-function Scores({ nodes }: { nodes: readonly Scored[] }) {
+function Scores({ nodes }: { nodes: readonly ScoredNode[] }) {
   const highest = Math.max(1, ...nodes.flatMap(({ scores = {} }) => Object.values(scores)));
   const bar = (score = 0) => (
     <>

@@ -3,11 +3,11 @@ import { encodeYaml } from "../../../../api/codec/yaml.ts";
 import { dig, equalJson, type Json } from "../../../../api/json_value.ts";
 import { editable, rebase, replacement } from "../../core/edit.ts";
 import { api, codeOf, pause, withQuery } from "../data/api.ts";
-import { useAction, useAnswer, useScope } from "../data/hooks.ts";
+import { useAction, useAsyncValue, useScope } from "../data/hooks.ts";
 import { pathOf } from "../data/kinds.ts";
 import { Button, Problem } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
-import { type Shown, useMayDo } from "./actions.tsx";
+import { type ObjectViewProps, useMayDo } from "./actions.tsx";
 import { Editor, objectsIn } from "./editor.tsx";
 
 interface Draft {
@@ -23,12 +23,12 @@ const validateAfterMs = 600;
 /** Saving retries on conflict, because the status may be updated between the read and the write. */
 const attemptsMax = 4;
 
-export function Yaml(shown: Shown) {
+export function Yaml(shown: ObjectViewProps) {
   const { at } = useScope();
   const path = pathOf(shown.kind, shown.object.metadata);
   const [isEditing, setEditing] = useState(drafts.has(path));
   const mayUpdate = useMayDo(shown, "update");
-  const now = useAnswer(async (signal) => at === null ? null : await api(path, { signal }), [at]).value;
+  const now = useAsyncValue(async (signal) => at === null ? null : await api(path, { signal }), [at]).value;
   const base = editable(shown.object);
   const compared = (object: unknown) =>
     encodeYaml({ apiVersion: base.apiVersion, kind: base.kind, ...editable(object), status: dig(object, "status") });
@@ -93,7 +93,7 @@ function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): 
     );
   }
 
-  const check = useAnswer(async (signal) => {
+  const check = useAsyncValue(async (signal) => {
     await pause(validateAfterMs);
     return !signal.aborted && text !== original && await write(true) && text;
   }, [text]);

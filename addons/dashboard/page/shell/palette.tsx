@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { api, withQuery } from "../data/api.ts";
-import { useAnswer, useScope } from "../data/hooks.ts";
+import { useAsyncValue, useScope } from "../data/hooks.ts";
 import { type Kind, linkTo, pathOf } from "../data/kinds.ts";
 import { Dialog } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
@@ -23,7 +23,7 @@ export function Palette({ onClose }: { onClose(): void }) {
   const { kinds, namespace } = useScope();
   const [typed, setTyped] = useState("");
   const [chosen, choose] = useState(0);
-  const { value: objects = [] } = useAnswer((signal) => {
+  const { value: objects = [] } = useAsyncValue((signal) => {
     const commonKinds = kinds.filter(({ id }) => id !== "events" && sections.flat(2).includes(id));
     return Promise.all(commonKinds.map((kind) => objectsOf(kind, namespace, signal).catch(() => [])));
   }, [kinds]);

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Identity } from "../../types.ts";
 import { messageOf, pause } from "../data/api.ts";
-import { ScopeContext, useAnswer, useLive, useScope, useTask, useTick } from "../data/hooks.ts";
+import { ScopeContext, useAsyncValue, useLiveList, useScope, useTask, useTick } from "../data/hooks.ts";
 import { corePath, discover, type Kind, pathOf } from "../data/kinds.ts";
-import { CensusFeed } from "../map/census_feed.ts";
+import { NodeUsageFeed } from "../map/census_feed.ts";
 import { Federation } from "../map/federation.tsx";
 import { Overview } from "../map/overview.tsx";
 import { Detail } from "../objects/detail.tsx";
@@ -27,7 +27,7 @@ export function Shell({ identity }: { identity: Identity }) {
   const [overlay, setOverlay] = useState<"menu" | "palette" | null>(null);
   const [toast, say] = useState("");
   const { kinds, error } = useKinds();
-  const feed = useMemo(() => new CensusFeed(), []);
+  const feed = useMemo(() => new NodeUsageFeed(), []);
   const main = useRef<HTMLElement>(null);
 
   const [, id = "", query] = /^#\/([^?]*)\??(.*)/.exec(hash) ?? [];
@@ -75,14 +75,14 @@ export function Shell({ identity }: { identity: Identity }) {
     );
   }
 
-  function travel(): void {
+  function toggleTimeTravel(): void {
     setTravels(!travels);
     setAt(null);
   }
 
   const scope = useMemo(() => ({ identity, kinds, namespace, at, say }), [kinds, namespace, at]);
-  const onMap = namespace === "" ? corePath("nodes") : corePath("pods", { namespace });
-  const shownPath = kind === undefined ? onMap : pathOf(kind, { namespace: place.namespace ?? namespace });
+  const overviewPath = namespace === "" ? corePath("nodes") : corePath("pods", { namespace });
+  const shownPath = kind === undefined ? overviewPath : pathOf(kind, { namespace: place.namespace ?? namespace });
   return (
     <ScopeContext.Provider value={scope}>
       <Sidebar current={id} isOpen={overlay === "menu"} />
@@ -99,7 +99,7 @@ export function Shell({ identity }: { identity: Identity }) {
               <kbd class="wide" aria-hidden="true">/</kbd>
             </Button>
           </span>
-          <Button icon="clock" label={t("Time travel")} pressed={travels} onClick={travel}>
+          <Button icon="clock" label={t("Time travel")} pressed={travels} onClick={toggleTimeTravel}>
             <span class="wide">{t("Time travel")}</span>
           </Button>
           <Button
@@ -125,7 +125,7 @@ export function Shell({ identity }: { identity: Identity }) {
 function useKinds() {
   const tick = useTick(rediscoverMs);
   const [state, set] = useState<{ kinds: readonly Kind[]; error?: string }>({ kinds: [] });
-  const { items } = useLive({
+  const { items } = useLiveList({
     path: "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
     asTable: true,
     at: null,
@@ -149,7 +149,7 @@ function useKinds() {
 /** Renders a namespace dropdown, or a text input if the user may not list namespaces. */
 function NamespacePicker({ onChange }: { onChange(namespace: string): void }) {
   const { namespace } = useScope();
-  const { items, error } = useLive({ path: "/api/v1/namespaces", at: null });
+  const { items, error } = useLiveList({ path: "/api/v1/namespaces", at: null });
   const [label, all] = [t("Namespace"), t("All namespaces")];
   if (error && items.length === 0) {
     return (
@@ -166,6 +166,6 @@ function NamespacePicker({ onChange }: { onChange(namespace: string): void }) {
 }
 
 function Create() {
-  const { value, error } = useAnswer(() => import("../objects/create.tsx"), []);
+  const { value, error } = useAsyncValue(() => import("../objects/create.tsx"), []);
   return value === undefined ? <Waiting error={error} /> : <value.Create />;
 }

@@ -1,5 +1,5 @@
 import type { SelfSubjectRulesReview } from "../../../../api/gen/types.ts";
-import { review, useAnswer, useScope } from "../data/hooks.ts";
+import { review, useAsyncValue, useScope } from "../data/hooks.ts";
 import { type Kind, linkTo, mayList } from "../data/kinds.ts";
 import { memberKind } from "../map/federation.tsx";
 import { Button } from "../ui/parts.tsx";
@@ -23,16 +23,16 @@ export const sections = [
 
 export function Sidebar({ current, isOpen }: { current: string; isOpen: boolean }) {
   const { identity, kinds, namespace } = useScope();
-  const rights = useAnswer(
+  const rulesReview = useAsyncValue(
     (signal) => review<SelfSubjectRulesReview>("SelfSubjectRulesReview", { namespace: namespace || "default" }, signal),
     [namespace],
   );
-  const { incomplete = true, resourceRules = [] } = rights.value?.status ?? {};
+  const { incomplete = true, resourceRules = [] } = rulesReview.value?.status ?? {};
   const allowed = kinds.filter((kind) =>
-    (rights.value || rights.error) && mayList(kind, incomplete ? null : resourceRules)
+    (rulesReview.value || rulesReview.error) && mayList(kind, incomplete ? null : resourceRules)
   );
-  const usual = new Set<string>(sections.flatMap(([, ids]) => ids));
-  const groups = [...Map.groupBy(allowed.filter(({ id }) => !usual.has(id)), ({ group }) => group || "core")];
+  const sectionKindIds = new Set<string>(sections.flatMap(([, ids]) => ids));
+  const groups = [...Map.groupBy(allowed.filter(({ id }) => !sectionKindIds.has(id)), ({ group }) => group || "core")];
   const isCustom = ([group]: [string, Kind[]]) => group.includes(".") && !/^[^.]+\.(\w+\.)?k8s\.io$/.test(group);
 
   const link = ({ id, title }: Pick<Kind, "id" | "title">) => (

@@ -1,12 +1,12 @@
 import type { Identity } from "../../types.ts";
-import { ask, session } from "../data/api.ts";
+import { fetchJson, session } from "../data/api.ts";
 import { useAction } from "../data/hooks.ts";
 import { Button, Form, Problem } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
 
 /** Opens a session. The ID goes in localStorage because browsers send cookies to every port of 127.0.0.1. */
 export async function signIn(body: { key: string } | { token: string }): Promise<Identity> {
-  const { id, identity } = await ask<{ id: string; identity: Identity }>("session", { body });
+  const { id, identity } = await fetchJson<{ id: string; identity: Identity }>("session", { body });
   localStorage.setItem("session", session.id = id);
   sessionStorage.clear();
   return identity;
@@ -14,7 +14,7 @@ export async function signIn(body: { key: string } | { token: string }): Promise
 
 export async function signOut(): Promise<void> {
   session.onEnded = () => {};
-  await ask("session", { method: "DELETE" }).catch(() => {});
+  await fetchJson("session", { method: "DELETE" }).catch(() => {});
   // Another tab may have stored a new session.
   if (localStorage.getItem("session") === session.id) localStorage.removeItem("session");
   location.reload();

@@ -2,22 +2,22 @@ import { useState } from "preact/hooks";
 import type { Lease, ListMeta } from "../../../../api/gen/types.ts";
 import { api, codeOf, pause, withQuery } from "../data/api.ts";
 import { atRevision } from "../data/follow.ts";
-import { useAnswer, useScope, useTask, useTick } from "../data/hooks.ts";
+import { useAsyncValue, useScope, useTask, useTick } from "../data/hooks.ts";
 import { Button, Waiting } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
 
 /** While the slider is dragged, a revision is fetched only after a pause of this length. */
-const restMs = 80;
+const debounceMs = 80;
 
 /** Renders a slider over the uncompacted store revisions. @param path a collection that the user may list */
 export function TimeSlider({ path, onChange }: { path: string; onChange(at: number | null): void }) {
   const { at } = useScope();
   const [wanted, want] = useState(at);
   const tick = useTick(3_000);
-  const oldest = useAnswer((signal) => oldestRevision(path, signal), [path]);
-  const newest = useAnswer((signal) => revisionOf(path, null, signal), [path, wanted === null && tick]);
-  const time = useAnswer((signal) => timeOf(at, signal), [at]).value;
-  useTask((signal) => pause(restMs).then(() => signal.aborted || onChange(wanted)), [wanted]);
+  const oldest = useAsyncValue((signal) => oldestRevision(path, signal), [path]);
+  const newest = useAsyncValue((signal) => revisionOf(path, null, signal), [path, wanted === null && tick]);
+  const time = useAsyncValue((signal) => timeOf(at, signal), [at]).value;
+  useTask((signal) => pause(debounceMs).then(() => signal.aborted || onChange(wanted)), [wanted]);
   if (!oldest.value || !newest.value) {
     return (
       <div class="time">
@@ -25,20 +25,20 @@ export function TimeSlider({ path, onChange }: { path: string; onChange(at: numb
       </div>
     );
   }
-  const words = wanted === null ? t("Live") : t("Revision {0}", wanted) + (time ? ` · ≈ ${time}` : "");
+  const revisionLabel = wanted === null ? t("Live") : t("Revision {0}", wanted) + (time ? ` · ≈ ${time}` : "");
   return (
     <div class={wanted === null ? "time row" : "time row past"}>
       <input
         class="grows"
         type="range"
         aria-label={t("Revision")}
-        aria-valuetext={words}
+        aria-valuetext={revisionLabel}
         min={oldest.value}
         max={newest.value}
         value={wanted ?? newest.value}
         onInput={(event) => want(event.currentTarget.valueAsNumber)}
       />
-      <b>{words}</b>
+      <b>{revisionLabel}</b>
       <Button disabled={wanted === null} onClick={() => want(null)}>{t("Back to now")}</Button>
     </div>
   );
@@ -53,13 +53,13 @@ async function revisionOf(path: string, at: number | null, signal: AbortSignal):
 /** Finds the oldest uncompacted revision by binary search: the API responds 410 to older ones. */
 async function oldestRevision(path: string, signal: AbortSignal): Promise<number> {
   let [gone, kept] = [0, await revisionOf(path, null, signal)];
-  for (let tried = 1; tried > gone; tried = Math.floor((gone + kept) / 2)) {
+  for (let probedRevision = 1; probedRevision > gone; probedRevision = Math.floor((gone + kept) / 2)) {
     try {
-      await revisionOf(path, tried, signal);
-      kept = tried;
+      await revisionOf(path, probedRevision, signal);
+      kept = probedRevision;
     } catch (error) {
       if (codeOf(error) !== 410) throw error;
-      gone = tried;
+      gone = probedRevision;
     }
   }
   return kept;

@@ -130,7 +130,7 @@ export function Dialog({ title, onClose, children }: { title: string; onClose():
   );
 }
 
-interface ConfirmedProps {
+interface ConfirmButtonProps {
   readonly verb: string;
   readonly subject: string;
   readonly isDangerous?: boolean;
@@ -140,7 +140,7 @@ interface ConfirmedProps {
 }
 
 /** Renders a button that asks for confirmation before it runs its action. */
-export function Confirmed({ verb, subject, isDangerous, children, act }: ConfirmedProps) {
+export function ConfirmButton({ verb, subject, isDangerous, children, act }: ConfirmButtonProps) {
   const [isOpen, setOpen] = useState(false);
   const { run, isBusy, error } = useAction();
   const close = () => setOpen(false);

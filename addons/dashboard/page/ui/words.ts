@@ -32,4 +32,4 @@ export function age(timestamp: string | null | undefined): string {
 }
 
 /** Compares strings in natural order, so that `web-2` sorts before `web-10`. */
-export const naturally = new Intl.Collator("en", { numeric: true }).compare;
+export const compareNatural = new Intl.Collator("en", { numeric: true }).compare;

@@ -3,19 +3,19 @@ import type { KubeObject } from "../../../../api/meta.ts";
 import { formatTime } from "../../../../api/time.ts";
 
 /** The cause of a false condition. `reason` is a value from the Gateway API specification. */
-export interface Fault {
+export interface ConditionFailure {
   readonly reason: string;
   readonly message: string;
 }
 
 /** A condition without its time and generation. */
-export interface ConditionValue extends Fault {
+export interface ConditionValue extends ConditionFailure {
   readonly type: string;
   readonly status: "True" | "False";
 }
 
 /** Builds a condition that is false if there is a fault. A true condition uses its type as the reason. */
-export function verdict(type: string, fault: Fault | undefined): ConditionValue {
+export function conditionOf(type: string, fault: ConditionFailure | undefined): ConditionValue {
   return fault === undefined
     ? { type, status: "True", reason: type, message: "" }
     : { type, status: "False", ...fault };
@@ -27,17 +27,17 @@ export function verdict(type: string, fault: Fault | undefined): ConditionValue 
  * @param of the object that was evaluated
  * @param before the status that holds the current conditions
  */
-export function stamped(
+export function stampConditions(
   verdicts: readonly ConditionValue[],
   of: KubeObject,
   before: unknown,
   nowMs: number,
 ): unknown[] {
   const old = items(dig(before, "conditions"));
-  const ours = verdicts.map((each) => {
-    const same = old.find((it) => dig(it, "type") === each.type && dig(it, "status") === each.status);
-    const lastTransitionTime = dig(same, "lastTransitionTime") ?? formatTime(nowMs);
+  const newConditions = verdicts.map((each) => {
+    const previous = old.find((it) => dig(it, "type") === each.type && dig(it, "status") === each.status);
+    const lastTransitionTime = dig(previous, "lastTransitionTime") ?? formatTime(nowMs);
     return { ...each, observedGeneration: of.metadata?.generation ?? 0, lastTransitionTime };
   });
-  return [...ours, ...old.filter((each) => String(dig(each, "type")).includes("/"))];
+  return [...newConditions, ...old.filter((each) => String(dig(each, "type")).includes("/"))];
 }

@@ -3,9 +3,9 @@ import { dig, items } from "../../../../api/json_value.ts";
 import { controllerName, isolateErrors, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
 import type { Source } from "../rule.ts";
 import type { Site } from "../site.ts";
-import { type ConditionValue, type Fault, stamped, verdict } from "./conditions.ts";
+import { type ConditionFailure, conditionOf, type ConditionValue, stampConditions } from "./conditions.ts";
 import type { GatewayLookup } from "./grants.ts";
-import { judgeListeners, type ListenerState, listenerVerdicts } from "./listeners.ts";
+import { listenerConditions, type ListenerState, validateListeners } from "./listeners.ts";
 import * as api from "./objects.ts";
 import { attachRoute } from "./routes.ts";
 import { GatewayServices } from "./services.ts";
@@ -50,38 +50,43 @@ const supportedFeatures = [
   "ReferenceGrant",
 ].map((name) => ({ name }));
 
-const noParameters: Fault = { reason: "InvalidParameters", message: "this controller takes no parametersRef" };
+const noParameters: ConditionFailure = {
+  reason: "InvalidParameters",
+  message: "this controller takes no parametersRef",
+};
 
 interface ManagedGateway {
   readonly gateway: Readonly<api.Gateway>;
   readonly source: Source;
   readonly listeners: readonly ListenerState[];
-  readonly refusal: Fault | undefined;
+  readonly refusal: ConditionFailure | undefined;
 }
 
 /** Adds our classes' Gateways to the plan: a site per port, their Services, and all related statuses. */
 export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, plan: Plan): void {
   const classes = new Map(objects.classes.map((each) => [each.metadata?.name, each]));
   for (const each of objects.classes.filter(({ spec }) => spec?.controllerName === controllerName)) {
-    const accepted = verdict("Accepted", each.spec.parametersRef && noParameters);
+    const accepted = conditionOf("Accepted", each.spec.parametersRef && noParameters);
     plan.statuses.set(each.metadata?.uid ?? "", (status, nowMs) => {
-      return { conditions: stamped([accepted], each, status, nowMs), supportedFeatures };
+      return { conditions: stampConditions([accepted], each, status, nowMs), supportedFeatures };
     });
   }
-  const ours: ManagedGateway[] = [];
+  const managedGateways: ManagedGateway[] = [];
   const parents = new Map<string, ListenerState[] | null>();
   for (const gateway of oldestFirst(objects.gateways)) {
     const source = sourceOf(api.gateways, gateway);
     isolateErrors(plan, source, () => {
-      const itsClass = classes.get(gateway.spec.gatewayClassName);
-      const isOurs = itsClass?.spec.controllerName === controllerName;
-      const listeners = isOurs ? judgeListeners(gateway.spec.listeners, source, lookup) : null;
+      const gatewayClass = classes.get(gateway.spec.gatewayClassName);
+      const isManaged = gatewayClass?.spec.controllerName === controllerName;
+      const listeners = isManaged ? validateListeners(gateway.spec.listeners, source, lookup) : null;
       parents.set(`${source.namespace}/${source.name}`, listeners);
-      if (itsClass === undefined) {
-        const there = [...classes.keys()].sort().join(", ") || "none";
-        const message = `GatewayClass "${gateway.spec.gatewayClassName}" not found; there are: ${there}`;
+      if (gatewayClass === undefined) {
+        const classNames = [...classes.keys()].sort().join(", ") || "none";
+        const message = `GatewayClass "${gateway.spec.gatewayClassName}" not found; there are: ${classNames}`;
         plan.warnings.push({ about: source, reason: "GatewayClassNotFound", message });
-      } else if (listeners !== null) ours.push({ gateway, source, listeners, refusal: refusalOf(gateway, itsClass) });
+      } else if (listeners !== null) {
+        managedGateways.push({ gateway, source, listeners, refusal: refusalOf(gateway, gatewayClass) });
+      }
     });
   }
   const grpc = new Set(objects.grpcRoutes);
@@ -90,7 +95,7 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
     isolateErrors(plan, source, () => attachRoute(route, source, parents, lookup, plan));
   }
   const services = new GatewayServices(objects.services);
-  for (const each of ours) {
+  for (const each of managedGateways) {
     isolateErrors(plan, each.source, () => {
       planSites(each, services, lookup.own, plan);
       planStatus(each, services, plan);
@@ -98,10 +103,14 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
   }
 }
 
-function refusalOf({ spec }: Readonly<api.Gateway>, itsClass: Readonly<api.GatewayClass>): Fault | undefined {
+function refusalOf(
+  { spec }: Readonly<api.Gateway>,
+  itsClass: Readonly<api.GatewayClass>,
+): ConditionFailure | undefined {
   if (itsClass.spec.parametersRef ?? spec.infrastructure?.parametersRef) return noParameters;
-  const other = spec.addresses?.find(({ type }) => type !== "IPAddress");
-  return other && { reason: "UnsupportedAddress", message: `an address of type ${other.type} is not supported` };
+  const unsupportedAddress = spec.addresses?.find(({ type }) => type !== "IPAddress");
+  return unsupportedAddress &&
+    { reason: "UnsupportedAddress", message: `an address of type ${unsupportedAddress.type} is not supported` };
 }
 
 function planSites(
@@ -148,22 +157,28 @@ function planStatus(
     return ip ? { type: "IPAddress", value: ip } : { type: "Hostname", value: hostname };
   });
   const invalid = listeners.filter((each) => each.invalid).map(({ spec }) => spec.name);
-  const partly = { reason: "ListenersNotValid", message: `these listeners are not valid: ${invalid.join(", ")}` };
-  const refused = refusal ?? (invalid.length === listeners.length ? partly : undefined);
+  const invalidListenersFault = {
+    reason: "ListenersNotValid",
+    message: `these listeners are not valid: ${invalid.join(", ")}`,
+  };
+  const refused = refusal ?? (invalid.length === listeners.length ? invalidListenersFault : undefined);
   const accepted: ConditionValue = {
-    ...verdict("Accepted", refused),
-    ...(!refused && invalid.length > 0 ? partly : {}),
+    ...conditionOf("Accepted", refused),
+    ...(!refused && invalid.length > 0 ? invalidListenersFault : {}),
   };
 
-  function whyNotProgrammed(): Fault | undefined {
+  function whyNotProgrammed(): ConditionFailure | undefined {
     if (refused) return { ...refused, reason: "Invalid" };
     const missing = gateway.spec.addresses?.find(({ value }) => value && !addresses.some((it) => it.value === value));
     if (missing) return { reason: "AddressNotUsable", message: `its Service was not given ${missing.value}` };
     if (addresses.length === 0) return { reason: "AddressNotAssigned", message: "its Service has no address yet" };
-    const late = listeners.find((each) => !each.invalid && services.podPort(source, each.spec.port) === undefined);
-    return late && { reason: "Pending", message: `its Service has no port ${late.spec.port} yet` };
+    const pendingListener = listeners.find((each) =>
+      !each.invalid && services.podPort(source, each.spec.port) === undefined
+    );
+    return pendingListener &&
+      { reason: "Pending", message: `its Service has no port ${pendingListener.spec.port} yet` };
   }
-  const waiting = whyNotProgrammed();
+  const notProgrammedFault = whyNotProgrammed();
 
   if (refusal) plan.warnings.push({ about: source, ...refusal });
   for (const { spec, invalid, unresolved } of listeners) {
@@ -172,10 +187,10 @@ function planStatus(
   }
   plan.statuses.set(source.uid, (status, nowMs) => ({
     addresses,
-    conditions: stamped([accepted, verdict("Programmed", waiting)], gateway, status, nowMs),
+    conditions: stampConditions([accepted, conditionOf("Programmed", notProgrammedFault)], gateway, status, nowMs),
     listeners: listeners.map((each) => {
       const before = items(dig(status, "listeners")).find((it) => dig(it, "name") === each.spec.name);
-      const conditions = stamped(listenerVerdicts(each, waiting), gateway, before, nowMs);
+      const conditions = stampConditions(listenerConditions(each, notProgrammedFault), gateway, before, nowMs);
       return { name: each.spec.name, supportedKinds: each.kinds, attachedRoutes: each.routes.size, conditions };
     }),
   }));

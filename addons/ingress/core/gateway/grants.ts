@@ -1,6 +1,6 @@
 import type { Lookup } from "../plan.ts";
 import type { Source } from "../rule.ts";
-import type { Fault } from "./conditions.ts";
+import type { ConditionFailure } from "./conditions.ts";
 import { group, type Reference, type ReferenceGrant } from "./objects.ts";
 
 export interface GatewayLookup extends Lookup {
@@ -8,7 +8,7 @@ export interface GatewayLookup extends Lookup {
 }
 
 /** Returns a target's `namespace/name` if the reference is permitted. A denial does not reveal whether it exists. */
-export function follow(reference: Reference, from: Source, lookup: GatewayLookup): string | Fault {
+export function resolveReference(reference: Reference, from: Source, lookup: GatewayLookup): string | ConditionFailure {
   const { namespace = from.namespace, name, kind } = reference;
   const key = `${namespace}/${name}`;
   const allows = ({ spec }: Readonly<ReferenceGrant>) =>

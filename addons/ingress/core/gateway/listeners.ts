@@ -1,8 +1,8 @@
 import { matchesLabelSelector, validateLabelSelector } from "../../../../api/labels.ts";
 import type { Rule, Source } from "../rule.ts";
 import type { Certificate } from "../site.ts";
-import { type ConditionValue, type Fault, verdict } from "./conditions.ts";
-import { follow, type GatewayLookup } from "./grants.ts";
+import { type ConditionFailure, conditionOf, type ConditionValue } from "./conditions.ts";
+import { type GatewayLookup, resolveReference } from "./grants.ts";
 import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
 
 /** A Gateway's listener, with the routes attached to it so far. */
@@ -11,11 +11,11 @@ export interface ListenerState {
   readonly gateway: Source;
   readonly kinds: readonly GroupKind[];
   readonly certificates: readonly Certificate[];
-  readonly conflict: Fault | undefined;
-  readonly refusal: Fault | undefined;
-  readonly unresolved: Fault | undefined;
+  readonly conflict: ConditionFailure | undefined;
+  readonly refusal: ConditionFailure | undefined;
+  readonly unresolved: ConditionFailure | undefined;
   /** The problem that keeps the listener from serving. */
-  readonly invalid: Fault | undefined;
+  readonly invalid: ConditionFailure | undefined;
   readonly routes: Set<Source>;
   /** The rules for each host name of the routes. */
   readonly rules: Map<string, Rule[]>;
@@ -24,22 +24,24 @@ export interface ListenerState {
 const protocols = ["HTTP", "HTTPS"];
 const routeKinds = [{ group, kind: "HTTPRoute" }, { group, kind: "GRPCRoute" }];
 
-export function judgeListeners(all: readonly Listener[], gateway: Source, lookup: GatewayLookup): ListenerState[] {
+export function validateListeners(all: readonly Listener[], gateway: Source, lookup: GatewayLookup): ListenerState[] {
   return all.map((spec) => {
     const isKnown = protocols.includes(spec.protocol);
     const conflict = isKnown ? conflictOf(spec, all) : undefined;
     const refusal = isKnown
       ? conflict
       : { reason: "UnsupportedProtocol", message: `${spec.protocol} is not HTTP or HTTPS` };
-    const possible = isKnown ? routeKinds : [];
-    const asked = spec.allowedRoutes.kinds?.length ? spec.allowedRoutes.kinds : possible;
-    const kinds = asked.filter((each) => each.group === group && possible.some(({ kind }) => kind === each.kind));
-    const unsupportedKind = asked.find((each) => !kinds.includes(each));
-    const ofKinds = unsupportedKind &&
+    const supportedKinds = isKnown ? routeKinds : [];
+    const requestedKinds = spec.allowedRoutes.kinds?.length ? spec.allowedRoutes.kinds : supportedKinds;
+    const kinds = requestedKinds.filter((each) =>
+      each.group === group && supportedKinds.some(({ kind }) => kind === each.kind)
+    );
+    const unsupportedKind = requestedKinds.find((each) => !kinds.includes(each));
+    const kindsFault = unsupportedKind &&
       { reason: "InvalidRouteKinds", message: `${unsupportedKind.kind} is not supported here` };
     const references = spec.tls?.certificateRefs?.length ? spec.tls.certificateRefs : [undefined];
     const found = spec.protocol === "HTTPS" ? references.map((each) => certificateOf(each, gateway, lookup)) : [];
-    const ofCertificates = found.find((each) => "reason" in each);
+    const certificateFault = found.find((each) => "reason" in each);
     return {
       spec,
       gateway,
@@ -47,8 +49,8 @@ export function judgeListeners(all: readonly Listener[], gateway: Source, lookup
       certificates: found.filter((each) => "cert" in each),
       conflict,
       refusal,
-      unresolved: ofCertificates ?? ofKinds,
-      invalid: refusal ?? ofCertificates ?? (kinds.length === 0 ? ofKinds : undefined),
+      unresolved: certificateFault ?? kindsFault,
+      invalid: refusal ?? certificateFault ?? (kinds.length === 0 ? kindsFault : undefined),
       routes: new Set(),
       rules: new Map(),
     };
@@ -56,7 +58,7 @@ export function judgeListeners(all: readonly Listener[], gateway: Source, lookup
 }
 
 /** Detects a protocol conflict on a port, which invalidates both listeners. The API server rejects duplicate hosts. */
-function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): Fault | undefined {
+function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): ConditionFailure | undefined {
   const other = all.find((each) =>
     each.port === port && each.protocol !== protocol && protocols.includes(each.protocol)
   );
@@ -64,10 +66,14 @@ function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): Fau
     { reason: "ProtocolConflict", message: `listener "${other.name}" has ${other.protocol} at port ${port}` };
 }
 
-function certificateOf(reference: Reference | undefined, gateway: Source, lookup: GatewayLookup): Certificate | Fault {
+function certificateOf(
+  reference: Reference | undefined,
+  gateway: Source,
+  lookup: GatewayLookup,
+): Certificate | ConditionFailure {
   const reason = "InvalidCertificateRef";
   if (reference === undefined) return { reason, message: "HTTPS needs tls.certificateRefs" };
-  const key = follow(reference, gateway, lookup);
+  const key = resolveReference(reference, gateway, lookup);
   if (typeof key !== "string") return key;
   if (reference.group !== "" || reference.kind !== "Secret") {
     return { reason, message: `"${key}" is not a core Secret` };
@@ -86,12 +92,15 @@ export function allows({ spec, gateway, kinds }: ListenerState, route: Source, l
 }
 
 /** @param waiting the reason that a valid listener is not serving yet */
-export function listenerVerdicts(listener: ListenerState, waiting: Fault | undefined): ConditionValue[] {
+export function listenerConditions(listener: ListenerState, waiting: ConditionFailure | undefined): ConditionValue[] {
   const { conflict, refusal, unresolved, invalid } = listener;
   return [
-    verdict("Accepted", refusal),
-    verdict("Programmed", invalid ? { ...invalid, reason: "Invalid" } : waiting && { ...waiting, reason: "Pending" }),
-    verdict("ResolvedRefs", unresolved),
+    conditionOf("Accepted", refusal),
+    conditionOf(
+      "Programmed",
+      invalid ? { ...invalid, reason: "Invalid" } : waiting && { ...waiting, reason: "Pending" },
+    ),
+    conditionOf("ResolvedRefs", unresolved),
     { type: "Conflicted", status: conflict ? "True" : "False", ...conflict ?? { reason: "NoConflicts", message: "" } },
   ];
 }

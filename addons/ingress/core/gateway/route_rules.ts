@@ -4,42 +4,54 @@ import { routeSilenceMs } from "../../limits.ts";
 import { type Field, hopFields } from "../message.ts";
 import { escaped, pathMatch } from "../paths.ts";
 import { compile, findPort, speaksHttp2 } from "../plan.ts";
-import type { Filter, HeaderChange, Match, PathChange, PathMatch, Rule, Source, Target, Test } from "../rule.ts";
+import type {
+  Filter,
+  HeaderChange,
+  Match,
+  PathChange,
+  PathMatch,
+  Rule,
+  Source,
+  Target,
+  ValueMatcher,
+} from "../rule.ts";
 import { UnsupportedError } from "../rule.ts";
-import type { Fault } from "./conditions.ts";
-import { follow, type GatewayLookup } from "./grants.ts";
+import type { ConditionFailure } from "./conditions.ts";
+import { type GatewayLookup, resolveReference } from "./grants.ts";
 import type * as api from "./objects.ts";
 
 export interface RouteRules {
   readonly rules: readonly Rule[];
   /** The first reference that could not be resolved. */
-  readonly unresolved: Fault | undefined;
+  readonly unresolved: ConditionFailure | undefined;
   /** The reason that some rules were dropped. */
-  readonly dropped: Fault | undefined;
+  readonly dropped: ConditionFailure | undefined;
 }
 
 interface RouteContext {
   readonly source: Source;
   readonly lookup: GatewayLookup;
-  readonly unresolved: Fault[];
+  readonly unresolved: ConditionFailure[];
 }
 
 /** Converts an HTTPRoute or GRPCRoute into one rule per match, preserving their order. */
 export function readRules(route: Readonly<api.Route>, source: Source, lookup: GatewayLookup): RouteRules {
-  const reading: RouteContext = { source, lookup, unresolved: [] };
-  const dropped: string[] = [];
+  const routeContext: RouteContext = { source, lookup, unresolved: [] };
+  const droppedRuleReasons: string[] = [];
   const rules = (route.spec.rules ?? []).flatMap((rule, at) => {
     try {
-      return rulesOf(rule, reading);
+      return rulesOf(rule, routeContext);
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;
       // The specification requires the message to start with "Dropped Rule".
-      dropped.push(`Dropped Rule ${at}: ${error.message.slice(-500)}`);
+      droppedRuleReasons.push(`Dropped Rule ${at}: ${error.message.slice(-500)}`);
       return [];
     }
   });
-  const fault = dropped.length === 0 ? undefined : { reason: "UnsupportedValue", message: dropped.join("; ") };
-  return { rules, unresolved: reading.unresolved[0], dropped: fault };
+  const fault = droppedRuleReasons.length === 0
+    ? undefined
+    : { reason: "UnsupportedValue", message: droppedRuleReasons.join("; ") };
+  return { rules, unresolved: routeContext.unresolved[0], dropped: fault };
 }
 
 function rulesOf(rule: api.RouteRule, reading: RouteContext): Rule[] {
@@ -62,7 +74,7 @@ function rulesOf(rule: api.RouteRule, reading: RouteContext): Rule[] {
 }
 
 function matchOf(match: api.RouteMatch, lookup: GatewayLookup): Match {
-  const test = ({ type, name, value }: api.ValueMatch): Test => [
+  const test = ({ type, name, value }: api.ValueMatch): ValueMatcher => [
     name,
     type === "Exact" ? toLatin1(utf8(value)) : compile(lookup, value, "whole"),
   ];
@@ -95,7 +107,7 @@ function targetOf(reference: api.Reference, { source, lookup, unresolved }: Rout
   }
   const { group, kind } = reference;
   if (group !== "" || kind !== "Service") return fail("InvalidKind", `${kind} of group "${group}" is not a Service`);
-  const service = follow(reference, source, lookup);
+  const service = resolveReference(reference, source, lookup);
   if (typeof service !== "string") return fail(service.reason, service.message);
   const port = findPort(lookup, service, reference.port);
   if (typeof port === "string") return fail("BackendNotFound", port);

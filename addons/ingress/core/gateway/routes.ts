@@ -2,7 +2,7 @@ import { dig, equalJson, items } from "../../../../api/json_value.ts";
 import { covers } from "../hosts.ts";
 import { controllerName, type Plan } from "../plan.ts";
 import type { Source } from "../rule.ts";
-import { type ConditionValue, type Fault, stamped, verdict } from "./conditions.ts";
+import { type ConditionFailure, conditionOf, type ConditionValue, stampConditions } from "./conditions.ts";
 import type { GatewayLookup } from "./grants.ts";
 import { allows, type ListenerState } from "./listeners.ts";
 import { group, type Reference, type Route } from "./objects.ts";
@@ -19,8 +19,8 @@ export function attachRoute(
   lookup: GatewayLookup,
   plan: Plan,
 ): void {
-  const judged: { parentRef: Reference; verdicts: ConditionValue[] }[] = [];
-  let read: RouteRules | undefined;
+  const parentResults: { parentRef: Reference; verdicts: ConditionValue[] }[] = [];
+  let routeRules: RouteRules | undefined;
   for (const parentRef of route.spec.parentRefs ?? []) {
     if (parentRef.group !== group || parentRef.kind !== "Gateway") continue;
     const key = `${parentRef.namespace ?? source.namespace}/${parentRef.name}`;
@@ -29,49 +29,55 @@ export function attachRoute(
       plan.warnings.push({ about: source, reason: "NoMatchingParent", message: `Gateway "${key}" not found` });
     }
     if (!listeners) continue;
-    const { rules, unresolved, dropped } = read ??= readRules(route, source, lookup);
-    const chosen = dropped && rules.length === 0 ? dropped : choose(listeners, parentRef, route, source, lookup);
-    for (const listener of Array.isArray(chosen) ? chosen : []) {
+    const { rules, unresolved, dropped } = routeRules ??= readRules(route, source, lookup);
+    const selectedListeners = dropped && rules.length === 0
+      ? dropped
+      : selectListeners(listeners, parentRef, route, source, lookup);
+    for (const listener of Array.isArray(selectedListeners) ? selectedListeners : []) {
       if (listener.routes.has(source)) continue;
       listener.routes.add(source);
       for (const host of commonHosts(route, listener)) listener.rules.getOrInsert(host, []).push(...rules);
     }
-    const refusal = Array.isArray(chosen) ? undefined : chosen;
-    const verdicts = [verdict("Accepted", refusal), verdict("ResolvedRefs", unresolved)];
-    if (dropped && !refusal) verdicts.push({ type: "PartiallyInvalid", status: "True", ...dropped });
+    const refusal = Array.isArray(selectedListeners) ? undefined : selectedListeners;
+    const routeConditions = [conditionOf("Accepted", refusal), conditionOf("ResolvedRefs", unresolved)];
+    if (dropped && !refusal) routeConditions.push({ type: "PartiallyInvalid", status: "True", ...dropped });
     for (const fault of [refusal ?? dropped, unresolved]) if (fault) plan.warnings.push({ about: source, ...fault });
-    judged.push({ parentRef, verdicts });
+    parentResults.push({ parentRef, verdicts: routeConditions });
   }
   plan.statuses.set(source.uid, (status, nowMs) => {
     const all = items(dig(status, "parents"));
     const before = all.filter((each) => dig(each, "controllerName") === controllerName);
-    const ours = judged.map(({ parentRef, verdicts }) => {
+    const parentStatuses = parentResults.map(({ parentRef, verdicts }) => {
       const old = before.find((each) => equalJson(dig(each, "parentRef"), parentRef));
-      return { parentRef, controllerName, conditions: stamped(verdicts, route, old, nowMs) };
+      return { parentRef, controllerName, conditions: stampConditions(verdicts, route, old, nowMs) };
     });
     // Leave an unchanged status alone, or two controllers would keep reordering each other's entries.
-    return equalJson(before, ours) ? status : { parents: [...all.filter((each) => !before.includes(each)), ...ours] };
+    return equalJson(before, parentStatuses)
+      ? status
+      : { parents: [...all.filter((each) => !before.includes(each)), ...parentStatuses] };
   });
 }
 
-function choose(
+function selectListeners(
   listeners: readonly ListenerState[],
   { name, sectionName, port }: Reference,
   route: Readonly<Route>,
   source: Source,
   lookup: GatewayLookup,
-): ListenerState[] | Fault {
-  const none = (reason: string, what: string) => ({ reason, message: `no listener of Gateway "${name}" ${what}` });
-  const named = listeners.filter(({ spec }) =>
+): ListenerState[] | ConditionFailure {
+  const noMatch = (reason: string, what: string) => ({ reason, message: `no listener of Gateway "${name}" ${what}` });
+  const namedListeners = listeners.filter(({ spec }) =>
     (sectionName ?? spec.name) === spec.name && (port ?? spec.port) === spec.port
   );
-  if (named.length === 0) return none("NoMatchingParent", "has that sectionName and port");
-  const allowing = named.filter((each) => allows(each, source, lookup));
-  if (allowing.length === 0) {
-    return none("NotAllowedByListeners", `allows ${source.kind}s of namespace ${source.namespace}`);
+  if (namedListeners.length === 0) return noMatch("NoMatchingParent", "has that sectionName and port");
+  const allowedListeners = namedListeners.filter((each) => allows(each, source, lookup));
+  if (allowedListeners.length === 0) {
+    return noMatch("NotAllowedByListeners", `allows ${source.kind}s of namespace ${source.namespace}`);
   }
-  const fitting = allowing.filter((each) => commonHosts(route, each).length > 0);
-  return fitting.length === 0 ? none("NoMatchingListenerHostname", "has one of the route's hostnames") : fitting;
+  const hostMatches = allowedListeners.filter((each) => commonHosts(route, each).length > 0);
+  return hostMatches.length === 0
+    ? noMatch("NoMatchingListenerHostname", "has one of the route's hostnames")
+    : hostMatches;
 }
 
 /** Returns the narrower name of each overlapping pair of a route's and a listener's host names. */

@@ -16,7 +16,7 @@ export const gatewayLabel = "sauropod.dev/gateway";
 export class GatewayServices {
   readonly #byName: ReadonlyMap<string | undefined, Readonly<Service>>;
   /** Maps each pod port to the `service:port` that uses it. If two Services claim a port, the older one wins. */
-  readonly #holders = new Map<number, string>();
+  readonly #portOwners = new Map<number, string>();
 
   constructor(existing: readonly Readonly<Service>[]) {
     this.#byName = new Map(existing.map((each) => [each.metadata?.name, each]));
@@ -24,7 +24,7 @@ export class GatewayServices {
       for (const { port, targetPort } of spec?.ports ?? []) {
         const offset = Number(targetPort) - gatewayPorts.first;
         if (offset >= 0 && offset < gatewayPorts.count) {
-          this.#holders.getOrInsert(Number(targetPort), `${metadata?.name}:${port}`);
+          this.#portOwners.getOrInsert(Number(targetPort), `${metadata?.name}:${port}`);
         }
       }
     }
@@ -37,7 +37,7 @@ export class GatewayServices {
   /** Returns the pod port for a Gateway port, or undefined until the Service has recorded one. */
   podPort(gateway: Source, port: number): number | undefined {
     const target = Number(this.of(gateway)?.spec?.ports?.find((each) => each.port === port)?.targetPort);
-    return this.#holders.get(target) === `${nameOf(gateway)}:${port}` ? target : undefined;
+    return this.#portOwners.get(target) === `${nameOf(gateway)}:${port}` ? target : undefined;
   }
 
   /** Builds the desired Service of a Gateway. It is owned by the controller's Service `own` and deleted with it. */
@@ -68,8 +68,8 @@ export class GatewayServices {
    */
   #allocatePort(holder: string): number | undefined {
     const { first, count } = gatewayPorts;
-    for (let at = crc32c(utf8(holder)) >>> 0; this.#holders.size < count; at++) {
-      if (this.#holders.getOrInsert(first + at % count, holder) === holder) return first + at % count;
+    for (let at = crc32c(utf8(holder)) >>> 0; this.#portOwners.size < count; at++) {
+      if (this.#portOwners.getOrInsert(first + at % count, holder) === holder) return first + at % count;
     }
     return undefined;
   }
