@@ -2,7 +2,7 @@ import type { Archives, Hash } from "../../../platform/archives.ts";
 import { type Disk, DiskError, type DiskFile, type Timers } from "../../../platform/mod.ts";
 import type { Descriptor } from "../documents.ts";
 import { digestOf } from "../digest.ts";
-import { downloadStallMs, maxStalledDownloads, readChunkBytes } from "../limits.ts";
+import { downloadStallMs, maxDocumentBytes, maxStalledDownloads, readChunkBytes } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
 export interface DownloadDeps {
@@ -48,6 +48,8 @@ export async function download(parts: DownloadDeps, options: Download): Promise<
         `unexpected commit digest ${found}, expected ${digest}: the registry sent something else`,
       );
     }
+    // A config that a power failure has torn would fail every later pull. Layers are synced when they are unpacked.
+    if (size <= maxDocumentBytes) await file.sync();
   } catch (error) {
     // The disk is full, so free the space taken by the partial blob.
     if (error instanceof DiskError && error.kind === "noSpace") await file.truncate(0);
