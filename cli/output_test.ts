@@ -7,7 +7,7 @@ Deno.test("every function of output.ts escapes control characters, and JSON keep
   const program = `import * as output from "${import.meta.resolve("./output.ts")}";
     const text = ${JSON.stringify(text)};
     output.print(JSON.stringify(text));
-    for (const name of ["print", "progress", "ok", "bad", "note"]) output[name](text);
+    for (const name of ["print", "progress", "ok", "printFailure", "note"]) output[name](text);
     output.redraw([text]);`;
   const ran = await new Deno.Command(Deno.execPath(), { args: ["eval", program], env: { NO_COLOR: "1" } }).output();
   const lines = [ran.stdout, ran.stderr].flatMap((bytes) => new TextDecoder().decode(bytes).trimEnd().split("\n"));
