@@ -11,8 +11,11 @@ const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);
 const isOff = (text: string) => !isOn(text);
 const isLimit = (text: string) => Number(text) > 0;
 const hasAny = (text: string) => text !== "";
-/** Only stable versions matter, because alpha and beta APIs are disabled anyway. */
-const disablesStableApi = (text: string) => /(^|,)\s*([\w./-]*v\d+(\/\w+)?|api\/(all|ga))=false\b/i.test(text);
+
+/** Whether a `--runtime-config` value switches a stable API off. Alpha and beta APIs are off anyway. */
+export function disablesStableApi(terms: string): boolean {
+  return terms.split(",").some((term) => /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i.test(term.trim()));
+}
 
 /** Predicates that tell whether a value is restrictive, keyed by lower-case flag or field name without dashes. */
 const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([

@@ -1,4 +1,5 @@
 import { type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
+import { disablesStableApi } from "../config/mod.ts";
 
 const supportedFlags = [
   "anonymous-auth",
@@ -33,8 +34,6 @@ const harmlessFlags =
 /** Security restrictions that are rejected, so that a test cannot pass merely because one was ignored. */
 const restrictingFlags =
   /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
-/** Matches a `--runtime-config` term that disables a stable API. Alpha and beta APIs are disabled anyway. */
-const disabledApi = /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i;
 const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
 /** Upstream admission plugins that reject requests, are off by default, and are not implemented here. */
 const restrictingPlugins = [
@@ -94,7 +93,7 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
   const modes = list("authorization-mode");
   const refusals = [
     ...[...flags].flatMap(([name, values]) => restrictingFlags.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
-    ...list("runtime-config").filter((term) => disabledApi.test(term)).map((term) => `--runtime-config=${term}`),
+    ...list("runtime-config").filter(disablesStableApi).map((term) => `--runtime-config=${term}`),
     ...list("enable-admission-plugins").filter((name) => restrictingPlugins.includes(name)),
     // Without RBAC in the list, the stand-in would allow requests that the listed modes deny.
     ...modes.length === 0 || modes.some((mode) => ["RBAC", "AlwaysAllow"].includes(mode))
