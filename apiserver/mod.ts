@@ -10,4 +10,4 @@ export { parseTokenFile } from "./authn/static_tokens.ts";
 export { parseTokenWebhook } from "./authn/webhook.ts";
 export type { Exchange, Filter } from "./exchange.ts";
 export { encryptStore } from "./encryption/store.ts";
-export { transformerOf } from "./encryption/transform.ts";
+export { isEncrypted, transformerOf } from "./encryption/transform.ts";

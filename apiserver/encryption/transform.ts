@@ -17,8 +17,12 @@ interface Cipher {
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
 }
 
-/** Every encrypted value begins with this prefix. */
-const encryptedPrefix = utf8("k8s:enc:");
+const encryptedPrefix = "k8s:enc:";
+const encryptedPrefixBytes = utf8(encryptedPrefix);
+
+export function isEncrypted(stored: Uint8Array): boolean {
+  return startsWith(stored, encryptedPrefixBytes);
+}
 
 /**
  * Creates a transformer for upstream's format: `k8s:enc:aesgcm:v1:NAME:`, nonce, ciphertext.
@@ -36,9 +40,7 @@ export function transformerOf(
     open(stored, key) {
       for (const cipher of all) {
         // The identity provider has no prefix, and matches only unencrypted values.
-        const matchesPrefix = cipher.prefix.length === 0
-          ? !startsWith(stored, encryptedPrefix)
-          : startsWith(stored, cipher.prefix);
+        const matchesPrefix = cipher.prefix.length === 0 ? !isEncrypted(stored) : startsWith(stored, cipher.prefix);
         if (!matchesPrefix) continue;
         return { plain: cipher.open(stored.subarray(cipher.prefix.length), key), stale: cipher !== writer };
       }
@@ -58,7 +60,7 @@ function cipherOf(
   const length = nonceBytes[kind];
   const run = operations(kind, key, ciphers);
   return {
-    prefix: utf8(`k8s:enc:${kind}:v1:${name}:`),
+    prefix: utf8(`${encryptedPrefix}${kind}:v1:${name}:`),
     seal(plain, path) {
       const nonce = random.bytes(length);
       return concatBytes([nonce, run.seal(nonce, plain, path)]);

@@ -6,6 +6,7 @@ import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { withNulls, withoutNulls } from "../../api/nulls.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
+import { isEncrypted } from "../encryption/transform.ts";
 
 /**
  * Returns the prefix of all stored objects of a resource: `{"kind":K,"apiVersion":V,"metadata":{`. The fixed prefix
@@ -74,7 +75,7 @@ const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
 /** Parses a stored object. Only custom resources are checked for integers that exceed a double's precision. */
 export function parseObject(bytes: Uint8Array): unknown {
   const text = fromUtf8(bytes);
-  if (text.startsWith("k8s:enc:")) throw internal("identity transformer tried to read encrypted data");
+  if (isEncrypted(bytes)) throw internal("identity transformer tried to read encrypted data");
   const object: unknown = JSON.parse(text);
   if (builtIn.has(dig(object, "apiVersion"))) return withoutNulls(object);
   return /\d{16}/.test(text) ? parseExact(text) : object;
