@@ -10,6 +10,7 @@ import { type ClusterSpec, type MachineRoster, type RosterMachine, storeName } f
 import { planMembership, type Step } from "./membership_plan.ts";
 import { publishedRoster, type StoredRoster, writeRoster } from "./roster_object.ts";
 import { closedPorts, membersUp, queryMembers } from "./survey.ts";
+import { membershipOf, performStep } from "./member_steps.ts";
 
 export interface MembershipDeps {
   readonly currentSpec: () => ClusterSpec;
@@ -46,10 +47,8 @@ async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSig
   const stored = await publishedRoster(deps.client, deps.currentSpec());
   // With a different epoch, the members above belong to a store that `recover` has replaced.
   if (stored.roster.epoch !== deps.currentSpec().roster?.epoch) return false;
-  const named = (isLearner: boolean) =>
-    new Set(members.filter((each) => each.isLearner === isLearner).map(({ id }) => id));
   const plan = (up: ReadonlySet<string>) =>
-    planMembership(stored.roster, { voters: named(false), learners: named(true), up }, deps.platform.clock.now());
+    planMembership(stored.roster, { ...membershipOf(members), up }, deps.platform.clock.now());
   // Plan as if all members were up. That usually yields no step, which saves probing them.
   const optimisticSteps = plan(new Set(members.map(({ id }) => id)));
   const isSurveyNeeded = optimisticSteps.length > 0 && optimisticSteps[0]?.action !== "add";
@@ -79,11 +78,11 @@ async function perform(step: Step, stored: StoredRoster, store: Store, deps: Mem
   const { client, platform: { log } } = deps;
   switch (step.action) {
     case "add":
-      await store.membership.add({ ...step.member, isLearner: true });
+      await performStep(store, step);
       return log.info("added a learner", { member: step.member.id });
     case "promote":
     case "remove":
-      await store.membership[step.action](step.id);
+      await performStep(store, step);
       return log.info(`${step.action}d a member`, { member: step.id });
     case "write":
       await writeRoster(client, stored, { roster: step.roster });

@@ -8,18 +8,16 @@ import {
   withMachine,
   withRetired,
 } from "../../model/mod.ts";
+import { type Membership, type MemberStep, stepsToJoin, stepsToLeave } from "./member_steps.ts";
 
 /** The known state of the store's members, by name. */
-export interface StoreView {
-  readonly voters: ReadonlySet<string>;
-  readonly learners: ReadonlySet<string>;
+export interface StoreView extends Membership {
   /** The members that respond and know a leader. */
   readonly up: ReadonlySet<string>;
 }
 
 export type Step =
-  | { readonly action: "add"; readonly member: ReturnType<typeof publishedMember> }
-  | { readonly action: "promote" | "remove"; readonly id: string }
+  | MemberStep
   | { readonly action: "write"; readonly roster: MachineRoster; readonly reason: string }
   /** Deletes a machine's Nodes, and then its entry. */
   | { readonly action: "forget"; readonly machine: RosterMachine };
@@ -65,11 +63,12 @@ export function planMembership(roster: MachineRoster, view: StoreView, now: numb
   );
   return [
     ...roster.machines.flatMap((machine) => machineSteps(roster, machine, listed, now)),
-    ...[...unlistedLearners, ...removableNow.map(({ id }) => id)].map((id): Step => ({ action: "remove", id })),
-    ...remainingMembers.filter(({ votes, learns }) => !votes && !learns)
-      .map(({ machine, member }): Step => ({ action: "add", member: publishedMember(machine, member) })),
-    ...promotable.map(({ id }): Step => ({ action: "promote", id })),
-    ...replaced.map(({ id }): Step => ({ action: "remove", id })),
+    ...[...unlistedLearners, ...removableNow.map(({ id }) => id)].flatMap((id) => stepsToLeave(view, id)),
+    ...remainingMembers.flatMap(({ machine, member }) =>
+      stepsToJoin(view, publishedMember(machine, member), "learner")
+    ),
+    ...promotable.flatMap(({ machine, member }) => stepsToJoin(view, publishedMember(machine, member), "voter")),
+    ...replaced.flatMap(({ id }) => stepsToLeave(view, id)),
     ...(promotable.length === 0 ? retireSurplus(roster, remainingMembers) : []),
   ];
 }

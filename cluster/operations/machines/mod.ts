@@ -17,3 +17,4 @@ export { changeRoster, type PublishedRoster, publishedRoster, readRoster } from 
 export { collectKeys, encryptKeys, isCertificateKey, keyObjects } from "./shared_keys.ts";
 export { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "./token.ts";
 export { holdVirtualIp, type VirtualIp } from "./virtual_ip.ts";
+export { membershipOf, performStep, stepsToJoin, stepsToLeave } from "./member_steps.ts";

@@ -1,7 +1,7 @@
 import { failedError } from "../../system/mod.ts";
 import { replaceComponent } from "../control/mod.ts";
-import { addMember, listMembers, removeMember, requireOneMachine } from "./members.ts";
-import { firstStoreMembers, numberInName, storeMembers, storeName } from "../../model/mod.ts";
+import { addMember, removeMember, requireOneMachine, settleMembers } from "./members.ts";
+import { firstStoreMembers, numberInName } from "../../model/mod.ts";
 import { checkCounts } from "../lifecycle/mod.ts";
 import { applySpecChange, requireReshapable, type ReshapeContext } from "./reshaping.ts";
 
@@ -32,15 +32,7 @@ export async function scaleControlPlanes(reshaping: ReshapeContext, controlPlane
 async function scaleMembers(reshaping: ReshapeContext, wanted: number): Promise<void> {
   const { waitMs, tell } = reshaping;
   for (;;) {
-    const spec = await reshaping.readSpec();
-    const members = await listMembers(reshaping);
-    // An interrupted call may have removed one from the store and not from the spec.
-    const former = storeMembers(spec).map(storeName).find((each) => !members.some(({ id }) => id === each));
-    if (former !== undefined) {
-      await removeMember(reshaping, former);
-      continue;
-    }
-    const voters = members.filter(({ isLearner }) => !isLearner);
+    const voters = await settleMembers(reshaping);
     if (voters.length === wanted) return;
     if (voters.length < wanted) {
       tell(`added ${(await addMember(reshaping, { learner: false, waitMs })).name}`);
@@ -49,7 +41,7 @@ async function scaleMembers(reshaping: ReshapeContext, wanted: number): Promise<
     // Remove an unready member first, or else the newest, because every client knows the oldest ones.
     const { components } = await reshaping.status();
     const ready = new Set(components.filter((each) => each.ready).map((each) => each.name));
-    const [leaving = ""] = voters.map(({ id }) => id)
+    const [leaving = ""] = voters
       .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || numberInName(b) - numberInName(a));
     await removeMember(reshaping, leaving);
     tell(`removed ${leaving}`);

@@ -16,6 +16,7 @@ import {
   storeName,
 } from "../../model/mod.ts";
 import { storeAccess, watermarkPath } from "../../host/store_client/mod.ts";
+import { membershipOf, performStep, stepsToJoin, stepsToLeave } from "../machines/mod.ts";
 
 /** Adds and removes store members while the cluster runs. Each has a Raft membership, a process and an etcd gateway. */
 
@@ -65,9 +66,13 @@ export async function addMember(
     const number = isInterrupted ? recorded : await claimNumber(control);
     await writeRecord(control, addingRecord, number);
     const name = await joinMember(control, store, number, options);
-    await control.platform.disk.remove(`${control.directory}/${addingRecord}`);
+    await clearAddingRecord(control);
     return { name, endpoint: gatewayUrl(await control.readSpec(), name) };
   });
+}
+
+function clearAddingRecord({ platform, directory }: ClusterControl): Promise<void> {
+  return platform.disk.remove(`${directory}/${addingRecord}`);
 }
 
 /** Reserves a member number before using it, so that it is never reused even if a later step fails. */
@@ -94,9 +99,9 @@ async function joinMember(
   const member = raftMemberOf(numberedInstance(spec, "store", number));
   await control.issueCertificates({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
   await allowEmptyStart(platform.disk, watermarkPath(directory, spec, member.id));
-  if (!(await store.membership.list()).some(({ id }) => id === member.id)) {
-    await store.membership.add({ ...member, isLearner: true });
-  }
+  const steps = stepsToJoin(membershipOf(await store.membership.list()), member, learner ? "learner" : "voter");
+  // The member's process must run between the two steps, because it is promoted only once it has caught up.
+  if (steps[0]?.action === "add") await performStep(store, steps[0]);
   const expandedSpec = await control.changeSpec((spec) =>
     withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }))
   );
@@ -106,7 +111,10 @@ async function joinMember(
   );
   await componentsReady(control, memberProcesses.map(({ name }) => name), deadline - platform.clock.monotonic());
   const timeoutMs = deadline - platform.clock.monotonic();
-  if (learner || await poll(platform, { timeoutMs, intervalMs }, () => tryPromote(store, member.id))) return member.id;
+  const needsPromotion = steps.at(-1)?.action === "promote";
+  if (!needsPromotion || await poll(platform, { timeoutMs, intervalMs }, () => tryPromote(store, member.id))) {
+    return member.id;
+  }
   throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
     hint: "deno task cluster status shows it; member remove undoes it",
   });
@@ -136,9 +144,9 @@ export async function replaceMember(control: ClusterControl, name: string, waitM
     const number = hasJoined ? recorded.number : await claimNumber(control);
     await record({ number, learner, done: false });
     // Remove an old learner first, because the store allows only one and it does not count toward the quorum.
-    if (old !== undefined && learner) await store.membership.remove(name);
+    if (learner) await leaveStore(store, name);
     await joinMember(control, store, number, { learner, waitMs });
-    if (old !== undefined && !learner) await store.membership.remove(name);
+    await leaveStore(store, name);
     await control.changeSpec(withoutMember(name));
     await control.reload();
     await record({ number, learner, done: true });
@@ -172,15 +180,32 @@ export async function hasQuorum(control: ClusterControl): Promise<boolean> {
 /** Removes a member and stops its process and gateway. Its data stays on disk. */
 export async function removeMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
-  await withMembership(control, async (store, spec) => {
-    // An interrupted call may have removed it from the store and not from the spec.
-    const isInSpec = storeMembers(spec).map(storeName).includes(name);
-    if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
-  });
+  // The store refuses a name that the spec does not have either.
+  await withMembership(
+    control,
+    (store, spec) =>
+      storeMembers(spec).map(storeName).includes(name) ? leaveStore(store, name) : store.membership.remove(name),
+  );
   await applySpec(control, defaultWaitMs); // Finish any earlier interrupted change.
   await markStale(control, []);
   await control.changeSpec(withoutMember(name));
   await applySpec(control, defaultWaitMs);
+}
+
+async function leaveStore(store: Store, name: string): Promise<void> {
+  for (const step of stepsToLeave(membershipOf(await store.membership.list()), name)) await performStep(store, step);
+}
+
+/** Finishes the interrupted changes that the store has completed and the cluster's files have not. Returns the voters. */
+export async function settleMembers(control: ClusterControl): Promise<string[]> {
+  const { voters, learners } = membershipOf(await listMembers(control));
+  for (const name of storeMembers(await control.readSpec()).map(storeName)) {
+    if (!voters.has(name) && !learners.has(name)) await removeMember(control, name);
+  }
+  // Otherwise the next `member add` would take the finished addition for its own, and add nothing.
+  const adding = await readRecord<number>(control, addingRecord);
+  if (adding !== null && voters.has(storeName(adding))) await clearAddingRecord(control);
+  return [...voters];
 }
 
 /** Promotes a learner to a voter. */

@@ -1,0 +1,97 @@
+/** Kills each change of a simulated cluster's shape before each of its effects, and then repeats the command. */
+import assert from "node:assert/strict";
+import { nodes } from "../../api/resources.ts";
+import { storeMembers, storeName } from "../../cluster/model/mod.ts";
+import { scaleControlPlanes } from "../../cluster/operations/reshape/control_planes.ts";
+import { addMember, listMembers, removeMember, replaceMember } from "../../cluster/operations/reshape/members.ts";
+import { scaleWorkers } from "../../cluster/operations/reshape/nodes.ts";
+import type { ReshapeContext } from "../../cluster/operations/reshape/reshaping.ts";
+import { Fleet } from "../../cluster/sim/fleet.ts";
+import { defaultCapacity } from "../../cluster/sim/limits.ts";
+import { createWorld } from "../../platform/sim/mod.ts";
+
+type Change = (context: ReshapeContext) => Promise<unknown>;
+
+/** Runs a change whose effect number `step` never returns. @returns false if it has fewer effects, and finished */
+function runUntilKilled(context: ReshapeContext, change: Change, step: number): Promise<boolean> {
+  const killed = Promise.withResolvers<boolean>();
+  const guarded = <T extends object>(target: T, ...methods: (keyof T)[]): T =>
+    new Proxy(target, {
+      get(_, key) {
+        const value = Reflect.get(target, key);
+        if (typeof value !== "function") return value;
+        return (...args: unknown[]) =>
+          methods.some((each) => each === key) && --step <= 0
+            ? new Promise(() => killed.resolve(true))
+            : value.apply(target, args);
+      },
+    });
+  const platform = { ...context.platform, disk: guarded(context.platform.disk, "writeFileAtomic", "remove") };
+  const client = guarded(context.client, "delete", "patch");
+  const doomed = guarded({ ...context, platform, client }, "changeSpec", "issueCertificates", "reload");
+  return Promise.race([killed.promise, change(doomed).then(() => false)]);
+}
+
+/** Asserts the numbers of voters and workers, and that the store, the spec, the processes and the Nodes agree. */
+async function assertShape(context: ReshapeContext, voters: number, workers: number): Promise<void> {
+  const members = await listMembers(context);
+  const ids = members.map(({ id }) => id).sort();
+  assert.deepEqual(members.map(({ isLearner }) => isLearner), Array(voters).fill(false));
+  assert.deepEqual(storeMembers(await context.readSpec()).map(storeName).sort(), ids);
+  const { components } = await context.status();
+  const running = (kind: string) => components.filter((each) => each.kind === kind).map(({ name }) => name).sort();
+  assert.deepEqual(running("store"), ids);
+  assert.equal(running("apiserver").length, (await context.readSpec()).controlPlanes);
+  assert.equal(running("kubelet").length, workers);
+  assert.equal((await context.client.list(nodes)).items.length, workers);
+}
+
+/** @param changes each with the numbers of voters and workers that it leaves, starting from one and one */
+async function killAtEachStep(...changes: readonly (readonly [Change, number, number])[]): Promise<void> {
+  for (let step = 1, wasKilled = true; wasKilled; step++) {
+    wasKilled = false;
+    const world = createWorld({ seed: step });
+    const fleet = new Fleet(world, { controlPlanes: 1, workers: 1, timers: "fast", capacity: defaultCapacity });
+    const run = (change: Change) => world.complete(fleet.reshape(async (context) => void await change(context)));
+    try {
+      fleet.first.startAll();
+      await world.runUntil(() => fleet.ready, 60_000);
+      for (const [change, voters, workers] of changes) {
+        let needsRepeat = false;
+        await run(async (context) => needsRepeat = await runUntilKilled(context, change, step));
+        if (needsRepeat) await run(change);
+        await run((context) => assertShape(context, voters, workers));
+        wasKilled ||= needsRepeat;
+      }
+    } catch (cause) {
+      throw new Error(`killed at step ${step}`, { cause });
+    } finally {
+      fleet.end();
+    }
+  }
+}
+
+const add: Change = (context) => addMember(context, { learner: false, waitMs: context.waitMs });
+
+Deno.test("a killed addition or removal of a worker is finished by repeating it", () =>
+  killAtEachStep(
+    [(context) => scaleWorkers(context, 2, { force: false }), 1, 2],
+    [(context) => scaleWorkers(context, 1, { force: false }), 1, 1],
+  ));
+
+Deno.test("a killed scaling of control planes is finished by repeating it, and the next member add adds one", () =>
+  killAtEachStep(
+    [(context) => scaleControlPlanes(context, 3), 3, 1],
+    [add, 4, 1],
+    [(context) => scaleControlPlanes(context, 1), 1, 1],
+  ));
+
+Deno.test("a killed addition or removal of a member is finished by repeating it", () => {
+  // If the spec no longer has the member, the command finishes the change first, and then reports the unknown name.
+  const remove: Change = (context) =>
+    removeMember(context, "store-0").catch((error) => assert.equal(error.cause?.code, "MemberNotFound"));
+  return killAtEachStep([add, 2, 1], [remove, 1, 1]);
+});
+
+Deno.test("a killed replacement of a member is finished by repeating it", () =>
+  killAtEachStep([(context) => replaceMember(context, "store-0", context.waitMs), 1, 1]));
