@@ -39,7 +39,7 @@ export async function restore(
 ): Promise<void> {
   const platform = toolPlatform();
   if (!await mayExist(file)) throw usageError(`There is no file ${file}`);
-  const backup = verifyBackup(absolute(file));
+  const backup = await verifyBackup(platform.disk, absolute(file));
   const restored = await withCliErrors(() =>
     restoreCluster(backup, {
       name: name ?? backup.spec.name,

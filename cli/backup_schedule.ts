@@ -1,5 +1,5 @@
 /** Implements `cluster backup schedule` and `cluster backup list`. */
-import { failedError, usageError } from "../cluster/system/mod.ts";
+import { failedError, hostPlatform, usageError } from "../cluster/system/mod.ts";
 import { backupDirectory, liveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
@@ -49,13 +49,15 @@ export async function readBackups(
   schedule: BackupSchedule,
   nowMs: number,
 ): Promise<ScheduledBackups> {
-  const last = (await scheduledBackups(spec).catch(() => [])).findLast(({ savedAtMs }) => savedAtMs <= nowMs);
+  const last = (await scheduledBackups(spec, hostPlatform.disk).catch(() => [])).findLast(({ savedAtMs }) =>
+    savedAtMs <= nowMs
+  );
   const newest = last === undefined ? null : { file: last.path, savedAt: new Date(last.savedAtMs).toISOString() };
   return { ...schedule, newest };
 }
 
 export async function list(spec: ClusterSpec): Promise<void> {
-  const rows = await Promise.all((await scheduledBackups(spec)).map(async ({ path, savedAtMs }) => [
+  const rows = await Promise.all((await scheduledBackups(spec, hostPlatform.disk)).map(async ({ path, savedAtMs }) => [
     new Date(savedAtMs).toISOString(),
     megabytes((await Deno.stat(path)).size),
     path,

@@ -34,7 +34,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   requireOwnStore(spec);
   await requireRunning(spec.name, platform);
   const path = absolute(file);
-  await requireOutsideCluster(path, spec.name);
+  await requireOutsideCluster(path, spec.name, platform.disk);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
   const summary = await withCliErrors(() =>
     withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform))

@@ -68,7 +68,7 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
   const owner = await client.create(secrets, tokenSecret(token, { endsAt: expiresAtMs, description }));
   const certificateKey = controlPlane ? platform.random.bytes(32).toHex() : undefined;
   if (certificateKey !== undefined) {
-    const encrypted = await encryptKeys(await collectKeys(spec), certificateKey);
+    const encrypted = await encryptKeys(await collectKeys(spec, platform.disk), certificateKey);
     for (const [info, object] of keyObjects(token, owner, encrypted)) await client.create(info, object);
   }
   // Wait for the signature that `join` needs. After a machine loss or restore, no controller manager may be leading

@@ -1,10 +1,9 @@
 /** Common ways to read and write one file on a {@linkcode Disk}. */
 
-import { fromUtf8 } from "../base/bytes.ts";
-import { type Disk, DiskError, type DiskFile } from "./mod.ts";
+import { fromUtf8, utf8 } from "../base/bytes.ts";
+import type { Disk, DiskFile, OpenOptions } from "./mod.ts";
 
 type Opener = Pick<Disk, "open">;
-type OpenOptions = Parameters<Disk["open"]>[1];
 
 /** Opens a file for `use`, and closes it afterwards. */
 export async function withFile<T>(
@@ -31,20 +30,11 @@ export function writeFile(
   return withFile(disk, path, options, (file) => file.writeAt(0, bytes));
 }
 
-/** Returns a file's text, or null if there is no such file. */
-export function textIfPresent(disk: Pick<Disk, "readFile">, path: string): Promise<string | null> {
-  return disk.readFile(path).then(fromUtf8, (error) => {
-    if (error instanceof DiskError && error.kind === "notFound") return null;
-    throw error;
-  });
+export function readText(disk: Pick<Disk, "readFile">, path: string): Promise<string> {
+  return disk.readFile(path).then(fromUtf8);
 }
 
-/** Returns the names in a directory, or null if there is no directory at that path. */
-export function namesIfDirectory(disk: Pick<Disk, "list" | "stat">, path: string): Promise<string[] | null> {
-  return disk.list(path).catch(async (error) => {
-    // `stat` also fails if a file is in the place of a parent directory.
-    if (error.cause?.name === "NotADirectory") return null;
-    if ((await disk.stat(path))?.isDirectory !== true) return null;
-    throw error;
-  });
+/** Replaces a file's text atomically and durably. */
+export function writeText(disk: Pick<Disk, "writeFileAtomic">, path: string, text: string): Promise<void> {
+  return disk.writeFileAtomic(path, utf8(text));
 }

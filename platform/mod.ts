@@ -103,9 +103,17 @@ export interface DiskSpace {
   readonly freeFiles: number;
 }
 
+export interface OpenOptions {
+  /** Creates a missing file with mode 0600. */
+  readonly create?: boolean;
+  /** Like `create`, but fails if the path exists, even as a symbolic link. */
+  readonly createNew?: boolean;
+  readonly truncate?: boolean;
+  readonly readOnly?: boolean;
+}
+
 export interface Disk {
-  /** @param options.create creates a missing file with mode 0600 @param options.truncate empties the file */
-  open(path: string, options: { create?: boolean; truncate?: boolean }): Promise<DiskFile>;
+  open(path: string, options: OpenOptions): Promise<DiskFile>;
   readFile(path: string): Promise<Uint8Array>;
   /**
    * Write to a temporary name, sync, rename, sync the directory: readers see the old or the new content. Mode 0600, or
@@ -139,6 +147,8 @@ export interface Disk {
   link(target: string, path: string): Promise<void>;
   /** Returns the target of a symbolic link. */
   readLink(path: string): Promise<string>;
+  /** Returns the absolute path of an existing file, with all symbolic links resolved. */
+  realPath(path: string): Promise<string>;
   space(path: string): Promise<DiskSpace>;
   syncDirectory(path: string): Promise<void>;
   /**

@@ -3,7 +3,7 @@
 import { retiredNames } from "./retired_names.ts";
 import { isCore, isPure, isTest } from "./import_rules.ts";
 
-/** Paths that may use the `Deno` namespace. Tests may use it too. */
+/** Paths that may use the `Deno` namespace, except for `cluster/operations/`. Tests may use it too. */
 const denoUsers: readonly string[] = [
   "platform/deno/",
   "cluster/",
@@ -86,11 +86,12 @@ const noAwaitInCore: Deno.lint.Rule = {
 const noDenoOutside: Deno.lint.Rule = {
   create(context) {
     const path = relative(context.filename);
-    if (isTest(path) || denoUsers.some((prefix) => path.startsWith(prefix))) return {};
+    const mayUseDeno = denoUsers.some((prefix) => path.startsWith(prefix)) && !path.startsWith("cluster/operations/");
+    if (isTest(path) || mayUseDeno) return {};
     const report = (node: Deno.lint.Node): void =>
       context.report({
         node,
-        message: "Deno. outside platform/deno, cluster, cli, tools, bench and tests",
+        message: "Deno. in code that must also run in the simulator",
         hint: "Ask for the effect through platform/mod.ts",
       });
     return {

@@ -30,8 +30,9 @@ Deno.test("no-await-in-core reports every form of waiting in a core", () => {
 
 Deno.test("no-deno-outside reports Deno as a value and as a type, except in the packages that may", () => {
   for (const source of ["Deno.open('x')", "globalThis.Deno.pid", "let f: Deno.FsFile;"]) {
-    const outside = found("apiserver/serve.ts", `function g() { ${source} }`);
-    deepEqual(new Set(outside), new Set(["no-deno-outside"]), source);
+    for (const path of ["apiserver/serve.ts", "cluster/operations/backup/save.ts"]) {
+      deepEqual(new Set(found(path, `function g() { ${source} }`)), new Set(["no-deno-outside"]), source);
+    }
     for (const path of ["platform/deno/disk.ts", "cluster/main.ts", "tests/e2e/pod.ts", "store/replica_test.ts"]) {
       deepEqual(found(path, `function g() { ${source} }`), [], path);
     }

@@ -47,7 +47,7 @@ export async function lastSpecOf(name: string): Promise<ClusterSpec | null> {
 }
 
 export async function hubNames(): Promise<string[]> {
-  const specs = await Promise.all((await clusterNames()).map(readSpec));
+  const specs = await Promise.all((await clusterNames()).map((each) => readSpec(each)));
   return specs.flatMap((spec) => spec !== null && isHub(spec) ? spec.name : []);
 }
 

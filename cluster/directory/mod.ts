@@ -42,7 +42,6 @@ export {
   clusterDirectories,
   directoryState,
   foreignDirectory,
-  type LifecycleLock,
   lockLifecycle,
   markers,
   readCreation,

@@ -1,13 +1,15 @@
 import { record } from "../../api/json_value.ts";
 import { toDnsLabel } from "../../base/values/mod.ts";
+import { readText, writeText } from "../../platform/files.ts";
+import type { Disk } from "../../platform/mod.ts";
 import {
   entriesOf,
   failedError,
+  hostPlatform,
   notReadyError,
   readTextIfPresent,
   usageError,
   withLock,
-  writeTextAtomic,
 } from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
 import {
@@ -37,9 +39,9 @@ export function checkName(name: string): string {
 }
 
 /** The spec of an existing cluster, or null. */
-export async function readSpec(name: string): Promise<ClusterSpec | null> {
+export async function readSpec(name: string, disk?: Disk): Promise<ClusterSpec | null> {
   const path = `${dataDirectory(name)}/${layout.spec}`;
-  const text = await readTextIfPresent(path);
+  const text = await readTextIfPresent(path, disk);
   if (text === null) return null;
   return parseSpec(text, path);
 }
@@ -50,18 +52,18 @@ export function readOwnSpec(): ClusterSpec {
 }
 
 /** Names of the directories that hold a cluster with a readable spec, sorted. */
-export async function clusterNames(): Promise<string[]> {
+export async function clusterNames(disk?: Disk): Promise<string[]> {
   const names: string[] = [];
-  for (const name of await entriesOf(homeDirectory()) ?? []) {
-    if (!name.startsWith(".") && await readSpec(name).catch(() => null) !== null) names.push(name);
+  for (const name of await entriesOf(homeDirectory(), disk) ?? []) {
+    if (!name.startsWith(".") && await readSpec(name, disk).catch(() => null) !== null) names.push(name);
   }
   return names.sort();
 }
 
-export async function requireSpec(name: string): Promise<ClusterSpec> {
-  const spec = await readSpec(checkName(name));
+export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpec> {
+  const spec = await readSpec(checkName(name), disk);
   if (spec === null) {
-    const others = await clusterNames();
+    const others = await clusterNames(disk);
     throw notReadyError(`No cluster named "${name}"`, {
       hint: others.length > 0
         ? `choose one with --name: ${others.join(", ")}`
@@ -72,21 +74,25 @@ export async function requireSpec(name: string): Promise<ClusterSpec> {
 }
 
 /** Writes the spec atomically into the cluster's directory. */
-export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
-  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n", 0o600, true);
+export async function writeSpec(directory: string, spec: ClusterSpec, disk = hostPlatform.disk): Promise<void> {
+  await writeText(disk, `${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
 }
 
 /**
  * Changes the spec under a lock, so that the second of two concurrent changes sees the first.
  * @returns what was written
  */
-export async function changeSpec(directory: string, change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec> {
+export async function changeSpec(
+  directory: string,
+  change: (spec: ClusterSpec) => ClusterSpec,
+  platform = hostPlatform,
+): Promise<ClusterSpec> {
   const path = `${directory}/${layout.spec}`;
   return await withLock(`${directory}/${layout.specLock}`, async () => {
-    const changed = change(parseSpec(await Deno.readTextFile(path), path));
-    await writeSpec(directory, changed);
+    const changed = change(parseSpec(await readText(platform.disk, path), path));
+    await writeSpec(directory, changed, platform.disk);
     return changed;
-  });
+  }, platform);
 }
 
 export function parseSpec(text: string, path: string): ClusterSpec {

@@ -1,9 +1,15 @@
 import { utf8 } from "../../base/bytes.ts";
-import { poll } from "../../platform/async/mod.ts";
-import { namesIfDirectory, textIfPresent } from "../../platform/files.ts";
-import { type Disk, DiskError, type Platform } from "../../platform/mod.ts";
+import type { Disk, Platform } from "../../platform/mod.ts";
 import type { ManifestObject, NodeSettings } from "../model/mod.ts";
-import { type CliError, DeadlineError, defaultWaitMs, failedError, scaledTimeout } from "../system/mod.ts";
+import {
+  type CliError,
+  defaultWaitMs,
+  entriesOf,
+  failedError,
+  type FileLock,
+  lockFile,
+  readTextIfPresent,
+} from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
 
@@ -38,13 +44,13 @@ export type DirectoryState =
 export const markers: readonly string[] = [layout.creation, layout.removedSpec, layout.lifecycleLock];
 
 export async function directoryState(name: string, disk: Disk): Promise<DirectoryState> {
-  const entries = await namesIfDirectory(disk, dataDirectory(name));
+  const entries = await entriesOf(dataDirectory(name), disk);
   if (entries === null) return "absent";
   const has = (entry: string) => entries.includes(entry);
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
   // Check for logs too, because an older release ignores the marker and may have started the cluster.
   if (!has(layout.logs) && (await readCreation(name, disk))?.step === "prepare") return "discardable";
-  const hasPki = await namesIfDirectory(disk, `${dataDirectory(name)}/${layout.pki}`).then((files) =>
+  const hasPki = await entriesOf(`${dataDirectory(name)}/${layout.pki}`, disk).then((files) =>
     files?.includes("sa.key")
   );
   return has(layout.spec) || markers.some(has) || hasPki === true ? "cluster" : "foreign";
@@ -57,34 +63,18 @@ function isScratch(entry: string): boolean {
 /** Returns the sorted directories that `down --all` removes, including incomplete and damaged clusters. */
 export async function clusterDirectories(disk: Disk): Promise<string[]> {
   const names: string[] = [];
-  for (const name of (await namesIfDirectory(disk, homeDirectory()) ?? []).filter(isClusterName).sort()) {
+  for (const name of (await entriesOf(homeDirectory(), disk) ?? []).filter(isClusterName).sort()) {
     // An empty directory may not be Sauropod's.
-    if ((await namesIfDirectory(disk, dataDirectory(name)).catch(() => null) ?? []).length === 0) continue;
+    if ((await entriesOf(dataDirectory(name), disk).catch(() => null) ?? []).length === 0) continue;
     if (await directoryState(name, disk) !== "foreign") names.push(name);
   }
   return names;
 }
 
-/** Held while a command creates, starts, stops, restores or removes a cluster. Process exit releases it. */
-export interface LifecycleLock extends Disposable {
-  /** False once the directory has been removed, even if another one has taken its name. */
-  isCurrent(): Promise<boolean>;
-}
-
-/** @throws DeadlineError when another command holds it for longer than `waitMs` */
-export async function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<LifecycleLock> {
-  const path = `${dataDirectory(name)}/${layout.lifecycleLock}`;
-  const timeoutMs = scaledTimeout(waitMs);
-  // The holder may remove the directory. A waiter then gets a stale lock, and must not create the file again.
-  const retry = () =>
-    platform.disk.tryLock(path, { shared: false, create: false }).catch((error) => {
-      if (!(error instanceof DiskError && error.kind === "notFound")) throw error;
-      return { isCurrent: () => Promise.resolve(false), release() {} };
-    });
-  const lock = await platform.disk.tryLock(path, { shared: false }) ??
-    await poll(platform, { timeoutMs, intervalMs: 20 }, retry);
-  if (lock !== undefined) return { isCurrent: lock.isCurrent, [Symbol.dispose]: lock.release };
-  throw new DeadlineError(`another command that starts, stops or removes cluster "${name}"`, timeoutMs);
+/** Taken while a command creates, starts, stops, restores or removes a cluster. @throws DeadlineError */
+export function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<FileLock> {
+  const holder = `another command that starts, stops or removes cluster "${name}"`;
+  return lockFile(`${dataDirectory(name)}/${layout.lifecycleLock}`, holder, waitMs, platform);
 }
 
 /** Checks that a new cluster can use this name, without changing anything. @throws CliError if it cannot */
@@ -108,7 +98,7 @@ export function foreignDirectory(name: string): CliError {
 
 /** Returns the creation progress, or null if the cluster is complete. */
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
-  const text = await textIfPresent(disk, `${dataDirectory(name)}/${layout.creation}`);
+  const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.creation}`, disk);
   return text === null ? null : JSON.parse(text);
 }
 

@@ -9,10 +9,10 @@ async function save(name: string): Promise<void> {
   const platform = toolPlatform();
   const spec = await requireSpec(name);
   const path = scheduledPath(spec, platform.clock.now());
-  await Deno.mkdir(backupDirectory(spec), { recursive: true, mode: 0o700 });
-  await removeTempFiles(spec);
+  await platform.disk.mkdir(backupDirectory(spec));
+  await removeTempFiles(spec, platform.disk);
   await saveCluster({ name, path, withImages: false }, platform);
-  if (spec.backupSchedule) await prune(spec, path, spec.backupSchedule.keep);
+  if (spec.backupSchedule) await prune(spec, path, spec.backupSchedule.keep, platform.disk);
 }
 
 if (import.meta.main) {

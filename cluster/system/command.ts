@@ -1,4 +1,22 @@
+import type { Platform } from "../../platform/mod.ts";
+import { hostEnvironment } from "./host.ts";
+
 export interface Command {
   readonly program: string;
   readonly args: readonly string[];
+}
+
+/** Runs a command in this process's environment and working directory. `signal` sends it SIGTERM. */
+export async function runCommand(
+  { program, args }: Command,
+  { processes }: Pick<Platform, "processes">,
+  signal?: AbortSignal,
+): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }> {
+  const child = processes.spawn(program, { args, env: hostEnvironment(), cwd: ".", stdin: "null", ownGroup: false });
+  const terminate = () => child.kill("SIGTERM");
+  signal?.addEventListener("abort", terminate);
+  const output = Promise.all([new Response(child.stdout).text(), new Response(child.stderr).text()]);
+  const { code } = await child.exited.finally(() => signal?.removeEventListener("abort", terminate));
+  const [stdout, stderr] = await output;
+  return { code, stdout, stderr };
 }

@@ -1,4 +1,5 @@
 import { errorMessage } from "../../base/errors.ts";
+import { DiskError } from "../../platform/mod.ts";
 
 /** Exit codes of every `cluster` verb; scripts rely on them. */
 export const exitCode = {
@@ -52,7 +53,7 @@ export interface SystemFailure {
 }
 
 export function systemFailure(cause: unknown): SystemFailure {
-  const text = errorMessage(cause);
+  const text = errorMessage(cause instanceof DiskError && isSystemError(cause.cause) ? cause.cause : cause);
   const [, reason = text, path = ""] = /^(.*?)(?: \(os error \d+\))?(?:: \w+ '(.*?)'.*)?$/s.exec(text) ?? [];
   if (/No space left|[Qq]uota exceeded/.test(reason)) return { reason, path, way: "make room on the disk" };
   if (/Too many open files/.test(reason)) return { reason, path, way: "raise the limit: ulimit -n 65536" };

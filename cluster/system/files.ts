@@ -1,10 +1,35 @@
+import { basename, dirname, join } from "node:path";
+import { readText } from "../../platform/files.ts";
+import { type Disk, DiskError } from "../../platform/mod.ts";
+import { hostPlatform } from "./host.ts";
+
+function orNull<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
 /** Returns whether the path exists. Any error, such as a denied permission, counts as false. */
 export function exists(path: string): boolean {
-  try {
-    return Boolean(Deno.statSync(path));
-  } catch {
-    return false;
-  }
+  return orNull(() => Deno.statSync(path)) !== null;
+}
+
+export function isSameFile(path: string, otherPath: string): boolean {
+  const [first, second] = [path, otherPath].map((each) => orNull(() => Deno.statSync(each)));
+  return !!first && first.dev === second?.dev && first.ino === second.ino;
+}
+
+/** Resolves the links in that part of a path which exists. */
+export function withoutLinks(path: string): string {
+  return orNull(() => Deno.realPathSync(path)) ??
+    (dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path)));
+}
+
+/** Returns the target of a link below /proc, or "" if it cannot be read. */
+export function procLink(path: string): string {
+  return orNull(() => Deno.readLinkSync(`/proc/${path}`)) ?? "";
 }
 
 /** Returns false only if the path is known not to exist. */
@@ -14,21 +39,16 @@ export function mayExist(path: string): Promise<boolean> {
 
 /** The text of a small file, or null when it cannot be read. */
 export function tryRead(path: string): string | null {
-  try {
-    return Deno.readTextFileSync(path).trim();
-  } catch {
-    return null;
-  }
+  return orNull(() => Deno.readTextFileSync(path).trim());
 }
 
-/** The names in a directory; null when there is no directory of that path. */
-export async function entriesOf(directory: string): Promise<string[] | null> {
-  try {
-    return await Array.fromAsync(Deno.readDir(directory), ({ name }) => name);
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory) return null;
+/** Returns the sorted names in a directory, or null if there is no directory at that path. */
+export function entriesOf(directory: string, disk: Disk = hostPlatform.disk): Promise<string[] | null> {
+  return disk.list(directory).catch(async (error) => {
+    // `stat` also fails if a file is in the place of a parent directory.
+    if (error.cause?.name === "NotADirectory" || (await disk.stat(directory))?.isDirectory !== true) return null;
     throw error;
-  }
+  });
 }
 
 /** Writes all bytes, continuing after short writes. */
@@ -36,15 +56,11 @@ export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array
   for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
 }
 
-/** Writes a file atomically, by rename. @param isSynced syncs it first, to stay atomic across a power failure */
-export async function writeTextAtomic(path: string, text: string, mode = 0o600, isSynced = false): Promise<void> {
+/** Writes a file atomically, by rename. Unlike `Disk.writeFileAtomic` it does not sync, which saves milliseconds. */
+export async function writeTextAtomic(path: string, text: string, mode = 0o600): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
     await Deno.writeTextFile(temporary, text, { mode });
-    if (isSynced) {
-      using file = await Deno.open(temporary);
-      await file.sync();
-    }
     await Deno.rename(temporary, path);
   } catch (error) {
     await Deno.remove(temporary).catch(() => {});
@@ -53,11 +69,9 @@ export async function writeTextAtomic(path: string, text: string, mode = 0o600, 
 }
 
 /** The file's text, or null when it does not exist. */
-export async function readTextIfPresent(path: string): Promise<string | null> {
-  try {
-    return await Deno.readTextFile(path);
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return null;
+export function readTextIfPresent(path: string, disk: Disk = hostPlatform.disk): Promise<string | null> {
+  return readText(disk, path).catch((error) => {
+    if (error instanceof DiskError && error.kind === "notFound") return null;
     throw error;
-  }
+  });
 }

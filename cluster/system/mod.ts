@@ -1,5 +1,5 @@
 /** The errors, deadlines, files, locks and processes that all commands use. */
-export type { Command } from "./command.ts";
+export { type Command, runCommand } from "./command.ts";
 export {
   DeadlineError,
   defaultWaitMs,
@@ -19,11 +19,31 @@ export {
   systemFailure,
   usageError,
 } from "./errors.ts";
-export { entriesOf, exists, mayExist, readTextIfPresent, tryRead, writeAll, writeTextAtomic } from "./files.ts";
+export {
+  entriesOf,
+  exists,
+  isSameFile,
+  mayExist,
+  procLink,
+  readTextIfPresent,
+  tryRead,
+  withoutLinks,
+  writeAll,
+  writeTextAtomic,
+} from "./files.ts";
 export { findOnPath } from "./find_program.ts";
+export {
+  currentUid,
+  hasAddress,
+  hostBuild,
+  hostEnvironment,
+  hostFacts,
+  hostPlatform,
+  sourceAddressFor,
+} from "./host.ts";
 export { fieldsOf } from "./json.ts";
 export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
-export { lockFile, withLock } from "./locks.ts";
+export { type FileLock, lockFile, withLock } from "./locks.ts";
 export {
   asProcess,
   endProcesses,

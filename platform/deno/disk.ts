@@ -405,8 +405,9 @@ export function createDisk(): Disk {
   return {
     open(path, options) {
       return withDiskError(`open ${path}`, async () => {
-        const { create = false, truncate = false } = options;
-        return new DenoFile(path, await Deno.open(path, { read: true, write: true, create, truncate, mode: fileMode }));
+        const { create = false, createNew = false, truncate = false, readOnly = false } = options;
+        const flags = { read: true, write: !readOnly, create, createNew, truncate, mode: fileMode };
+        return new DenoFile(path, await Deno.open(path, flags));
       });
     },
     readFile: (path) => withDiskError(`read ${path}`, () => Deno.readFile(path)),
@@ -432,6 +433,7 @@ export function createDisk(): Disk {
     pinned: withPinnedPath,
     link: (target, path) => withDiskError(`link ${path} to ${target}`, () => Deno.symlink(target, path)),
     readLink: (path) => withDiskError(`read link ${path}`, () => Deno.readLink(path)),
+    realPath: (path) => withDiskError(`resolve ${path}`, () => Deno.realPath(path)),
     space: (path) =>
       withDiskError(`ask for the space of ${path}`, async () => {
         const { bsize, blocks, bavail, files, ffree } = await (await nodeFiles()).statfs(path);

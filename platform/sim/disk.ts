@@ -10,6 +10,7 @@ import {
   type DiskLock,
   type DiskSpace,
   type FileInfo,
+  type OpenOptions,
   type Scratch,
 } from "../mod.ts";
 import { DirectoryNode, FileNode, type FileOperation, LinkNode, type Node } from "./disk_state.ts";
@@ -140,6 +141,7 @@ export class SimDisk {
       pinned: (path, use) => this.#afterLatency(life, "pin", () => this.#requireNoLinks(path)).then(() => use(path)),
       link: (target, path) => this.#afterLatency(life, "link", () => this.#link(target, path)),
       readLink: (path) => this.#afterLatency(life, "read link", () => this.#readLink(path)),
+      realPath: (path) => this.#afterLatency(life, "real path", () => this.#realPath(path)),
       space: (path) => this.#afterLatency(life, "space", () => this.#space(path)),
       syncDirectory: (path) =>
         this.#afterLatency(life, "sync directory", () => this.#directory(path).sync(), syncLatencyMs),
@@ -273,6 +275,16 @@ export class SimDisk {
     return node.target;
   }
 
+  #realPath(path: string): string {
+    this.#existing(this.#find(path), path);
+    return pathParts(path).reduce((parent, part) => {
+      if (part === "..") return parent.slice(0, parent.lastIndexOf("/"));
+      if (this.#inspect(`${parent}/${part}`)?.kind !== "link") return `${parent}/${part}`;
+      const target = this.#readLink(`${parent}/${part}`);
+      return this.#realPath(target.startsWith("/") ? target : `${parent}/${target}`).replace(/^\/$/, "");
+    }, "") || "/";
+  }
+
   #directory(path: string): DirectoryNode {
     const node = this.#find(path);
     if (node === null) throw failure("notFound", `No such directory: ${path}`);
@@ -294,8 +306,9 @@ export class SimDisk {
     return { in: this.#directory(parts.join("/")), name };
   }
 
-  #open(life: ProcessLifetime, path: string, options: { create?: boolean; truncate?: boolean }): DiskFile {
-    if (this.#find(path) === null && options.create) {
+  #open(life: ProcessLifetime, path: string, options: OpenOptions): DiskFile {
+    if (options.createNew && this.#inspect(path) !== null) throw failure("alreadyExists", `Exists: ${path}`);
+    if (this.#find(path) === null && (options.create || options.createNew)) {
       const place = this.#locate(path);
       place.in.link(place.name, new FileNode());
     }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
 import { exists } from "../../cluster/system/files.ts";
 import { readTree } from "../../cluster/testing.ts";
+import { createDisk } from "../../platform/deno/mod.ts";
 import { type Ran, succeeded, type TestHome } from "../e2e/harness.ts";
 import { assertIntact, inputs, shape } from "./fixture.ts";
 
@@ -197,7 +198,7 @@ export function scenarios(test: TestHome): Scenario[] {
       title: "backup save",
       before: () => Deno.copyFile(files.backup, `${test.home}/saved`),
       command: ["backup", "save", `${test.home}/saved`, "--with-images"],
-      check: async () => assert.ok(verifyBackup(`${test.home}/saved`).manifest.withImages),
+      check: async () => assert.ok((await verifyBackup(createDisk(), `${test.home}/saved`)).manifest.withImages),
       after: () => Deno.remove(`${test.home}/saved`),
     },
     {

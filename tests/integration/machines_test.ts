@@ -13,7 +13,7 @@ import { clusterInfoPath, joinObjects } from "../../cluster/operations/machines/
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { nodes, secrets } from "../../api/resources.ts";
-import { certificates } from "../../platform/deno/mod.ts";
+import { certificates, createDisk } from "../../platform/deno/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { inProcess } from "./in_process.ts";
@@ -112,7 +112,10 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     }
     const renewAfter = (days: number) => {
       const at = { directory, now: time.now() + days * day };
-      return during(server, () => renewByRequest({ node: "far" }, at, { client: far, clock: time, timers: time }));
+      return during(
+        server,
+        () => renewByRequest({ node: "far" }, at, { client: far, disk: createDisk(), clock: time, timers: time }),
+      );
     };
     assert.equal((await renewAfter(200)).certificates.size, 0);
     assert.equal((await renewAfter(300)).certificates.size, 2);

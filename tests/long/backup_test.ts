@@ -3,6 +3,7 @@ import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
 import { exists, tryRead } from "../../cluster/system/files.ts";
 import { isStopped } from "../../cluster/host/supervisor/process_state.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import { createDisk } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { run, succeeded, TestHome } from "../e2e/harness.ts";
 import { busyboxArchive } from "./busybox_image.ts";
@@ -100,7 +101,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       await test.clusterOk("backup", "schedule", "--keep", "1");
       await until(() => !exists(old), { description: "the old backup is removed", timeoutMs: 60_000 });
       const [path = ""] = /\/\S+\.backup$/m.exec(await test.clusterOk("backup", "list")) ?? [];
-      assert.equal(verifyBackup(path).spec.clusterId, clusterId);
+      assert.equal((await verifyBackup(createDisk(), path)).spec.clusterId, clusterId);
       assert.match(await test.clusterOk("backup", "schedule", "--off"), /saves no/);
     });
 

@@ -74,7 +74,7 @@ export async function openJournaledStore(
     [Symbol.dispose]() {
       store.close();
       file?.close();
-      lock.close();
+      lock[Symbol.dispose]();
     },
   });
 }

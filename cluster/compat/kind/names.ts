@@ -37,7 +37,7 @@ export function nodeNamesOf(kindName: string, nodes: readonly NodeSettings[]): s
 }
 
 export async function kindClusters(): Promise<KindCluster[]> {
-  const specs = await Promise.all((await clusterNames()).map(readSpec));
+  const specs = await Promise.all((await clusterNames()).map((each) => readSpec(each)));
   return specs.filter((spec): spec is KindCluster => typeof spec?.kindName === "string");
 }
 

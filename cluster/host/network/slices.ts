@@ -1,5 +1,7 @@
 import { errorMessage } from "../../../base/errors.ts";
-import { failedError, readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
+import { failedError, hostPlatform, readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
 import { apiServerPort, balancerMetricsPort, reservationPort, storeMetricsPort } from "../../model/mod.ts";
 import { homeDirectory, readSpec } from "../../directory/mod.ts";
 import { isFree } from "./taken_addresses.ts";
@@ -22,15 +24,15 @@ function registryPath(): string {
   return `${homeDirectory()}/slices.json`;
 }
 
-async function readRegistry(): Promise<SliceRegistry> {
-  const text = await readTextIfPresent(registryPath());
+async function readRegistry(disk = hostPlatform.disk): Promise<SliceRegistry> {
+  const text = await readTextIfPresent(registryPath(), disk);
   if (text === null) return {};
   const registry: SliceRegistry = Object.create(null);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    return await registerBySpecs();
+    return await registerBySpecs(disk);
   }
   if (typeof value === "object" && value !== null) {
     for (const [name, slice] of Object.entries(value)) if (Number.isSafeInteger(slice)) registry[name] = slice;
@@ -39,10 +41,10 @@ async function readRegistry(): Promise<SliceRegistry> {
 }
 
 /** Rebuilds an unreadable register from the clusters' specs, each of which has its slice. */
-async function registerBySpecs(): Promise<SliceRegistry> {
+async function registerBySpecs(disk: Disk): Promise<SliceRegistry> {
   const register: SliceRegistry = Object.create(null);
-  for await (const { name, isDirectory } of Deno.readDir(homeDirectory())) {
-    const spec = isDirectory ? await readSpec(name).catch(() => null) : null;
+  for (const name of await disk.directories(homeDirectory())) {
+    const spec = await readSpec(name, disk).catch(() => null);
     if (spec !== null) register[name] = spec.slice;
   }
   return register;
@@ -112,15 +114,19 @@ export function claimGivenSlice(
 }
 
 /** Registers the slice of a restored cluster. */
-export async function recordSlice(name: string, slice: number): Promise<void> {
+export async function recordSlice(name: string, slice: number, platform: Platform): Promise<void> {
   await withLock(`${homeDirectory()}/slices.lock`, async () => {
-    await record(await readRegistry(), name, { slice, [Symbol.dispose]: () => {} });
-  });
+    await writeText(platform.disk, registryPath(), encode({ ...await readRegistry(platform.disk), [name]: slice }));
+  }, platform);
+}
+
+function encode(register: SliceRegistry): string {
+  return JSON.stringify(register, null, 2) + "\n";
 }
 
 async function record(register: SliceRegistry, name: string, claim: SliceClaim): Promise<SliceClaim> {
   try {
-    await writeTextAtomic(registryPath(), JSON.stringify({ ...register, [name]: claim.slice }, null, 2) + "\n");
+    await writeTextAtomic(registryPath(), encode({ ...register, [name]: claim.slice }));
     return claim;
   } catch (error) {
     claim[Symbol.dispose]();
@@ -135,7 +141,7 @@ export async function releaseSlice(name: string): Promise<void> {
     const register = await readRegistry();
     delete register[name];
     if (Object.keys(register).length > 0) {
-      await writeTextAtomic(registryPath(), JSON.stringify(register, null, 2) + "\n");
+      await writeTextAtomic(registryPath(), encode(register));
     } else {
       // The lock file stays: removing it would let two processes lock two different files of one name.
       await Deno.remove(registryPath()).catch(() => {});

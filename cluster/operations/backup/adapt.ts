@@ -2,7 +2,7 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { chooseRuntime } from "../../host/runtime/mod.ts";
 import { storeIdOf } from "../../host/store_client/mod.ts";
-import { failedError } from "../../system/mod.ts";
+import { failedError, hostPlatform } from "../../system/mod.ts";
 import { toolPlatform } from "../../host/access/mod.ts";
 import { checkListen, findCriAddress } from "../lifecycle/mod.ts";
 import { requireOthersStopped } from "../machines/mod.ts";
@@ -76,7 +76,7 @@ async function survivingSettings(saved: ClusterSpec, { name, present, tell }: De
 
 /** Restores the backup schedule, raising `keep` so that an outdated value does not prune existing backups. */
 async function resumedSchedule(spec: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["backupSchedule"]> {
-  const { length } = await scheduledBackups(spec);
+  const { length } = await scheduledBackups(spec, hostPlatform.disk);
   if (!spec.backupSchedule) {
     if (length > 0) tell("The backup is from a time without a backup schedule: backup schedule sets one again");
     return spec.backupSchedule;
@@ -142,7 +142,7 @@ async function isolationFor(saved: ClusterSpec) {
   if (obstacles.length > 0) {
     throw failedError("The backup's cluster runs containers, which cannot run here", { hint: obstacles.join(". ") });
   }
-  if (usesCriSocket) await findCriAddress(saved.criAddress);
+  if (usesCriSocket) await findCriAddress(saved.criAddress, hostPlatform.disk);
   return { enclosed: isRootless || undefined, proxyMode: hasNftables ? saved.proxyMode : undefined };
 }
 

@@ -12,7 +12,9 @@ import {
   TarReader,
   type TarSink,
 } from "../../../containers/mod.ts";
-import { type CliError, failedError, fieldsOf, writeAll } from "../../system/mod.ts";
+import { withFile } from "../../../platform/files.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import { type CliError, failedError, fieldsOf } from "../../system/mod.ts";
 import { type ClusterSpec, ownMachine } from "../../model/mod.ts";
 import { parseSpec } from "../../directory/mod.ts";
 import { entryNames, formatVersion, isManifest, type Manifest, maxDocumentBytes } from "./format.ts";
@@ -22,16 +24,28 @@ export const chunkBytes = 1024 * 1024;
 /** The digest's header and block, and the end of the archive. */
 const trailerBytes = 2 * blockBytes + tarEnd.length;
 
-/** Yields the file's bytes from `start` to `end`. The chunk buffer is reused. */
-export function* chunksOf(path: string, start = 0, end = Infinity): Generator<Uint8Array> {
-  using file = Deno.openSync(path);
-  const buffer = new Uint8Array(chunkBytes);
-  for (let at = file.seekSync(start, Deno.SeekMode.Start); at < end;) {
-    const count = file.readSync(buffer.subarray(0, Math.min(buffer.length, end - at)));
-    if (count === null) return;
-    at += count;
-    yield buffer.subarray(0, count);
+/** Yields the file's bytes from `start` to `end`. */
+export async function* chunksOf(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
+  const file = await disk.open(path, { readOnly: true });
+  try {
+    for (let at = start; at < end; at += chunkBytes) {
+      const chunk = await file.readAt(at, Math.min(chunkBytes, end - at));
+      if (chunk.length === 0) return;
+      yield chunk;
+    }
+  } finally {
+    file.close();
   }
+}
+
+export type Append = (bytes: Uint8Array) => Promise<void>;
+
+/** Opens an existing file for `write`, which appends to it. */
+export function appendTo<T>(disk: Disk, path: string, write: (append: Append) => Promise<T>): Promise<T> {
+  return withFile(disk, path, {}, async (file) => {
+    let size = await file.size();
+    return await write((bytes) => file.writeAt((size += bytes.length) - bytes.length, bytes));
+  });
 }
 
 function headerOf(path: string, sizeBytes: number): Uint8Array {
@@ -43,23 +57,23 @@ function wholeEntry(path: string, text: string): Uint8Array {
   return concatBytes([headerOf(path, bytes.length), bytes, new Uint8Array(paddingOf(bytes.length))]);
 }
 
-export function appendDocument(file: Deno.FsFile, path: string, value: Manifest | ClusterSpec): void {
-  writeAll(file, wholeEntry(path, JSON.stringify(value, null, 2) + "\n"));
+export function appendDocument(append: Append, path: string, value: Manifest | ClusterSpec): Promise<void> {
+  return append(wholeEntry(path, JSON.stringify(value, null, 2) + "\n"));
 }
 
 export async function appendStream(
-  file: Deno.FsFile,
+  append: Append,
   { path, sizeBytes }: { readonly path: string; readonly sizeBytes: number },
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): Promise<void> {
-  writeAll(file, headerOf(path, sizeBytes));
+  await append(headerOf(path, sizeBytes));
   let written = 0;
   for await (const chunk of chunks) {
-    writeAll(file, chunk);
+    await append(chunk);
     written += chunk.length;
   }
   if (written !== sizeBytes) throw failedError(`${path} changed while it was saved`, { hint: "repeat the command" });
-  writeAll(file, new Uint8Array(paddingOf(sizeBytes)));
+  await append(new Uint8Array(paddingOf(sizeBytes)));
 }
 
 function trailerFor(digest: string): Uint8Array {
@@ -67,18 +81,19 @@ function trailerFor(digest: string): Uint8Array {
 }
 
 /** Appends the digest and the tar trailer, and syncs the file. */
-export function appendDigest(path: string): void {
+export async function appendDigest(disk: Disk, path: string): Promise<void> {
   const hash = createHash("sha256");
-  for (const chunk of chunksOf(path)) hash.update(chunk);
-  using file = Deno.openSync(path, { append: true });
-  writeAll(file, trailerFor(hash.digest("hex")));
-  file.syncSync();
+  for await (const chunk of chunksOf(disk, path)) hash.update(chunk);
+  await withFile(disk, path, {}, async (file) => {
+    await file.writeAt(await file.size(), trailerFor(hash.digest("hex")));
+    await file.sync();
+  });
 }
 
 /** Returns whether the file starts with the manifest entry, as every backup format does. */
-export function looksLikeBackup(path: string): boolean {
-  const [head = new Uint8Array()] = chunksOf(path, 0, entryNames.manifest.length + 1);
-  return fromUtf8(head) === `${entryNames.manifest}\0`;
+export async function looksLikeBackup(disk: Disk, path: string): Promise<boolean> {
+  const head = await Array.fromAsync(chunksOf(disk, path, 0, entryNames.manifest.length + 1));
+  return fromUtf8(concatBytes(head)) === `${entryNames.manifest}\0`;
 }
 
 function unreadableError(path: string, why: string, hint?: string): CliError {
@@ -86,12 +101,12 @@ function unreadableError(path: string, why: string, hint?: string): CliError {
 }
 
 /** Hands every entry before the digest to `sink`, and then checks the digest. @throws CliError */
-export function readArchive(path: string, sink: TarSink): void {
-  const end = Deno.statSync(path).size - trailerBytes;
+export async function readArchive(disk: Disk, path: string, sink: TarSink): Promise<void> {
+  const end = ((await disk.stat(path))?.size ?? 0) - trailerBytes;
   const hash = createHash("sha256");
   const reader = new TarReader(sink);
   try {
-    for (const chunk of chunksOf(path, 0, end)) {
+    for await (const chunk of chunksOf(disk, path, 0, end)) {
       hash.update(chunk);
       reader.write(chunk);
     }
@@ -100,7 +115,7 @@ export function readArchive(path: string, sink: TarSink): void {
     if (!(error instanceof TarError)) throw error;
     throw unreadableError(path, `it is damaged or cut short (${error.message})`);
   }
-  const [trailer = new Uint8Array()] = chunksOf(path, Math.max(0, end));
+  const trailer = concatBytes(await Array.fromAsync(chunksOf(disk, path, Math.max(0, end))));
   if (!equalBytes(trailer, trailerFor(hash.digest("hex")))) {
     throw unreadableError(path, "it is damaged or cut short (its checksum is wrong)");
   }
@@ -113,15 +128,15 @@ export interface Backup {
 }
 
 /** Verifies a backup's checksum and entry names without writing anything. @throws CliError */
-export function verifyBackup(path: string): Backup {
-  if (!Deno.statSync(path).isFile || !looksLikeBackup(path)) {
+export async function verifyBackup(disk: Disk, path: string): Promise<Backup> {
+  if ((await disk.inspect(await disk.realPath(path)))?.kind !== "file" || !await looksLikeBackup(disk, path)) {
     throw unreadableError(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
   }
   const documents = new Map<string, Uint8Array[]>([[entryNames.manifest, []], [entryNames.spec, []]]);
   const textOf = (name: string) => fromUtf8(concatBytes(documents.get(name) ?? []));
   const checker = new EntryChecker();
   let current = "";
-  readArchive(path, {
+  await readArchive(disk, path, {
     entry(entry) {
       checker.check(entry);
       current = entry.path;

@@ -4,12 +4,15 @@ import { encodeEntry, plainEntry, type TarEntry, TarReader } from "../../../cont
 import { loadArchives } from "../../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import type { FileTree } from "../../../platform/mod.ts";
+import { toolPlatform } from "../../host/access/tool_platform.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
-import { appendDigest, appendDocument, appendStream, verifyBackup } from "./archive.ts";
+import { appendDigest, appendDocument, appendStream, appendTo, verifyBackup } from "./archive.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
 import { fingerprint, walk } from "./pack.ts";
 
+const platform = toolPlatform();
+const { disk } = platform;
 const spec: ClusterSpec = {
   version: 1,
   name: "demo",
@@ -38,20 +41,20 @@ class Scratch {
   /** A backup of `from/`, with a valid digest whatever is added. */
   async save(given: { manifest?: Manifest; spec?: ClusterSpec; more?: readonly TarEntry[] } = {}): Promise<void> {
     await this.sh("mkdir -p from/pki from/volumes/a; echo ca >from/pki/ca.crt");
-    {
-      using file = Deno.createSync(this.file);
-      appendDocument(file, entryNames.manifest, given.manifest ?? manifest);
-      appendDocument(file, entryNames.spec, given.spec ?? spec);
-      await appendStream(file, { path: entryNames.store, sizeBytes: 2 }, [utf8("db")]);
-    }
-    assert.ok(await runFileJob(spec, { action: "pack", directory: `${this.path}/from`, file: this.file }));
+    Deno.writeTextFileSync(this.file, "");
+    await appendTo(disk, this.file, async (append) => {
+      await appendDocument(append, entryNames.manifest, given.manifest ?? manifest);
+      await appendDocument(append, entryNames.spec, given.spec ?? spec);
+      await appendStream(append, { path: entryNames.store, sizeBytes: 2 }, [utf8("db")]);
+    });
+    assert.ok(await runFileJob(spec, { action: "pack", directory: `${this.path}/from`, file: this.file }, platform));
     Deno.writeFileSync(this.file, concatBytes((given.more ?? []).map(encodeEntry)), { append: true });
-    appendDigest(this.file);
+    await appendDigest(disk, this.file);
   }
 
   async unpack(): Promise<void> {
     await this.sh("rm -rf to; mkdir to");
-    await runFileJob(spec, { action: "unpack", directory: `${this.path}/to`, file: this.file });
+    await runFileJob(spec, { action: "unpack", directory: `${this.path}/to`, file: this.file }, platform);
   }
 
   [Symbol.dispose](): void {
@@ -74,7 +77,7 @@ Deno.test(
     printf x >holes; truncate -s 3M holes; printf y >>holes; truncate -s 5M holes
     [ "$(id -u)" != 0 ] || chown 999:998 empty`);
     await scratch.save();
-    assert.deepEqual(verifyBackup(scratch.file), { path: scratch.file, manifest, spec });
+    assert.deepEqual(await verifyBackup(disk, scratch.file), { path: scratch.file, manifest, spec });
     await scratch.unpack();
     await scratch.sh("mkdir gnu; tar -xpf backup -C gnu");
     const listing = (side: string) =>
@@ -98,14 +101,14 @@ Deno.test(skipIf(missing, "verifyBackup() refuses a file that is cut, changed or
   }
   for (const bytes of variants) {
     Deno.writeFileSync(scratch.file, bytes);
-    assert.throws(() => verifyBackup(scratch.file), { name: "CliError", message: /damaged|not a backup/ });
+    await assert.rejects(verifyBackup(disk, scratch.file), { name: "CliError", message: /damaged|not a backup/ });
   }
 });
 
 Deno.test(skipIf(missing, "verifyBackup() names a newer format, whatever follows its manifest"), async () => {
   using scratch = new Scratch();
   await scratch.save({ manifest: { ...manifest, format: 2 }, more: [plainEntry({ path: "new", kind: "file" })] });
-  assert.throws(() => verifyBackup(scratch.file), /its format is 2, and this version reads 1/);
+  await assert.rejects(verifyBackup(disk, scratch.file), /its format is 2, and this version reads 1/);
 });
 
 Deno.test(skipIf(missing, "a crafted backup is refused, and writes nothing outside its directory"), async () => {
@@ -134,13 +137,13 @@ Deno.test(skipIf(missing, "a crafted backup is refused, and writes nothing outsi
   ];
   for (const more of crafted) {
     await scratch.save({ more });
-    assert.throws(() => verifyBackup(scratch.file), /Cannot restore/, more.at(-1)?.path);
+    await assert.rejects(verifyBackup(disk, scratch.file), /Cannot restore/, more.at(-1)?.path);
     await assert.rejects(scratch.unpack(), /Cannot restore/);
   }
   assert.equal(await scratch.sh("ls outside; stat -c %h outside/file; cat outside/file"), "file\n1\nsecret\n");
   for (const change of [{ clusterId: "../x" }, { workerNames: ["../../x"] }]) {
     await scratch.save({ spec: { ...spec, ...change } });
-    assert.throws(() => verifyBackup(scratch.file), /cluster.json is invalid/);
+    await assert.rejects(verifyBackup(disk, scratch.file), /cluster.json is invalid/);
   }
 });
 
@@ -173,8 +176,8 @@ Deno.test(
       read: () => utf8(text),
     });
     try {
-      assert.equal(fingerprint(withContent(tree, "1\n")), fingerprint(tree));
-      assert.notEqual(fingerprint(withContent(tree, "2\n")), fingerprint(tree));
+      assert.equal(await fingerprint(withContent(tree, "1\n")), await fingerprint(tree));
+      assert.notEqual(await fingerprint(withContent(tree, "2\n")), await fingerprint(tree));
     } finally {
       tree.close();
     }

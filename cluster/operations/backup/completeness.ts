@@ -1,5 +1,5 @@
 /** Checks that a backup or restore includes everything the cluster needs, so that unusable data is reported. */
-import { transformerOf } from "../../../apiserver/mod.ts";
+import { isEncrypted, transformerOf } from "../../../apiserver/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { loadCiphers } from "../../../platform/deno/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
@@ -10,7 +10,7 @@ import { exists, failedError } from "../../system/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
 import { readConfiguration } from "../machines/mod.ts";
 import { certificateAuthorities, type ClusterSpec } from "../../model/mod.ts";
-import { boundLocalVolumes, isEncrypted } from "./objects.ts";
+import { boundLocalVolumes } from "./objects.ts";
 
 /** Refuses a cluster that lacks a key or a configuration file. Certificates are not checked: a restore issues them. */
 export function requireKeys(spec: ClusterSpec): void {
@@ -36,7 +36,9 @@ export async function missingVolumes(spec: ClusterSpec, snapshot: string, { disk
 
 /** Refuses a snapshot with a value that the cluster's keys cannot decrypt. @throws StoreError, DiskError */
 export async function requireDecryptable(spec: ClusterSpec, snapshot: string, platform: Platform): Promise<void> {
-  const rules = spec.apiServer?.encryption === true ? rulesOf(await readConfiguration(dataDirectory(spec.name))) : [];
+  const rules = spec.apiServer?.encryption === true
+    ? rulesOf(await readConfiguration(platform.disk, dataDirectory(spec.name)))
+    : [];
   const deps = { ciphers: await loadCiphers(), random: platform.random };
   const transformers = rules.map(({ providers }) => transformerOf(providers, deps));
   const canDecrypt = ({ key, value }: KeyValue) =>
@@ -49,7 +51,7 @@ export async function requireDecryptable(spec: ClusterSpec, snapshot: string, pl
     });
   let unreadable: KeyValue | undefined;
   await readBackup(platform.disk, snapshot, (block) => {
-    if (block.kind === "pairs") unreadable ??= block.pairs.find((kv) => isEncrypted(kv) && !canDecrypt(kv));
+    if (block.kind === "pairs") unreadable ??= block.pairs.find((kv) => isEncrypted(kv.value) && !canDecrypt(kv));
   });
   if (unreadable === undefined) return;
   throw failedError(`Cannot restore ${snapshot}: no key of this cluster decrypts ${fromUtf8(unreadable.key)}`, {

@@ -20,12 +20,6 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
-const encryptionPrefix = "k8s:enc:";
-
-export function isEncrypted({ value }: KeyValue): boolean {
-  return fromUtf8(value.subarray(0, encryptionPrefix.length)) === encryptionPrefix;
-}
-
 function resourceOf({ key }: KeyValue): string {
   return fromUtf8(key).split("/")[2] ?? "";
 }

@@ -47,15 +47,15 @@ const isSaved = (path: string) => ownerOf(path) !== null;
  * Hashes all saved files. Equal digests from two passes mean that nothing changed in between. Content is included,
  * because mmap writes do not update mtime. Returns null if a file was deleted during the pass.
  */
-export function fingerprint(tree: FileTree): string | null {
+export function fingerprint(tree: FileTree): Promise<string | null> {
   return pack(tree, () => {});
 }
 
 /** Writes the tar entries. @returns the {@linkcode fingerprint} of what was written */
-export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): string | null {
+export function pack(tree: FileTree, output: (bytes: Uint8Array) => void | Promise<void>): Promise<string | null> {
   const firstNames = new Map<string, string>();
   const hash = createHash("sha256");
-  return unlessChanged(() => {
+  return unlessChanged(async () => {
     for (const found of walk(tree, isSaved)) {
       const { parent, name, path, info, info: { kind } } = found;
       if (kind === "socket") continue;
@@ -68,19 +68,19 @@ export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): strin
       const hasHardLinks = isOfPods && kind !== "directory" && info.names > 1;
       const first = hasHardLinks ? firstNames.getOrInsert(info.inode, path) : path;
       if (first !== path) {
-        output(encodeEntry(plainEntry({ path, kind: "name", link: first })));
+        await output(encodeEntry(plainEntry({ path, kind: "name", link: first })));
         continue;
       }
       // Record the owner as root, as a user namespace would show it, so that any user can restore the file.
       const owner = tree.privileged ? {} : { uid: 0, gid: 0 };
       const link = kind === "link" ? parent.readLink(name) : "";
-      output(encodeEntry({ ...info, ...owner, path, kind, link, extended: attributesOf(found) }));
+      await output(encodeEntry({ ...info, ...owner, path, kind, link, extended: attributesOf(found) }));
       if (kind !== "file") continue;
       for (const chunk of contentOf(found)) {
         hash.update(chunk);
-        output(chunk);
+        await output(chunk);
       }
-      output(new Uint8Array(paddingOf(info.sizeBytes)));
+      await output(new Uint8Array(paddingOf(info.sizeBytes)));
     }
     return hash.digest("hex");
   });
@@ -91,9 +91,9 @@ function attributesOf({ parent, name }: FoundFile): Map<string, Uint8Array> {
   return new Map([...parent.readExtended(name)].filter(([key]) => key !== "security.selinux"));
 }
 
-function unlessChanged<T>(work: () => T): T | null {
+async function unlessChanged<T>(work: () => Promise<T>): Promise<T | null> {
   try {
-    return work();
+    return await work();
   } catch (error) {
     if (error instanceof DiskError && error.kind === "notFound") return null;
     throw error;

@@ -1,13 +1,14 @@
 /** Pauses the containers that can write to backed-up files. It uses signals, which need neither root nor cgroups. */
+import { must } from "../../../base/assert.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
-import { signalProcess, tryRead } from "../../system/mod.ts";
+import type { ChildProcess, Platform } from "../../../platform/mod.ts";
+import { hostEnvironment, signalProcess, tryRead } from "../../system/mod.ts";
 import { isStopped } from "../../host/supervisor/mod.ts";
 import { readProcessTable } from "../control/mod.ts";
 
 /** A script that reads PIDs and resumes them when its stdin closes, even if the command that paused them was killed. */
-const continueAtEnd = 'pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
+const continueAtEnd = 'exec >/dev/null 2>&1; pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
 /** Matches a mountinfo line for a writable mount of a volume or of an isolated node's root. */
 const savedMount = /^(\S+ ){3}\S*\/(volumes\/[^/ ]+|data\/kubelet-[^/ ]+\/root)(\/\S*)? \S+ rw/;
 /** Matches a mount of an emptyDir or ConfigMap, which is under the pod's own directory. */
@@ -17,20 +18,17 @@ const stopMs = 2_000;
 export class WriterPause implements AsyncDisposable {
   readonly #name: string;
   readonly #platform: Platform;
-  readonly #guard = new Deno.Command("sh", {
-    args: ["-c", continueAtEnd],
-    stdin: "piped",
-    stdout: "null",
-    stderr: "null",
-    // Detach it from the terminal's Ctrl-C.
-    detached: true,
-  }).spawn();
-  readonly #input = this.#guard.stdin.getWriter();
+  readonly #guard: ChildProcess;
+  readonly #input: WritableStreamDefaultWriter<Uint8Array>;
 
   /** @param name the cluster's name */
   constructor(name: string, platform: Platform) {
     this.#name = name;
     this.#platform = platform;
+    // The guard has its own process group, which the terminal's Ctrl-C does not reach.
+    const options = { args: ["-c", continueAtEnd], env: hostEnvironment(), cwd: "/", stdin: "piped" } as const;
+    this.#guard = platform.processes.spawn("sh", options);
+    this.#input = must(this.#guard.stdin, "stdin is piped").getWriter();
   }
 
   /** Stops all running writers. A process may fork before it stops, so this repeats until none is left. */
@@ -45,7 +43,7 @@ export class WriterPause implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#input.close();
-    await this.#guard.status;
+    await Promise.all([this.#guard.exited, this.#guard.stdout.cancel(), this.#guard.stderr.cancel()]);
   }
 }
 

@@ -63,7 +63,7 @@ export async function restoreCluster(
   platform: Platform,
 ): Promise<RestoreResult> {
   const name = checkName(options.name);
-  if (await liesInCluster(await Deno.realPath(backup.path), name)) {
+  if (await liesInCluster(await platform.disk.realPath(backup.path), name, platform.disk)) {
     throw usageError(`Move ${backup.path} out of the cluster's directory, which the restore replaces`);
   }
   const isPresent = await directoryState(name, platform.disk) === "cluster";
@@ -77,7 +77,7 @@ function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
 async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<RestoreResult> {
   const { name } = options;
   // Addresses held by an interrupted command's leftovers count as this cluster's own.
-  const present = await readSpec(name).catch(() => null);
+  const present = await readSpec(name, platform.disk).catch(() => null);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
   await ensureHome();
@@ -101,7 +101,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   using lock = await lockLifecycle(name, platform);
   if (!await lock.isCurrent()) return await restoreCluster(backup, options, platform);
   await finishExchange(name, platform);
-  const present = await readSpec(name).catch(() => null);
+  const present = await readSpec(name, platform.disk).catch(() => null);
   await requireReplaceable(backup, present, options, platform);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
@@ -153,7 +153,7 @@ async function requireReplaceable(
       hint: "--replace deletes its objects and volumes, and restores the backup in their place",
     });
   }
-  await requireExchangeable(name);
+  await requireExchangeable(name, platform.disk);
 }
 
 /** Stages the restored cluster's files next to the current ones, which may still be in use. */
@@ -166,14 +166,14 @@ async function stage(
   const { disk } = platform;
   const staging = await makeStaging(spec.name, platform);
   const log = loggerOf(options);
-  const lossReport = await runFileJob(spec, { action: "unpack", directory: staging, file: path });
+  const lossReport = await runFileJob(spec, { action: "unpack", directory: staging, file: path }, platform);
   if (lossReport !== null) log(lossReport);
   const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
   const store = await readRestoredStore(saved, spec, platform);
   await seedMembers(staging, spec, store, platform);
   const isCopy = resolve(manifest.directory) !== dataDirectory(spec.name);
   for (const line of await completeVolumes(store, { spec, root: staging, isCopy }, platform)) log(line);
-  await writeSpec(staging, spec);
+  await writeSpec(staging, spec, platform.disk);
   // The backup may lack a certificate, or its certificates may lack the machine's new address.
   await completeIdentities(spec, staging);
   const changedImages = async () => {

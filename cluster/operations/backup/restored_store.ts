@@ -19,7 +19,7 @@ export interface RestoredStore {
 export async function readRestoredStore(
   saved: { readonly path: string; readonly directory: string | null },
   spec: ClusterSpec,
-  { disk, clock }: Platform,
+  platform: Platform,
 ): Promise<RestoredStore> {
   const workers = new Set(workersOf(spec).map(({ node }) => node));
   const { joined, listen } = spec;
@@ -29,9 +29,9 @@ export async function readRestoredStore(
     isLocalNode: (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
     joined: joined === undefined || listen === undefined ? null : { node: joined.node, address: listen },
   });
-  const state = await readState(disk, saved.path, {
+  const state = await readState(platform.disk, saved.path, {
     rewrite: (kv) => objects.rewrite(kv),
-    chooseRevision: (revision) => reserveRevision(revision, clock),
+    chooseRevision: (revision) => reserveRevision(revision, platform),
   });
   return { state, objects };
 }

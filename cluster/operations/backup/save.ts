@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { errorMessage } from "../../../base/errors.ts";
-import { ImageError, type ImageStore } from "../../../containers/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import { ImageError } from "../../../containers/mod.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { saveBackup, saveSurvivor } from "../../../store/mod.ts";
 import {
   dataDirectory,
@@ -16,7 +16,7 @@ import { openImageStore } from "../../host/images/mod.ts";
 import { liveControl, queryStatus } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { latestLog, withStore } from "../reshape/mod.ts";
-import { appendDigest, appendDocument, appendStream, chunksOf, looksLikeBackup } from "./archive.ts";
+import { appendDigest, appendDocument, appendStream, appendTo, chunksOf, looksLikeBackup } from "./archive.ts";
 import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { missingVolumes, requireKeys } from "./completeness.ts";
 import { runFileJob } from "./file_jobs.ts";
@@ -41,14 +41,15 @@ export interface SaveRequest {
 /** Saves a consistent backup of a running or stopped cluster. An existing backup is replaced only on success. */
 export async function saveCluster(request: SaveRequest, platform: Platform): Promise<Manifest> {
   const { name, withImages } = request;
+  const { disk } = platform;
   using _lock = await lockLifecycle(name, platform);
-  const path = await requireTarget(request.path, name);
-  if (await isRestoreUnfinished(name, platform.disk) && await queryStatus(name, platform) === null) {
+  const path = await requireTarget(request.path, name, disk);
+  if (await isRestoreUnfinished(name, disk) && await queryStatus(name, platform) === null) {
     throw notReadyError(`A restore of cluster "${name}" was interrupted`, {
       hint: `deno task cluster start --name ${name} finishes it`,
     });
   }
-  const spec = await requireSpec(name);
+  const spec = await requireSpec(name, disk);
   await requireSavable(spec, platform);
   requireKeys(spec);
   // The name is fixed per cluster, so the next save overwrites a killed one's leftovers. The lock prevents clashes.
@@ -56,56 +57,62 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;
   request.onDraft?.(tempPath);
   try {
-    await platform.disk.remove(tempPath);
-    await Deno.writeFile(tempPath, new Uint8Array(), { createNew: true, mode: 0o600 }).catch((cause) => {
-      throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
-    });
-    const manifest = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
-    const unsavedVolumes = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
-    if (unsavedVolumes !== "") {
-      const message = `The directories of bound volumes are missing: ${unsavedVolumes}`;
-      if (request.onWarning === undefined || (exists(path) && looksLikeBackup(path))) {
-        throw failedError(message, {
-          hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
-        });
+    return await replaceBackup(disk, path, tempPath, async () => {
+      const manifest = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
+      const unsavedVolumes = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
+      if (unsavedVolumes !== "") {
+        const message = `The directories of bound volumes are missing: ${unsavedVolumes}`;
+        if (request.onWarning === undefined || (await disk.stat(path) !== null && await looksLikeBackup(disk, path))) {
+          throw failedError(message, {
+            hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
+          });
+        }
+        request.onWarning(message);
       }
-      request.onWarning(message);
-    }
-    if (manifest.withImages) await appendImages(tempPath, manifest, await openImageStore(platform));
-    appendDigest(tempPath);
-    await Deno.rename(tempPath, path);
-    await platform.disk.syncDirectory(dirname(path));
-    return manifest;
+      if (manifest.withImages) await appendImages(tempPath, manifest, platform);
+      return manifest;
+    });
   } catch (cause) {
     if (!/No space left|[Qq]uota exceeded/.test(errorMessage(cause))) throw cause;
     const full = errorMessage(cause).includes(snapshot) ? snapshot : path;
     throw failedError(`Cannot write ${full}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
   } finally {
-    for (const each of [tempPath, snapshot]) await Deno.remove(each).catch(() => {});
+    for (const each of [tempPath, snapshot]) await disk.remove(each).catch(() => {});
   }
+}
+
+/** Creates `draft` for `fill` to write the entries. It replaces `path` only when it is complete and durable. */
+export async function replaceBackup<T>(disk: Disk, path: string, draft: string, fill: () => Promise<T>): Promise<T> {
+  await disk.remove(draft);
+  await disk.open(draft, { createNew: true }).then((file) => file.close(), (cause) => {
+    throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
+  });
+  const result = await fill();
+  await appendDigest(disk, draft);
+  await disk.rename(draft, path);
+  await disk.syncDirectory(dirname(path));
+  return result;
 }
 
 /** Checks that the backup may be written to `path`, and returns it with symlinks resolved. */
-async function requireTarget(path: string, name: string): Promise<string> {
-  const real = await Deno.realPath(path).catch(() => null);
-  const existing = real === null ? null : await Deno.stat(real);
-  if (existing !== null && !(existing.isFile && (existing.size === 0 || looksLikeBackup(path)))) {
+async function requireTarget(path: string, name: string, disk: Disk): Promise<string> {
+  const real = await disk.realPath(path).catch(() => null);
+  const existing = real === null ? null : await disk.inspect(real);
+  if (existing !== null && !(existing.kind === "file" && (existing.size === 0 || await looksLikeBackup(disk, path)))) {
     throw usageError(`Cannot save to ${path}: it exists, and is not a backup`);
   }
-  await requireOutsideCluster(real ?? path, name);
+  await requireOutsideCluster(real ?? path, name, disk);
   return real ?? path;
 }
 
-export async function requireOutsideCluster(path: string, name: string): Promise<void> {
-  if (!await liesInCluster(path, name)) return;
+export async function requireOutsideCluster(path: string, name: string, disk: Disk): Promise<void> {
+  if (!await liesInCluster(path, name, disk)) return;
   throw usageError(`Cannot save to ${path}: it is in the cluster's own directory, which down removes`);
 }
 
-export async function liesInCluster(path: string, name: string): Promise<boolean> {
-  const [parent, directory] = await Promise.all(
-    [dirname(path), dataDirectory(name)].map((each) => Deno.realPath(each).catch(() => each)),
-  );
-  return `${parent}/`.startsWith(`${directory}/`);
+export async function liesInCluster(path: string, name: string, disk: Disk): Promise<boolean> {
+  const resolve = (each: string) => disk.realPath(each).catch(() => each);
+  return `${await resolve(dirname(path))}/`.startsWith(`${await resolve(dataDirectory(name))}/`);
 }
 
 async function requireSavable({ name, store }: ClusterSpec, platform: Platform): Promise<void> {
@@ -129,25 +136,26 @@ interface CopyOptions {
 
 /** Copies the store and files with writers paused. The copy is consistent if the files' fingerprint is unchanged. */
 async function copyPaused({ name, draft, snapshot, withImages }: CopyOptions, platform: Platform): Promise<Manifest> {
+  const { disk } = platform;
   const directory = dataDirectory(name);
   await using pause = new WriterPause(name, platform);
   for (let attempt = 1; attempt <= attempts; attempt++) {
     await pause.stopWriters();
-    const spec = await requireSpec(name);
-    const before = await runFileJob(spec, { action: "fingerprint", directory, file: draft });
+    const spec = await requireSpec(name, disk);
+    const before = await runFileJob(spec, { action: "fingerprint", directory, file: draft }, platform);
     await saveStore(spec, snapshot, platform);
-    const images = await findImages(await imageNames(platform.disk, snapshot), platform);
+    const images = await findImages(await imageNames(disk, snapshot), platform);
     const savedAt = new Date(platform.clock.now()).toISOString();
     const manifest = { format: formatVersion, savedAt, directory, images, withImages: withImages && images.length > 0 };
-    {
-      using file = await Deno.open(draft, { write: true, truncate: true });
-      appendDocument(file, entryNames.manifest, manifest);
-      appendDocument(file, entryNames.spec, spec);
-      const { size } = await Deno.stat(snapshot);
-      await appendStream(file, { path: entryNames.store, sizeBytes: size }, chunksOf(snapshot));
-    }
-    const after = await runFileJob(spec, { action: "pack", directory, file: draft });
-    const isSameSpec = JSON.stringify(spec) === JSON.stringify(await requireSpec(name));
+    await disk.open(draft, { truncate: true }).then((file) => file.close());
+    await appendTo(disk, draft, async (append) => {
+      await appendDocument(append, entryNames.manifest, manifest);
+      await appendDocument(append, entryNames.spec, spec);
+      const sizeBytes = (await disk.stat(snapshot))?.size ?? 0;
+      await appendStream(append, { path: entryNames.store, sizeBytes }, chunksOf(disk, snapshot));
+    });
+    const after = await runFileJob(spec, { action: "pack", directory, file: draft }, platform);
+    const isSameSpec = JSON.stringify(spec) === JSON.stringify(await requireSpec(name, disk));
     if (before !== null && before === after && isSameSpec) return manifest;
   }
   throw failedError(`The files of cluster "${name}" changed during each of ${attempts} copies`, {
@@ -179,11 +187,16 @@ export async function findImages(names: readonly string[], platform: Platform): 
   return found;
 }
 
-async function appendImages(draft: string, { images }: Manifest, store: ImageStore): Promise<void> {
+async function appendImages(draft: string, { images }: Manifest, platform: Platform): Promise<void> {
+  const store = await openImageStore(platform);
   const names = images.map(({ name }) => name);
   // The tar header needs the size first. Reading the images twice is cheaper than a temporary copy.
   let sizeBytes = 0;
   for await (const chunk of await store.save(names)) sizeBytes += chunk.length;
-  using file = await Deno.open(draft, { append: true });
-  await appendStream(file, { path: entryNames.images, sizeBytes }, await store.save(names));
+  const chunks = await store.save(names);
+  await appendTo(
+    platform.disk,
+    draft,
+    (append) => appendStream(append, { path: entryNames.images, sizeBytes }, chunks),
+  );
 }

@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
+import { utf8 } from "../../../base/bytes.ts";
+import { encodeEntry, plainEntry } from "../../../containers/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { homeDirectory } from "../../directory/mod.ts";
 import { toolPlatform } from "../../host/access/tool_platform.ts";
 import { ScratchHome, specText } from "../../testing.ts";
-import { saveCluster } from "./save.ts";
+import { killAtEachStep } from "../control/testing.ts";
+import { replaceBackup, saveCluster } from "./save.ts";
+import { appendDocument, appendStream, appendTo, verifyBackup } from "./archive.ts";
+import { entryNames, formatVersion } from "./format.ts";
 
 Deno.test("saveCluster() refuses another file, the cluster's own directory and an external etcd, and changes nothing", async () => {
   const store = { endpoints: ["tcp:127.0.0.1:1"], tls: false, clientCertificate: false };
@@ -19,4 +26,28 @@ Deno.test("saveCluster() refuses a cluster whose restore was interrupted, which 
   using home = new ScratchHome({ "a/cluster.json": specText("a"), "a/restore/outgoing/cluster.json": specText("a") });
   const request = { name: "a", path: `${home.path}/backup`, withImages: false };
   await assert.rejects(saveCluster(request, toolPlatform()), /restore of cluster "a" was interrupted/);
+});
+
+Deno.test("a killed save leaves the earlier backup or the new one, whole, and the next save succeeds", () => {
+  const path = `${homeDirectory()}/backup`;
+  const save = ({ disk }: Platform, savedAt: string) =>
+    replaceBackup(disk, path, `${path}.tmp`, () =>
+      appendTo(disk, `${path}.tmp`, async (append) => {
+        const manifest = { format: formatVersion, savedAt, directory: "/x", images: [], withImages: false };
+        await appendDocument(append, entryNames.manifest, manifest);
+        await appendDocument(append, entryNames.spec, JSON.parse(specText("a")));
+        await appendStream(append, { path: entryNames.store, sizeBytes: 2 }, [utf8("db")]);
+        await append(encodeEntry(plainEntry({ path: "pki", kind: "directory" })));
+        await appendStream(append, { path: "pki/ca.crt", sizeBytes: 2 }, [utf8("ca")]);
+      }));
+  const savedAt = async ({ disk }: Platform) => (await verifyBackup(disk, path)).manifest.savedAt;
+  return killAtEachStep({
+    prepare: (platform) => save(platform, "2025"),
+    act: (platform) => save(platform, "2026"),
+    async check(platform, hasFinished) {
+      assert.match(await savedAt(platform), hasFinished ? /2026/ : /2025|2026/);
+      await save(platform, "2027");
+      assert.equal(await savedAt(platform), "2027");
+    },
+  });
 });

@@ -1,11 +1,11 @@
 /** The supervisor's scheduled backups. The saved files determine when one is due, so restarts are harmless. */
 import { basename } from "node:path";
 import { nextDelayMs } from "../../../base/backoff.ts";
-import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { dataDirectory, denoRun, homeDirectory, layout, ownProgram } from "../../directory/mod.ts";
-import { entriesOf, readTextIfPresent, systemFailure, tryRead, writeTextAtomic } from "../../system/mod.ts";
+import { entriesOf, readTextIfPresent, runCommand, systemFailure, tryRead } from "../../system/mod.ts";
 import { type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 
 const checkMs = 10_000;
@@ -33,8 +33,8 @@ export function scheduledPath(spec: Identity, nowMs: number): string {
   return `${prefixOf(spec)}${new Date(nowMs).toISOString().replace(/\.\d+/, "").replaceAll(":", ".")}.backup`;
 }
 
-async function ownFiles(spec: Identity): Promise<string[]> {
-  const paths = (await entriesOf(backupDirectory(spec)) ?? []).map((name) => `${backupDirectory(spec)}/${name}`);
+async function ownFiles(spec: Identity, disk: Disk): Promise<string[]> {
+  const paths = (await entriesOf(backupDirectory(spec), disk) ?? []).map((name) => `${backupDirectory(spec)}/${name}`);
   return paths.filter((path) => path.startsWith(prefixOf(spec))).sort();
 }
 
@@ -44,10 +44,10 @@ function orderPath(spec: Identity): string {
 }
 
 /** Returns the scheduled backups, oldest first. Renamed files are ignored. */
-export async function scheduledBackups(spec: Identity): Promise<ScheduledBackup[]> {
-  const order = (await readTextIfPresent(orderPath(spec)))?.split("\n") ?? [];
+export async function scheduledBackups(spec: Identity, disk: Disk): Promise<ScheduledBackup[]> {
+  const order = (await readTextIfPresent(orderPath(spec), disk))?.split("\n") ?? [];
   const rank = (path: string) => order.includes(basename(path)) ? order.indexOf(basename(path)) : order.length;
-  return (await ownFiles(spec)).toSorted((a, b) => rank(a) - rank(b)).flatMap((path) => {
+  return (await ownFiles(spec, disk)).toSorted((a, b) => rank(a) - rank(b)).flatMap((path) => {
     const savedAtMs = Date.parse(path.slice(prefixOf(spec).length, -".backup".length).replaceAll(".", ":"));
     return Number.isFinite(savedAtMs) && path === scheduledPath(spec, savedAtMs) ? [{ path, savedAtMs }] : [];
   });
@@ -59,25 +59,28 @@ export function isDue(backups: readonly ScheduledBackup[], everyMs: number, nowM
 }
 
 /** Removes the oldest backups beyond `keep`. @param newest the backup just saved, which is always kept */
-export async function prune(spec: Identity, newest: string, keep: number): Promise<void> {
-  const others = (await scheduledBackups(spec)).map(({ path }) => path).filter((path) => path !== newest);
+export async function prune(spec: Identity, newest: string, keep: number, disk: Disk): Promise<void> {
+  const others = (await scheduledBackups(spec, disk)).map(({ path }) => path).filter((path) => path !== newest);
   const surplus = others.slice(0, Math.max(0, others.length - (keep - 1)));
-  for (const path of surplus) await Deno.remove(path);
+  for (const path of surplus) await disk.remove(path);
   const order = [...others.slice(surplus.length), newest].map((path) => basename(path));
-  if (order.join() === order.toSorted().join()) await Deno.remove(orderPath(spec)).catch(() => {});
-  else await writeTextAtomic(orderPath(spec), order.join("\n"));
+  if (order.join() === order.toSorted().join()) await disk.remove(orderPath(spec)).catch(() => {});
+  else await writeText(disk, orderPath(spec), order.join("\n"));
 }
 
 /** Removes the temporary files of killed saves, which later saves would not overwrite. */
-export async function removeTempFiles(spec: Identity): Promise<void> {
-  for (const path of await ownFiles(spec)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await Deno.remove(path);
+export async function removeTempFiles(spec: Identity, disk: Disk): Promise<void> {
+  for (const path of await ownFiles(spec, disk)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await disk.remove(path);
 }
 
 /** Returns why a running cluster's scheduled backups are failing, or null if they are not. */
-export async function backupProblem(spec: Identity): Promise<{ readonly cause: string; readonly cure: string } | null> {
+export async function backupProblem(
+  spec: Identity,
+  disk: Disk,
+): Promise<{ readonly cause: string; readonly cure: string } | null> {
   const remedy = `check that ${backupDirectory(spec)} is a writable directory with free space; ` +
     `a failed backup is tried again within ${retryBackoff.maxMs / 60_000} minutes`;
-  const unreadable = await scheduledBackups(spec).then(() => null, systemFailure);
+  const unreadable = await scheduledBackups(spec, disk).then(() => null, systemFailure);
   if (unreadable !== null) return { cause: `The scheduled backups cannot be read: ${unreadable.reason}`, cure: remedy };
   const failure = tryRead(`${dataDirectory(spec.name)}/${layout.backupFailure}`);
   return failure === null ? null : { cause: `The last scheduled backup failed: ${failure}`, cure: remedy };
@@ -90,15 +93,16 @@ export async function backupProblem(spec: Identity): Promise<{ readonly cause: s
 export async function runBackupSchedule(
   readSpec: () => ClusterSpec,
   signal: AbortSignal,
-  { clock, timers, log }: Pick<Platform, "clock" | "timers" | "log">,
+  platform: Platform,
 ): Promise<void> {
+  const { clock, disk, timers, log } = platform;
   async function saveIfDue(): Promise<void> {
     const spec = readSpec();
     if (!spec.backupSchedule || isWorkerOnly(spec) || spec.isRemoved === true) return;
-    if (!isDue(await scheduledBackups(spec), spec.backupSchedule.everyMs, clock.now())) return;
-    const { program, args } = denoRun(ownProgram, [], ownProgram.file("cluster/entry/scheduled_backup.ts"), spec.name);
-    const { success, code, stderr } = await new Deno.Command(program, { args: [...args], signal }).output();
-    if (!success) throw new Error(fromUtf8(stderr).trim() || `its process ended with code ${code}`);
+    if (!isDue(await scheduledBackups(spec, disk), spec.backupSchedule.everyMs, clock.now())) return;
+    const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/scheduled_backup.ts"), spec.name);
+    const { code, stderr } = await runCommand(command, platform, signal);
+    if (code !== 0) throw new Error(stderr.trim() || `its process ended with code ${code}`);
     log.info("saved a scheduled backup", { directory: backupDirectory(spec) });
   }
   let retryMs: number | undefined;
@@ -106,13 +110,13 @@ export async function runBackupSchedule(
     try {
       await saveIfDue();
       retryMs = undefined;
-      await Deno.remove(layout.backupFailure).catch(() => {});
+      await disk.remove(layout.backupFailure).catch(() => {});
     } catch (error) {
       if (signal.aborted) return;
       retryMs = nextDelayMs(retryBackoff, retryMs);
       log.error("a scheduled backup failed", { error: String(error) });
       // This write fails on a full disk, which `status` reports separately.
-      await writeTextAtomic(layout.backupFailure, errorMessage(error)).catch(() => {});
+      await writeText(disk, layout.backupFailure, errorMessage(error)).catch(() => {});
     }
   }
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { hostPlatform } from "../../system/mod.ts";
 import { backupDirectory, isDue, prune, removeTempFiles, scheduledBackups, scheduledPath } from "./backup_schedule.ts";
 
 const hour = 3_600_000;
@@ -23,13 +24,13 @@ Deno.test("prune() removes only this cluster's oldest scheduled backups, and nev
     const draft = `${at(5)}.11111111.tmp`;
     await Deno.mkdir(backupDirectory(spec), { recursive: true });
     for (const path of [...[1, 2, 3, 4].map(at), ...foreign, draft]) await Deno.writeTextFile(path, "");
-    await prune(spec, at(1), 3); // as after a clock was set back
-    await removeTempFiles(spec);
-    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(3), at(4), at(1)]);
+    await prune(spec, at(1), 3, hostPlatform.disk); // as after a clock was set back
+    await removeTempFiles(spec, hostPlatform.disk);
+    assert.deepEqual((await scheduledBackups(spec, hostPlatform.disk)).map(({ path }) => path), [at(3), at(4), at(1)]);
     // The order of saving decides, so backups from before the step do not outlive those from after it.
     await Deno.writeTextFile(at(2), "");
-    await prune(spec, at(2), 3);
-    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(4), at(1), at(2)]);
+    await prune(spec, at(2), 3, hostPlatform.disk);
+    assert.deepEqual((await scheduledBackups(spec, hostPlatform.disk)).map(({ path }) => path), [at(4), at(1), at(2)]);
     for (const path of foreign) await Deno.stat(path);
     await assert.rejects(Deno.stat(draft), Deno.errors.NotFound);
   } finally {

@@ -1,16 +1,14 @@
 /** Claims and removes cluster directories. */
-import { namesIfDirectory } from "../../../platform/files.ts";
 import { type Disk, DiskError, type Platform } from "../../../platform/mod.ts";
 import {
   dataDirectory,
   layout,
-  type LifecycleLock,
   lockLifecycle,
   markers,
   requireUnusedName,
   writeCreation,
 } from "../../directory/mod.ts";
-import { failedError, systemFailure } from "../../system/mod.ts";
+import { entriesOf, failedError, type FileLock, systemFailure } from "../../system/mod.ts";
 import { removeInUserNamespace } from "../../host/rootless/mod.ts";
 
 /**
@@ -22,12 +20,12 @@ export async function claimDirectory(
   name: string,
   tidy: () => Promise<void>,
   platform: Platform,
-): Promise<LifecycleLock> {
+): Promise<FileLock> {
   const { disk } = platform;
   await requireUnusedName(name, disk);
   const directory = dataDirectory(name);
   await disk.mkdir(directory).catch((cause) => {
-    const { reason } = systemFailure(cause.cause ?? cause);
+    const { reason } = systemFailure(cause);
     throw failedError(`Cannot make the data directory ${directory}: ${reason}`, { cause });
   });
   const lock = await lockLifecycle(name, platform);
@@ -73,7 +71,7 @@ export async function removeDirectory(name: string, platform: Platform): Promise
 }
 
 async function emptyDirectory(directory: string, platform: Platform): Promise<void> {
-  for (const entry of await namesIfDirectory(platform.disk, directory) ?? []) {
+  for (const entry of await entriesOf(directory, platform.disk) ?? []) {
     if (!markers.includes(entry)) await removeTree(`${directory}/${entry}`, platform);
   }
 }

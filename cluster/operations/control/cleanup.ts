@@ -1,4 +1,5 @@
 import { procStatField } from "../../../base/proc_stat.ts";
+import { readText } from "../../../platform/files.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
 import { criOf, removeClusterCgroup } from "../../host/runtime/mod.ts";
 import {
@@ -13,8 +14,15 @@ import {
 import { relayOf } from "../../host/rootless/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
 import { workerNetworkOf } from "../../host/network/mod.ts";
-import { endProcesses, identify, runningPids, signalProcess } from "../../system/mod.ts";
-import { withoutLinks } from "./displaced.ts";
+import {
+  endProcesses,
+  hostBuild,
+  identify,
+  runningPids,
+  signalProcess,
+  tryRead,
+  withoutLinks,
+} from "../../system/mod.ts";
 
 const endGraceMs = 6_000;
 
@@ -59,13 +67,12 @@ export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof
   const parents = new Map<number, number>();
   const marked = new Set<number>();
   for (const pid of runningPids()) {
-    try {
-      parents.set(pid, parentOf(pid));
-      const environment = Deno.readTextFileSync(`/proc/${pid}/environ`);
-      if (marks.some((mark) => environment.includes(mark))) marked.add(pid);
-    } catch {
-      continue; // It has exited or is another user's, such as a non-root container, which is found through its parent.
-    }
+    const stat = tryRead(`/proc/${pid}/stat`);
+    if (stat === null) continue;
+    parents.set(pid, Number(procStatField(stat, 4)));
+    // Another user's environment is unreadable. A non-root container is found through its parent.
+    const environment = tryRead(`/proc/${pid}/environ`) ?? "";
+    if (marks.some((mark) => environment.includes(mark))) marked.add(pid);
   }
   return { parents, marked };
 }
@@ -119,23 +126,19 @@ async function removeLimitsAndMounts(
   platform: Platform,
 ): Promise<void> {
   // CSI drivers mount volumes in any runtime, and deleting the directory would recurse into them.
-  const mounts = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
+  const mounts = await readText(platform.disk, "/proc/self/mountinfo").catch(() => "");
   const { managesContainers } = runtimeOf(spec);
   if (!managesContainers && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
   // Imported lazily, because most clusters have no such containers.
   const { createLauncher, openCgroups, podCgroup } = await import("../../../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
-  const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
+  const launcher = createLauncher(platform, { directory, processor: hostBuild.arch });
   // The supervisor removes a single node's cgroups, locating them relative to its own cgroup.
   if (managesContainers && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
     const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
     await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
   }
   // The kernel reports mount paths with symlinks resolved.
-  const real = await Deno.realPath(of.directory).catch(() => of.directory);
+  const real = await platform.disk.realPath(of.directory).catch(() => of.directory);
   await launcher.unmount(...await launcher.below(real));
-}
-
-function parentOf(pid: number): number {
-  return Number(procStatField(Deno.readTextFileSync(`/proc/${pid}/stat`), 4));
 }

@@ -3,9 +3,17 @@
  * deleted or moved, the pid files are lost and the mark is the only way to find its resources.
  */
 import { omitUndefined } from "../../../base/objects.ts";
-import type { ProcessId } from "../../../platform/mod.ts";
+import type { Disk, ProcessId } from "../../../platform/mod.ts";
 import { dataDirectory, homeDirectory, layout, parseSpec } from "../../directory/mod.ts";
-import { identify, readTextIfPresent, runningPids, tryRead } from "../../system/mod.ts";
+import {
+  currentUid,
+  hostEnvironment,
+  identify,
+  procLink,
+  readTextIfPresent,
+  runningPids,
+  tryRead,
+} from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
 const variable = "SAUROPOD_CLUSTER";
@@ -28,17 +36,17 @@ export interface MarkedCluster extends ClusterMark {
 }
 
 /** The environment for a process that a command starts for the cluster. Its children inherit the mark. */
-export async function markEnvironment(full: ClusterSpec): Promise<Record<string, string>> {
+export async function markEnvironment(full: ClusterSpec, disk: Disk): Promise<Record<string, string>> {
   const { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port } = full;
   const { podCidr, serviceCidr, enclosed, criAddress, cni, kindName } = full;
   const required = { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port };
   const namedDirectory = dataDirectory(name);
   const mark: ClusterMark = {
     namedDirectory,
-    directory: await Deno.realPath(namedDirectory),
-    network: linkOf("self/ns/net"),
+    directory: await disk.realPath(namedDirectory),
+    network: procLink("self/ns/net"),
     spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName }) },
-    ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`) ?? "",
+    ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`, disk) ?? "",
   };
   // Pass an absolute SAUROPOD_HOME, because components run in the cluster's directory.
   return { [variable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
@@ -46,7 +54,7 @@ export async function markEnvironment(full: ClusterSpec): Promise<Record<string,
 
 /** This process's mark, for children that do not inherit its environment. */
 export function ownMark(): Record<string, string> {
-  const mark = Deno.env.get(variable);
+  const mark = hostEnvironment()[variable];
   return mark === undefined ? {} : { [variable]: mark };
 }
 
@@ -55,14 +63,14 @@ export function ownMark(): Record<string, string> {
  * home path, so only this user's processes in this PID and network namespace count.
  */
 export function markedClusters(): MarkedCluster[] {
-  const [pids, network] = [linkOf("self/ns/pid"), linkOf("self/ns/net")];
+  const [pids, network] = [procLink("self/ns/pid"), procLink("self/ns/net")];
   const found = new Map<string, MarkedCluster>();
   for (const pid of runningPids()) {
     const entry = tryRead(`/proc/${pid}/environ`)?.split("\0").find((each) => each.startsWith(`${variable}=`));
     const mark = entry === undefined ? null : parseMark(entry.slice(variable.length + 1));
-    if (mark === null || mark.network !== network || linkOf(`${pid}/ns/pid`) !== pids) continue;
+    if (mark === null || mark.network !== network || procLink(`${pid}/ns/pid`) !== pids) continue;
     const process = identify(pid);
-    if (process === null || realUidOf(pid) !== Deno.uid()) continue;
+    if (process === null || realUidOf(pid) !== currentUid()) continue;
     const key = `${mark.spec.clusterId} ${mark.directory}`;
     found.getOrInsertComputed(key, () => ({ ...mark, processes: [] })).processes.push(process);
   }
@@ -71,7 +79,7 @@ export function markedClusters(): MarkedCluster[] {
 
 /** The working directories of the cluster's processes, which follow its directory when that is renamed. */
 export function workingDirectories({ processes }: MarkedCluster): string[] {
-  return [...new Set(processes.map(({ pid }) => linkOf(`${pid}/cwd`)))].filter((path) => path !== "");
+  return [...new Set(processes.map(({ pid }) => procLink(`${pid}/cwd`)))].filter((path) => path !== "");
 }
 
 function parseMark(text: string): ClusterMark | null {
@@ -86,13 +94,4 @@ function parseMark(text: string): ClusterMark | null {
 
 function realUidOf(pid: number): number {
   return Number(/^Uid:\s+(\d+)/m.exec(tryRead(`/proc/${pid}/status`) ?? "")?.[1]);
-}
-
-/** The target of a link below /proc, or "" if it cannot be read. */
-function linkOf(path: string): string {
-  try {
-    return Deno.readLinkSync(`/proc/${path}`);
-  } catch {
-    return "";
-  }
 }

@@ -1,7 +1,9 @@
 /** Detects clusters that are still running although their directory was deleted or moved. It never acts on its own. */
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import { shellWord } from "../../../base/shell.ts";
-import { entriesOf, fieldsOf, notReadyError, tryRead, writeTextAtomic } from "../../system/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import { entriesOf, fieldsOf, isSameFile, notReadyError, tryRead, withoutLinks } from "../../system/mod.ts";
 import { dataDirectory, layout, writeSpec } from "../../directory/mod.ts";
 import { type MarkedCluster, markedClusters, workingDirectories } from "./cluster_mark.ts";
 
@@ -78,38 +80,24 @@ export function requireInPlace(name: string): void {
  * Recreates a deleted directory's spec and CA from the mark, so that `down` can remove it like any other cluster and
  * can be retried. A directory with unrelated files is left unchanged.
  */
-export async function restoreFromMark({ spec, ca }: MarkedCluster): Promise<void> {
+export async function restoreFromMark({ spec, ca }: MarkedCluster, disk: Disk): Promise<void> {
   const directory = dataDirectory(spec.name);
-  if (specFieldsIn(directory).clusterId !== undefined || !await holdsOnlyRemains(directory)) return;
-  await Deno.mkdir(`${directory}/${layout.pki}`, { recursive: true, mode: 0o700 });
-  await writeTextAtomic(`${directory}/${layout.pki}/ca.crt`, ca);
-  await writeSpec(directory, spec);
+  if (specFieldsIn(directory).clusterId !== undefined || !await holdsOnlyRemains(directory, disk)) return;
+  await disk.mkdir(`${directory}/${layout.pki}`);
+  await writeText(disk, `${directory}/${layout.pki}/ca.crt`, ca);
+  await writeSpec(directory, spec, disk);
 }
 
 /** Whether a directory is absent, or has only what a running cluster creates again after a deletion or a move. */
-export async function holdsOnlyRemains(directory: string): Promise<boolean> {
-  const leftoverEntries: readonly string[] = [
-    "data",
-    layout.run,
-    layout.logs,
-    layout.volumes,
-    layout.pki,
-    layout.lifecycleLock,
-  ];
-  return (await entriesOf(directory) ?? []).every((entry) =>
-    leftoverEntries.includes(entry) || entry === layout.specLock
-  );
+export async function holdsOnlyRemains(directory: string, disk: Disk): Promise<boolean> {
+  const { run, logs, volumes, pki, lifecycleLock, specLock } = layout;
+  const leftovers = ["data", run, logs, volumes, pki, lifecycleLock, specLock];
+  return (await entriesOf(directory, disk) ?? []).every((entry) => leftovers.includes(entry));
 }
 
 /** Returns whether `directory` is, by any path, the one that the cluster was started in. */
 export function wasStartedIn(cluster: MarkedCluster, directory: string): boolean {
-  if (cluster.directory === withoutLinks(directory)) return true;
-  try {
-    const [first, second] = [Deno.statSync(cluster.directory), Deno.statSync(directory)];
-    return first.dev === second.dev && first.ino === second.ino;
-  } catch {
-    return false;
-  }
+  return cluster.directory === withoutLinks(directory) || isSameFile(cluster.directory, directory);
 }
 
 /** Returns whether the cluster was started through a symlink at this path, or was moved here and then deleted. */
@@ -127,15 +115,6 @@ function isIn({ spec }: MarkedCluster, directory: string): boolean {
 
 function specFieldsIn(directory: string): Readonly<Record<string, unknown>> {
   return fieldsOf(tryRead(`${directory}/${layout.spec}`));
-}
-
-/** Resolves the links in that part of a path which exists. */
-export function withoutLinks(path: string): string {
-  try {
-    return Deno.realPathSync(path);
-  } catch {
-    return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
-  }
 }
 
 function inHomeOf(directory: string): string {

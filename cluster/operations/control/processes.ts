@@ -152,8 +152,8 @@ export function liveControl(name: string, platform = toolPlatform()): ClusterCon
   return {
     platform,
     directory,
-    readSpec: () => requireSpec(name),
-    changeSpec: (change) => changeSpec(directory, change),
+    readSpec: () => requireSpec(name, platform.disk),
+    changeSpec: (change) => changeSpec(directory, change, platform),
     issueCertificates: completeIdentities,
     processesOf,
     status: () => requireRunning(name, platform),
@@ -183,8 +183,8 @@ export async function launchSupervisor(
   const { name } = spec;
   const directory = dataDirectory(name);
   await requireWritable(directory);
-  await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
-  await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
+  await platform.disk.mkdir(`${directory}/${layout.run}`);
+  await platform.disk.mkdir(`${directory}/${layout.logs}`);
   if (isRootless(spec)) await launchPortForwarder(spec, platform);
   const ids = isRootless(spec) ? (await findIdMappings()).ids : null;
   const inNamespaces = (command: Command) =>
@@ -197,11 +197,11 @@ export async function launchSupervisor(
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await queryStatus(name, platform) !== null,
   }, platform);
-  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`, platform.disk));
   if (!isRootless(spec) || supervisor === null) return;
   // pasta and slirp4netns attach by the supervisor's PID, so they must restart along with it.
   await endRecorded(name, [layout.userNetworkingPid]);
-  await startUserNetworking(name, supervisor.pid, await markEnvironment(spec));
+  await startUserNetworking(name, supervisor.pid, await markEnvironment(spec, platform.disk));
 }
 
 /** Stops the processes recorded in the given pid files. */
@@ -246,7 +246,7 @@ async function launch(
   const log = `${directory}/${layout.logs}/${what}.log`;
   using entries = new EntryFiles(program);
   const command = await wrap(denoRun(program, [engineFlags], entries.of(what), directory, ...flags));
-  const child = spawnDetached(command, log, { env: await markEnvironment(spec) });
+  const child = spawnDetached(command, log, { env: await markEnvironment(spec, platform.disk) });
   child.unref();
   const options = { timeoutMs: scaledTimeout(supervisorStartMs), intervalMs: 10 };
   const outcome = await poll(
@@ -268,13 +268,13 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   const { own, original } = runningClustersOf(name);
   // In a copied directory, the pid files, cgroups and addresses belong to the original cluster.
   if (original !== null) return;
-  if (own.length === 0 && !await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
+  if (own.length === 0 && !(await platform.disk.stat(directory).catch(() => null))?.isDirectory) return;
   const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
   // Ask for the status first, because its shorter timeout detects a hung supervisor sooner.
   const answered = await queryStatus(name, platform)
     .then((status) => status && callSupervisor(name, { op: "shutdown" }, platform))
     .catch(() => null);
-  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`, platform.disk));
   if (supervisor !== null) {
     // If it responded, it exits by itself. Signals are needed only if it hangs or missed the request.
     if (answered !== null) await waitForExit([supervisor], scaledTimeout(stopGraceMs));
@@ -283,7 +283,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   await endProcesses(await recordedProcesses(directory), scaledTimeout(stopGraceMs));
   await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid, layout.userNetworkingPid]);
   await endMarkedProcesses(name);
-  const spec = await readSpec(name).catch(() => null) ?? own[0]?.spec ?? null;
+  const spec = await readSpec(name, platform.disk).catch(() => null) ?? own[0]?.spec ?? null;
   if (spec !== null) {
     await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
       platform.log.error("CNI plug-ins failed to clean up pod networks", { error: String(error) });
@@ -299,14 +299,15 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   for (const each of own) {
     // The components may have recreated parts of the directory at its old path. Keep it if it has volumes, which may
     // hold data written since the move.
-    const isDisposable = await holdsOnlyRemains(each.directory) && !exists(`${each.directory}/${layout.volumes}`);
+    const isDisposable = await holdsOnlyRemains(each.directory, platform.disk) &&
+      !exists(`${each.directory}/${layout.volumes}`);
     if (!wasStartedIn(each, directory) && isDisposable) await removeTree(each.directory, platform);
   }
   const { state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid } = layout;
   for (const entry of [state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid]) {
-    await Deno.remove(`${directory}/${entry}`).catch(() => {});
+    await platform.disk.remove(`${directory}/${entry}`).catch(() => {});
   }
-  await removeSockets(`${directory}/${layout.run}`);
+  await removeSockets(`${directory}/${layout.run}`, platform);
   await removeProgram(name);
 }
 
@@ -337,9 +338,9 @@ export async function recordedProcesses(directory: string): Promise<ProcessId[]>
   return Array.isArray(components) ? components.flatMap((each) => asProcess(each) ?? []) : [];
 }
 
-async function removeSockets(directory: string): Promise<void> {
-  for (const name of await entriesOf(directory) ?? []) {
-    if (name.endsWith(".sock")) await Deno.remove(`${directory}/${name}`).catch(() => {});
+async function removeSockets(directory: string, platform: Platform): Promise<void> {
+  for (const name of await entriesOf(directory, platform.disk) ?? []) {
+    if (name.endsWith(".sock")) await platform.disk.remove(`${directory}/${name}`).catch(() => {});
   }
 }
 
@@ -353,7 +354,7 @@ async function networkOf(spec: ClusterSpec | null, platform: Platform): Promise<
 /** Removes the unreachable routes that keep a stopped cluster's traffic from leaving this machine. Idempotent. */
 export async function removeRoutes(name: string, platform: Platform): Promise<void> {
   if (runningClustersOf(name).original !== null) return;
-  const spec = await readSpec(name).catch(() => null);
+  const spec = await readSpec(name, platform.disk).catch(() => null);
   await cleanUp("the route to pods", (await networkOf(spec, platform))?.removeUnreachableRoutes(), platform);
 }
 

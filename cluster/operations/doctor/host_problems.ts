@@ -61,7 +61,7 @@ export async function hostProblems(
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
     }
     if (spec.backupSchedule && !isWorkerOnly(spec)) {
-      const problem = await backupProblem(spec);
+      const problem = await backupProblem(spec, platform.disk);
       found.push(problem && { check: "backups", ...problem });
     }
   }

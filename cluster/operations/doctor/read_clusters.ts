@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
+import { readText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { DeadlineError, isAlive } from "../../system/mod.ts";
+import { currentUid, DeadlineError, isAlive } from "../../system/mod.ts";
 import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import { askSettledStatus, recordedProcesses } from "../control/mod.ts";
 import { findFirewallFor } from "../../host/network/mod.ts";
@@ -14,7 +15,7 @@ export async function readClusters(platform: Platform): Promise<ClusterFacts[]> 
 }
 
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
-  const spec = await readSpec(name).catch(() => null);
+  const spec = await readSpec(name, platform.disk).catch(() => null);
   const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
   const status = await askSettledStatus(name, platform).catch((error) => {
@@ -34,23 +35,23 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     state: "running",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
     firewall: await findFirewall(spec, platform),
-    certificate: await firstToExpire(`${dataDirectory(name)}/${layout.pki}`),
+    certificate: await firstToExpire(`${dataDirectory(name)}/${layout.pki}`, platform),
   };
 }
 
 /** Rootless clusters are skipped, because their network namespace has no other firewall. */
 async function findFirewall(spec: ClusterSpec, platform: Platform): Promise<string | null> {
-  if (!hasPodNetwork(spec) || isRootless(spec) || Deno.uid() !== 0) return null;
+  if (!hasPodNetwork(spec) || isRootless(spec) || currentUid() !== 0) return null;
   const directory = `${dataDirectory(spec.name)}/${layout.run}/doctor`;
   return await findFirewallFor(spec, { directory, owner: dataDirectory(spec.name) }, platform)
     .catch(() => null); // A kubelet that just started may be running the same test.
 }
 
-async function firstToExpire(directory: string): Promise<ClusterFacts["certificate"]> {
+async function firstToExpire(directory: string, { disk }: Platform): Promise<ClusterFacts["certificate"]> {
   let first: ClusterFacts["certificate"] = null;
-  for await (const { name } of Deno.readDir(directory)) {
+  for (const name of await disk.list(directory)) {
     if (!name.endsWith(".crt")) continue;
-    const { validToDate } = new X509Certificate(await Deno.readTextFile(`${directory}/${name}`));
+    const { validToDate } = new X509Certificate(await readText(disk, `${directory}/${name}`));
     const endsAt = validToDate.getTime();
     if (first === null || endsAt < first.endsAt) first = { file: `${layout.pki}/${name}`, endsAt };
   }

@@ -5,7 +5,20 @@ import {
   nearestDirectory,
   probeScopes,
 } from "../../host/runtime/mod.ts";
-import { CliError, delegationProblems, findOnPath, probeCgroup, scaledTimeout, tryRead } from "../../system/mod.ts";
+import {
+  CliError,
+  currentUid,
+  delegationProblems,
+  findOnPath,
+  hostBuild,
+  hostFacts,
+  probeCgroup,
+  procLink,
+  runCommand,
+  runningPids,
+  scaledTimeout,
+  tryRead,
+} from "../../system/mod.ts";
 import { findIdMappings } from "../../host/rootless/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
 import { reservedPorts, runtimeOf } from "../../model/mod.ts";
@@ -25,19 +38,18 @@ const noLimits = { limitProblems: [], endsAtLogout: false };
 /** Gathers the facts about this machine. Its tests clean up after themselves. */
 export async function readMachine(asked: UpRequest["runtime"], platform: Platform): Promise<MachineFacts> {
   const { clock, disk } = platform;
-  const isLinux = Deno.build.os === "linux";
+  const isLinux = hostBuild.os === "linux";
   const home = await nearestDirectory(homeDirectory());
   const found = await Promise.all(programsAskedFor.map(async (each) => await findOnPath(each) === null ? [] : [each]));
-  const isRoot = isLinux && Deno.uid() === 0;
+  const isRoot = isLinux && currentUid() === 0;
   const limits = tryRead("/proc/self/limits") ?? "";
   const instances = tryRead("/proc/sys/fs/inotify/max_user_instances") ?? "";
   const choice = await chooseRuntime(asked);
   return {
-    os: Deno.build.os,
-    kernel: Deno.osRelease(),
+    ...hostFacts(),
     isRoot,
     choice,
-    criProblem: await findCriAddress(undefined).then(() => null, (error) => {
+    criProblem: await findCriAddress(undefined, disk).then(() => null, (error) => {
       if (!(error instanceof CliError)) throw error;
       return { says: error.message, way: error.hint ?? "" };
     }),
@@ -47,13 +59,10 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
     inotifyInstances: instances === "" ? null : Number(instances),
     openFiles: openFilesIn(limits),
     disk: { path: home, freeBytes: (await disk.space(home)).freeBytes },
-    availableMemoryBytes: Deno.systemMemoryInfo().available,
     now: clock.now(),
-    programWrittenAt: (await Deno.stat(new URL("../../../deno.json", import.meta.url))).mtime?.getTime() ?? 0,
-    env: Deno.env.toObject(),
     takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(unusedLoopbackAddress, port)) : [],
     strays: isLinux ? findOrphanProcesses() : [],
-    kubectl: await kubectlVersion(),
+    kubectl: await kubectlVersion(platform),
   };
 }
 
@@ -61,15 +70,10 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
 function findOrphanProcesses(): number[] {
   // This home's clusters are reported separately, with `down` as the fix.
   const own = displacements().flatMap(({ name }) => runningClustersOf(name).own).flatMap(({ processes }) => processes);
-  return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
-    if (!Number.isSafeInteger(pid) || own.some((each) => each.pid === pid)) return false;
-    try {
-      return Deno.readLinkSync(`/proc/${pid}/cwd`).endsWith(" (deleted)") &&
-        /\/(cluster\/|\.cache\/\w+\.)entry\//.test(Deno.readTextFileSync(`/proc/${pid}/cmdline`));
-    } catch {
-      return false; // It has exited or is another user's.
-    }
-  });
+  return runningPids().filter((pid) =>
+    !own.some((each) => each.pid === pid) && procLink(`${pid}/cwd`).endsWith(" (deleted)") &&
+    /\/(cluster\/|\.cache\/\w+\.)entry\//.test(tryRead(`/proc/${pid}/cmdline`) ?? "")
+  );
 }
 
 /** Parses the hard open-files limit from /proc/PID/limits. Processes raise their soft limit to it. */
@@ -90,17 +94,13 @@ async function probeLimits(
   };
 }
 
-async function kubectlVersion(): Promise<string | null> {
+async function kubectlVersion(platform: Platform): Promise<string | null> {
   const program = await findOnPath("kubectl");
   if (program === null) return null;
   try {
-    const { stdout } = await new Deno.Command(program, {
-      args: ["version", "--client", "-o", "json"],
-      stdin: "null",
-      signal: AbortSignal.timeout(scaledTimeout(responseTimeoutMs)),
-    }).output();
-    const answer: { clientVersion?: { gitVersion?: string } } = JSON.parse(new TextDecoder().decode(stdout));
-    return answer.clientVersion?.gitVersion ?? null;
+    const signal = AbortSignal.timeout(scaledTimeout(responseTimeoutMs));
+    const { stdout } = await runCommand({ program, args: ["version", "--client", "-o", "json"] }, platform, signal);
+    return JSON.parse(stdout).clientVersion?.gitVersion ?? null;
   } catch {
     return null; // This kubectl is unusable.
   }

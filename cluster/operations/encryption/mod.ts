@@ -3,7 +3,7 @@
  * is removed only when no value needs it. A rotation can therefore be interrupted at any point and simply rerun.
  */
 import { kindsWith } from "../../../api/kinds/gated.ts";
-import { encryptStore } from "../../../apiserver/mod.ts";
+import { encryptStore, isEncrypted } from "../../../apiserver/mod.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { loadCiphers } from "../../../platform/deno/mod.ts";
 import { type Store, StoreError } from "../../../store/mod.ts";
@@ -25,14 +25,13 @@ import { type ReshapeContext, waitFor, withStore } from "../reshape/mod.ts";
 import { rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "../../host/apiserver/mod.ts";
 
 const pageKeys = 200;
-const encryptedPrefix = "k8s:enc:";
 
 /** @throws CliError */
 export async function rotateKey(reshaping: ReshapeContext, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
-  const { spec, directory, platform: { random }, tell } = reshaping;
+  const { spec, directory, platform: { disk, random }, tell } = reshaping;
   await requireRotatable(reshaping);
   let generation = spec.roster === undefined ? 0 : await awaitMachines(reshaping);
-  let text = await readConfiguration(directory);
+  let text = await readConfiguration(disk, directory);
   if (rulesOf(text).every(({ providers }) => providers[0]?.kind === "identity")) {
     throw failedError(`${directory}/${layout.encryption} encrypts nothing: every rule begins with identity`);
   }
@@ -77,7 +76,7 @@ async function requireRotatable(reshaping: ReshapeContext): Promise<void> {
 }
 
 async function publish(reshaping: ReshapeContext, text: string, generation: number): Promise<void> {
-  const encryptionKeys = { generation, sealed: await seal(reshaping.directory, text) };
+  const encryptionKeys = { generation, sealed: await seal(reshaping.platform.disk, reshaping.directory, text) };
   await changeRoster(reshaping.client, ({ settings }) => {
     requireGeneration(settings.encryptionKeys?.generation ?? 0, generation - 1);
     return { settings: { ...settings, encryptionKeys } };
@@ -149,7 +148,7 @@ async function forEachStale(
 
 /** The encrypting store returns an empty value if no key matches, and the ciphertext if no rule covers the resource. */
 async function isUnreadable({ key, value }: KeyValue, plain: Store): Promise<boolean> {
-  if (value.length > 0) return fromUtf8(value.subarray(0, encryptedPrefix.length)) === encryptedPrefix;
+  if (value.length > 0) return isEncrypted(value);
   // Check the raw store, because the value may really be empty.
   return (await plain.range({ key })).kvs.some((stored) => stored.value.length > 0);
 }

@@ -4,9 +4,9 @@ import { encodeBase64 } from "../../../base/base64.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import type { MemberCredentials } from "../../../federation/mod.ts";
+import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { dataDirectory, hubContext, memberSpecOf } from "../../directory/mod.ts";
-import { writeTextAtomic } from "../../system/mod.ts";
 import { kubeconfigText } from "../../host/kubeconfig/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { ownMembersOf } from "./hub_state.ts";
@@ -62,7 +62,7 @@ export async function writeFederationKubeconfig(
 ): Promise<string> {
   const file = options.member === undefined ? "federation" : `member-${options.member}`;
   const path = `${dataDirectory(hub.name)}/${file}.kubeconfig`;
-  await writeTextAtomic(path, await federationKubeconfig(hub, options, platform));
+  await writeText(platform.disk, path, await federationKubeconfig(hub, options, platform));
   return path;
 }
 

@@ -94,7 +94,7 @@ export async function federationUp(
   ];
   const failures = await forEachCluster(starts);
   if (failures.has(name)) throw failures.get(name);
-  const hub = await readSpec(name) ?? existing;
+  const hub = await readSpec(name, platform.disk) ?? existing;
   if (hub === null) throw failedError(`The hub "${name}" was removed while it started`);
   const started = requests.filter(({ cluster }) => !failures.has(cluster.name)).map(({ member }) => member);
   await Promise.all(started.map((member) => registerOwnMember(hub, member, options.waitMs, platform)));
@@ -107,7 +107,7 @@ export async function federationUp(
 async function readFederationSpec(hub: string, name: string, platform: Platform): Promise<ClusterSpec | null> {
   const state = await directoryState(name, platform.disk);
   if (state === "absent" || state === "discardable") return null;
-  const spec = await readSpec(name);
+  const spec = await readSpec(name, platform.disk);
   if (spec !== null && belongsTo(hub, spec)) return spec;
   throw failedError(`${dataDirectory(name)} exists and is not part of federation "${hub}": nothing was changed`, {
     hint: "choose another --name: the members of a federation NAME are NAME-member1 and so on",

@@ -4,7 +4,7 @@ import { applyAddOns } from "../../host/addons/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { discardRestore, finishExchange } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
-import { CliError, failedError, notReadyError, scaleDeadlines } from "../../system/mod.ts";
+import { CliError, failedError, type FileLock, notReadyError, scaleDeadlines } from "../../system/mod.ts";
 import {
   applySpec,
   claimDirectory,
@@ -35,7 +35,6 @@ import {
   foreignDirectory,
   installProgram,
   layout,
-  type LifecycleLock,
   lockLifecycle,
   readCreation,
   readSpec,
@@ -82,7 +81,7 @@ export async function createCluster(
   platform: Platform,
 ): Promise<ClusterSpec> {
   if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null, request.kindName);
-  return await create(request.name, (claims) => provision(request, claims), options, platform);
+  return await create(request.name, (claims) => provision(request, claims, platform.disk), options, platform);
 }
 
 /** Adds this machine to a cluster that was created on another; resolves when its Node is Ready. */
@@ -110,7 +109,7 @@ async function create(
   scaleDeadlines(options.waitMs);
   requireInPlace(checkName(name));
   using resources = new DisposableStack();
-  let lock: LifecycleLock | undefined;
+  let lock: FileLock | undefined;
   let rollbackPromise: Promise<void> | undefined;
   const undo = () =>
     rollbackPromise ??= (async () => {
@@ -179,7 +178,7 @@ async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, pla
     const line = "No other machine serves the API: it needs a majority of the store's voters to be started";
     options.onProgress({ kind: "log", line });
   }
-  return await requireSpec(spec.name);
+  return await requireSpec(spec.name, platform.disk);
 }
 
 /** @throws CliError if this machine has been removed from the cluster */
@@ -211,7 +210,7 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
  */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   scaleDeadlines(options.waitMs);
-  await requireSpec(name);
+  await requireSpec(name, platform.disk);
   using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
   const spec = await resumeLocked(name, options, platform);
@@ -223,7 +222,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
 export async function resumeLocked(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   const startedAt = performance.now();
   using held = new DisposableStack();
-  let spec = await requireSpec(name);
+  let spec = await requireSpec(name, platform.disk);
   const creation = await readCreation(name, platform.disk);
   if (creation?.step === "prepare") {
     throw notReadyError(`The creation of cluster "${name}" was interrupted before it could run`, {
@@ -303,8 +302,8 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
   const [running] = runningClustersOf(checkName(name)).own;
   const movedTo = running && currentDirectoryOf(running);
   const isElsewhere = movedTo !== undefined && displacementOf(name) !== null &&
-    await readSpec(name).catch(() => null) === null;
-  if (running !== undefined) await restoreFromMark(running);
+    await readSpec(name, platform.disk).catch(() => null) === null;
+  if (running !== undefined) await restoreFromMark(running, platform.disk);
   if (await directoryState(name, platform.disk) === "foreign") {
     if (running !== undefined) await stopProcesses(name, platform);
     throw foreignDirectory(name);
@@ -316,7 +315,7 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
 
 /** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
 export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
-  const spec = await readSpec(name).catch(() => null);
+  const spec = await readSpec(name, platform.disk).catch(() => null);
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = (spec?.joined ?? spec?.roster) === undefined

@@ -8,17 +8,15 @@
  */
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { namesIfDirectory, textIfPresent, withFile } from "../../../platform/files.ts";
+import { mountsBelow } from "../../../base/mountinfo.ts";
+import { readText, withFile } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { emptyRecord, encodeRecord } from "../../model/mod.ts";
 import { removeTree } from "../control/mod.ts";
-import { failedError, tryRead } from "../../system/mod.ts";
-import { dataDirectory, layout, parseSpec } from "../../directory/mod.ts";
+import { entriesOf, failedError, readTextIfPresent } from "../../system/mod.ts";
+import { dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 import { recordSlice } from "../../host/network/mod.ts";
-
-/** Tests stub `recordSlice`, because the slice register is outside the cluster's directory. */
-type Deps = Platform & { readonly recordSlice?: typeof recordSlice };
 
 const directories = [layout.pki, layout.config, layout.volumes, "data", "members"] as const;
 
@@ -33,13 +31,11 @@ async function exists(disk: Disk, path: string): Promise<boolean> {
 }
 
 /** @throws CliError if a directory to swap is a symlink or mount point, which a rename cannot move properly */
-export async function requireExchangeable(name: string): Promise<void> {
-  const root = await Deno.realPath(dataDirectory(name));
-  const mountPoints = (tryRead("/proc/self/mountinfo") ?? "").split("\n").map((line) =>
-    line.split(" ")[4]?.replaceAll(/\\(\d{3})/g, (_, octal) => String.fromCharCode(parseInt(octal, 8)))
-  );
+export async function requireExchangeable(name: string, disk: Disk): Promise<void> {
+  const root = await disk.realPath(dataDirectory(name));
+  const mountPoints = mountsBelow(await readText(disk, "/proc/self/mountinfo").catch(() => ""), root);
   for (const path of directories.map((each) => `${root}/${each}`)) {
-    if (!mountPoints.includes(path) && (await Deno.lstat(path).catch(() => null))?.isSymlink !== true) continue;
+    if (!mountPoints.includes(path) && (await disk.inspect(path))?.kind !== "link") continue;
     throw failedError(`Cannot replace ${path}: it is a link or a mount point`, {
       hint: "restore the backup in another SAUROPOD_HOME",
     });
@@ -61,7 +57,7 @@ export async function discardStaging(name: string, platform: Platform): Promise<
 }
 
 /** Swaps the staged data into place. The cluster must be stopped. */
-export async function commitStaging(name: string, platform: Deps): Promise<void> {
+export async function commitStaging(name: string, platform: Platform): Promise<void> {
   const { root, work, staging, incoming, outgoing } = pathsOf(name);
   const { disk, random } = platform;
   // Make every entry exist on both sides, so that a rollback is the same swap again.
@@ -81,7 +77,7 @@ async function completeEntries(directory: string, disk: Disk): Promise<void> {
 }
 
 /** Rolls back {@linkcode commitStaging}. The cluster must be stopped. */
-export async function revertExchange(name: string, platform: Deps): Promise<void> {
+export async function revertExchange(name: string, platform: Platform): Promise<void> {
   const { incoming, outgoing } = pathsOf(name);
   await finishExchange(name, platform);
   await platform.disk.rename(outgoing, incoming);
@@ -97,10 +93,10 @@ export async function isRestoreUnfinished(name: string, disk: Disk): Promise<boo
 }
 
 /** Finishes a committed exchange; otherwise does nothing. The caller holds the lifecycle lock. */
-export async function finishExchange(name: string, deps: Deps): Promise<void> {
-  const { disk } = deps;
+export async function finishExchange(name: string, platform: Platform): Promise<void> {
+  const { disk } = platform;
   const { root, work, incoming, outgoing } = pathsOf(name);
-  const entries = await namesIfDirectory(disk, incoming);
+  const entries = await entriesOf(incoming, disk);
   if (entries === null) return;
   await disk.syncDirectory(work);
   await disk.mkdir(outgoing);
@@ -109,7 +105,7 @@ export async function finishExchange(name: string, deps: Deps): Promise<void> {
     const [current, former] = [`${root}/${entry}`, `${outgoing}/${entry}`];
     if (entry === layout.spec) {
       // Copy the spec instead of moving it, because `start` does not recognize a directory without one.
-      const text = await textIfPresent(disk, current);
+      const text = await readTextIfPresent(current, disk);
       if (text !== null) await disk.writeFileAtomic(former, utf8(text));
     } else if (await exists(disk, current) && !await exists(disk, former)) await disk.rename(current, former);
     // Sync, so that a power loss cannot persist the second rename without the first.
@@ -117,9 +113,8 @@ export async function finishExchange(name: string, deps: Deps): Promise<void> {
     await disk.rename(`${incoming}/${entry}`, current);
   }
   await disk.syncDirectory(root);
-  const path = `${root}/${layout.spec}`;
-  const spec = await textIfPresent(disk, path).then((text) => parseSpec(text ?? "", path)).catch(() => null);
-  if (spec !== null) await (deps.recordSlice ?? recordSlice)(name, spec.slice);
+  const spec = await readSpec(name, disk).catch(() => null);
+  if (spec !== null) await recordSlice(name, spec.slice, platform);
   await disk.remove(incoming);
   await disk.syncDirectory(work);
 }

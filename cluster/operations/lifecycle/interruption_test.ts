@@ -1,51 +1,16 @@
-/** Kills the operations on a cluster's directory at each of their steps on a simulated disk, with and without a power loss. */
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
-import { textIfPresent } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
-import { createWorld } from "../../../platform/sim/mod.ts";
-import { dataDirectory, directoryState, layout, writeCreation } from "../../directory/mod.ts";
+import { changeSpec, dataDirectory, directoryState, layout, writeCreation } from "../../directory/mod.ts";
+import { readTextIfPresent } from "../../system/mod.ts";
 import { specText } from "../../testing.ts";
 import { claimDirectory, markRemoved, removeDirectory } from "../control/claim.ts";
+import { killAtEachStep, makeDurable } from "../control/testing.ts";
 import { commitStaging, discardRestore, finishExchange, makeStaging, revertExchange } from "./exchange.ts";
 
 const root = dataDirectory("a");
 const files = [layout.spec, "pki/sa.key", "volumes/v/file", "data/store-0/wal"];
 const quietly = { waitMs: 0, onProgress() {} };
-
-interface Scenario {
-  readonly prepare?: (platform: Platform) => Promise<void>;
-  readonly act: (platform: Platform) => Promise<void>;
-  /** Runs in a new process after the kill. */
-  readonly check: (platform: Platform, hasFinished: boolean) => Promise<void>;
-}
-
-/** Seed 0 kills the process alone. The others cut the power, and decide which unsynced changes survive. */
-async function killAtEachStep({ prepare, act, check }: Scenario): Promise<void> {
-  for (let seed = 0; seed < 12; seed++) {
-    for (let steps = 1, hasFinished = false; !hasFinished; steps++) {
-      const world = createWorld({ seed });
-      const host = world.host("host");
-      const withoutRegister = (platform: Platform) => ({ ...platform, recordSlice: async () => {} });
-      await world.complete(makeDurable(host.platform.disk, root.slice(0, -"/a".length)));
-      if (prepare !== undefined) await world.complete(prepare(withoutRegister(host.platform)));
-      const last = world.executed + steps;
-      const acting = act(withoutRegister(host.platform)).finally(() => hasFinished = true);
-      await world.runUntil(() => hasFinished || world.executed >= last, Infinity);
-      if (hasFinished) await acting;
-      host.crash({ keepDisk: seed === 0 });
-      await world.complete(check(withoutRegister(host.restart()), hasFinished)).catch((cause) => {
-        throw new Error(`seed ${seed}, killed after ${steps} steps`, { cause });
-      });
-    }
-  }
-}
-
-async function makeDurable(disk: Disk, directory: string): Promise<void> {
-  await disk.mkdir(directory);
-  for (let path = directory; path !== ""; path = path.replace(/\/[^/]*$/, "")) await disk.syncDirectory(path);
-  await disk.syncDirectory("/");
-}
 
 async function fill(disk: Disk, directory: string, clusterId: string): Promise<void> {
   for (const file of files) {
@@ -57,7 +22,9 @@ async function fill(disk: Disk, directory: string, clusterId: string): Promise<v
 /** Returns the one cluster that all files are of. */
 async function clusterIn(disk: Disk, directory: string): Promise<string> {
   const ids = new Set<string>();
-  for (const file of files) ids.add(JSON.parse(await textIfPresent(disk, `${directory}/${file}`) ?? "{}").clusterId);
+  for (const file of files) {
+    ids.add(JSON.parse(await readTextIfPresent(`${directory}/${file}`, disk) ?? "{}").clusterId);
+  }
   assert.ok(ids.size === 1, `the files are of ${[...ids].map(String)}`);
   return String([...ids][0]);
 }
@@ -124,5 +91,15 @@ Deno.test("a killed creation leaves a cluster that start can finish, or remains 
         assert.ok(!hasFinished);
         using _lock = await claimDirectory("a", async () => {}, platform);
       } else assert.equal(await clusterIn(platform.disk, root), "new");
+    },
+  }));
+
+Deno.test("a killed change of the spec leaves the old spec or the new one, and does not block the next change", () =>
+  killAtEachStep({
+    prepare: ({ disk }) => fill(disk, root, "old"),
+    act: async (platform) => void await changeSpec(root, (spec) => ({ ...spec, workers: 2 }), platform),
+    async check(platform, hasFinished) {
+      const { workers } = await changeSpec(root, (spec) => spec, platform);
+      assert.ok(workers === 2 || (workers === 1 && !hasFinished));
     },
   }));

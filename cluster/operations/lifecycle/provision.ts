@@ -1,9 +1,11 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { warmUpEntropy } from "../../../platform/deno/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Disk } from "../../../platform/mod.ts";
 import { chooseAddOns } from "../../host/addons/mod.ts";
 import type { ApiServerRequest, ReadOptions } from "../../host/apiserver/mod.ts";
 import { chooseRuntime, requestedRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
-import { failedError, usageError } from "../../system/mod.ts";
+import { failedError, hostBuild, usageError } from "../../system/mod.ts";
 import {
   type AddOn,
   type ClusterSpec,
@@ -180,8 +182,9 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
 const criSockets = ["/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock"];
 
 /** Returns the address of the CRI socket. @throws CliError if there is none */
-export async function findCriAddress(wanted: string | undefined): Promise<string> {
-  const isSocket = (path: string) => Deno.stat(path).then((info) => info.isSocket === true, () => false);
+export async function findCriAddress(wanted: string | undefined, disk: Disk): Promise<string> {
+  const isSocket = (path: string) =>
+    disk.realPath(path).then(disk.inspect).then((info) => info?.kind === "socket", () => false);
   const candidates = wanted === undefined ? criSockets : [wanted.replace(/^unix:(\/\/)?/, "")];
   for (const path of candidates) if (await isSocket(path)) return `unix:${path}`;
   throw failedError(`No container runtime listens at ${candidates.join(" or ")}`, {
@@ -196,6 +199,7 @@ const cniDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 async function findCni(
   { cniConfDir, cniBinDir }: Pick<UpRequest, "cniConfDir" | "cniBinDir">,
   { runtime, isRootless }: Pick<RuntimeChoice, "runtime" | "isRootless">,
+  disk: Disk,
 ): Promise<ClusterSpec["cni"]> {
   if (cniConfDir === undefined) {
     if (cniBinDir === undefined) return undefined;
@@ -206,13 +210,12 @@ async function findCni(
   }
   if (isRootless) throw usageError("CNI plug-ins change the host's network, which needs root");
   const { CniError, readNetworkConfig } = await import("../../../containers/mod.ts");
-  const { createDisk } = await import("../../../platform/deno/mod.ts");
-  const absolute = (path: string) => Deno.realPath(path).catch(() => path);
+  const absolute = (path: string) => disk.realPath(path).catch(() => path);
   const cni = {
     configDirectory: await absolute(cniConfDir),
     pluginDirectories: cniBinDir === undefined ? cniDirectories : [await absolute(cniBinDir)],
   };
-  await readNetworkConfig(cni, createDisk()).catch((error) => {
+  await readNetworkConfig(cni, disk).catch((error) => {
     if (!(error instanceof CniError)) throw error;
     throw usageError(error.message, { hint: "plug-ins: apt install containernetworking-plugins" });
   });
@@ -220,10 +223,10 @@ async function findCni(
 }
 
 /** Validates the request, then writes a new cluster's addresses, certificates and spec to its directory. */
-export async function provision(request: UpRequest, claims: Claims): Promise<ClusterSpec> {
+export async function provision(request: UpRequest, claims: Claims, disk: Disk): Promise<ClusterSpec> {
   checkRequest(request);
   const cloud = readCloudRequest(request);
-  if (Deno.build.os === "windows") {
+  if (hostBuild.os === "windows") {
     throw failedError("A cluster's processes need unix sockets and signals, which Deno lacks on Windows", {
       hint: "run it in WSL 2; Cluster.sim() needs neither",
     });
@@ -231,8 +234,8 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   warmUpEntropy();
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
-  const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;
-  const cni = await findCni(request, { runtime, isRootless });
+  const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket, disk) : undefined;
+  const cni = await findCni(request, choice, disk);
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
   if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
@@ -298,15 +301,11 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     port,
   });
   requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
-  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
-  for (const [file, text] of external?.files ?? []) {
-    await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });
-  }
-  if (apiServer.files.size > 0) await Deno.mkdir(`${directory}/${layout.config}`, { mode: 0o700 });
-  for (const [file, text] of apiServer.files) {
-    await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
-  }
-  await writeSpec(directory, spec);
+  await disk.mkdir(`${directory}/${layout.pki}`);
+  for (const [file, text] of external?.files ?? []) await writeText(disk, `${directory}/${layout.pki}/${file}`, text);
+  if (apiServer.files.size > 0) await disk.mkdir(`${directory}/${layout.config}`);
+  for (const [file, text] of apiServer.files) await writeText(disk, `${directory}/${layout.config}/${file}`, text);
+  await writeSpec(directory, spec, disk);
   // Run both concurrently, as the firewall test mostly waits. Both must settle before a failure removes the directory.
   const steps = [withBestProxyMode(spec, choice.hasNftables), writeIdentities(spec)] as const;
   await Promise.allSettled(steps);

@@ -5,10 +5,11 @@ import { omitUndefined } from "../../../base/objects.ts";
 import { ApiError } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { callHttps } from "../../../platform/deno/mod.ts";
+import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { unseal, writeConfiguration } from "./key_distribution.ts";
-import { failedError, notReadyError, usageError, writeTextAtomic } from "../../system/mod.ts";
+import { failedError, notReadyError, sourceAddressFor, usageError } from "../../system/mod.ts";
 import { type Claims, layout, writeSpec } from "../../directory/mod.ts";
 import {
   claimGivenSlice,
@@ -77,7 +78,7 @@ export async function provisionJoined(
   let published = await rosterAt(server, tokenClient).catch((error) =>
     error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
   );
-  const address = await ownAddress(server);
+  const address = await sourceAddressFor(server);
   const candidate = { name: nodeName, address };
   if (keys === null) requireNoControlPlane(published, nodeName);
   else if (published === null) throw notReadyError(`The machine at ${server} is not in its cluster's list of machines`);
@@ -90,12 +91,12 @@ export async function provisionJoined(
   const conflictingRange = (await readUsedCidrs()).find((used) => clusterRanges.some((each) => overlap(each, used))) ??
     null;
   claims.hold(await claimGivenSlice(name, shared.slice, () => conflictingRange, clusterRanges.join(" and ")));
-  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
+  await platform.disk.mkdir(`${directory}/${layout.pki}`);
   await using onFailure = new AsyncDisposableStack();
   const port = keys === null ? pickPort(undefined) : apiPortLike(server, address);
   let controlPlane: Partial<ClusterSpec> = {};
   if (keys !== null) {
-    await installKeys(directory, keys);
+    await installKeys(platform.disk, directory, keys);
     const admin = directClient([server], { tls: { ca, ...await issueAdmin(keys) } }, platform);
     const machineId = platform.random.uuid().slice(0, 13);
     onFailure.defer(() => withdrawFromRoster(admin, machineId).then(() => {}, () => {}));
@@ -106,8 +107,8 @@ export async function provisionJoined(
       platform,
     );
     // The key may have been rotated since the token was created.
-    const rotated = await unseal(directory, published.settings);
-    if (rotated !== null) await writeConfiguration(directory, rotated);
+    const rotated = await unseal(platform.disk, directory, published.settings);
+    if (rotated !== null) await writeConfiguration(platform.disk, directory, rotated);
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
@@ -118,7 +119,7 @@ export async function provisionJoined(
   };
   const spec = published === null ? localSpec : withRoster(localSpec, published);
   await prepareMembers(control, [], spec);
-  await writeSpec(directory, spec);
+  await writeSpec(directory, spec, platform.disk);
   onFailure.move(); // From here on, removing the directory also deregisters the machine.
   return await withBestProxyMode(spec, hasNftables);
 }
@@ -129,7 +130,7 @@ async function registerNode(
   tokenClient: RestClient,
   platform: Platform,
 ): Promise<number> {
-  const write = (file: string, text: string) => writeTextAtomic(`${directory}/${layout.pki}/${file}`, text);
+  const write = (file: string, text: string) => writeText(platform.disk, `${directory}/${layout.pki}/${file}`, text);
   // Imported lazily, because no other command requests certificates.
   const { requestCertificate } = await import("./certificates.ts");
   const own = await requestCertificate(tokenClient, { node, purpose: "client" }, platform);
@@ -218,11 +219,4 @@ async function readSharedSpec(tokenClient: RestClient, { server, token }: JoinRe
     const hint = "there, deno task cluster token create prepares it";
     throw failedError(`The cluster at ${server} does not say how to join it`, { hint, cause });
   }
-}
-
-/** Returns the local address from which this machine reaches the cluster. */
-async function ownAddress(server: string): Promise<string> {
-  const [hostname = "", port = ""] = server.split(":");
-  using connection = await Deno.connect({ hostname, port: Number(port) });
-  return (connection.localAddr as Deno.NetAddr).hostname; // A TCP connection's address is always a NetAddr.
 }

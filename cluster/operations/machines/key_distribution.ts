@@ -6,8 +6,10 @@ import { createHmac } from "node:crypto";
 import { textOfFile } from "../../../base/text_file.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
+import { readText, writeText } from "../../../platform/files.ts";
+import type { Disk } from "../../../platform/mod.ts";
 import { layout } from "../../directory/mod.ts";
-import { notReadyError, writeTextAtomic } from "../../system/mod.ts";
+import { notReadyError } from "../../system/mod.ts";
 import type { MachineControl } from "./control.ts";
 import { changeRoster } from "./roster_object.ts";
 import { decryptKeys, encryptKeys } from "./shared_keys.ts";
@@ -15,32 +17,36 @@ import { type ClusterSettings, type MachineRoster, type RosterMachine, withMachi
 
 const restartMs = 120_000;
 
-async function sealingKey(directory: string): Promise<string> {
-  const caKey = await Deno.readTextFile(`${directory}/${layout.pki}/ca.key`);
+async function sealingKey(disk: Disk, directory: string): Promise<string> {
+  const caKey = await readText(disk, `${directory}/${layout.pki}/ca.key`);
   return createHmac("sha256", caKey).update("encryption configuration").digest("hex");
 }
 
-export async function seal(directory: string, text: string): Promise<string> {
-  return await encryptKeys({ files: { [layout.encryption]: text } }, await sealingKey(directory));
+export async function seal(disk: Disk, directory: string, text: string): Promise<string> {
+  return await encryptKeys({ files: { [layout.encryption]: text } }, await sealingKey(disk, directory));
 }
 
 /** Decrypts the published configuration. Returns null if the keys were never rotated. */
-export async function unseal(directory: string, { encryptionKeys }: ClusterSettings): Promise<string | null> {
+export async function unseal(
+  disk: Disk,
+  directory: string,
+  { encryptionKeys }: ClusterSettings,
+): Promise<string | null> {
   if (encryptionKeys === undefined) return null;
-  return (await decryptKeys(encryptionKeys.sealed, await sealingKey(directory))).files[layout.encryption] ?? null;
+  return (await decryptKeys(encryptionKeys.sealed, await sealingKey(disk, directory))).files[layout.encryption] ?? null;
 }
 
-export function readConfiguration(directory: string): Promise<string> {
-  return Deno.readFile(`${directory}/${layout.encryption}`).then(textOfFile);
+export function readConfiguration(disk: Disk, directory: string): Promise<string> {
+  return disk.readFile(`${directory}/${layout.encryption}`).then(textOfFile);
 }
 
-export function writeConfiguration(directory: string, text: string): Promise<void> {
-  return writeTextAtomic(`${directory}/${layout.encryption}`, text, 0o600, true);
+export function writeConfiguration(disk: Disk, directory: string, text: string): Promise<void> {
+  return writeText(disk, `${directory}/${layout.encryption}`, text);
 }
 
 /** Writes the file, and restarts this machine's apiservers one at a time. */
 export async function applyConfiguration(control: MachineControl, text: string, waitMs: number): Promise<void> {
-  await writeConfiguration(control.directory, text);
+  await writeConfiguration(control.platform.disk, control.directory, text);
   for (const { name, kind } of (await control.status()).components) {
     if (kind !== "apiserver" && kind !== "all-in-one") continue;
     await control.replace(name);
@@ -63,10 +69,10 @@ export function keyFollower(control: MachineControl): (client: RestClient) => Pr
     const spec = await control.readSpec();
     const [next] = spec.roster === undefined ? [] : machinesBehind(spec.roster, spec);
     if (next === undefined || next.id !== spec.machineId) return;
-    const text = await unseal(control.directory, spec);
+    const text = await unseal(control.platform.disk, control.directory, spec);
     if (text !== null && text !== applied) {
       const { canDecryptCurrent } = await import("../../host/apiserver/mod.ts");
-      if (!canDecryptCurrent(text, await readConfiguration(control.directory))) {
+      if (!canDecryptCurrent(text, await readConfiguration(control.platform.disk, control.directory))) {
         throw new Error(`${layout.encryption} writes with a key that the rotating machine lacks: copy that key there`);
       }
       await applyConfiguration(control, text, restartMs);

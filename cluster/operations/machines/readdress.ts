@@ -8,7 +8,7 @@ import type { RestClient } from "../../../client/types.ts";
 import { connectStore } from "../../../store/mod.ts";
 import { identityOf } from "../../host/access/mod.ts";
 import { storeAccess } from "../../host/store_client/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { hasAddress, usageError } from "../../system/mod.ts";
 import {
   type ClusterSpec,
   isWorkerOnly,
@@ -36,7 +36,7 @@ export function addressProblem(
   present = addressesForOthers(),
 ): { readonly cause: string; readonly cure: string } | null {
   const address = ownAddressOf(spec);
-  if (address === undefined || Deno.networkInterfaces().some((each) => each.address === address)) return null;
+  if (address === undefined || hasAddress(address)) return null;
   const others = present.filter((each) => each !== spec.virtualIp);
   const currentAddressesText = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
   // If this machine now has another's address, that one has moved too, and one command must name both.

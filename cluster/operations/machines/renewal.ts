@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { RestClient } from "../../../client/types.ts";
+import { readText, writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { writeTextAtomic } from "../../system/mod.ts";
 import { type JoinedMachine, leafValidityDays, renewalFraction } from "../../model/mod.ts";
 import type { RenewalResult } from "../../host/pki/mod.ts";
 
@@ -13,12 +13,12 @@ import type { RenewalResult } from "../../host/pki/mod.ts";
 export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
   { directory, now }: { readonly directory: string; readonly now: number },
-  { client, ...time }: Pick<Platform, "clock" | "timers"> & { readonly client: RestClient },
+  { client, disk, ...time }: Pick<Platform, "clock" | "timers" | "disk"> & { readonly client: RestClient },
 ): Promise<RenewalResult> {
   const certificates = new Map<string, string>();
   for (const [file, purpose] of [[node, "client"], [`${node}-serving`, "server"]] as const) {
     const [cert, key] = await Promise.all(
-      ["crt", "key"].map((kind) => Deno.readTextFile(`${directory}/${file}.${kind}`)),
+      ["crt", "key"].map((kind) => readText(disk, `${directory}/${file}.${kind}`)),
     );
     if (cert === undefined || key === undefined || !isDue(cert, now)) continue;
     // Imported lazily, because the X.509 library is needed only about once a year.
@@ -27,8 +27,8 @@ export async function renewByRequest(
       .map(([, address = ""]) => address);
     const renewed = (await requestCertificate(client, { node, purpose, addresses, key }, time)).cert;
     certificates.set(cert, renewed);
-    await writeTextAtomic(`${directory}/${file}.crt`, renewed);
-    if (purpose === "client") await writeTextAtomic(`${directory}/proxy.crt`, renewed);
+    await writeText(disk, `${directory}/${file}.crt`, renewed);
+    if (purpose === "client") await writeText(disk, `${directory}/proxy.crt`, renewed);
   }
   return { certificates, wasTooLate: false };
 }

@@ -8,7 +8,9 @@ import { type ResourceInfo, roleBindings, roles, secrets } from "../../../api/re
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { ApiError } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
-import { entriesOf, failedError, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import { entriesOf, failedError, readTextIfPresent } from "../../system/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
 import { certificateAuthorities, type ClusterSpec } from "../../model/mod.ts";
 import { binding } from "./join_objects.ts";
@@ -27,23 +29,23 @@ export function isCertificateKey(text: string): boolean {
 }
 
 /** Collects the CAs, the token signing key and the apiserver's files. Machines issue their other certificates. */
-export async function collectKeys({ name, schedulerProfiles }: ClusterSpec): Promise<SharedKeys> {
+export async function collectKeys({ name, schedulerProfiles }: ClusterSpec, disk: Disk): Promise<SharedKeys> {
   const directory = dataDirectory(name);
   const pki = [...certificateAuthorities.flatMap((each) => [`${each}.crt`, `${each}.key`]), "sa.key", "sa.pub"];
-  const config = await entriesOf(`${directory}/${layout.config}`) ?? [];
+  const config = await entriesOf(`${directory}/${layout.config}`, disk) ?? [];
   const paths = [...pki.map((file) => `${layout.pki}/${file}`), ...config.map((file) => `${layout.config}/${file}`)];
   const files: Record<string, string> = {};
   for (const path of paths.filter((each) => sharedPath.test(each))) {
-    const text = await readTextIfPresent(`${directory}/${path}`);
+    const text = await readTextIfPresent(`${directory}/${path}`, disk);
     if (text !== null) files[path] = text;
   }
   return { files, ...(schedulerProfiles === undefined ? {} : { schedulerProfiles }) };
 }
 
-export async function installKeys(directory: string, { files }: SharedKeys): Promise<void> {
-  await Deno.mkdir(`${directory}/${layout.config}`, { recursive: true, mode: 0o700 });
+export async function installKeys(disk: Disk, directory: string, { files }: SharedKeys): Promise<void> {
+  await disk.mkdir(`${directory}/${layout.config}`);
   for (const [path, text] of Object.entries(files)) {
-    if (sharedPath.test(path)) await writeTextAtomic(`${directory}/${path}`, text, 0o600, true);
+    if (sharedPath.test(path)) await writeText(disk, `${directory}/${path}`, text);
   }
 }
 

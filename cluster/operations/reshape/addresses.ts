@@ -25,7 +25,7 @@ export async function changeAddresses(
 ): Promise<ClusterSpec> {
   scaleDeadlines(options.waitMs);
   using _lock = await lockLifecycle(name, platform);
-  const before = await requireSpec(name);
+  const before = await requireSpec(name, platform.disk);
   requireMembership(before);
   const after = withAddresses(before, moves);
   const [address, present] = [ownAddressOf(after), addressesForOthers().filter((each) => each !== before.virtualIp)];
@@ -36,9 +36,9 @@ export async function changeAddresses(
   }
   await completeIdentities(after);
   await stopProcesses(name, platform, containerGraceMs);
-  await changeSpec(dataDirectory(name), (spec) => withAddresses(spec, moves));
+  await changeSpec(dataDirectory(name), (spec) => withAddresses(spec, moves), platform);
   const spec = await resumeLocked(name, options, platform);
-  const isPublished = async () => !isPublishing(await requireSpec(name));
+  const isPublished = async () => !isPublishing(await requireSpec(name, platform.disk));
   if (await poll(platform, { timeoutMs: options.waitMs, intervalMs: 100 }, isPublished)) return spec;
   throw notReadyError("This machine runs at its new address, and could not tell the cluster yet", {
     hint: "it goes on trying; deno task cluster logs machines says what is in the way",

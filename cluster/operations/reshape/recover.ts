@@ -39,7 +39,7 @@ export async function recoverStore(
   const { disk } = platform;
   using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
-  const spec = await requireSpec(name);
+  const spec = await requireSpec(name, platform.disk);
   const names = requireMembers(spec, from);
   const isRunning = await queryStatus(name, platform) !== null;
   if (!isRunning) { for (const member of names) await installStaged(disk, root, spec, member); }
@@ -56,7 +56,7 @@ export async function recoverStore(
   try {
     const state = await readSurvivor(
       logOf(spec, survivor, platform),
-      (saved) => reserveRevision(saved, platform.clock),
+      (saved) => reserveRevision(saved, platform),
     );
     const oldDataPaths = await reseedStore(disk, root, state);
     for (const member of names) await disk.remove(problemPath(root, member));

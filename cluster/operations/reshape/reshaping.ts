@@ -32,7 +32,7 @@ export async function reshape<T>(
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
     return await change({ ...options, ...control, spec, client });
-  });
+  }, control.platform);
 }
 
 /** @throws CliError if the running version does not support reconfiguration */

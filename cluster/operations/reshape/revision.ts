@@ -1,7 +1,8 @@
-import type { Clock } from "../../../platform/mod.ts";
+import { writeText } from "../../../platform/files.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { bumpRevision } from "../../../store/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
-import { readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
+import { readTextIfPresent, withLock } from "../../system/mod.ts";
 
 /**
  * Chooses the first revision of a restored or recovered store, above any revision that an earlier store issued.
@@ -9,14 +10,17 @@ import { readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.t
  * The revision is the time in microseconds. No store writes a million times a second, so this works even if the earlier
  * cluster is gone or ran in another home. The last choice is recorded, in case the clock is set back.
  */
-export async function reserveRevision(savedRevision: number, clock: Pick<Clock, "now">): Promise<number> {
+export async function reserveRevision(
+  savedRevision: number,
+  platform: Pick<Platform, "clock" | "disk" | "timers">,
+): Promise<number> {
   const path = `${homeDirectory()}/.revision`;
   return await withLock(`${path}.lock`, async () => {
-    const highestKnown = Math.max(savedRevision, Number(await readTextIfPresent(path)) || 0);
-    const microseconds = Math.floor(clock.now()) * 1_000;
+    const highestKnown = Math.max(savedRevision, Number(await readTextIfPresent(path, platform.disk)) || 0);
+    const microseconds = Math.floor(platform.clock.now()) * 1_000;
     const isUsable = microseconds > highestKnown && microseconds < Number.MAX_SAFE_INTEGER / 2;
     const revision = isUsable ? microseconds : bumpRevision(highestKnown);
-    await writeTextAtomic(path, `${revision}\n`, 0o600, true);
+    await writeText(platform.disk, path, `${revision}\n`);
     return revision;
-  });
+  }, platform);
 }

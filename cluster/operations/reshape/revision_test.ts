@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import { hostPlatform } from "../../system/mod.ts";
 import { ScratchHome } from "../../testing.ts";
 import { reserveRevision } from "./revision.ts";
 
-const at = (ms: number) => ({ now: () => 1_800_000_000_000 + ms });
+const at = (ms: number) => ({ ...hostPlatform, clock: { ...hostPlatform.clock, now: () => 1_800_000_000_000 + ms } });
 
 Deno.test("reserveRevision() starts above what an earlier restore handed out, in any home", async () => {
   const inNewHome = async (saved: number, ms: number) => {

@@ -93,6 +93,7 @@ export class FakeCgroups {
       pinned: unused,
       link: unused,
       readLink: unused,
+      realPath: unused,
       space: unused,
       syncDirectory: unused,
       tryLock: unused,
