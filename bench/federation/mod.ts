@@ -33,7 +33,7 @@ export async function benchFederation(
     await platform.timers.sleep(settleMs);
     const memoryMb = Math.round(otherPids().reduce((sum, pid) => sum + residentBytes(pid), 0) / 1e6);
     const hub = await requireSpec(defaultHub);
-    const specs = await Promise.all(memberNames(3).map(requireSpec));
+    const specs = await Promise.all(memberNames(3).map((name) => requireSpec(name)));
     const members = new Map(specs.map((spec) => [spec.name, adminClient(spec, platform)]));
     const clusters: Clusters = { hub, members, platform, log };
     const failovers = await measureFailovers(clusters, rounds);
