@@ -70,7 +70,6 @@ export function storedAutoscaler(scaler: Readonly<HorizontalPodAutoscaler>): V2H
   };
 }
 
-/** Converts a stored autoscaler to autoscaling/v1. */
 export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscaler>): HorizontalPodAutoscaler {
   const { metadata, spec, status } = scaler;
   const { metrics = [], behavior, ...common }: Partial<V2HorizontalPodAutoscalerSpec> = spec ?? {};

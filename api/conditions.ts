@@ -1,6 +1,5 @@
 import { formatTime } from "./time.ts";
 
-/** The fields that the conditions of all kinds share. */
 export interface Condition {
   readonly type: string;
   readonly status: string;
@@ -21,7 +20,6 @@ export function findCondition<C extends Partial<Condition>>(object: HasCondition
   return object.status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** Whether the object has a condition of this type with the status "True". */
 export function hasCondition({ status }: HasConditions<Partial<Condition>>, type: string): boolean {
   return status?.conditions?.some((condition) => condition.type === type && condition.status === "True") === true;
 }

@@ -64,7 +64,6 @@ export function parseSchedule(text: string, timeZone = "UTC"): ParsedSchedule {
   return { ok: true, schedule: { next: (afterMs) => nextMatch(sets, wallClock(timeZone), afterMs) } };
 }
 
-/** Whether `name` is an IANA time zone that this machine knows. */
 export function isTimeZone(name: string): boolean {
   // Reject UTC offsets such as `+01:00`, which Intl would accept.
   if (!/^[A-Za-z]/.test(name)) return false;

@@ -2,7 +2,6 @@ import { hasCondition } from "./conditions.ts";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "./gen/types.ts";
 import type { ResourceInfo } from "./resources.ts";
 
-/** Builds the discovery information for one version of a CRD. */
 export function versionInfo(
   definition: CustomResourceDefinition,
   version: CustomResourceDefinitionVersion,

@@ -1,6 +1,5 @@
 /** Names that a federation's hub shares with its apiservers (docs/federation.md). */
 
-/** The namespace of the Secrets with the members' credentials. */
 export const credentialsNamespace = "karmada-cluster";
 
 /** Set by admission on a PropagationPolicy whose author is not allowed to modify ClusterPropagationPolicies. */

@@ -243,7 +243,6 @@ function matchesRequirement(requirement: Requirement, labels: Labels | undefined
   }
 }
 
-/** Whether every requirement holds for these labels. */
 export function matchesSelector(selector: Selector, labels: Labels | undefined): boolean {
   for (const requirement of selector) if (!matchesRequirement(requirement, labels)) return false;
   return true;
@@ -333,7 +332,6 @@ export function matchesLabelSelector(object: LabelSelector | undefined, labels: 
   return selector !== undefined && matchesSelector(selector, labels);
 }
 
-/** Validates labels at `path`, e.g. `metadata.labels`. */
 export function validateLabels(labels: Labels | undefined, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [key, value] of Object.entries(labels ?? {})) {
@@ -343,7 +341,6 @@ export function validateLabels(labels: Labels | undefined, path: string): FieldE
   return errors;
 }
 
-/** Validates a LabelSelector object at `path`. */
 export function validateLabelSelector(selector: LabelSelector | undefined, path: string): FieldError[] {
   const { matchLabels, matchExpressions } = selector ?? {};
   return [

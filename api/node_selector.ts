@@ -7,7 +7,6 @@ interface Term {
   readonly fields: readonly Requirement[];
 }
 
-/** The node affinity of a pod, compiled once. */
 export interface CompiledAffinity {
   /** `spec.nodeSelector`, as requirements. */
   readonly selector: readonly Requirement[];
@@ -99,7 +98,6 @@ export function matchesRequired(affinity: CompiledAffinity, node: Readonly<Node>
   return affinity.required === null || affinity.required.some((term) => matchesTerm(term, node));
 }
 
-/** Returns whether the node matches any of the selector's terms. */
 export function matchesNodeSelector({ nodeSelectorTerms = [] }: Readonly<NodeSelector>, node: Readonly<Node>): boolean {
   return nodeSelectorTerms.some((each) => {
     const term = compileTerm(each);
@@ -107,7 +105,6 @@ export function matchesNodeSelector({ nodeSelectorTerms = [] }: Readonly<NodeSel
   });
 }
 
-/** Returns the total weight of the preferred terms that the node matches. */
 export function preferredWeight(affinity: CompiledAffinity, node: Readonly<Node>): number {
   let sum = 0;
   for (const { weight, term } of affinity.preferred) if (matchesTerm(term, node)) sum += weight;

@@ -12,7 +12,6 @@ export const keyTypes: readonly string[] = ["RSA3072", "RSA4096", "ECDSAP256", "
 /** The minimum, default and maximum lifetime of a pod certificate, in seconds. */
 export const lifetime = { least: 3_600, usual: 86_400, most: 91 * 86_400 } as const;
 
-/** Returns the prefix that the names of a signer's bundles must have. */
 export function bundlePrefix(signerName: string): string {
   return `${signerName.replaceAll("/", ":")}:`;
 }

@@ -129,12 +129,10 @@ export function isPodActive(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata?.deletionTimestamp === undefined;
 }
 
-/** Returns the owner reference with `controller: true`. */
 export function controllerOf(metadata: ObjectMeta | undefined): OwnerReference | undefined {
   return metadata?.ownerReferences?.find((reference) => reference.controller === true);
 }
 
-/** Whether the object is controlled by the owner with this uid. */
 export function isControlledBy(metadata: ObjectMeta | undefined, ownerUid: string | undefined): boolean {
   return ownerUid !== undefined && controllerOf(metadata)?.uid === ownerUid;
 }
@@ -214,7 +212,6 @@ export const sourceAnnotation = "kubernetes.io/config.source";
 export const configHashAnnotation = "kubernetes.io/config.hash";
 export const seenAnnotation = "kubernetes.io/config.seen";
 
-/** Returns whether the pod is the API's mirror of a static pod. */
 export function isMirrorPod(pod: Readonly<Pod>): boolean {
   return pod.metadata?.annotations?.[mirrorAnnotation] !== undefined;
 }

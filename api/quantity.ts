@@ -132,7 +132,6 @@ function keepsText(
   return scale % 3 === 0 && !shifted.endsWith("000") && !shifted.startsWith("0");
 }
 
-/** Parses a quantity, or returns undefined if it is invalid. */
 export function tryParseQuantity(text: string): Quantity | undefined {
   try {
     return parseQuantity(text);

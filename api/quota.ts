@@ -121,7 +121,6 @@ export function countsIn(info: ResourceInfo, name: string): boolean {
   }
 }
 
-/** Returns whether the object matches all of the quota's scopes. */
 export function inScope(quota: Readonly<ResourceQuota>, info: ResourceInfo, object: Readonly<KubeObject>): boolean {
   return scopesOf(quota).every((scope) => info === pods && podMatches(scope, object as Pod));
 }

@@ -76,7 +76,6 @@ const scalarKinds: ReadonlySet<string> = new Set<ScalarKind>([
 /** Caches schemas, which are parsed from the generated table on first use. */
 const schemaCache = new Map<string, TypeSchema>();
 
-/** The schema of a full type name; undefined when there is no such type. */
 export function findSchema(type: string): TypeSchema | undefined {
   const cachedSchema = schemaCache.get(type);
   if (cachedSchema !== undefined) return cachedSchema;
@@ -87,7 +86,6 @@ export function findSchema(type: string): TypeSchema | undefined {
   return schema;
 }
 
-/** The schema of a full type name that is known to exist. */
 export function schemaOf(type: string): TypeSchema {
   const schema = findSchema(type);
   invariant(schema !== undefined, `no schema for type ${type}`);

@@ -1,7 +1,6 @@
 import { aggregateText, type FieldError } from "./field_errors.ts";
 import { quote } from "./go_text.ts";
 
-/** The HTTP status code for each failure reason. */
 export const statusCodes = {
   BadRequest: 400,
   Unauthorized: 401,
@@ -106,7 +105,6 @@ export function failure(reason: StatusReason, message: string, details?: StatusD
   return status;
 }
 
-/** Builds the response to a DELETE that has removed the object. */
 export function deletedStatus(of: GroupResource, name: string, uid: string): Status {
   return {
     kind: "Status",
@@ -190,17 +188,14 @@ export function invalid(kind: GroupKind, name: string, causes: readonly FieldErr
   return new ApiError(failure("Invalid", message, detailsOf(of.group, of.kind, name, { causes: list })));
 }
 
-/** Builds a 400 error. */
 export function badRequest(message: string): ApiError {
   return new ApiError(failure("BadRequest", message));
 }
 
-/** Builds a 401 error. */
 export function unauthorized(message = "Unauthorized"): ApiError {
   return new ApiError(failure("Unauthorized", message));
 }
 
-/** Builds a 403 error. */
 export function forbidden(of: GroupResource, name: string, why: string, causes?: StatusCause[]): ApiError {
   const more: StatusDetails = causes === undefined ? {} : { causes };
   let message: string;
@@ -236,7 +231,6 @@ export function unsupportedMediaType(accepted: readonly string[]): ApiError {
   return new ApiError(failure("UnsupportedMediaType", message));
 }
 
-/** Builds a 413 error. */
 export function requestEntityTooLarge(message: string): ApiError {
   return new ApiError(failure("RequestEntityTooLarge", `Request entity too large: ${message}`));
 }
@@ -251,7 +245,6 @@ export function gone(message: string): ApiError {
   return new ApiError(failure("Gone", message));
 }
 
-/** Builds a 429 error. */
 export function tooManyRequests(message: string, retryAfterSeconds: number, causes?: StatusCause[]): ApiError {
   const details: StatusDetails = causes === undefined ? { retryAfterSeconds } : { causes, retryAfterSeconds };
   return new ApiError(failure("TooManyRequests", message, details));
@@ -288,7 +281,6 @@ export function resourceVersionTooLarge(requested: string | number, current: str
   }));
 }
 
-/** Builds a 503 error. */
 export function serviceUnavailable(message: string, retryAfterSeconds = 0): ApiError {
   const details: StatusDetails | undefined = retryAfterSeconds > 0 ? { retryAfterSeconds } : undefined;
   return new ApiError(failure("ServiceUnavailable", message, details));

@@ -115,7 +115,6 @@ function isIsbn13(text: string): boolean {
   return /^\d{13}$/.test(digits) && weightedSum(digits, (digit, i) => digit * (i % 2 === 0 ? 1 : 3)) % 10 === 0;
 }
 
-/** Card issuer prefixes, by card number length. */
 const cardPrefixes: Readonly<Record<number, RegExp>> = {
   13: /^4/,
   14: /^3(0[0-5]|[68])/,

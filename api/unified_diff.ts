@@ -44,7 +44,6 @@ function hunkText(a: readonly string[], b: readonly string[], changes: readonly 
   return `@@ -${range(first.aStart - before, "+")} +${range(first.bStart - before, "-")} @@\n${lines.join("\n")}\n`;
 }
 
-/** Returns the differing spans, in order. */
 function changesOf(a: readonly string[], b: readonly string[]): Span[] {
   const positions = Map.groupBy(b.keys(), (j) => b[j]);
   // In long inputs, very frequent lines are not used to start a match.

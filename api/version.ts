@@ -1,4 +1,3 @@
-/** The Kubernetes version that all components implement and report. */
 export const kubernetesVersion = "v1.36.0";
 
 const [major = "", minor = ""] = kubernetesVersion.slice(1).split(".");

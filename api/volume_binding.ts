@@ -113,7 +113,6 @@ export function bestVolume(
   return best;
 }
 
-/** Whether pods on that node can use the volume. */
 export function isReachedFrom(volume: Readonly<PersistentVolume>, node: Readonly<Node>): boolean {
   const required = volume.spec?.nodeAffinity?.required;
   return required === undefined || matchesNodeSelector(required, node);

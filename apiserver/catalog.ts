@@ -21,7 +21,6 @@ export function resourceName(group: string, version: string, resource: string): 
 
 /** The currently served resources, both built-in and custom. Derived data is cached per `generation`. */
 export class Catalog {
-  /** The built-in resources that are stored. */
   readonly stored: readonly ResourceInfo[];
   /** All built-in resources, including virtual ones that have no storage. */
   readonly builtin: readonly ResourceInfo[];
@@ -89,7 +88,6 @@ export class Catalog {
     return this.#byType.get(type);
   }
 
-  /** Returns a custom resource's strategy, or undefined for a built-in resource. */
   strategy(info: ResourceInfo): Strategy | undefined {
     return this.#strategies.get(info);
   }

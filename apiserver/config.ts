@@ -41,7 +41,6 @@ export interface ServerTimers {
   readonly podTolerationSeconds?: number;
 }
 
-/** The server's settings, as opposed to its dependencies. */
 export interface ServerConfig {
   /** The built-in kinds to serve. The default is all of `api/kinds/mod.ts`. */
   readonly kinds?: readonly Kind[];
@@ -105,7 +104,6 @@ export interface ApiServerConfig extends ServerConfig {
   readonly address: Address;
   /** Serving certificate; `ca` is what client certificates are verified against. */
   readonly tls: TlsIdentity;
-  /** Client certificate for kubelets. */
   readonly kubeletClient: TlsIdentity;
 }
 

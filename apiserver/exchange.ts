@@ -14,11 +14,9 @@ export interface Exchange {
   user: User;
   /** The request body, or an empty array if there is none. */
   body: Uint8Array<ArrayBuffer>;
-  /** Texts for Warning headers. */
   readonly warnings: string[];
   /** The request's audit record; absent if it is not audited. */
   audit?: AuditRecord;
-  /** The request's span, if it is traced. */
   span?: Span;
   /** The UIDs of the request's FlowSchema and priority level; "" for a default that is not stored yet. */
   flow?: { readonly schemaUid: string; readonly levelUid: string };
@@ -48,11 +46,8 @@ export interface AuditRecord {
   /** Milliseconds since 1970. */
   readonly receivedAt: number;
   readonly exchange: Exchange;
-  /** The authenticated user. */
   readonly user: User | null;
-  /** The user that is impersonated, if any. */
   impersonated?: User;
-  /** The request's body, once read. */
   body?: Uint8Array;
   readonly annotations: Record<string, string>;
 }

@@ -1,14 +1,11 @@
 import type { Timer, Timers } from "../platform/mod.ts";
 
 export interface Lazy<T> {
-  /** Returns the value, computing it if it is not cached. */
   get(): T;
-  /** Evicts the cached value. */
   drop(): void;
 }
 
 interface Entry {
-  /** Clears the cached value. */
   readonly forget: () => void;
   /** Whether the value was used since the last sweep. */
   asked: boolean;

@@ -85,7 +85,6 @@ export const limits = {
   /** The total time and backoff for retrying a store call that finds no leader or gets no response. */
   storeRetryForMs: 10_000,
   storeRetry: { initialMs: 20, maxMs: 250 },
-  /** The maximum length of a label or field selector. */
   selectorLength: 16 * 1024,
 
   /** The maximum number of existing pods checked against a namespace's new PodSecurity level. */
@@ -115,7 +114,6 @@ export const limits = {
   auditBytes: 16 * 1024 * 1024,
   /** The size at which the audit log is rotated, keeping one backup (--audit-log-maxsize). */
   auditFileBytes: 100 * 1024 * 1024,
-  /** The maximum length of a client-supplied Audit-ID. */
   auditIdLength: 64,
   /** Bytes queued on one side of an exec or attach session before it is closed. */
   channelBufferedBytes: 16 * 1024 * 1024,
@@ -159,6 +157,5 @@ export const limits = {
   /** The maximum number of validation errors reported for one custom resource. */
   schemaErrors: 100,
 
-  /** The maximum nesting depth of an object. */
   depth: 64,
 } as const;

@@ -4,7 +4,6 @@ import { tooManyRequests } from "../api/status.ts";
 import { limits } from "./limits.ts";
 import type { WatchSlot } from "./registry/context.ts";
 
-/** The dependencies of long-running requests. */
 export interface LongRunning {
   readonly counts: WatchCounts;
   readonly timers: Timers;

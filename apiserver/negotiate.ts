@@ -1,6 +1,5 @@
 import { limits } from "./limits.ts";
 
-/** One clause of an Accept header. */
 export interface MediaClause {
   /** Lower case, e.g. `application/json`. */
   readonly type: string;

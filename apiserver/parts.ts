@@ -115,7 +115,6 @@ export function createComponents(
   return { ...parts, admission: startAdmission(plugins, { ...parts, podTolerationSeconds }) };
 }
 
-/** Returns `deps` with the store wrapped for encryption at rest, if that is configured. */
 export function withEncryption(
   config: ServerConfig,
   deps: ServerDeps,

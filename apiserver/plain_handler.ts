@@ -27,7 +27,6 @@ export interface PlainDeps {
   readonly openApi: OpenApiDocuments;
   readonly health: HealthChecks;
   readonly clock: Clock;
-  /** The text of /metrics. */
   readonly metrics: () => string;
 }
 
@@ -153,7 +152,6 @@ function aggregatedVersion({ type, parameters }: MediaClause): "v2" | "v2beta1" 
   return version === "v2" || version === "v2beta1" ? version : null;
 }
 
-/** Responds with JSON, or with YAML if the client prefers it. */
 function respondNegotiated(exchange: Exchange, document: Json): Response {
   const { encoding } = negotiateResponse(exchange, { shapes: false });
   if (encoding === "yaml") return respondBytesWithEtag(exchange, utf8(encodeYaml(document)), "application/yaml");

@@ -66,7 +66,6 @@ export interface UnservedRequest {
 
 export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | UnservedRequest;
 
-/** The path of a pod's scheduling explanation, which the schedulers provide. */
 export const whyPath = /^\/apis\/sauropod\.dev\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/why$/;
 
 /** Classifies a request by its method and URL, given the currently served resources. */
@@ -188,7 +187,6 @@ function isNamespaceSubresource(rest: readonly string[]): boolean {
   return rest.length === 3 && (rest[2] === "status" || rest[2] === "finalize");
 }
 
-/** The HTTP methods that each subresource allows. */
 const subresourceMethods: Readonly<Record<string, readonly string[]>> = {
   status: ["GET", "PUT", "PATCH"],
   approval: ["GET", "PUT", "PATCH"],

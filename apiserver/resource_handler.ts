@@ -144,7 +144,6 @@ export function fieldValidation(exchange: Exchange): FieldValidation {
   return writeOptions(exchange).fieldValidation;
 }
 
-/** Decodes the request body with the resource's codec. */
 function decodeBody(exchange: Exchange, { codec }: Strategy): KubeObject {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const decoded = codec.decode(exchange.body, contentType, fieldValidation(exchange));

@@ -160,7 +160,6 @@ function healthChecks({ feed }: ServerComponents, state: State): PlainDeps["heal
 interface State {
   ready: boolean;
   stopping: boolean;
-  /** Whether the default roles have been reconciled. */
   roles: boolean;
 }
 
@@ -229,7 +228,6 @@ function reviewer({ authenticateToken, tokens, log }: ServerComponents): TokenRe
   };
 }
 
-/** Returns the request filters, outermost first. */
 function filters(parts: ServerComponents, deps: ServerDeps) {
   const auditing = parts.config.audit && { ...parts.config.audit, clock: deps.clock };
   // Without an audit policy, no audit filters are installed.

@@ -6,7 +6,6 @@ import type { ServerConfig } from "./config.ts";
 import type { ObjectDeps } from "./registry/context.ts";
 import { parseCached } from "./watchcache/cached.ts";
 
-/** The dependencies for choosing a Service's endpoint. */
 export interface ServiceLookup extends ObjectDeps {
   readonly random: Random;
   readonly config: Pick<ServerConfig, "simulatedCidr">;

@@ -85,7 +85,6 @@ export class StoreAccess {
   readonly #shutdown: AbortController;
   /** The parent span for store calls, or null if they are not traced. */
   readonly #span: Span | null;
-  /** The latency histogram of each operation. */
   readonly #latencyHistograms: Readonly<Record<StoreCall, Pick<Histogram, "observe">>> | null;
 
   constructor(store: Store, deps: AccessDeps, traced?: { readonly span: Span; readonly stopping: AbortController }) {

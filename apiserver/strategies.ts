@@ -38,7 +38,6 @@ const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clo
   [resourceClaimTemplates, deviceSelectorStrategy],
 ]);
 
-/** Creates a watch cache and a strategy for each kind. */
 export function strategiesOf(
   kinds: readonly Kind[],
   { clock, config }: { readonly clock: Clock; readonly config: ServerConfig },

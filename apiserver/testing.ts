@@ -177,7 +177,6 @@ async function toTestResponse(response: Response): Promise<TestResponse> {
   return { code: response.status, headers: response.headers, body };
 }
 
-/** Reads a JSON watch line by line. */
 export class TestWatch {
   readonly response: Response;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | undefined;

@@ -8,7 +8,6 @@ export const componentStatuses: ResourceInfo = defineResource("", "v1", "Compone
   shortNames: ["cs"],
 });
 
-/** Returns whether the resource supports only POST. */
 export function isCreateOnly(info: ResourceInfo): boolean {
   return info === bindings || isReview(info);
 }

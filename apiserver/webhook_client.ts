@@ -20,7 +20,6 @@ export interface WebhookTarget {
   readonly caBundle?: string;
 }
 
-/** The dependencies for calling a webhook. */
 export interface WebhookCaller extends ServiceLookup {
   /** If undefined, webhook calls fail. */
   readonly postHttps: PostHttps | undefined;

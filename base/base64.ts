@@ -26,7 +26,6 @@ export function decodeBase64(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** Returns the decoded length of valid base64, in bytes. */
 export function base64Length(text: string): number {
   return text.length / 4 * 3 - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
 }

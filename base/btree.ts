@@ -51,7 +51,6 @@ export class BTree<V> {
     }
   }
 
-  /** Removes `key` and returns whether it was present. */
   delete(key: string): boolean {
     const removed = this.#remove(this.#root, key);
     if (!this.#root.leaf && this.#root.keys.length === 0) this.#root = this.#root.children[0] as Node<V>;

@@ -30,7 +30,6 @@ export class Deque<T> {
     return item;
   }
 
-  /** Returns the item at `index`, counted from the front. */
   at(index: number): T | undefined {
     if (index < 0 || index >= this.#size) return undefined;
     return this.#ring[(this.#head + index) & (this.#ring.length - 1)];

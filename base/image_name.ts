@@ -1,4 +1,3 @@
-/** A parsed image reference. */
 export interface ImageName {
   /** The original reference, with `:latest` appended if it has neither tag nor digest. */
   readonly reference: string;
@@ -35,7 +34,6 @@ export function parseImage(image: string): ImageName | null {
   };
 }
 
-/** A repository name, split into registry and path. */
 export interface RepositoryLocation {
   /** The registry host, such as `docker.io` or `localhost:5000`. */
   readonly registry: string;

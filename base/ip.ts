@@ -94,7 +94,6 @@ export function containsIp(net: CidrValue, ip: IpValue): boolean {
   return net.address.width === ip.width && net.address.bits >> host === ip.bits >> host;
 }
 
-/** Whether `ip` is in any of the CIDR ranges. */
 export function isInAnyCidr(ip: IpValue, ...ranges: readonly string[]): boolean {
   return ranges.some((range) => {
     const net = parseCidr(range);

@@ -27,7 +27,6 @@ export function numberOrZero(value: unknown): number {
   return typeof value === "number" ? value : 0;
 }
 
-/** Parses JSON text. Returns undefined if it is not valid. */
 export function tryParseJson(json: string): unknown {
   try {
     return JSON.parse(json);

@@ -8,7 +8,6 @@ export function omitUndefined<const T extends object>(fields: T): WithoutUndefin
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as WithoutUndefined<T>;
 }
 
-/** Copies one property, or deletes it from `to` if `from` lacks it. */
 export function copyField<T extends object, K extends keyof T>(to: T, from: T | undefined, key: K): void {
   const value = from?.[key];
   if (value === undefined) delete to[key];

@@ -14,7 +14,6 @@ export interface OverflowFiles {
   readonly fileBytes: number;
 }
 
-/** The size of the write buffer. */
 const bufferBytes = 256 * 1024;
 
 interface Segment {

@@ -4,7 +4,6 @@ export interface Prng {
   next(): number;
   /** An integer in [0, bound); `bound` between 1 and 2^32. */
   int(bound: number): number;
-  /** Returns an independent generator that is seeded from this one. */
   fork(): Prng;
 }
 

@@ -13,7 +13,6 @@ const largestCell = 32 * 1024;
 interface Slab {
   readonly bytes: Uint8Array;
   readonly cells: number;
-  /** The indexes of released cells. */
   readonly free: number[];
   /** The index of the first cell that was never allocated. */
   fresh: number;
@@ -23,13 +22,11 @@ interface Slab {
 /** Slabs of cells of one length. */
 interface SizeClass {
   readonly cellBytes: number;
-  /** The bytes that the class's slabs take. */
   bytes: number;
   /** The slabs with a free cell. The oldest is filled first, so that newer ones can empty out. */
   readonly open: Set<Slab>;
 }
 
-/** A handle to a value stored in a slab. */
 export class SlabRef {
   readonly length: number;
   readonly #sizeClass: SizeClass;
@@ -61,7 +58,6 @@ export class SlabRef {
     return slab.bytes.subarray(from, from + this.length);
   }
 
-  /** Frees the cell for reuse. */
   release(): void {
     const slab = this.#slab;
     if (slab === null) return;
@@ -91,7 +87,6 @@ export class Slabs {
     return bytes;
   }
 
-  /** Copies `bytes` into a free cell. */
   put(bytes: Uint8Array): SlabRef {
     const sizeClass = this.#classFor(bytes.length);
     const slab = slabWithFreeCell(sizeClass);

@@ -22,15 +22,11 @@ export interface LiveCluster extends AsyncDisposable {
   readonly client: RestClient;
   /** A client that connects to any available apiserver, bypassing the load balancer as the components do. */
   readonly direct: RestClient;
-  /** The admin's TLS identity. */
   readonly tls: Required<TlsIdentity>;
-  /** One transport per apiserver. */
   readonly transports: readonly ClosableTransport[];
   /** A transport to the load balancer, which is what a user's client connects to. */
   readonly balanced: ClosableTransport;
-  /** Returns pids by component name, including the supervisor. */
   pids(): Promise<ReadonlyMap<string, number>>;
-  /** Returns whether the supervisor reports the component as ready. */
   isReady(component: string): Promise<boolean>;
   /** CPU seconds so far, by component. */
   cpu(): Promise<ReadonlyMap<string, number>>;
@@ -53,7 +49,6 @@ export interface LiveClusterOptions {
 export interface WorkerOptions {
   readonly count: number;
   readonly runtime: "container" | "cri";
-  /** The socket of the cri runtime. */
   readonly criSocket?: string;
 }
 

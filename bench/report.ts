@@ -88,7 +88,6 @@ interface LogPlot {
   /** `at` is the place on the horizontal axis, in any linear unit. */
   readonly lines: readonly { readonly name: string; readonly points: readonly { at: number; ms: number }[] }[];
   readonly ticks: readonly { readonly at: number; readonly label: string }[];
-  /** Whether to draw a dot at each point. */
   readonly marked?: boolean;
 }
 

@@ -50,7 +50,6 @@ export interface SchedulingResult {
   readonly createToBoundMs: Summary;
   /** The time from creation until the API server's response. */
   readonly createMs: Summary;
-  /** The time spent in the scheduler's active queue. */
   readonly queueMs: Summary;
   readonly decisionUs: Summary;
   /** The latency of the Binding POST. */

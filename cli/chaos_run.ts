@@ -31,9 +31,7 @@ export interface ChaosRunOptions {
   /** A deliberate bug to enable in the store. For tests only. */
   readonly bug: StoreBug | undefined;
   readonly output: "text" | "json";
-  /** The path of the HTML report. */
   readonly report: string | undefined;
-  /** The path of an additional JSON report. */
   readonly json: string | undefined;
   /** Another store to run the same experiment against, for comparison. */
   readonly against: "etcd" | undefined;

@@ -20,7 +20,6 @@ import { note, print } from "./output.ts";
 
 /** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
 
-/** Merges the flags, the environment and the configuration file. */
 export async function resolveConfiguration(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,
@@ -52,7 +51,6 @@ export async function saveRecord(name: string, record: ConfigurationRecord): Pro
   await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, encodeRecord(record));
 }
 
-/** Implements `cluster config schema`. */
 export function printSchema(fields: Flags): void {
   print(JSON.stringify(schemaOf(fields), null, 2));
 }

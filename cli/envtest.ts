@@ -14,7 +14,6 @@ interface EnvtestRequest {
   readonly command: readonly string[];
 }
 
-/** Resolves to the command's exit code. */
 export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestRequest): Promise<number> {
   if (program === undefined && dir === undefined) {
     throw usageError("envtest needs a command or --dir", {

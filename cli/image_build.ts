@@ -27,7 +27,6 @@ export interface BuildFlags {
   readonly noCache: boolean;
 }
 
-/** Implements `cluster image build`. */
 export async function build(directory: string, flags: BuildFlags): Promise<void> {
   const root = await Deno.realPath(directory).catch((cause) => {
     throw usageError(`There is no directory ${directory}`, { cause });

@@ -21,7 +21,6 @@ export function machinesText(machines: readonly MachineRow[]): string {
   return `${table(["MACHINE", "STATE", "API", "STORE", "VERSION"], rows)}\n${faultToleranceText(machines)}`;
 }
 
-/** Implements `cluster machine remove`. */
 export async function machineRemove(spec: ClusterSpec, name: string, waitMs: number): Promise<void> {
   if (ownMachine(spec)?.name === name) {
     throw usageError(`${name} is this machine`, { hint: "deno task cluster leave takes it out of the cluster" });

@@ -7,7 +7,6 @@ import { changeAddresses } from "../cluster/operations/reshape/mod.ts";
 import { note, ok } from "./output.ts";
 import { show } from "./up.ts";
 
-/** Implements `cluster machine address`. */
 export async function machineAddress(spec: ClusterSpec, words: readonly string[], waitMs: number): Promise<void> {
   const moves = words.map((word) => {
     const [, name = null, address = ""] = /^(?:([^=]+)=)?([^=]*)$/.exec(word) ?? [];

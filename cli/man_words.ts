@@ -1,7 +1,6 @@
 import { workerRuntimes } from "../cluster/model/mod.ts";
 import type { ManualText } from "./man.ts";
 
-/** The hand-written text of the man page. */
 export const manualText: Omit<ManualText, "version"> = {
   name: "sauropod",
   summary: "a highly available Kubernetes-compatible cluster on this machine",

@@ -6,7 +6,6 @@ import { progress } from "./output.ts";
 export interface NpmTool {
   readonly name: string;
   readonly package: string;
-  /** The version of the npm package. */
   readonly version: string;
   /** The tool's path in the package's layer.zip. */
   readonly member: string;

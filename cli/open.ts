@@ -17,7 +17,6 @@ export interface OpenRequest {
 
 const dialMs = 2_000;
 
-/** Implements `cluster open SERVICE`. */
 export async function openService(spec: ClusterSpec, request: OpenRequest): Promise<number> {
   const { service: name, namespace } = request;
   const client = await runningApi(spec);

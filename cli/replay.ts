@@ -22,7 +22,6 @@ interface ReplayFlags {
   readonly output: "text" | "json";
 }
 
-/** Implements `cluster replay`. */
 export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise<void> {
   const platform = toolPlatform();
   await requireRunning(spec.name, platform);

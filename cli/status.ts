@@ -94,7 +94,6 @@ function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStat
   };
 }
 
-/** Returns the Lease holder's identity for each kind of component. */
 async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<string, string>> {
   const holders = new Map<string, string>();
   const read = async () => {
@@ -158,7 +157,6 @@ function etcdTls(spec: ClusterSpec): EtcdTls | null {
   return { caFile: `${pki}/${ca}`, certFile: `${pki}/${cert}`, keyFile: `${pki}/${key}` };
 }
 
-/** Returns an example etcdctl command for this cluster's store. */
 export function etcdctlHint(spec: ClusterSpec): string {
   const tls = etcdTls(spec);
   const files = tls === null ? "" : ` --cacert=${tls.caFile} --cert=${tls.certFile} --key=${tls.keyFile}`;
@@ -177,7 +175,6 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
   ];
 }
 
-/** Returns the component table and the total memory usage. */
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await queryStatus(spec.name, platform);
   const supervisorRow = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };

@@ -4,7 +4,6 @@ import { dataDirectory, layout } from "../cluster/directory/mod.ts";
 import { type ClusterSpec, instancesOf } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
 
-/** A span and the process that wrote it. */
 export interface ReadSpan extends OtlpSpan {
   readonly component: string;
 }

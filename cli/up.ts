@@ -80,7 +80,6 @@ export async function fetchImages(images: readonly ImageSource[]): Promise<void>
   }
 }
 
-/** Implements `cluster start`. */
 export async function start(
   name: string,
   options: Pick<BringUpOptions, "waitMs"> & { output: "text" | "json" },
@@ -90,7 +89,6 @@ export async function start(
   await report(spec, options.output, performance.now() - startedAt);
 }
 
-/** Prints one progress event. */
 export function show(event: Progress): void {
   if (event.kind === "ready") {
     ok(`${event.name.padEnd(22)} ${event.detail.padEnd(34)} ${Math.round(event.elapsedMs)} ms`);

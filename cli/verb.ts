@@ -15,7 +15,6 @@ export interface Verb {
   readonly flags: Flags;
   /** Positional arguments, in order. */
   readonly takes: Arguments;
-  /** Complete example command lines. */
   readonly examples: readonly string[];
   /** The text at the end of the verb's help. */
   readonly notes: string | undefined;

@@ -14,7 +14,6 @@ import { printable } from "./printable.ts";
 /** The maximum number of nodes shown in text output. `-o json` is not truncated. */
 const shownMax = 5;
 
-/** Implements `cluster why`. */
 export async function why(
   spec: ClusterSpec,
   { pod: name, namespace, output }: {

@@ -4,7 +4,6 @@ import type { Clock, Log, PeerIdentity } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { RestClient } from "./types.ts";
 
-/** The request attributes of a SubjectAccessReview. */
 export type AccessAttributes = Pick<
   NonNullable<SubjectAccessReview["spec"]>,
   "nonResourceAttributes" | "resourceAttributes"

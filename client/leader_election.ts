@@ -119,7 +119,6 @@ class Election implements LeaderElection {
   #announcedLeader = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
-  /** Interrupts the current sleep. */
   #wake: () => void = () => {};
 
   constructor(config: LeaderElectionConfig, deps: LeaderElectionDeps) {

@@ -1,6 +1,5 @@
 /** The timeout of a non-watch request, from connecting to the last byte of the response. */
 export const requestTimeoutMs = 10_000;
-/** The timeout for receiving the response headers of a watch. */
 export const watchOpenTimeoutMs = 10_000;
 /** An endpoint that failed is tried last for this long. */
 export const deadEndpointMs = 2_000;
@@ -17,7 +16,6 @@ export const watchProbeTimeoutMs = 3_000;
 export const silentApiServerMs = 2 * watchProbePeriodMs + watchProbeTimeoutMs;
 /** The maximum retries of 429 and 503 responses that have a Retry-After. */
 export const maxThrottleRetries = 5;
-/** The cap on a Retry-After delay. */
 export const maxRetryAfterSeconds = 10;
 
 /** The maximum size of one watch event. etcd's largest object is 1.5 MiB; JSON escapes may triple it. */
@@ -64,7 +62,6 @@ export const maxEventMessageBytes = 1_024;
 
 /** The maximum concurrent batches. Further writes wait for the next batch. */
 export const maxBatchesUnderWay = 2;
-/** Requests with a larger body are not batched. */
 export const maxBatchedBodyBytes = 64 * 1024;
 /** The estimated per-request overhead in a batch, excluding path and body. */
 export const batchHeadBytes = 256;

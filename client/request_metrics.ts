@@ -5,7 +5,6 @@ const buckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
 /** Upstream uses this label as the code of a request that got no response. */
 const noResponseCode = "<error>";
 
-/** Counts the requests to one apiserver. */
 export interface HostMetrics {
   /** Records a request. `code` is null if there was no response, and `seconds` is null for a watch. */
   answered(method: string, code: number | null, seconds: number | null): void;

@@ -33,7 +33,6 @@ export interface FakeApi {
   compact(): void;
   /** Called before each request, including watches. A returned error makes the request fail. */
   intercept: (verb: string, info: ResourceInfo, name: string) => ApiError | Error | null;
-  /** Sends a bookmark to every watch. */
   bookmark(): void;
   /** A log of all calls, such as `list pods` or `update leases kube-system/x`. */
   readonly calls: string[];

@@ -66,7 +66,6 @@ interface Endpoint {
   /** The client for non-watch requests. Created lazily, and discarded with its connections on failure. */
   unary: HttpClient | null;
   readonly watches: WatchClient[];
-  /** The abort controllers of all in-flight requests to this endpoint. */
   readonly underWay: Set<AbortController>;
   /** The subset of `underWay` that are watches. */
   readonly streams: Set<AbortController>;

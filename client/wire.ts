@@ -56,7 +56,6 @@ export function frameSplitter(): Splitter {
   };
 }
 
-/** Buffers the bytes of an incomplete message. */
 class PartialMessage {
   #parts: Uint8Array[] = [];
   #length = 0;

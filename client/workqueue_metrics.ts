@@ -4,7 +4,6 @@ import { exponentialBuckets } from "../platform/metrics.ts";
 /** Upstream's histogram buckets, from a microsecond to about 17 minutes. */
 const buckets = exponentialBuckets(1e-6, 10, 10);
 
-/** The state of a queue, which is read when metrics are requested. */
 export interface QueueState {
   readonly length: number;
   /** Returns the monotonic start times, in milliseconds, of the keys being processed. */

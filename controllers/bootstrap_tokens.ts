@@ -13,7 +13,6 @@ import { controllerFor } from "./object_controller.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Deletes expired bootstrap tokens. */
 export function tokenCleaner({ secrets }: Informers): Controller {
   return controllerFor(secrets, {
     name: "token-cleaner",

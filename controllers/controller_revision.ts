@@ -3,7 +3,6 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Informers } from "./informers.ts";
 import { claimable } from "./owned.ts";
 
-/** The ControllerRevisions that `historyOf` and `claimRevisions` need. */
 export interface RevisionsView {
   /** The revisions in the owner's namespace that it controls, or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];

@@ -6,7 +6,6 @@ import type { Informer } from "../client/mod.ts";
 import type { Watched } from "./look_up.ts";
 
 export interface CustomInformers {
-  /** Returns the resources that are watched now. */
   watched(): readonly Watched[];
   /** Calls `listener` for each current and future informer. */
   onWatched(listener: (watched: Watched) => void): void;

@@ -6,7 +6,6 @@ import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import { followServicePods, podsOfService } from "./service_pods.ts";
 
-/** Keeps the Endpoints object of each Service that has a selector. */
 export function endpointsController(informers: Informers): Controller {
   const { endpoints, services } = informers;
   /** The UIDs of the Endpoints that existed when their Service was deleted. */

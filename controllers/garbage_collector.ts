@@ -249,7 +249,6 @@ function holdsDependents(object: Readonly<KubeObject>): boolean {
     (finalizers.includes(foregroundFinalizer) || finalizers.includes(orphanFinalizer));
 }
 
-/** Returns whether the garbage collector needs to process the object. */
 function needsProcessing(object: Readonly<KubeObject>): boolean {
   return (object.metadata?.ownerReferences ?? []).length > 0 || holdsDependents(object);
 }

@@ -1,13 +1,10 @@
 /** Index names. Every informer has `owner` and `namespace`. */
 export const index = {
-  /** The UIDs of the object's owners. */
   owner: "owner",
   namespace: "namespace",
-  /** The UID of the controlling owner. */
   controller: "controller",
   /** The namespace of an object that has no controller. */
   orphan: "orphan",
-  /** Name of the node that a pod is bound to. */
   node: "node",
   /** `namespace/name` of the Service that a slice belongs to. */
   service: "service",
@@ -19,9 +16,7 @@ export const index = {
   freeClass: "freeClass",
   /** Storage class of a claim that has no volume yet. */
   pendingClass: "pendingClass",
-  /** The volume that a claim names. */
   namedVolume: "namedVolume",
-  /** Cluster addresses of a Service. */
   clusterAddress: "clusterAddress",
   /** Addresses of a Service's load balancer. */
   ingressAddress: "ingressAddress",

@@ -74,7 +74,6 @@ export { index };
 export interface Informers extends Readonly<ReturnType<typeof openInformers>> {
   /** All current informers. Those for custom resources are added and removed with their CRDs. */
   readonly all: readonly Watched[];
-  /** Calls `listener` for each current and future informer. */
   onWatched(listener: (watched: Watched) => void): void;
   /** Calls `listener` when a kind is deleted. Its objects may be gone without any deletion event. */
   onUndefined(listener: (watched: Watched) => void): void;

@@ -66,7 +66,6 @@ export const quotaRecountMs = 5_000;
 /** A Terminating namespace is rechecked after half its age, clamped to this range, and when content is deleted. */
 export const namespaceRetryMs = 500;
 export const namespaceRetryMaxMs = 30_000;
-/** The page size for listing the remaining objects of a namespace. */
 export const namespaceListPage = 500;
 /** The maximum (--cluster-signing-duration) and minimum lifetime of certificates signed for CSRs. */
 export const certificateTtlMs = 365 * 86_400_000;

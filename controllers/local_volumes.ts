@@ -19,7 +19,6 @@ export interface LocalCopies {
   readonly save: Copy;
   readonly restore: Copy;
   readonly clone: Copy;
-  /** Returns a snapshot's size in bytes, or null if there is no such snapshot. */
   sizeOf(snapshot: string): Promise<number | null>;
   discard(snapshot: string): Promise<void>;
 }

@@ -86,7 +86,6 @@ export interface ControllerManagerConfig extends StorageConfig {
   readonly loadBalancerCidr?: string;
   /** Enables pod CIDR allocation for Nodes that have none. */
   readonly nodeRanges?: NodeRanges;
-  /** The feature gates of the apiservers. */
   readonly featureGates?: readonly FeatureGate[] | undefined;
   /** Called with "leader" or "standby" when the role changes. */
   readonly onRole?: (role: string) => void;
@@ -101,7 +100,6 @@ export interface ControllerManagerDeps {
   readonly platform: Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">;
 }
 
-/** The Lease that the candidates compete for. */
 export const controllerManagerLease = { namespace: "kube-system", name: "kube-controller-manager" } as const;
 
 /**
@@ -175,7 +173,6 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }
 
-/** Returns the controllers, grouped by their Event source. A disabled controller is false or undefined. */
 function controllersBySource(
   config: ControllerManagerConfig,
   parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },

@@ -58,7 +58,6 @@ export function nodeLifecycleController(
   const zoneMetrics = nodeMetrics(metrics, { list: () => nodes.list(), isReady });
   /** When each zone last tainted a node for eviction. */
   const lastEvictionAt = new Map<string, number>();
-  /** The time of the last heartbeat from any node. */
   let lastHeartbeatAt = clock.monotonic();
   let zoneCache: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
   let enqueueNode: Enqueue = () => {};

@@ -4,9 +4,7 @@ import { zoneOf } from "./core/node_zones.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
 
 export interface NodeMetrics {
-  /** Records the duration of one node's sync. */
   updated(seconds: number): void;
-  /** Records that a node was tainted for eviction. */
   condemned(node: Readonly<Node>): void;
 }
 

@@ -18,7 +18,6 @@ export interface NodeRanges {
   readonly exceptAnnotation?: string;
 }
 
-/** Assigns a pod CIDR to each Node that has none. */
 export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotation = "" }: NodeRanges): Controller {
   const pool = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
   const needsCidr = (node: Readonly<Node>) =>

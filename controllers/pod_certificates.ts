@@ -30,7 +30,6 @@ interface Deps {
 /** Pods get a separate CA, because the cluster CA's client certificates grant access to the API and the store. */
 const caSecret = { namespace: "kube-system", name: "pod-identity-ca" };
 
-/** Returns the controllers whose feature gates are on. */
 export function podCertificateControllers(deps: Deps): Controller[] {
   const { trustBundles, podCertificateRequests } = deps.informers;
   return [

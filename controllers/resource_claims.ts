@@ -10,7 +10,6 @@ import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import * as limits from "./limits.ts";
 
-/** Creates ResourceClaims for pods. Queue keys are the pods that refer to claims or templates. */
 export function podClaimsController({ pods, resourceClaims, resourceClaimTemplates }: Informers): Controller {
   return {
     name: "resourceclaim-template",

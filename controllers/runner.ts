@@ -21,7 +21,6 @@ import { catchUp } from "./look_up.ts";
 import { OwnWrites } from "./own_writes.ts";
 import { type Rebase } from "../api/time.ts";
 
-/** Enqueues `key` for reconciliation, optionally after a delay. */
 export type Enqueue = (key: string, afterMs?: number) => void;
 
 /** The context that a controller may use while it reconciles one key. */
@@ -65,7 +64,6 @@ export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log
   readonly steps: ClockSteps;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
-  /** Returns the recorder for Events that override their source. */
   readonly recorderOf?: (source: string) => EventRecorder;
 }
 

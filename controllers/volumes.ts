@@ -96,7 +96,6 @@ export function volumeController(
   });
 }
 
-/** Blocks the deletion of claims that pods use. */
 export function claimProtection({ persistentVolumeClaims: claims, pods }: Informers, client: RestClient): Controller {
   // As upstream, an unscheduled pod does not use a claim, since it cannot start with one that is being deleted.
   const uses = (key: string) => (pod: Readonly<Pod>) =>
@@ -156,7 +155,6 @@ export function attributesClassProtection(informers: Informers, client: RestClie
   };
 }
 
-/** Creates the claims for pods' generic ephemeral volumes. */
 export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods }: Informers): Controller {
   const hasEphemeralVolume = (pod: Readonly<Pod>) =>
     (pod.spec?.volumes ?? []).some((each) => each.ephemeral !== undefined);

@@ -17,7 +17,6 @@ import { startProbes } from "./probes.ts";
 import type { Subject } from "./subject.ts";
 import { watchConfigMaps } from "./watchers.ts";
 
-/** The leader election Lease of the component that each scenario kills. */
 const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
   "scheduler-kill": "kube-scheduler",
   "controller-kill": "kube-controller-manager",

@@ -153,7 +153,6 @@ export class Breaker {
     });
   }
 
-  /** Injects one fault of the scenario: chooses the target, applies the fault and heals it. */
   async inject(
     scenario: Scenario,
     election: Election | null,

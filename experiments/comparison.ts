@@ -15,7 +15,6 @@ export function compare(reports: readonly Report[]): Comparison {
 
 export interface ComparisonRow {
   readonly what: string;
-  /** A cell for each report. */
   readonly cells: readonly string[];
 }
 

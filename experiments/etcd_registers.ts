@@ -38,7 +38,6 @@ export async function callEtcd(
   }
 }
 
-/** An error response from a member. */
 class EtcdError extends Error {
   override readonly name = "EtcdError";
 }

@@ -20,7 +20,6 @@ export const faultWindowMs = 1_000;
 export const pinnedTimeoutMs = 1_000;
 /** The number of bytes at the end of each member's log that are searched for role changes. */
 export const notesBytesMax = 256 * 1024;
-/** The duration of a pause or a partition. */
 export const pauseMs = 2_000;
 /** The experiment fails if a component takes longer than this to recover. */
 export const recoveryMaxMs = 30_000;
@@ -31,11 +30,9 @@ export const drainMs = 5_000;
 export const watchRetryMs = 20;
 /** The interval between the probe pods or ReplicaSets that test the scheduler or controller manager. */
 export const probePeriodMs = 50;
-/** The timeout for deleting the experiment's namespace. */
 export const cleanUpMs = 20_000;
 /** A write later than this, or than three times the undisturbed p99, counts as late. */
 export const slowOperationMs = 50;
-/** The timeout of a status request to an etcd member. */
 export const etcdStatusMs = 500;
 /** How long a lost machine stays off. It exceeds the timeouts of clients, Leases and its Node. */
 export const machineOffMs = 13_000;

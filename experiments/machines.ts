@@ -109,7 +109,6 @@ export class Machine {
     return outputOf(`${args[0]} on machine ${this.name}`, result);
   }
 
-  /** Runs a verb of the CLI on this machine's cluster. */
   run(args: readonly string[], env: Record<string, string> = {}): Promise<CommandResult> {
     const named = args.toSpliced(args.includes("--") ? args.indexOf("--") : args.length, 0, "--name", this.name);
     return runCli(this.home, this.enter.split(" "), named, { env, signal: this.#signal });

@@ -53,7 +53,6 @@ export function noteOf(line: string): { readonly wallMs: number; readonly what: 
   }
 }
 
-/** One injected fault, as recorded. Monotonic milliseconds. */
 export interface FaultRecord {
   readonly target: string;
   readonly at: number;

@@ -129,7 +129,6 @@ export function timelinePlot(run: RunTimeline): string {
   ]);
 }
 
-/** Plots the cumulative distribution of recovery times. */
 export function distributionPlot(values: readonly number[]): string {
   if (values.length === 0) return "<p>none</p>";
   const height = 220;

@@ -1,6 +1,5 @@
 import type { Percentiles, Report, RunTimeline } from "./analysis.ts";
 
-/** Returns the run with the median gap, which the timeline shows. */
 export function medianRun(report: Report): RunTimeline | undefined {
   const sorted = report.runs.toSorted((a, b) => (gapOf(a) ?? Infinity) - (gapOf(b) ?? Infinity));
   return sorted[(sorted.length - 1) >> 1];
@@ -24,7 +23,6 @@ export function gapName(report: Report): string {
   return "fault -> next acknowledged write";
 }
 
-/** The steps of a run in the order in which they happened. */
 export function steps(run: RunTimeline): { what: string; atMs: number }[] {
   const all: [string, number | null][] = [
     ["last write acknowledged before the pause", run.lastAckMs],

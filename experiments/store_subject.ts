@@ -98,7 +98,6 @@ function firstOf(stores: readonly Store[]): Store {
   return first;
 }
 
-/** Returns the half-open key range of all keys with this prefix. */
 export function rangeOf(prefix: string): [Uint8Array, Uint8Array] {
   const end = utf8(prefix);
   end[end.length - 1] = (end.at(-1) ?? 0) + 1; // ASCII, so it cannot overflow

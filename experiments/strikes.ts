@@ -14,7 +14,6 @@ export interface FaultRunConfig extends Pick<LoadConfig, "pace" | "writesOnly"> 
   readonly settleMs?: number;
   readonly nextKey?: LoadConfig["nextKey"];
   readonly onRecord?: LoadConfig["onRecord"];
-  /** Called after each fault was injected. */
   readonly onRun?: (run: number, fault: FaultRecord) => void;
   /** Called once the subject has recovered and settled. @param gapMs see {@linkcode gapAfter} */
   readonly onSettled?: (run: number, fault: FaultRecord, gapMs: number | null) => void;

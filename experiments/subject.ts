@@ -16,7 +16,6 @@ export interface Subject {
   awaitRecovery(): Promise<void>;
   /** Returns watcher configurations for different servers, all starting from the same version. */
   watchers(): Promise<readonly WatcherConfig[]>;
-  /** Injects one fault of the scenario, and resolves when the fault has been lifted. */
   inject(scenario: Scenario, draw: (bound: number) => number, signal: AbortSignal): Promise<FaultRecord>;
   /** Starts the probes of a scheduler or controller manager that the scenario needs, or returns null for none. */
   probes(scenario: Scenario): Promise<{ readonly records: readonly ProbeRecord[]; stop(): Promise<void> } | null>;

@@ -16,7 +16,6 @@ export interface WatchedEvent {
 
 export interface WatchRecord {
   readonly events: readonly WatchedEvent[];
-  /** The number of times that the watch ended and was resumed. */
   readonly resumes: number;
   /** The number of relists, each of which may skip versions. */
   readonly relists: number;
@@ -114,7 +113,6 @@ export async function replayWatch(
   return end === "compacted" ? null : events;
 }
 
-/** Watches the ConfigMaps of one namespace through `client`. */
 export function watchConfigMaps(client: RestClient, namespace: string): Pick<WatcherConfig, "open" | "relist"> {
   return {
     async open(from, onEvent, onProgress, signal) {

@@ -16,7 +16,6 @@ import { maxRetryMs } from "./limits.ts";
 import type { MemberCredentials } from "./types.ts";
 
 export interface FederationDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
-  /** A connection to the hub with administrator rights. */
   readonly hub: Transport;
   readonly connect: (credentials: MemberCredentials) => ClosableTransport;
 }
@@ -37,7 +36,6 @@ export class Scope {
     return this.#stop.signal;
   }
 
-  /** Returns an informer that has been started. */
   inform<T extends KubeObject>(client: RestClient, info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
     const informer = createInformer(client, info, options, this.#deps);
     if (this.signal.aborted) return informer;
@@ -46,7 +44,6 @@ export class Scope {
     return informer;
   }
 
-  /** Stops one informer early. */
   release(informer: Pick<Informer<KubeObject>, "stop">): void {
     informer.stop();
     this.#informers.delete(informer);

@@ -110,7 +110,6 @@ export async function observeHub(
   return hub;
 }
 
-/** Returns the Work's template key, or an empty list if the hub did not create the Work. */
 export function workTemplateKeys(work: Readonly<Work>): string[] {
   const manifest = manifestOf(work);
   return originOf(manifest) === undefined ? [] : [templateKey(referenceOf(manifest))];

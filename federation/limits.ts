@@ -42,5 +42,4 @@ export const maxMessageBytes = 2_048;
 /** The request concurrency and page size for scanning all kinds in a member. */
 export const inventoryConcurrency = 8;
 export const inventoryPageSize = 500;
-/** The maximum length of any list in a policy. */
 export const maxPolicyItems = 1_000;

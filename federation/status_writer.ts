@@ -16,7 +16,6 @@ import type { Kind, Template } from "./types.ts";
 
 export class StatusWriter {
   readonly #hub: Hub;
-  /** Summary ReplicaSets, with an `owner` index by UID. */
   readonly #summaries: Informer<ReplicaSet>;
 
   constructor(hub: Hub) {

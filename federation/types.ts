@@ -238,7 +238,6 @@ export interface Template extends KubeObject {
   [field: string]: unknown;
 }
 
-/** A kind that the hub serves. */
 export interface Kind {
   readonly info: ResourceInfo;
   readonly isCustom: boolean;

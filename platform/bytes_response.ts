@@ -25,7 +25,6 @@ export async function wholeBody(response: Response): Promise<Uint8Array<ArrayBuf
  */
 export class PartsResponse extends Response {
   readonly parts: readonly Uint8Array[];
-  /** The total length of all parts. */
   readonly length: number;
 
   constructor(parts: readonly Uint8Array[], chunkBytes: number, init: ResponseInit) {

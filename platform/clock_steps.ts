@@ -44,7 +44,6 @@ export class ClockSteps {
     this.#current = { fromMs: -Infinity, toMs, offsetMs: clock.now() - toMs };
   }
 
-  /** The sum of all steps so far. */
   totalMs(): Millis {
     this.#check();
     return this.#totalMs;
@@ -83,7 +82,6 @@ export class ClockSteps {
     return Math.round(atMs + offsetMs);
   }
 
-  /** Calls `listener` after each step, until `signal` aborts. */
   subscribe(listener: () => void, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#listeners.add(listener);

@@ -5,7 +5,6 @@ import type { Disk, DiskFile, OpenOptions } from "./mod.ts";
 
 type Opener = Pick<Disk, "open">;
 
-/** Opens a file for `use`, and closes it afterwards. */
 export async function withFile<T>(
   disk: Opener,
   path: string,
@@ -34,7 +33,6 @@ export function readText(disk: Pick<Disk, "readFile">, path: string): Promise<st
   return disk.readFile(path).then(fromUtf8);
 }
 
-/** Replaces a file's text atomically and durably. */
 export function writeText(disk: Pick<Disk, "writeFileAtomic">, path: string, text: string): Promise<void> {
   return disk.writeFileAtomic(path, utf8(text));
 }

@@ -2,9 +2,7 @@
 export interface KubeconfigHost {
   /** The files that kubectl would read: those of `KUBECONFIG`, or `~/.kube/config`. */
   defaultPaths(): string[];
-  /** Null if there is no such file. */
   readFile(path: string): Promise<string | null>;
-  /** Resolves `path` against the directory of `file`. */
   resolve(file: string, path: string): string;
   /** Runs a program without standard input, and returns its standard output. Rejects unless it exits with 0. */
   run(program: string, args: readonly string[], env: Readonly<Record<string, string>>): Promise<string>;

@@ -5,7 +5,6 @@ export const maxFrameBytes = 64 * 1024 * 1024;
  * the reader twice. The limit exceeds a full batch of Raft entries (`maxAppendBytes`).
  */
 export const maxCoalescedFrameBytes = 320 * 1024;
-/** The read buffer size of a frame connection. */
 export const readBufferBytes = 256 * 1024;
 /** The initial read buffer size, used until a read fills it. Most supervisor connections carry very little data. */
 export const firstReadBufferBytes = 16 * 1024;
@@ -28,7 +27,6 @@ export const goAwayMs = 1000;
 export const maxUnprocessedRetries = 4;
 /** The timeout for a short body that is buffered before its handler runs; kube-apiserver's --request-timeout. */
 export const gatheredBodyMs = 60_000;
-/** The unread bytes at which an upgraded connection applies backpressure. */
 export const maxUnreadUpgradedBytes = 256 * 1024;
 /** The most certificates examined in a client's chain. */
 export const maxChainLength = 8;
@@ -83,7 +81,6 @@ export const maxTraceBatchSpans = 512;
 export const maxTraceFileBytes = 32 * 1024 * 1024;
 /** The client buffers a response of up to this size, and streams larger ones. */
 export const http2GatheredAnswerBytes = 1024 * 1024;
-/** Settings for suppressing repeated log lines (log_repeats.ts). */
 export const logRepeatLimits = {
   /** Lines of one series that are written before the rest is counted. */
   lines: 20,

@@ -1,6 +1,5 @@
 import { logRepeatLimits as limits } from "./limits.ts";
 
-/** A line of the log without its time. */
 export interface LogRecord {
   readonly level: string;
   readonly msg: string;

@@ -66,13 +66,11 @@ export interface Scratch {
   /** Appends `bytes` and returns their offset. */
   append(bytes: Uint8Array): number;
   read(offset: number, length: number): Uint8Array;
-  /** Closes the file and frees its space. */
   close(): void;
 }
 
 export type FileKind = "file" | "directory" | "link" | "socket" | "pipe" | "characterDevice" | "blockDevice";
 
-/** The metadata of a file. */
 export interface FileInfo {
   readonly kind: FileKind;
   readonly size: number;
@@ -89,7 +87,6 @@ export interface DiskLock {
   release(): void;
 }
 
-/** A handle to stop watching a directory. */
 export interface DiskWatch {
   close(): void;
 }
@@ -127,7 +124,6 @@ export interface Disk {
   mkdir(path: string): Promise<void>;
   /** Names (not paths) in `path`, sorted by code unit. */
   list(path: string): Promise<string[]>;
-  /** Lists only the subdirectories. */
   directories(path: string): Promise<string[]>;
   stat(path: string): Promise<{ size: number; isDirectory: boolean } | null>;
   /** Like `stat`, but does not follow a symbolic link (lstat). */
@@ -145,7 +141,6 @@ export interface Disk {
   pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T>;
   /** Creates a symbolic link. The target need not exist. */
   link(target: string, path: string): Promise<void>;
-  /** Returns the target of a symbolic link. */
   readLink(path: string): Promise<string>;
   /** Returns the absolute path of an existing file, with all symbolic links resolved. */
   realPath(path: string): Promise<string>;
@@ -216,7 +211,6 @@ export interface Log {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** Returns a log that adds `fields` to every line. */
   with(fields: LogFields): Log;
   /** Writes the counts of suppressed repeated lines: those that are due, or all of them at shutdown. */
   writeCounts?(which: "due" | "all"): void;

@@ -92,7 +92,6 @@ export interface RequestContext {
   readonly peer: PeerIdentity | null;
   /** The client certificate if it was verified against `proxyCa`, in which case `peer` is null. */
   readonly proxyPeer?: PeerIdentity | null;
-  /** IP address of the other end. */
   readonly remoteAddress: string;
   /** Accepts a WebSocket upgrade. The handler must return `response` immediately. */
   upgradeWebSocket(request: Request, protocol: string): { response: Response; channel: WebSocketChannel };
@@ -159,7 +158,6 @@ export interface HttpsTarget {
   readonly signal: AbortSignal;
 }
 
-/** One request to a webhook. */
 export interface HttpsPost extends HttpsTarget {
   /** JSON. */
   readonly body: string;
@@ -251,14 +249,12 @@ export interface Streams {
   ): Promise<StreamListener>;
 }
 
-/** The source or destination of a datagram. */
 export interface DatagramAddress {
   /** An IP address. */
   readonly host: string;
   readonly port: number;
 }
 
-/** A bound UDP socket. */
 export interface DatagramSocket {
   readonly address: DatagramAddress;
   /** Sends a copy of `datagram`. It is silently dropped if it exceeds 65,507 bytes or the queue is full. */

@@ -1,7 +1,6 @@
 import { fromUtf8 } from "../base/bytes.ts";
 import { procStatField } from "../base/proc_stat.ts";
 
-/** The part of `Disk` that reads /proc. */
 interface ProcReader {
   readFile(path: string): Promise<Uint8Array>;
 }

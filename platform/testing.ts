@@ -27,7 +27,6 @@ export class VirtualTime implements Clock, Timers {
     this.#start = start;
   }
 
-  /** The number of pending timers. */
   get pending(): number {
     return this.#pending;
   }

@@ -47,7 +47,6 @@ export interface Certificates {
   sign(authority: { readonly cert: string; readonly key: string }, request: SignRequest): Promise<string>;
   /** Returns a certificate's expiry in epoch milliseconds, or null if it cannot be parsed. */
   notAfter(pem: string): Promise<number | null>;
-  /** Parses a DER certificate. Returns null if it is invalid. */
   read(der: Uint8Array): Promise<CertificateInfo | null>;
   /** Generates a PKCS#8 PEM key, and an empty DER request that only proves possession of it. */
   makeKey(keyType: string): Promise<{ readonly key: string; readonly request: Uint8Array }>;

@@ -10,7 +10,6 @@ export const spliceBufferBytes = 64 * 1024;
 export const dialTimeoutMs = 2_000;
 /** The maximum number of endpoints tried for one connection. */
 export const maxDialTries = 4;
-/** The maximum number of session affinity entries. */
 export const maxAffinityEntries = 10_000;
 /** EndpointSlice changes within this window are batched into one table update. */
 export const coalesceMs = 5;
@@ -43,7 +42,6 @@ export const policyCoalesceMs = 10;
 export const kernelCheckMs = 500;
 /** The retry delay after the kernel rejects a table. */
 export const kernelRetryMs = 5_000;
-/** The interval for polling the list of workers and machines. */
 export const machineCheckMs = 1_000;
 /** The number of empty maps to keep, at one lookup each, since a rolling update alternates between a few sizes. */
 export const maxUnusedMaps = 8;

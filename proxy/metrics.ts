@@ -4,7 +4,6 @@ import { exponentialBuckets } from "../platform/metrics.ts";
 export interface ProxyMetrics {
   serviceChanged(): void;
   endpointsChanged(): void;
-  /** Records that a sync was requested. */
   queued(): void;
   /** Records the start of a sync. Call the returned function when the new table is in effect. */
   syncs(): () => void;

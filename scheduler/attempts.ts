@@ -30,7 +30,6 @@ export interface AttemptsDeps extends SchedulerDeps {
   readonly onSettled: () => void;
 }
 
-/** The context of one scheduling attempt for a pod or a gang. */
 interface AttemptContext {
   readonly framework: Framework;
   readonly leadership: AbortSignal;

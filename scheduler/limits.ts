@@ -10,7 +10,6 @@ export const eventGatherMs = 100;
 export const maxQueuedEvents = 65_536;
 /** How long a stopping scheduler waits for its last Events to be written. */
 export const eventFlushMs = 250;
-/** Decisions kept for `cluster why`. */
 export const maxDecisions = 1000;
 /** The number of nodes in a decision record: the best on success, or the first by name on failure. */
 export const maxDecisionNodes = 5;

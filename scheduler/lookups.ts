@@ -44,7 +44,6 @@ export interface LookupOptions {
   readonly podGroups?: boolean;
 }
 
-/** All the cluster state that the scheduler reads. */
 export interface Lookups {
   readonly nodes: Source<Node>;
   /** The `claim` index lists unscheduled pods by ResourceClaim. */

@@ -2,7 +2,6 @@ import type { Metrics } from "../platform/mod.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
 import type { IncomingCounts, QueueName } from "./core/queue.ts";
 
-/** Outcome of one attempt, as upstream labels it. */
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
 
 export interface SchedulerMetrics {
@@ -17,7 +16,6 @@ export interface SchedulerMetrics {
   scheduled(attempts: number, seconds: number): void;
 }
 
-/** The scheduler's state, which is read when metrics are requested. */
 export interface SchedulerState {
   readonly pending: Readonly<Record<QueueName, number>>;
   readonly incoming: IncomingCounts;
@@ -102,7 +100,6 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
   };
 }
 
-/** Registers the metrics that all profiles share. */
 export function registerStateMetrics(metrics: Metrics, state: () => SchedulerState): void {
   const pending = metrics.gauge("scheduler_pending_pods", "Waiting pods, by queue.");
   const incoming = metrics.counterView(

@@ -28,7 +28,6 @@ export interface Reporter {
 
 export interface ReporterDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly client: RestClient;
-  /** Returns the Event recorder of the pod's profile. */
   readonly recorderOf: (info: PodInfo) => EventRecorder;
   readonly stop: AbortSignal;
 }

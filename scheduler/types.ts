@@ -26,13 +26,11 @@ export interface SchedulerConfig {
     readonly retryPeriodMs: number;
     readonly alignsRenewals?: boolean;
   };
-  /** Called for each pod that is bound. */
   readonly onScheduled?: (timing: SchedulingTiming) => void;
 }
 
 /** The durations of the phases of one successful attempt, in milliseconds. */
 export interface SchedulingTiming {
-  /** The time spent in the queue. */
   readonly queuedMs: number;
   readonly decisionMs: number;
   /** The time from the decision to the apiserver's response to the bind. */
@@ -62,7 +60,6 @@ export interface Scheduler extends Component {
 
 /** An explanation of why a pod is on its node, or is unscheduled. */
 export interface SchedulingExplanation extends Explanation {
-  /** The reason why the pod is gated, or null. */
   readonly gate: string | null;
   /** The pod's last decision, if this instance made it and still has the record. */
   readonly decision: DecisionRecord | null;

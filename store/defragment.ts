@@ -5,7 +5,6 @@ import type { Mvcc } from "./mvcc/mvcc.ts";
 export interface DefragmentDeps {
   readonly mvcc: Mvcc;
   readonly timers: Timers;
-  /** Whether the member has stopped, which aborts the defragmentation. */
   readonly closed: () => boolean;
   /** Writes a snapshot of the current state and truncates the log. */
   readonly snapshot: () => Promise<void>;

@@ -50,7 +50,6 @@ export class MemberDirectory {
     this.configuration = configuration;
   }
 
-  /** Whether `id` belongs to a former member. */
   wasRemoved(id: string): boolean {
     return this.#removed.has(id);
   }

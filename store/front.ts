@@ -59,7 +59,6 @@ export interface Consensus {
 }
 
 export interface FrontDeps extends Pick<Platform, "clock" | "timers" | "random"> {
-  /** Traces proposals, if set. */
   readonly tracer?: Tracer;
 }
 
@@ -81,7 +80,6 @@ export interface MachineParts {
   readonly machine: StoreMachine;
   readonly mvcc: Mvcc;
   readonly hub: WatchHub;
-  /** Registers a hook for the commands that are applied from now on. */
   readonly onApplied: (hook: AppliedHook) => void;
 }
 

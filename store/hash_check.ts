@@ -8,7 +8,6 @@ import { asInteger, asText } from "./wire.ts";
 export interface HashCheckDeps {
   readonly id: string;
   readonly mvcc: Mvcc;
-  /** Returns all members, including this one. */
   readonly members: () => readonly string[];
   /** Whether a member is connected. Disconnected members are skipped. */
   readonly connected: (member: string) => boolean;
@@ -36,7 +35,6 @@ interface HashRequest {
 interface Round {
   readonly question: HashRequest;
   readonly asked: readonly string[];
-  /** The number of members in the cluster. */
   readonly size: number;
   /** The hashes by member, including our own. Null means that the member has compacted since and cannot compare. */
   readonly hashes: Map<string, number | null>;
@@ -58,7 +56,6 @@ export class HashCheck {
   #number = 0;
   /** The first key of the next request. */
   #from = "";
-  /** The number of requests left in this check. */
   #requestsLeft = 0;
 
   constructor(parts: HashCheckDeps) {

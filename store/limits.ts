@@ -91,7 +91,6 @@ export const storeLimits = {
   defragmentStepValues: 256,
   defragmentStepBytes: 256 * 1024,
   defragmentPauseMs: 2,
-  /** The client's timeout for a defragmentation. */
   defragmentTimeoutMs: 600_000,
 
   /** How many times, and at what interval, a member reports its full disk to the leader. */
@@ -100,7 +99,6 @@ export const storeLimits = {
   /** How often a member with a full disk checks for free space. */
   spaceCheckMs: 2_000,
 
-  /** The interval of the corruption check. */
   hashCheckIntervalMs: 10_000,
   /**
    * The data covered by one hash request, and the requests per check (16 MiB in total). Requests are small because old

@@ -4,7 +4,6 @@ import { encodeNote, noteKind } from "./notes.ts";
 
 export interface NoSpaceMonitorDeps {
   readonly id: string;
-  /** Returns the leader, or null if none is known. */
   readonly leaderId: () => string | null;
   /** Whether this member's NoSpace alarm is active. */
   readonly raised: () => boolean;

@@ -36,7 +36,6 @@ function nextLimit(kvs: readonly KeyValue[]): number {
   return Math.max(1, Math.min(storeLimits.pageKeysMax, wanted));
 }
 
-/** Returns the store's current revision. */
 export async function revisionOf(store: Store): Promise<number> {
   const { revision } = await store.range({ key: allKeys, rangeEnd: allKeys, countOnly: true });
   return revision;

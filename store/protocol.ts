@@ -53,7 +53,6 @@ export interface Method<Args extends readonly unknown[], Result> {
   readonly askedOf: Route | ((...args: Args) => Route);
   /** Whether the method is idempotent, so that it can be retried after a lost response. */
   readonly repeatable: boolean | ((...args: Args) => boolean);
-  /** Overrides the default request timeout. */
   readonly timeoutMs?: number;
 }
 
@@ -332,7 +331,6 @@ export function requestFields<Args extends readonly unknown[]>(of: Method<Args, 
 
 type Methods = typeof methods;
 
-/** The server's handler for each method. */
 export type Handlers = {
   readonly [Name in keyof Methods]: Methods[Name] extends Method<infer Args, infer Result>
     ? (...args: Args) => Promise<Result>

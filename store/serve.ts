@@ -102,7 +102,6 @@ interface SessionDeps {
   readonly ended: (error?: unknown) => void;
 }
 
-/** One client's connection. */
 class Session {
   readonly #deps: SessionDeps;
   readonly #reader = new MessageReader();

@@ -248,7 +248,6 @@ export interface Store {
    * @throws StoreError Compacted, FutureRevision
    */
   hashKv(revision?: number): Promise<HashKvResponse>;
-  /** Returns all alarms for `list`, and otherwise the ones that changed. */
   alarm(request: AlarmRequest): Promise<readonly Alarm[]>;
   readonly membership: Membership;
   close(): void;

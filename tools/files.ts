@@ -20,7 +20,6 @@ export function sourceFiles(root: string): string[] {
   return found.sort();
 }
 
-/** Returns the root of the repository that contains this file. */
 export function repositoryRoot(): string {
   return new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 }

@@ -7,7 +7,6 @@ export interface Edge {
   readonly from: string;
   /** A repo-relative path, or a bare `npm:name`, `node:name`, `jsr:...`, `https://...`. */
   readonly to: string;
-  /** Only types are imported. */
   readonly typeOnly?: boolean;
   /** Loaded when that line is reached: `await import(...)`. */
   readonly dynamic?: boolean;
@@ -163,7 +162,6 @@ function platformViolation({ from, to }: Edge): string | null {
   return null;
 }
 
-/** Returns a description of the rule that forbids the import, or null if it is allowed. */
 export function violation(edge: Edge): string | null {
   const { from, to } = edge;
   if (/^[a-z]+:/.test(to)) return externalViolation(edge);

@@ -22,7 +22,6 @@ export interface ExtensionOptions {
   readonly serving: KeyPair;
 }
 
-/** The dependencies that authenticate and authorize a request. */
 export interface RequestAuth {
   readonly auth: DelegatedAuth;
   /** The common names of front proxies that may set identity headers. Empty allows any client of their CA. */

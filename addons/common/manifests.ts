@@ -7,7 +7,6 @@ import { hollowNodeLabel } from "../../api/simulated.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 
-/** An add-on's object, paired with its resource type. */
 export type Manifest = readonly [kinds.ResourceInfo, KubeObject];
 
 export const namespace = "kube-system";

@@ -21,6 +21,5 @@ export const reviewTimeoutMs = 5_000;
 export const rightFreshMs = 5_000;
 /** While no apiserver responds, a cached permission to view and heal stays valid for this long. */
 export const rightStaleMs = 3_600_000;
-/** The page keeps this many lines of a log. */
 export const logLinesMax = 2_000;
 export const logCharsMax = 500_000;

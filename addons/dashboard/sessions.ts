@@ -10,7 +10,6 @@ export interface Session {
   readonly id: string;
   readonly identity: Identity;
   readonly upstream: Upstream;
-  /** A close function for each of the session's WebSockets. */
   readonly sockets: Set<() => void>;
   /** When the API last granted each permission. */
   readonly granted: Map<Permission, number>;

@@ -10,7 +10,6 @@ import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { Session } from "./sessions.ts";
 
-/** Streams the body of a GET request to the browser, with backpressure. */
 export function relayBody(
   browser: WebSocketChannel,
   session: Session,

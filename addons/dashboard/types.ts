@@ -25,7 +25,6 @@ export interface PlaneComponent {
 /** The response to `GET /plane`. */
 export interface PlaneView {
   readonly components: readonly PlaneComponent[];
-  /** A sentence for each injected fault. */
   readonly faults: readonly string[];
   /** The chaos scenarios that can run on this cluster. */
   readonly scenarios: readonly string[];
@@ -68,7 +67,6 @@ export interface Fault {
 }
 export const faultActions = ["kill", "pause", "isolate", "heal", "trial"] as const;
 
-/** The processes of a cluster on this machine. */
 export interface Plane {
   view(): Promise<PlaneView>;
   /** @throws {ApiError} */

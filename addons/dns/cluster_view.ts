@@ -8,7 +8,6 @@ import { clusterAddresses } from "./core/cluster.ts";
 import type { ClusterView } from "./types.ts";
 
 export interface WatchedCluster extends ClusterView {
-  /** Resolves when the informers have synced. */
   readonly synced: Promise<void>;
   readonly hasSynced: boolean;
   /** Counts the changes to all watched objects so far. */

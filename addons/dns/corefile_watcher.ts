@@ -14,9 +14,7 @@ export interface CorefileWatcher {
 
 interface WatcherDeps extends InformerDeps {
   readonly client: RestClient;
-  /** Applies new settings. */
   readonly apply: (settings: Settings) => Promise<void>;
-  /** Called once for each invalid Corefile. */
   readonly refused: (message: string) => void;
 }
 

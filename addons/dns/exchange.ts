@@ -16,7 +16,6 @@ export interface ExchangeDeps {
 
 export interface ExchangeResult {
   readonly message: Message;
-  /** The message's encoded size. */
   readonly bytes: number;
 }
 

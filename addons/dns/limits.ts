@@ -1,6 +1,5 @@
 /** The limits and timeouts of the cluster DNS server. */
 
-/** The maximum size of a query. */
 export const maxQueryBytes = 4_096;
 /** The maximum size of a UDP response, even if the client advertises a larger one. */
 export const maxUdpBytes = 4_096;
@@ -9,7 +8,6 @@ export const plainUdpBytes = 512;
 /** The maximum number of concurrent queries. Further UDP queries are dropped. */
 export const maxQueries = 2_000;
 export const maxConnections = 200;
-/** A TCP connection that is idle for this long is closed. */
 export const connectionIdleMs = 10_000;
 /** The maximum number of CNAMEs followed per query. */
 export const maxAliases = 8;

@@ -1,7 +1,6 @@
 import type { Metrics } from "../../platform/mod.ts";
 import { type Question, rcodes, typeText } from "./core/message.ts";
 
-/** Records one response with its latency. */
 export type CountAnswer = (seconds: number) => void;
 
 export interface DnsMetrics {

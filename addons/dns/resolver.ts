@@ -28,11 +28,9 @@ export interface ResolverBlock extends ServerBlock {
 export interface ResolverDeps extends Pick<Platform, "clock" | "random" | "log"> {
   readonly metrics: DnsMetrics;
   readonly view: ClusterView & { readonly hasSynced: boolean };
-  /** This server's IP address. */
   readonly ownAddress: string;
 }
 
-/** The answer to one question. */
 export type Answer = Pick<
   Message,
   "rcode" | "isAuthoritative" | "isTruncated" | "answers" | "authorities" | "additionals"
@@ -48,7 +46,6 @@ const clusterSetZone: Name = ["clusterset", "local"];
 export class Resolver {
   readonly #blocks: readonly (ResolverBlock & { readonly kept: AnswerCache | null })[];
   readonly #deps: ResolverDeps;
-  /** The zones in which a forwarding loop was detected. */
   readonly #loopingZones = new Set<string>();
 
   constructor(blocks: readonly ResolverBlock[], deps: ResolverDeps) {
@@ -63,7 +60,6 @@ export class Resolver {
     return this.#blocks;
   }
 
-  /** Disables forwarding for the block's zone. */
   stopForwarding({ zone }: ServerBlock): void {
     this.#loopingZones.add(nameKey(zone));
   }

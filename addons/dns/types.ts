@@ -9,7 +9,6 @@ export interface ClusterView {
   importedService(key: string): Readonly<Service> | undefined;
   importedSlices(key: string): readonly Readonly<EndpointSlice>[];
   readonly hasImports: boolean;
-  /** Returns the Services that have this ClusterIP. */
   servicesAt(address: string): readonly Readonly<Service>[];
   slicesAt(address: string): readonly Readonly<EndpointSlice>[];
   hasPod(namespace: string, address: string): boolean;

@@ -14,12 +14,10 @@ import { planIngresses } from "./core/ingresses.ts";
 import { emptyPlan, type Plan } from "./core/plan.ts";
 import type { Certificate } from "./core/site.ts";
 
-/** The names of the ingress controller's own objects. */
 export interface ControllerLocation {
   readonly namespace: string;
   /** The Service in front of the controller's pods. */
   readonly service: string;
-  /** The Secret that holds the default certificate. */
   readonly secret: string;
 }
 

@@ -8,7 +8,6 @@ import { HttpProxy } from "./proxy/proxy.ts";
 import { startReporter, type StatusReporter } from "./reporter.ts";
 
 export interface IngressConfig {
-  /** The address to listen on. */
   readonly host: string;
   readonly home: ControllerLocation;
   /** The leader election identity, unique per controller pod. */

@@ -1,6 +1,5 @@
 /** The maximum size of a message's head or trailers, and of a single read from a connection. */
 export const headBytesMax = 64 * 1024;
-/** The initial size of a connection's buffers. */
 export const bufferBytes = 4 * 1024;
 /** The maximum size of a chunk header line, including extensions. */
 export const chunkLineBytesMax = 1024;

@@ -6,7 +6,6 @@ export type Value = string | number;
 export type FieldType = "text" | "keyword" | "long" | "double" | "date" | "boolean";
 
 export interface Field {
-  /** The full dotted name. */
   readonly name: string;
   readonly type: FieldType;
   /** The ID that replaces the name in index tokens. */
@@ -33,7 +32,6 @@ export interface Span {
   readonly to: number;
 }
 
-/** A log entry as the collector sends it. */
 export interface Entry {
   /** A deterministic ID, so that a resent line is stored only once. */
   readonly id: string;
@@ -53,6 +51,5 @@ export interface Origin {
   /** The index name prefix, to which the date is appended. */
   readonly prefix: string;
   readonly fields: Json;
-  /** The stream labels for Loki. */
   readonly labels: Readonly<Record<string, string>>;
 }

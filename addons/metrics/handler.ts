@@ -40,7 +40,6 @@ export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerD
   });
 }
 
-/** Creates an unauthenticated handler for Heapster's model API. */
 export function createOpenModelHandler(view: MetricsView, clock: Clock): HttpHandler {
   return withStatus(({ url, method }) => {
     const { pathname: path, searchParams } = new URL(url);

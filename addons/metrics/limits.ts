@@ -1,6 +1,5 @@
 /** The kubelet scrape interval. A change in load is fully visible after two scrapes. */
 export const resolutionMs = 2_000;
-/** The scrape interval for pods' custom metrics. */
 export const podResolutionMs = 5_000;
 export const scrapeTimeoutMs = 10_000;
 /** At most this many targets of one kind are scraped at once. */

@@ -3,7 +3,6 @@ import type { History } from "./core/history.ts";
 import type { PodSeries } from "./core/pod_series.ts";
 import type { NodeMeters } from "./core/usage.ts";
 
-/** The data from which responses are built. */
 export interface MetricsView {
   nodes(): readonly Readonly<Node>[];
   /** @param namespace "" for all namespaces */

@@ -22,7 +22,6 @@ export function isEmpty(set: FieldSet): boolean {
   return true;
 }
 
-/** Adds `path` to `set` in place. */
 export function insert(set: FieldSet, path: readonly string[]): void {
   let at = set;
   for (const element of path) {
@@ -92,7 +91,6 @@ export function toFieldsV1(set: FieldSet): FieldsV1 {
   return json;
 }
 
-/** Decodes a FieldsV1 value, or returns null if it is malformed. */
 export function fromFieldsV1(value: unknown, depth = 0): FieldSet | null {
   if (typeof value !== "object" || value === null || Array.isArray(value) || depth > 64) return null;
   const set = emptySet();

@@ -120,7 +120,6 @@ function identifier(it: FieldManager): string {
   return JSON.stringify({ manager: it.manager, operation: it.operation, apiVersion: it.apiVersion });
 }
 
-/** The message and causes of a 409 for an apply. */
 export function conflictReport(conflicts: readonly FieldConflict[]): {
   readonly message: string;
   readonly causes: { reason: string; message: string; field: string }[];

@@ -28,7 +28,6 @@ export function ownableFields(object: unknown): Json {
   return Object.keys(meta).length === 0 ? rest : { ...rest, metadata: meta };
 }
 
-/** The manager that makes a write, and the write's time. */
 export interface Writer {
   readonly manager: string;
   readonly apiVersion: string;

@@ -12,7 +12,6 @@ export type ApplyType =
   | {
     readonly kind: "struct";
     readonly atomic: boolean;
-    /** Returns a field's type, or undefined if the schema has no such field. */
     readonly field: (name: string) => ApplyType | undefined;
   }
   | { readonly kind: "map"; readonly atomic: boolean; readonly of: ApplyType }

@@ -17,7 +17,6 @@ export function childType(type: ApplyType, name: string): ApplyType | undefined 
   }
 }
 
-/** Whether a value of this type is owned as a whole. */
 export function isLeaf(type: ApplyType, value: unknown): boolean {
   switch (type.kind) {
     case "scalar":

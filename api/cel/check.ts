@@ -270,7 +270,6 @@ class Checker implements CheckResult {
     );
   }
 
-  /** Infers the type of a macro call. Returns undefined if the call is not a macro. */
   #macro(node: Call, locals: Locals): Type | undefined {
     const { name, receiver, args } = node;
     const [first, second, third] = args;

@@ -230,7 +230,6 @@ class Evaluation {
     return inner !== undefined && fieldOf(inner, argument.field) !== undefined;
   }
 
-  /** Evaluates a macro call. Returns undefined if the call is not a macro. */
   #macro(name: string, receiver: Node, args: readonly Node[], scope: Scope): Value | undefined {
     if (receiver.op === "id" && receiver.name === "cel" && name === "bind") {
       const [variable, value, body] = args;

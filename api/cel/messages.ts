@@ -26,7 +26,6 @@ class MessageRewriter {
   /** The dotted name just read, and its start offset in the output. */
   #chain: { readonly start: number; readonly name: string } | null = null;
   #afterDot = false;
-  /** Whether the next token is a message field name. */
   #expectsFieldName = false;
 
   run(text: string): string {

@@ -28,7 +28,6 @@ export type Call = Node & { readonly op: "call" };
 
 export type Parser = (text: string) => Node;
 
-/** Parser limits for a single expression. */
 const parserLimits = {
   maxAstNodes: 10_000,
   maxDepth: 100,

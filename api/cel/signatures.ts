@@ -126,7 +126,6 @@ const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["_.reason _.error", "Decision -> string"],
 ];
 
-/** Returns the type for a short name used in the signature table. */
 export function libraryType(name: string, ...params: Type[]): Type {
   if (name === "optional") return named("optional_type", ...params);
   if (name === "IP" || name === "CIDR") return named(`net.${name}`);
@@ -155,14 +154,12 @@ function expand(text: string): string[] {
   return choice?.split("|").map((type) => text.replace(choice, type).replaceAll("$", type)) ?? [text];
 }
 
-/** Caches each function's overloads, which are parsed on first use. */
 const overloadCache = new Map<string, readonly Overload[]>();
 const declared = Map.groupBy(
   table.flatMap(([names, ...texts]) => names.split(" ").map((name) => ({ name, texts }))),
   ({ name }) => name,
 );
 
-/** Returns a function's overloads, or undefined if there is no such function. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
   const rows = overloadCache.has(name) ? undefined : declared.get(name);
   if (rows !== undefined) {
@@ -174,7 +171,6 @@ export function overloadsOf(name: string): readonly Overload[] | undefined {
   return overloadCache.get(name);
 }
 
-/** Returns the functions that an expression can call by name. */
 export function functionNames(): string[] {
   return [...declared.keys()].filter((name) => /^(_\.)?[a-z][\w.]*$/.test(name));
 }

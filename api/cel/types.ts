@@ -1,10 +1,7 @@
-/** Static types of CEL expressions. */
 export interface Type {
   /** The name used in error messages. Two struct types are equal only if their names are equal. */
   readonly name: string;
-  /** The type parameters of a list, map, optional or type. */
   readonly params: readonly Type[];
-  /** Returns the type of a structure's field, or undefined if it has no such field. */
   readonly field?: (name: string) => Type | undefined;
   /** The most items, entries or bytes that a value can have, for cost estimates. */
   readonly sizeMax?: number;

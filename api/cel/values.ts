@@ -1,7 +1,6 @@
 import { CidrValue, IpValue } from "../../base/ip.ts";
 import { type Quantity } from "../quantity.ts";
 
-/** CEL's uint. */
 export class Uint {
   readonly value: bigint;
   constructor(value: bigint) {

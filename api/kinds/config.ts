@@ -84,7 +84,6 @@ interface ConfigMapOrSecret {
   binaryData?: Record<string, string>;
 }
 
-/** Rejects changes to the data or the `immutable` flag of an immutable object. */
 function validateImmutableData(
   next: ConfigMapOrSecret,
   old: ConfigMapOrSecret,

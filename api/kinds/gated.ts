@@ -14,7 +14,6 @@ const kindsByGate: Readonly<Record<FeatureGate, readonly Kind[]>> = {
   StorageVersionMigrator: [storageVersionMigration],
 };
 
-/** Returns the kinds that are served with these gates on. */
 export function kindsWith(gates: readonly FeatureGate[] = []): Kind[] {
   return [...kinds, ...new Set(gates.flatMap((gate) => kindsByGate[gate]))];
 }

@@ -112,7 +112,6 @@ export const kinds: readonly Kind[] = [
 
 const byInfo: ReadonlyMap<ResourceInfo, Kind> = new Map(kinds.map((kind) => [kind.info, kind]));
 
-/** Returns the definition of a built-in stored resource. */
 export function kindOf(info: ResourceInfo): Kind {
   const kind = byInfo.get(info);
   invariant(kind !== undefined, `${info.resource} has no definition`);

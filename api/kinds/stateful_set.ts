@@ -155,7 +155,6 @@ function validateStatefulStrategy(strategy: StatefulSetUpdateStrategy, path: str
   return [invalid(`${path}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")];
 }
 
-/** Applies the defaults of a complete PersistentVolumeClaim to a claim template. */
 function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   claim.apiVersion = "v1";
   claim.kind = "PersistentVolumeClaim";

@@ -7,7 +7,6 @@ import { ApiError, badRequest, plainFailure, requestEntityTooLarge, statusCodes 
  */
 export type PatchFault = "malformed" | "too-large" | "inapplicable" | "unmergeable";
 
-/** A patch that cannot be applied. */
 export class PatchError extends Error {
   override readonly name = "PatchError";
   readonly fault: PatchFault;
@@ -23,7 +22,6 @@ export function undecodable(value: unknown, type: string, prefix = "error decodi
   return new PatchError("malformed", `${prefix}json: cannot unmarshal ${kindOf(value)} into Go ${type}`);
 }
 
-/** Converts a patch failure to an API error. */
 export function patchFailure(error: PatchError): ApiError {
   switch (error.fault) {
     case "malformed":

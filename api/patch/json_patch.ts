@@ -144,7 +144,6 @@ function find(root: unknown, path: string, op: string): unknown {
   return at.value;
 }
 
-/** Returns the parent container of `path` and the path's last token. */
 function parentOf(root: unknown, path: string, op: string): { readonly parent: unknown; readonly last: string } {
   const parts = tokens(path);
   if (parts === undefined) throw missing(op, path);

@@ -1,6 +1,5 @@
 /** Limits on a single patch, the same as upstream's. */
 export const patchLimits = {
-  /** Operations in one JSON patch. */
   operationsMax: 10_000,
   /** The total JSON size that the `copy` operations of one patch may add. */
   copiedBytesMax: 3 * 1024 * 1024,

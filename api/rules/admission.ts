@@ -174,7 +174,6 @@ const celKeywords = new Set(
     "void while").split(" "),
 );
 
-/** Validates the fields that validating and mutating policies share. */
 function validatePolicySpec(spec: Omit<MutatingAdmissionPolicySpec, "mutations">): FieldError[] {
   const { matchConstraints: match, paramKind } = spec;
   return [
@@ -287,7 +286,6 @@ function validateParamRef({ name, selector, parameterNotFoundAction: action }: P
   ];
 }
 
-/** Validates the binding of either kind of policy. */
 export function validateBinding({ spec }: ValidatingAdmissionPolicyBinding): FieldError[] {
   return [
     ...validateRequired(spec?.policyName, "spec.policyName", validateDnsSubdomain),

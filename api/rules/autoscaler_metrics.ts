@@ -108,7 +108,6 @@ function needsValue(target: V2MetricTarget | undefined, path: string, text: stri
   return isSet ? [] : [required(`${path}.target.averageValue`, text)];
 }
 
-/** Validates the target of a Resource or ContainerResource metric. */
 function validateResourceTarget(target: V2MetricTarget | undefined, path: string): FieldError[] {
   const errors = validateTarget(target, `${path}.target`);
   const { averageUtilization, averageValue } = target ?? {};
@@ -161,7 +160,6 @@ function segmentAt(value: string | undefined, path: string, missing = ""): Field
   return unset(value) ? [required(path, missing)] : each(pathSegmentName(value), path, value);
 }
 
-/** Returns the error message for an invalid apiVersion, or null. */
 function versionProblem(apiVersion: string, check: VersionCheck): string | null {
   if (check === "none") return null;
   const slashes = apiVersion.split("/").length - 1;

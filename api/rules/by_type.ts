@@ -19,7 +19,6 @@ const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
   [`${core}.Affinity`, (value, path) => validateAffinity(value as Affinity, path)],
 ]);
 
-/** Checks that apply to a whole list of the given type. */
 const listChecks: ReadonlyMap<string, Check> = new Map<string, Check>([
   [`${core}.Toleration`, (value, path) => validateTolerations(value as Toleration[], path)],
   [`${meta}.Condition`, (value, path) => validateConditions(value as Condition[], path)],

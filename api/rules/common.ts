@@ -48,7 +48,6 @@ export function oneOf(value: string | undefined, path: string, values: readonly 
   return values.includes(value) ? [] : [notSupported(path, value, values)];
 }
 
-/** Validates an optional enum field. */
 export function optionalOneOf(value: string | undefined, path: string, values: readonly string[]): FieldError[] {
   return value === undefined || values.includes(value) ? [] : [notSupported(path, value, values)];
 }
@@ -78,7 +77,6 @@ export function eachItem<T>(
   return (list ?? []).flatMap((item, i) => check(item, `${path}[${i}]`));
 }
 
-/** Validates a required string with `check`. */
 export function validateRequired(
   value: string | undefined,
   path: string,

@@ -11,7 +11,6 @@ const reasonText = "a condition reason must start with alphabetic character, opt
 const reasonBytesMax = 1024;
 const messageBytesMax = 32 * 1024;
 
-/** Validates a list of metav1.Condition. */
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
   const isRepeat = duplicateDetector();
   return (conditions ?? []).flatMap((condition, i) => {

@@ -125,7 +125,6 @@ function validateDeviceNodes(device: Device, slice: ResourceSliceSpec, path: str
   return errors;
 }
 
-/** Applies `check` to each map entry, shortening long keys in error paths. */
 function eachEntry<T>(
   map: Readonly<Record<string, T>> | undefined,
   path: string,

@@ -47,7 +47,6 @@ export function keepAllButStatus(next: KubeObject, old: KubeObject): void {
   }
 }
 
-/** Increments the generation if any of `fields` changed. */
 export function bumpGeneration(next: KubeObject, old: KubeObject, ...fields: readonly string[]): void {
   const before = old.metadata?.generation ?? 0;
   const same = fields.every((field) => equalJson(fieldsOf(next)[field], fieldsOf(old)[field]));

@@ -82,7 +82,6 @@ export const jobRules: SchemaRuleOptions<Job> = {
   checkStatus: validateJobStatus,
 };
 
-/** Sets the defaults that a CronJob's job template gets too. */
 export function defaultJobTemplate({ podFailurePolicy, template }: Partial<JobSpec>): void {
   for (const rule of podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";

@@ -9,7 +9,6 @@ type ResourceList = Readonly<Record<string, string>>;
 type NameCheck = (name: string, path: string) => FieldError[];
 
 const containerResources = new Set(["cpu", "memory", "ephemeral-storage"]);
-/** Quota resource names that count objects. */
 const countedResources = new Set([
   "pods",
   "resourcequotas",

@@ -28,7 +28,6 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   /** Kind-specific validation. By default only required fields are checked. @param old undefined for a create */
   check?(object: T, old: T | undefined, context: RuleContext): FieldError[];
   checkUpdate?(next: T, old: T): FieldError[];
-  /** Validates a write to `/status`. */
   checkStatus?(next: T, old: T): FieldError[];
 }
 

@@ -2,7 +2,6 @@ import { type Json, record } from "../json_value.ts";
 import { elementType, type FieldSchema, type FieldType, schemaOf } from "../schema.ts";
 
 export interface Occurrence {
-  /** The full name of the structure, or of a list's items. */
   readonly type: string;
   readonly path: string;
   readonly value: unknown;

@@ -1,7 +1,6 @@
 import type { FieldError } from "../field_errors.ts";
 import type { KubeObject } from "../meta.ts";
 
-/** The context that rules receive in addition to the objects. */
 export interface RuleContext {
   /** Unix time in milliseconds. */
   readonly now: number;

@@ -1,7 +1,6 @@
 import type { LabelSelector, NodeSelector, NodeSelectorTerm } from "../gen/types.ts";
 import { labelValue } from "../names.ts";
 
-/** Deprecated node labels and upstream's warning for each. */
 const deprecated: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
   ["beta.kubernetes.io/os", 'deprecated since v1.14; use "kubernetes.io/os" instead'],

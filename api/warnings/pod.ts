@@ -115,7 +115,6 @@ function containersOf(spec: PodSpec, path: string): ContainerAtPath[] {
   );
 }
 
-/** Returns a warning for each item whose key duplicates an earlier item's. */
 function duplicateWarnings<T>(
   list: readonly T[] | undefined,
   keyOf: (item: T) => string | undefined,
@@ -178,7 +177,6 @@ function portWarnings(containers: readonly ContainerAtPath[]): string[] {
   return [...conflicts, ...names];
 }
 
-/** Describes how two definitions of one container port conflict, or returns null. */
 function portConflict(a: ContainerPort, b: ContainerPort): string | null {
   const [aIp, bIp] = [a.hostIP ?? "", b.hostIP ?? ""];
   const [aPort, bPort] = [a.hostPort ?? 0, b.hostPort ?? 0];

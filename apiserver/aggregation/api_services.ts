@@ -38,7 +38,6 @@ export class ApiServices implements Subscriber {
   readonly #documents = new Map<string, RemoteDocuments>();
   readonly #backingWatch: BackingWatch;
   #unsubscribe = () => {};
-  /** Aborts pending requests to extension apiservers on shutdown. */
   readonly #shutdown = new AbortController();
 
   constructor(registry: Deps) {

@@ -9,7 +9,6 @@ import type { ServerConfig } from "../config.ts";
 import { serviceAddress, type ServiceLookup } from "../service_address.ts";
 import type { RemoteSpec } from "./remote.ts";
 
-/** The dependencies for calling an extension apiserver. */
 export interface RemoteCaller extends ServiceLookup {
   /** If undefined, extension apiservers cannot be called. */
   readonly callHttps: CallHttps | undefined;

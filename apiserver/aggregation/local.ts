@@ -66,7 +66,6 @@ export function defaultApiServices(now: number, served: readonly ResourceInfo[])
   });
 }
 
-/** Returns the existing object's metadata with the desired labels merged in. */
 function mergedMetadata(present: KubeObject | null, wanted: APIService): KubeObject {
   if (present === null) return {};
   const labels = { ...present.metadata?.labels, ...wanted.metadata?.labels };

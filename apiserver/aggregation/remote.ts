@@ -25,7 +25,6 @@ export const unknownDocuments: RemoteDocuments = { resources: [], fresh: false, 
 
 export type RemoteSpec = APIServiceSpec & { readonly service: NonNullable<APIServiceSpec["service"]> };
 
-/** Returns the spec of a remote APIService, or null if it is served locally. */
 export function remoteSpec(service: APIService | undefined): RemoteSpec | null {
   const spec = service?.spec;
   return spec?.service === undefined ? null : { ...spec, service: spec.service };

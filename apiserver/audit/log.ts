@@ -14,7 +14,6 @@ export interface AuditLog {
 export interface AuditFile extends AuditLog {
   /** Resolves when all accepted events have been written. */
   flush(): Promise<void>;
-  /** Flushes and closes. */
   close(): Promise<void>;
 }
 

@@ -107,7 +107,6 @@ function withoutManagedFields(object: unknown): unknown {
   return { ...object, metadata };
 }
 
-/** Returns a failure Status without `details`, as the audit log records it. */
 export function failureStatus({ message, reason, code }: Status): Json {
   return { metadata: {}, status: "Failure", message, ...(reason === undefined ? {} : { reason }), code };
 }

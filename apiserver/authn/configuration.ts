@@ -150,7 +150,6 @@ export interface OidcFlags {
   readonly groupsPrefix?: string;
 }
 
-/** Converts the OIDC flags to an AuthenticationConfiguration. */
 export function configurationOfFlags(flags: OidcFlags): Record<string, unknown> {
   const claim = flags.usernameClaim ?? "sub";
   const prefix = flags.usernamePrefix ?? (claim === "email" ? "-" : `${flags.issuerUrl}#`);

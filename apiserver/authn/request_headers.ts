@@ -8,10 +8,8 @@ import { anonymousName, authenticatedGroup, unauthenticatedGroup, type User } fr
 const prefix = "x-remote-";
 const extraPrefix = "x-remote-extra-";
 
-/** The default allowed common names of the front proxy's client certificate. */
 export const defaultProxyNames: readonly string[] = ["front-proxy-client"];
 
-/** Returns whether the request has any `X-Remote-*` header. */
 export function hasIdentityHeaders(headers: Headers): boolean {
   return hasNameWith(headers, prefix);
 }

@@ -78,7 +78,6 @@ export class ServiceAccountTokens {
       .sign(key);
   }
 
-  /** Returns the key that verifies tokens, as a JSON Web Key. */
   publicKey(): Promise<PublicJwk> {
     return this.#publicJwk ??= publicJwk(this.#keys.publicKeyPem);
   }

@@ -1,6 +1,5 @@
 import type { PeerIdentity } from "../../platform/mod.ts";
 
-/** An authenticated user. */
 export interface User {
   readonly name: string;
   readonly uid: string;
@@ -61,7 +60,6 @@ const extraPrefix = "authentication.kubernetes.io/";
 
 const nodePrefix = "system:node:";
 
-/** Returns the node name if the user is a kubelet, or null otherwise. */
 export function nodeOfUser(user: User): string | null {
   if (!user.name.startsWith(nodePrefix) || !user.groups.includes("system:nodes")) return null;
   const node = user.name.slice(nodePrefix.length);

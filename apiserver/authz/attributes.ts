@@ -33,7 +33,6 @@ export function attributesOf(info: RequestInfo): Attributes {
   return { kind: "resource", verb, group, resource, subresource, namespace, name: target.name || selected, fields };
 }
 
-/** Builds the attributes of a request for `verb` on one object, or on its subresource. */
 export function attributesOn(
   verb: string,
   { group, resource }: { readonly group: string; readonly resource: string },

@@ -2,7 +2,6 @@ import { dig, items, record, text, texts } from "../../api/json_value.ts";
 import type { PolicyRule } from "./policy_rule.ts";
 import type { Binding } from "./rbac.ts";
 
-/** The rules of a Role or ClusterRole object. */
 export function rulesOf(object: unknown): PolicyRule[] {
   return items(dig(object, "rules")).map((item) => {
     const rule = record(item);
@@ -16,7 +15,6 @@ export function rulesOf(object: unknown): PolicyRule[] {
   });
 }
 
-/** Extracts the Binding from a RoleBinding or ClusterRoleBinding object. */
 export function bindingOf(object: unknown): Binding {
   return {
     namespace: text(dig(object, "metadata", "namespace")),

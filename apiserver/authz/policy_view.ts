@@ -61,7 +61,6 @@ export class PolicyView {
   }
 }
 
-/** Caches a value that is derived from one resource's objects. */
 class DerivedView<Parsed, Derived> {
   readonly #cache: ResourceCache;
   readonly #parse: (object: unknown) => Parsed;

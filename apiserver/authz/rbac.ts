@@ -102,7 +102,6 @@ export interface ResolvedRules {
   readonly error: string;
 }
 
-/** Returns all rules granted to the user in the namespace. */
 export function rulesFor(policy: Policy, user: User, namespace: string): ResolvedRules {
   const found: PolicyRule[] = [];
   const missing: string[] = [];

@@ -1,6 +1,5 @@
 import { aggregated, clusterRole, type DefaultRole, paths, read, readWrite, rule, write } from "./role_terms.ts";
 
-/** The user-facing ClusterRoles. */
 export const userRoles: readonly DefaultRole[] = [
   clusterRole("cluster-admin", [rule("*", "*", "*"), paths("*", "*")]),
   aggregated("admin", ""),

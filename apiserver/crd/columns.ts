@@ -21,7 +21,6 @@ const ageColumn: CustomResourceColumnDefinition = {
   jsonPath: ".metadata.creationTimestamp",
 };
 
-/** Creates the table printer for a CRD's printer columns, defaulting to an Age column. */
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const columnDefinitions = definitions === undefined || definitions.length === 0 ? [ageColumn] : definitions;
   const paths = columnDefinitions.map((column) => ({ column, path: tryJsonPath(column.jsonPath) }));

@@ -13,7 +13,6 @@ export interface CompiledRule {
   readonly messageProblem: string | undefined;
   /** Whether the rule references `oldSelf`. */
   readonly isTransition: boolean;
-  /** The estimated cost of one evaluation. */
   readonly cost: number;
   readonly messageCost: number;
 }

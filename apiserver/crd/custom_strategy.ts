@@ -26,7 +26,6 @@ export interface VersionParts {
   readonly convert: Convert | null;
 }
 
-/** Builds the storage strategy for one served version of a CRD. */
 export function customStrategy(parts: VersionParts): Strategy {
   const { source, version } = parts;
   const info = versionInfo(source.outline, version);
@@ -88,7 +87,6 @@ function restoreField(object: KubeObject, old: KubeObject, name: string): void {
   else fields(object)[name] = clone(before);
 }
 
-/** Returns the fields whose changes increment the object's generation. */
 function generationFields(object: KubeObject, hasStatus: boolean): Json {
   const { metadata: _metadata, status, ...rest } = fields(object);
   return hasStatus ? rest : { ...rest, status };

@@ -74,7 +74,6 @@ export class Definitions implements Subscriber {
     await Promise.all([this.#serveLoop.stop(), this.#statusLoop.stop(), this.#cleanupLoop.stop()]);
   }
 
-  /** Returns the watch caches of all served custom resources. */
   caches(): ResourceCache[] {
     return [...this.#servedResources.values()].flat().map(({ strategy }) => strategy.cache);
   }

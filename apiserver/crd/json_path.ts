@@ -1,6 +1,5 @@
 import { isRecord } from "../../api/json_value.ts";
 
-/** One step of a simple JSONPath. */
 type Step =
   | { readonly kind: "field"; readonly name: string }
   | { readonly kind: "index"; readonly index: number }
@@ -102,7 +101,6 @@ function plainLiteral(literal: string): unknown {
   return Number.isNaN(number) ? literal : number;
 }
 
-/** Returns all values that the path selects. */
 function findAll(path: JsonPath, value: unknown): unknown[] {
   let found: unknown[] = [value];
   for (const step of path) found = found.flatMap((each) => applyStep(step, each));

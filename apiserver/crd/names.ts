@@ -76,7 +76,6 @@ export function namesInUse(
   return [...accepted, ...builtinInGroup];
 }
 
-/** Whether the definition's resources may be served. */
 export function isServable(definition: CustomResourceDefinition): boolean {
   return hasCondition(definition, "NamesAccepted") || hasCondition(definition, "Established");
 }

@@ -4,7 +4,6 @@ import type { Matcher, Patterns } from "../../api/cel/patterns.ts";
 
 /** One node of a structural schema, in the form that pruning, defaulting and validation walk. */
 export interface Schema {
-  /** The JSON type, or "" if any type is allowed. */
   readonly type: string;
   readonly nullable: boolean;
   readonly intOrString: boolean;
@@ -29,7 +28,6 @@ export interface Schema {
   readonly oneOf: readonly Schema[];
   readonly not: Schema | null;
   readonly rules: readonly ValidationRule[];
-  /** Whether this node or one below has rules. */
   readonly hasRules: boolean;
   /** The validation keywords, copied unchanged from the CRD. */
   readonly props: Bounds;

@@ -13,7 +13,6 @@ import { openApiOf } from "./openapi.ts";
 import { Rules } from "./compile_rules.ts";
 import { compileSchema, type Matchers, type Schema } from "./schema.ts";
 
-/** The artifacts compiled from one version's schema. */
 export interface CompiledVersion {
   readonly schema: Schema;
   readonly applyType: ApplyType;
@@ -50,7 +49,6 @@ export class DefinitionSource {
     this.#compiled = idle.lazily(() => this.#compile());
   }
 
-  /** The definition without its schemas. */
   get outline(): CustomResourceDefinition {
     return this.#outline;
   }
@@ -84,7 +82,6 @@ export class DefinitionSource {
     return must(this.#engine, "expressions are loaded before anything is validated");
   }
 
-  /** The published schema of one version. */
   openApi(info: ResourceInfo): Json {
     const version = this.#versions().find(({ name }) => name === info.version);
     return openApiOf(info, must(version, "a served version is one of its definition's"));

@@ -46,7 +46,6 @@ export function statusOf(
   };
 }
 
-/** Writes the CRD's status if it differs from the desired one. */
 export async function publishStatus(
   registry: StatusDeps,
   definition: CustomResourceDefinition,

@@ -94,7 +94,6 @@ export function resourceErrors({ apiVersion, kind, metadata }: Json, path: strin
   ];
 }
 
-/** Returns why a kind name is invalid, or "" if it is valid. */
 export function kindProblem(kind: string): string {
   const problems = dns1035Label(kind.toLowerCase());
   return problems.length === 0 ? "" : `may have mixed case, but should otherwise match: ${problems.join(",")}`;

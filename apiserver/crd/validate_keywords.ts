@@ -155,7 +155,6 @@ function isBlank(text: string | undefined): boolean {
   return text?.trim() === "";
 }
 
-/** Validates a CEL rule's fields without compiling it. */
 function ruleErrors(given: ValidationRule, path: string, schema: () => Schema): FieldError[] {
   const { rule, message, messageExpression, reason, fieldPath } = given;
   const [blank, broken] = ["must be non-empty if specified", "must not contain line breaks"];

@@ -20,7 +20,6 @@ export function resourceValidation(
   namespaced: boolean,
   scale: CustomResourceSubresourceScale | undefined,
 ): Validation {
-  /** Adds list type and CEL rule errors to `errors`. */
   function withRules(errors: FieldError[], object: KubeObject, old?: KubeObject, warn?: Warn): FieldError[] {
     const { schema, rules } = compiled();
     const lists = listTypeErrors(object, schema);

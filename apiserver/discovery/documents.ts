@@ -13,9 +13,7 @@ import { compareVersions } from "./versions.ts";
 export interface ServedApis {
   readonly resources: readonly ResourceInfo[];
   readonly remotes: readonly RemoteVersion[];
-  /** Returns whether the group version comes from CRDs. */
   isDynamic(group: string, version: string): boolean;
-  /** Returns the strategy of a custom resource. */
   strategy(info: ResourceInfo): Strategy | undefined;
 }
 

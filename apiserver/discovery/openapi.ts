@@ -14,11 +14,9 @@ import { type Dialect, openApiSchema, typeClosure } from "./openapi_schema.ts";
 import { type GroupVersion, groupVersions, subresourceOf } from "./resources.ts";
 
 export interface Document {
-  /** Returns the document as JSON. */
   readonly bytes: () => Bytes;
   /** Excludes descriptions, so that the index can list every hash without loading them. */
   readonly hash: string;
-  /** Returns the document in gnostic's protobuf format. */
   readonly protobuf: () => Bytes;
 }
 

@@ -8,7 +8,6 @@ export const customTypes: readonly string[] = [
   "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta",
 ];
 
-/** The schema of a custom resource's lists. */
 export function customListSchema(info: ResourceInfo, dialect: Dialect): Json {
   const { group, version } = info;
   const at = dialect === "v3" ? "#/components/schemas/" : "#/definitions/";

@@ -50,7 +50,6 @@ export const operationTypes: readonly string[] = [
   "io.k8s.apimachinery.pkg.apis.meta.v1.Patch",
 ];
 
-/** Returns the OpenAPI path items of a resource and its subresources. */
 export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<string, Json> {
   const target: Target = info;
   const list: Target = { ...info, type: `${info.type}List` };
@@ -113,7 +112,6 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
 interface OperationOptions {
   readonly dialect: Dialect;
   readonly parameters: Parameters;
-  /** Type of the request body. */
   readonly body: string;
   readonly patch: boolean;
   /** The response type, if it differs from the target's. */

@@ -1,7 +1,6 @@
 import type { ResourceInfo } from "../../api/resources.ts";
 import { componentStatuses, isCreateOnly } from "../unstored_resources.ts";
 
-/** The verbs that discovery lists for a resource. */
 export function verbsOf(info: ResourceInfo): readonly string[] {
   if (isCreateOnly(info)) return ["create"];
   if (info === componentStatuses) return ["get", "list"];

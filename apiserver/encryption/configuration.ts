@@ -109,7 +109,6 @@ function refuseRepeated(rules: readonly EncryptionRule[]): void {
   }
 }
 
-/** Returns the first rule that matches the resource by name or by wildcard. */
 export function ruleFor(rules: readonly EncryptionRule[], group: string, resource: string): EncryptionRule | undefined {
   const own = group === "" ? resource : `${resource}.${group}`;
   return rules.find(({ resources }) => resources.some((it) => it === own || it === `*.${group}` || it === "*.*"));

@@ -11,10 +11,8 @@ import { distinguisher, type Flow, isHealthCheck, matchesRequest, rulesForUser, 
 import { defaultLevels, defaultSchemas } from "./defaults.ts";
 import { FairQueue, flowHash, type QueueConfig } from "./fair_queue.ts";
 
-/** The reason that a request was rejected. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out";
 
-/** The runtime state of a priority level. */
 export interface Level {
   readonly name: string;
   uid: string;

@@ -4,7 +4,6 @@ export interface QueueConfig {
   readonly queues: number;
   /** The number of queues assigned to each flow. A request joins the shortest of them. */
   readonly handSize: number;
-  /** The length limit of each queue. */
   readonly lengthLimit: number;
 }
 
@@ -20,7 +19,6 @@ export interface QueuedRequest {
 
 interface Queue {
   readonly requests: Deque<QueuedRequest>;
-  /** The number of entries in `requests`. */
   length: number;
   /** The virtual finish time of the most recently added request. */
   finish: number;

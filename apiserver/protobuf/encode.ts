@@ -33,7 +33,6 @@ export function envelope(apiVersion: string, kind: string, raw: Uint8Array): Byt
   return concatBytes([magic, writer.finish()]);
 }
 
-/** Encodes a list from its ListMeta and its already encoded items. */
 export function listMessage(meta: Json, items: readonly Uint8Array[]): Bytes {
   const writer = new BackwardWriter();
   for (let i = items.length - 1; i >= 0; i--) writer.bytesField(2, items[i] as Uint8Array);
@@ -69,7 +68,6 @@ interface Field {
 /** A message's fields and embedded messages in descending field number, the order in which they are written. */
 type Layout = readonly (Field | { readonly number: number; readonly embedded: Layout })[];
 
-/** Caches each type's layout. */
 const layouts = new Map<string, Layout>();
 
 function layoutOf(schema: TypeSchema): Layout {

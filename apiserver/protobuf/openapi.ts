@@ -278,7 +278,6 @@ const document3 = body(() => [
   ["components", 5, message(() => [["schemas", 1, map(orReference(schema3))]])],
 ], 9);
 
-/** Encodes an OpenAPI JSON document as protobuf. */
 export function encodeOpenApi(document: Json, dialect: "v2" | "v3"): Bytes {
   const writer = new BackwardWriter();
   const write = dialect === "v2" ? document2 : document3;

@@ -9,7 +9,6 @@ export function hasProtobuf(info: Pick<ResourceInfo, "type">): boolean {
 /** A lazily built index from apiVersion and kind to type name. */
 const byKind = new Map<string, string>();
 
-/** Returns the full type name for an apiVersion and kind, or undefined if it is not built in. */
 export function typeOfKind(apiVersion: string, kind: string): string | undefined {
   if (kind === "Status") return "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
   if (byKind.size === 0) fillKinds();

@@ -35,7 +35,6 @@ export interface ApplyRequest {
   readonly body: Uint8Array;
   readonly force: boolean;
   readonly fieldValidation: FieldValidation;
-  /** Collects warnings for the response. */
   readonly warnings: string[];
 }
 

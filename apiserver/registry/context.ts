@@ -13,20 +13,17 @@ export interface ObjectDeps {
   strategy(info: ResourceInfo): Strategy;
 }
 
-/** The dependencies for changing an existing object. */
 export interface ModifyDeps extends ObjectDeps {
   readonly eventLeases: EventLeases;
   readonly turns: WriterQueue;
 }
 
-/** The dependencies for listing and watching. */
 export interface ReadDeps {
   readonly store: StoreAccess;
   readonly feed: StoreFeed;
   readonly gate: ReadGate;
 }
 
-/** The options and state of one write request. */
 export interface WriteContext {
   readonly user: User;
   readonly dryRun: boolean;

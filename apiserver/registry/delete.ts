@@ -25,7 +25,6 @@ function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
   return info === priorityClasses && (name === "system-cluster-critical" || name === "system-node-critical");
 }
 
-/** Deletes one object. */
 export async function remove(
   registry: WriteDeps,
   context: WriteContext,

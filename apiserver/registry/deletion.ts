@@ -51,9 +51,7 @@ export function podGraceSeconds(pod: KubeObject, grace: number | undefined): num
 }
 
 export type DeletionStep =
-  /** Remove the key. */
   | { readonly kind: "remove" }
-  /** Write the object with its deletionTimestamp set. */
   | { readonly kind: "mark"; readonly object: KubeObject }
   /** It is already being deleted, and this request changes nothing. */
   | { readonly kind: "pending" };

@@ -13,7 +13,6 @@ import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
 
-/** Returns the codec of a built-in type, which follows its schema. */
 function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
   const expect = { group, version, kind };
   return {

@@ -43,7 +43,6 @@ export async function list(
   return { ...page, objects };
 }
 
-/** The set of objects that a list covers. */
 interface Scope {
   readonly cache: ResourceCache;
   readonly namespace: string;
@@ -69,7 +68,6 @@ async function listCached(deps: ReadDeps, scope: Scope, options: ListOptions): P
   return await atRevision(deps, scope, { revision, limit: options.limit, start: "" });
 }
 
-/** Waits until the caches have reached `revision`. */
 export async function waitForCache(feed: StoreFeed, revision: number): Promise<void> {
   if (await feed.waitUntil(revision, limits.cacheWaitMs)) return;
   throw resourceVersionTooLarge(revision, feed.revision);
@@ -193,7 +191,6 @@ function continueExpired(start: string): ApiError {
   return new ApiError(Object.assign(status, { metadata: { continue: encodeContinue({ revision: -1, start }) } }));
 }
 
-/** Builds the 410 error for a compacted revision. */
 export function tooOld(requested: number, oldest: number): ApiError {
   return expired(`too old resource version: ${requested} (${oldest})`);
 }

@@ -17,7 +17,6 @@ export interface ListOptions {
   /** 0 selects the server's default. */
   readonly timeoutSeconds: number;
   readonly allowWatchBookmarks: boolean;
-  /** Undefined if the parameter is absent. */
   readonly sendInitialEvents: boolean | undefined;
 }
 

@@ -71,7 +71,6 @@ function trackable({ info, unowned }: TrackingStrategy, object: KubeObject): Jso
   return unowned === undefined ? whole : { ...whole, [unowned]: undefined };
 }
 
-/** Caches the results of `blankOf`. */
 const blanks = new Map<string, Json>();
 const customBlank: Json = { metadata: {} };
 

@@ -84,7 +84,6 @@ export function respondObject(code: number, info: ResourceInfo, whole: Bytes, op
   }
 }
 
-/** Responds with `value` in the negotiated encoding. */
 export function respondValue(code: number, value: unknown, negotiated: Negotiated): Response {
   return respondBytes(code, negotiated.contentType, encodeValue(value, negotiated));
 }

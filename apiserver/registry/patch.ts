@@ -27,11 +27,9 @@ export interface PatchRequest {
   readonly body: Uint8Array;
   readonly contentType: string;
   readonly fieldValidation: FieldValidation;
-  /** Collects warnings for the response. */
   readonly warnings: string[];
 }
 
-/** Applies a patch to the current object and returns the result. */
 export type Patcher = (current: KubeObject) => KubeObject;
 
 /** A 415 response lists these patch types. */

@@ -3,11 +3,9 @@ import { invalid as invalidField } from "../../api/field_errors.ts";
 import { ApiError, invalid } from "../../api/status.ts";
 import { goValue } from "../../api/go_text.ts";
 
-/** The inputs for a patch error message. */
 export interface PatchAttempt {
   readonly strategic: boolean;
   readonly patch: unknown;
-  /** The patched object. */
   readonly result: unknown;
 }
 

@@ -9,7 +9,6 @@ import type { CachedObject, StoredResource } from "../watchcache/cached.ts";
 
 /** The label and field selectors of one request. */
 export interface Selection {
-  /** True if there are no selectors. */
   readonly everything: boolean;
   /** The name that the field selector requires, if any. */
   readonly name: string | undefined;
@@ -19,7 +18,6 @@ export interface Selection {
   readonly requires: (field: string) => string | undefined;
 }
 
-/** The selection that matches every object. */
 export const everything: Selection = {
   everything: true,
   name: undefined,

@@ -34,7 +34,6 @@ export interface Strategy {
   readonly createsOnUpdate: boolean;
   /** Whether a PUT without a resourceVersion is allowed. */
   readonly updatesUnconditionally: boolean;
-  /** Whether DELETE returns the object rather than a Status. */
   readonly returnsDeleted: boolean;
   /** Set if deletion orphans dependents by default. A non-empty `warning` is sent to the client. */
   readonly orphans?: { readonly warning: string };
@@ -44,7 +43,6 @@ export interface Strategy {
   convertTo?(object: KubeObject, apiVersion: string): Promise<KubeObject>;
   /** A warning, such as a deprecation, sent with every response for this resource. */
   readonly warning?: string;
-  /** Returns warnings for a write that has passed validation. */
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
   /** Loads lazy dependencies of the methods below. Called before each write. */
   prepare?(): Promise<void>;

@@ -15,13 +15,11 @@ import { tooOld, waitForCache } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
 import type { Selection } from "./selection.ts";
 
-/** The wire encoding of one watch's events. */
 export interface WatchFormat {
   readonly encode: FrameEncoder;
   readonly sharedAs: string | undefined;
   /** Encodes a bookmark. `initialEnd` marks the one that ends the initial events. */
   readonly bookmark: (revision: number, initialEnd: boolean) => Uint8Array<ArrayBuffer>;
-  /** Encodes the ERROR event that ends the watch. */
   readonly error: (error: ApiError) => Uint8Array<ArrayBuffer>;
 }
 

@@ -23,7 +23,6 @@ export interface CurrentState {
 export type WriteIntent =
   | { readonly kind: "put"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
   | { readonly kind: "remove"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
-  /** Skip the write and return the current object. */
   | { readonly kind: "keep" };
 
 export interface Modification {

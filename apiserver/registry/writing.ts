@@ -4,7 +4,6 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import type { Cidr } from "./cidr.ts";
 import type { ModifyDeps } from "./context.ts";
 
-/** The dependencies of create, update and delete. */
 export interface WriteDeps extends ModifyDeps {
   readonly admission: Admitter;
   /** The range from which Cluster IPs are allocated. */

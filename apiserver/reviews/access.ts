@@ -31,7 +31,6 @@ export async function reviewAccess(registry: Deps, review: KubeObject): Promise<
   return await decisionStatus(registry, subjectOf(review), review);
 }
 
-/** Evaluates a LocalSubjectAccessReview, which is limited to one namespace. */
 export async function reviewLocalAccess(registry: Deps, namespace: string, review: KubeObject): Promise<Json> {
   const given = review.metadata?.namespace ?? "";
   if (given !== "" && given !== namespace) {

@@ -13,7 +13,6 @@ export function reviewSelf(user: User): Json {
   return { userInfo: userInfo(user) };
 }
 
-/** Authenticates a TokenReview's token for its audiences, and returns the status. */
 export async function reviewToken(registry: Deps, review: KubeObject): Promise<Json> {
   const token = text(dig(review, "spec", "token"));
   if (token === "") throw badRequest("token is required for TokenReview in authentication");

@@ -92,7 +92,6 @@ function noAddress(node: string): ApiError {
   return internal(`no preferred addresses found; known addresses: [] (node "${node}")`);
 }
 
-/** Converts a kubelet's error response to an ApiError with the same message. */
 export async function kubeletFailure(answer: Response): Promise<ApiError> {
   const bodyText = (await answer.text()).trim().slice(0, 4096);
   const text = bodyText === "" ? `the kubelet answered ${answer.status}` : bodyText;

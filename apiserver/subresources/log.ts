@@ -11,7 +11,6 @@ import { integerParameter, isTrue } from "../query.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { findContainer, kubeletClient, kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 
-/** Handles GET pods/NAME/log by streaming the log from the kubelet. */
 export async function handleLog(
   registry: ObjectDeps & LongRunning,
   deps: ServerDeps,

@@ -11,7 +11,6 @@ import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { findKubelet, kubeletClient } from "./kubelet.ts";
 
-/** The destination of a proxied request. */
 export interface Backend {
   /** The base URL, such as `http://127.0.1.4:8080`. */
   readonly base: string;
@@ -82,7 +81,6 @@ async function podAddress(registry: ServiceLookup, namespace: string, { name, po
   return number === null ? host : `${host}:${number}`;
 }
 
-/** The first port that a container declares. */
 function firstPort(pod: KubeObject): number | null {
   for (const container of items(dig(pod, "spec", "containers"))) {
     for (const port of items(record(container)["ports"])) {
@@ -93,7 +91,6 @@ function firstPort(pod: KubeObject): number | null {
   return null;
 }
 
-/** Returns the address of a random ready endpoint for the Service port. */
 async function serviceAddress(registry: ServiceLookup, namespace: string, { name, port }: Target): Promise<string> {
   const { object: service } = await readCurrent(registry, keyOf(registry.strategy(services), namespace, name));
   if (service === null) throw notFound(services, name);

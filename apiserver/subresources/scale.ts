@@ -122,7 +122,6 @@ function applyScale(
   return (current) => merged(registry, context, owned, current, config as KubeObject, force);
 }
 
-/** Returns a function that computes the requested Scale from the current object. */
 function readRequestedScale(
   exchange: Exchange,
   context: WriteContext,

@@ -13,7 +13,6 @@ export interface StoredResource {
   readonly head: Uint8Array;
   /** Field selector keys and their values, besides metadata.name and metadata.namespace. */
   readonly fields: (object: KubeObject) => Readonly<Record<string, string>>;
-  /** Set if the stored form differs from the served form. */
   readonly form?: StoredForm;
 }
 
@@ -22,7 +21,6 @@ export interface StoredResource {
  * that are stored as another kind.
  */
 export interface StoredForm {
-  /** The version that is stored. */
   readonly info: ResourceInfo;
   /** Converts a stored object, possibly in place. Objects that need `conversion` are returned unchanged. */
   read(stored: KubeObject): KubeObject;
@@ -35,9 +33,7 @@ export interface StoredForm {
 /** Converts between stored and served versions through a webhook. Any method may throw ApiError. */
 export interface Conversion {
   isForeign(stored: KubeObject): boolean;
-  /** Returns a stored value in the served version. */
   value(stored: KubeObject): Promise<KubeObject>;
-  /** Returns the bytes to store for a served object. */
   atRest(resource: StoredResource, served: KubeObject): Promise<Uint8Array>;
   /** Returns cached objects in the served version, in the same order. */
   objects(resource: StoredResource, objects: readonly CachedObject[]): Promise<CachedObject[]>;
@@ -58,7 +54,6 @@ export function readStored(resource: Pick<StoredResource, "form">, stored: Uint8
   return resource.form === undefined ? object : resource.form.read(object);
 }
 
-/** Encodes a served object for storage. */
 export function storedBytes(resource: Pick<StoredResource, "info" | "form">, object: KubeObject): Uint8Array {
   const { info, form } = resource;
   return encodeAtRest(form?.info ?? info, form?.write?.(object) ?? object);
@@ -91,7 +86,6 @@ export function convertedBytes(
 
 /** One object at one revision: its bytes, and the few fields that selectors need. Immutable. */
 export interface CachedObject {
-  /** Store key. */
   readonly key: string;
   /** Empty for cluster-scoped objects. */
   readonly namespace: string;

@@ -1,6 +1,5 @@
 import { atRevision, type CachedObject, type ChangeType, type StoredResource } from "./cached.ts";
 
-/** Turns an object into one frame of a watch body. */
 export type FrameEncoder = (type: ChangeType, object: CachedObject) => Uint8Array<ArrayBuffer>;
 
 /** A change to one key. Its frames are encoded on first use and shared by all watchers with that encoding. */
@@ -8,7 +7,6 @@ export class Change {
   readonly revision: number;
   readonly object: CachedObject | null;
   readonly previous: CachedObject | null;
-  /** The size of the object as it is stored. */
   readonly size: number;
   readonly #resource: StoredResource;
   #last: CachedObject | undefined;

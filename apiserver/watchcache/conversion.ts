@@ -4,7 +4,6 @@ import { encodeAtRest, parseObject } from "./splice.ts";
 
 /** Converts objects between versions where that needs a conversion webhook. */
 export interface Converter {
-  /** Returns whether the stored object's version differs from the served version. */
   isForeign(stored: KubeObject): boolean;
   /** Converts stored objects to the served version, preserving their order. @throws ApiError */
   toServed(stored: readonly KubeObject[]): Promise<KubeObject[]>;

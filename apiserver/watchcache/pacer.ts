@@ -14,7 +14,6 @@ export class FlushPacer {
   readonly #periodMs: number;
   readonly #busyMs: number;
   readonly #creditMs: number;
-  /** The number of consecutive busy periods. */
   #busyPeriods = 0;
   /** The end of the current period. To avoid wake-ups, a timer is set only when a flush is pending. */
   #periodEndsAt = -Infinity;

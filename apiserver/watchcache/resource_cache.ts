@@ -34,7 +34,6 @@ export class ResourceCache {
   #changedAt = 0;
   readonly #unindexedSubscribers = new Set<Subscriber>();
   readonly #subscribersByTrigger = new Map<string, Set<Subscriber>>();
-  /** The number of `spec.nodeName` triggers. */
   #nodeTriggerCount = 0;
   #isClosed = false;
   #isDetached = false;
@@ -47,7 +46,6 @@ export class ResourceCache {
     return this.#objects.size;
   }
 
-  /** The revision of the resource's latest known change. */
   get changedAt(): number {
     return this.#changedAt;
   }
@@ -74,7 +72,6 @@ export class ResourceCache {
     this.#endSubscribers();
   }
 
-  /** Closes a cache that the feed has dropped. */
   detach(revision: number): void {
     this.#isClosed = this.#isDetached = true;
     this.reset(revision);

@@ -7,7 +7,6 @@ export interface PathContext {
   /** The directory that `~` expands to. */
   readonly home: string | undefined;
   readonly variable: (name: string) => string | undefined;
-  /** Whether backslashes are path separators. */
   readonly isWindows: boolean;
 }
 

@@ -15,7 +15,6 @@ export function numberBetween(text: string, low: number, high: number): number {
   return value;
 }
 
-/** Parses a TCP or UDP port. */
 export function portNumber(text: string): number {
   const value = normalizeToAscii(text);
   const [, last] = /^[\w.-]*:(\d+)$/.exec(value) ?? [];

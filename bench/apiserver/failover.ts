@@ -37,7 +37,6 @@ export async function killApiServers(cluster: LiveCluster, kills: number): Promi
 
 interface Client extends AsyncDisposable {
   readonly synced: Promise<void>;
-  /** Returns the number of list requests that the informer has sent. */
   lists(): number;
   reset(): void;
   longestGapMs(): number;

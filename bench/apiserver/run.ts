@@ -21,7 +21,6 @@ export interface ApiServerOptions {
   readonly log: (line: string) => void;
 }
 
-/** One row of the result table. */
 export interface Figure {
   readonly what: string;
   readonly value: number;

@@ -3,9 +3,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/mod.ts";
 import { inParallel } from "../workers.ts";
 
-/** The target of the steps: live apiservers, or one in this process in a test. */
 export interface ApiTarget {
-  /** One transport per apiserver. */
   readonly transports: readonly Transport[];
   /** Default: `default`. */
   readonly namespace?: string;

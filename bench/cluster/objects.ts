@@ -1,6 +1,5 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 
-/** Returns a Ready node that has no kubelet. */
 export function bareNode(index: number): Node {
   const capacity = { cpu: "4", memory: "32Gi", pods: "110" };
   return { metadata: { name: `node-${index}` }, status: { capacity, conditions: [{ type: "Ready", status: "True" }] } };

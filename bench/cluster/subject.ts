@@ -12,7 +12,6 @@ import { bareWatches } from "./bare_watches.ts";
 
 /** A running cluster of any implementation, measured from outside. */
 export interface RunningCluster extends AsyncDisposable {
-  /** A transport to one apiserver. */
   readonly transport: ClosableTransport;
   readonly client: RestClient;
   readonly openWatch: OpenWatch;

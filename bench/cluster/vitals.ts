@@ -6,7 +6,6 @@ import type { LiveCluster } from "../live_cluster.ts";
 
 /** Counters that stay constant in an undisturbed cluster. */
 export interface FailureCounts {
-  /** The store's Raft term. */
   readonly term: number;
   /** The number of leader changes among the schedulers and the controller managers. */
   readonly handovers: number;

@@ -14,7 +14,6 @@ import { cpuByKind, pidsOf, privateBytes } from "./processes.ts";
 export interface LiveOptions {
   /** The number of pods started sequentially. Each gives one sample. */
   readonly pods: number;
-  /** The number of pods started concurrently. */
   readonly burst: number;
   readonly controlPlanes: number;
   readonly workers: number;
@@ -26,7 +25,6 @@ export interface LiveResult {
   readonly figures: readonly Figure[];
   /** The raw samples, in the order in which the pods ran. */
   readonly samplesMs: Readonly<Record<string, readonly number[]>>;
-  /** CPU milliseconds per pod of the burst, by component kind. */
   readonly cpuMsPerPodByKind: Readonly<Record<string, number>>;
 }
 

@@ -33,7 +33,6 @@ function readProcesses(): Map<number, Process> {
   return found;
 }
 
-/** Returns the pids of `roots` and of all their descendants. */
 function treeOf(processes: ReadonlyMap<number, Process>, roots: Iterable<number>): Set<number> {
   const children = new Map<number, number[]>();
   for (const [pid, { parent }] of processes) children.set(parent, [...children.get(parent) ?? [], pid]);

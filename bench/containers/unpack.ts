@@ -71,7 +71,6 @@ async function unpackByTar(blob: string, directory: string): Promise<void> {
   if (!success) throw new Error("tar could not unpack the layer");
 }
 
-/** Returns the CPU seconds of this process's reaped descendants. */
 function reapedChildrenCpuSeconds(): number {
   const stat = Deno.readTextFileSync("/proc/self/stat");
   return (Number(procStatField(stat, 16)) + Number(procStatField(stat, 17))) / 100;

@@ -19,7 +19,6 @@ const idleMs = 10_000;
 export interface StepContext {
   readonly cluster: LiveCluster;
   readonly namespace: string;
-  /** The namespace's Deployments. */
   readonly watched: Informer<Deployment>;
 }
 

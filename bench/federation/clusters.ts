@@ -2,10 +2,8 @@ import type { RestClient } from "../../client/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import type { Platform } from "../../platform/mod.ts";
 
-/** The federation that is measured. */
 export interface Clusters {
   readonly hub: ClusterSpec;
-  /** Admin clients by member name. */
   readonly members: ReadonlyMap<string, RestClient>;
   readonly platform: Platform;
   readonly log: (line: string) => void;

@@ -31,7 +31,6 @@ export async function benchNetwork(input: NetworkInput, log: (line: string) => v
   return { benchmark: "network", input, machine, figures: [...figures.values()] };
 }
 
-/** Formats the median and the range of each figure's runs. */
 export function tableOf({ figures, machine }: NetworkResult): string {
   const rows = figures.map(({ runs, ...figure }) => ({
     ...figure,

@@ -24,7 +24,6 @@ export interface SweepOptions {
   readonly log: (line: string) => void;
 }
 
-/** The result for one rate on one cluster. */
 export interface Point {
   readonly subject: "Sauropod" | "Kubernetes";
   readonly rate: number;

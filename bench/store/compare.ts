@@ -27,7 +27,6 @@ export interface CompareResult {
   readonly options: Pick<CompareOptions, "seconds" | "kills" | "stops" | "seed">;
   /** The runs with their raw samples, in execution order. */
   readonly runs: readonly Run[];
-  /** The reason why etcd was skipped, if it was. */
   readonly skipped: string | null;
 }
 

@@ -15,7 +15,6 @@ interface Row {
 
 const samples = (share: number) => (runs: readonly Run[]) => percentile(runs.flatMap((run) => run.samplesMs), share);
 
-/** Returns a function that averages the named figure over runs. */
 const figure = (name: string) => (runs: readonly Run[]): number | null =>
   runs.length === 0 ? null : runs.reduce((sum, run) => sum + (run.figures[name] ?? 0), 0) / runs.length;
 

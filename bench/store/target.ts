@@ -17,7 +17,6 @@ export interface RunningStore {
   term?(): Promise<number>;
   /** Restarts a killed member from its data directory. Resolves when it follows a leader again. */
   restart(member: number): Promise<void>;
-  /** Ends every process. */
   stop(): Promise<void>;
 }
 

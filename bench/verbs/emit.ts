@@ -48,7 +48,6 @@ export function count(low: number, high: number): (text: string) => number {
   return (text) => numberBetween(text, low, high);
 }
 
-/** Returns a parser for a comma-separated subset of `names`. */
 export function subsetParser<N extends string>(names: readonly N[]): (text: string) => readonly N[] {
   return (text) =>
     nameList(text).map((name) => {

@@ -5,10 +5,8 @@ import { readUserFile } from "../../cluster/system/user_file.ts";
 import { escapeHtml } from "../../experiments/report_plots.ts";
 import { type Curve, htmlTable, page, plot } from "../report.ts";
 
-/** The result of one run of a workload on a scheduler. */
 export interface WorkloadResult {
   readonly name: string;
-  /** The name of the scheduler that was measured. */
   readonly subject: string;
   readonly podsPerSecond: number;
   readonly createToBoundMs: { readonly p50: number; readonly p99: number };

@@ -14,7 +14,6 @@ export class CapacityTracker {
     this.#free.set(metadata?.name ?? "", new Map(amounts.map(([name, text]) => [name, parseMilli(text)])));
   }
 
-  /** Records an update of a bound pod. */
   bound(pod: Readonly<Pod>): void {
     const { uid = "", name } = pod.metadata ?? {};
     const before = this.#boundPods.get(uid);

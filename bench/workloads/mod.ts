@@ -28,7 +28,6 @@ export interface WorkloadOptions {
   /** The cluster to use. If undefined, each workload gets a new Sauropod cluster. */
   readonly kubeconfig: string | undefined;
   readonly against: "kubernetes" | undefined;
-  /** Directories of earlier runs. */
   readonly compare: readonly string[] | undefined;
   readonly controlPlanes: number;
   readonly failover: boolean;

@@ -36,7 +36,6 @@ const pollMs = 10;
 
 type Step<Code> = Operation & { opcode: Code };
 
-/** One run of a workload on a subject. */
 export class Run {
   readonly #subject: Subject;
   readonly #capacityTracker = new CapacityTracker();

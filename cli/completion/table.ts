@@ -6,7 +6,6 @@ import type { Argument, Verb, VerbGroup } from "../verb.ts";
 export interface CommandNode {
   /** The subcommand path, such as "/member/add", or "" for the top level. */
   readonly at: string;
-  /** Verbs that may come next. */
   readonly verbs: readonly Word[];
   readonly flags: readonly FlagWord[];
   /** The values that positional arguments may have. */

@@ -24,7 +24,6 @@ export interface DashboardRequest {
 /** A fixed port is preferred, because browsers store the language and theme per origin. */
 const preferredPort = 8801;
 
-/** Implements `cluster dashboard`. */
 export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardRequest): Promise<void> {
   const platform = toolPlatform();
   const spec = kubeconfig === undefined && context === undefined ? await runningCluster(name, platform) : null;
@@ -57,7 +56,6 @@ async function runningCluster(name: string, platform: Platform): Promise<Cluster
   return spec;
 }
 
-/** Starts the dashboard on the first available port. */
 async function listen(options: Omit<DashboardOptions, "address">, ports: readonly number[], platform: Platform) {
   let reason = "";
   for (const port of ports) {

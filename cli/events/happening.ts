@@ -1,4 +1,3 @@
-/** An entry in a cluster's timeline. */
 export interface TimelineEvent {
   /** Milliseconds since 1970. */
   readonly at: number;

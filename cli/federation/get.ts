@@ -38,7 +38,6 @@ type MemberListing = Listing & { readonly resource: Resource };
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-/** Implements `cluster federation get`. */
 export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
   const [word, inReference] = splitReference(flags.resource);
   if (inReference !== undefined && flags.object !== undefined) {

@@ -19,7 +19,6 @@ type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] &
   readonly output: "text" | "json";
 };
 
-/** Implements `cluster federation up`. */
 export async function up({ workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags): Promise<void> {
   const startedAt = performance.now();
   const notices = new Set<string>();
@@ -47,7 +46,6 @@ export async function up({ workers, hollowNodes, runtime, addons, wait, output, 
   for (const line of notices) progress(line);
 }
 
-/** Implements `cluster federation down`. */
 export async function down(name: string, waitMs: number): Promise<void> {
   const onRemoved = (cluster: string) => ok(`removed ${cluster}`);
   if (await federationDown(name, { waitMs, onRemoved, onNote: note }, toolPlatform())) return;

@@ -26,7 +26,6 @@ interface JoinFlags {
   readonly wait: number;
 }
 
-/** Implements `cluster federation join`. */
 export async function join(hub: ClusterSpec, flags: JoinFlags): Promise<void> {
   const { member: name, zone: zones, region, provider, label: labels, wait } = flags;
   const platform = toolPlatform();
@@ -49,7 +48,6 @@ async function readAccess(path: string, context: string | undefined, { clock }: 
   return omitUndefined({ endpoints: [server], tls, token: token || undefined, overrides });
 }
 
-/** Implements `cluster federation leave`. */
 export async function leave(hub: ClusterSpec, member: string, waitMs: number): Promise<void> {
   const problem = await leaveMember(hub, member, waitMs, toolPlatform());
   ok(`${member} has left; the objects in it stay`);
@@ -60,7 +58,6 @@ export async function leave(hub: ClusterSpec, member: string, waitMs: number): P
   }
 }
 
-/** Implements `cluster federation kubeconfig`. */
 export async function kubeconfig(
   hub: ClusterSpec,
   { path, member }: { readonly path: boolean; readonly member: string | undefined },

@@ -9,7 +9,6 @@ import { print } from "../output.ts";
 import { printable } from "../printable.ts";
 import { findResource, splitReference } from "./resources.ts";
 
-/** Implements `cluster federation why`. */
 export async function why(hub: ClusterSpec, object: string, namespaceFlag: string): Promise<void> {
   const [word, name] = splitReference(object);
   if (name === undefined) throw usageError(`Say which kind "${object}" is, as in deployment/${object}`);

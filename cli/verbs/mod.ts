@@ -42,7 +42,6 @@ import { version } from "./version.ts";
 import { replay } from "./replay.ts";
 import { why } from "./why.ts";
 
-/** Every verb of the CLI, in the order of its help. */
 export const verbs: readonly (Verb | VerbGroup)[] = [
   up,
   down,

@@ -1,7 +1,6 @@
 import type { Verb } from "../verb.ts";
 import { verbs } from "./mod.ts";
 
-/** Returns every verb with its subcommand path, for tests. */
 export function leafVerbs(): { readonly words: readonly string[]; readonly verb: Verb }[] {
   return verbs.flatMap((each) =>
     "verbs" in each

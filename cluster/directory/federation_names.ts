@@ -63,7 +63,6 @@ export async function requireHub(name: string): Promise<ClusterSpec> {
   });
 }
 
-/** Returns a `federation` command line for use in a hint. */
 export function federationCommand(hub: string, words: string): string {
   return `deno task cluster federation ${words}${hub === defaultHub ? "" : ` --name ${hub}`}`;
 }

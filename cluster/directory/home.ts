@@ -85,7 +85,6 @@ export const layout = {
   supervisorPid: "run/supervisor.pid",
   /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",
-  /** The shell that restarts the port forwarder. */
   forwarderRespawnPid: "run/gate-keeper.pid",
   /** The shell that runs and restarts pasta or slirp4netns. */
   userNetworkingPid: "run/way-out.pid",

@@ -5,7 +5,6 @@ export function bundleDirectoryOf(file: string): string | null {
   return /^(.+\.entry)\/[^/]+\.js$/.exec(file)?.[1] ?? null;
 }
 
-/** The directory of the bundle that this process runs from, if it does. */
 export const ownBundle: string | null = bundleDirectoryOf(import.meta.filename ?? "");
 
 /** Takes a shared lock that protects the bundle from deletion until the returned file is closed. */

@@ -38,7 +38,6 @@ export function checkName(name: string): string {
   return name;
 }
 
-/** The spec of an existing cluster, or null. */
 export async function readSpec(name: string, disk?: Disk): Promise<ClusterSpec | null> {
   const path = `${dataDirectory(name)}/${layout.spec}`;
   const text = await readTextIfPresent(path, disk);

@@ -94,7 +94,6 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   }
 }
 
-/** Registers the process metrics that every component exposes. */
 export function registerProcessMetrics(metrics: Metrics): void {
   collectProcess(metrics);
   metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);

@@ -2,7 +2,6 @@ import { createLocalVolumes, type LocalVolumes } from "../../controllers/mod.ts"
 import { dataDirectory, layout } from "../directory/home.ts";
 import type { Entry } from "./_entry.ts";
 
-/** The local volumes of this machine. */
 export function openLocalVolumes({ spec, platform }: Entry): LocalVolumes {
   return createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`, {
     ...platform,

@@ -23,7 +23,6 @@ import { ownMark } from "../operations/control/cluster_mark.ts";
  */
 const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<1%";
 
-/** The ports served on a node's address: proxy metrics, the kubelet and the NodePort range. */
 const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
 export async function kubelet(entry: Entry): Promise<Component> {
@@ -67,7 +66,6 @@ export async function kubelet(entry: Entry): Promise<Component> {
   };
 }
 
-/** Returns a kubelet's additional dependencies in a cluster of several machines. */
 async function machineDeps(
   entry: Entry,
   { client, tls, images }: { client: RestClient; tls: TlsIdentity; images: ImageStore | undefined },

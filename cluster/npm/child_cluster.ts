@@ -10,7 +10,6 @@ import { engineFlags, type EnvtestMode } from "../model/mod.ts";
 import type { ClusterOptions, LiveCluster, Progress } from "../operations/lifecycle/mod.ts";
 import { findDeno } from "./find_deno.ts";
 
-/** One line of the child's standard output. */
 export interface ChildMessage {
   readonly progress?: Progress;
   readonly ready?: { readonly name: string; readonly kubeconfig: string };

@@ -14,7 +14,6 @@ export function invocationCommand(directory: string, env: Readonly<Record<string
   return isOnPath(directory, env["PATH"] ?? "") ? "sauropod" : "npx sauropod";
 }
 
-/** Returns the package argument that npx recorded in its temporary project. */
 function npxPackageArgument(project: string): string | undefined {
   try {
     const value: unknown = JSON.parse(readFileSync(join(project, "package.json"), "utf8"))._npx?.packages?.[0];

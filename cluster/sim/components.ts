@@ -19,17 +19,14 @@ import {
   startStoreInstance,
 } from "../wiring/mod.ts";
 
-/** A component that was started. */
 export interface RunningComponent {
   readonly component: Component;
-  /** The store member, if the component is one. */
   readonly member?: Member;
   /** Absent for components that report their role to the supervisor or have none. */
   readonly leads?: () => boolean;
 }
 
 export interface SimSettings {
-  /** The capacity of every node. */
   readonly capacity: Readonly<Record<string, string>>;
   /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;

@@ -42,7 +42,6 @@ export class Driver {
     }
   }
 
-  /** Advances virtual time by `ms`. */
   async advance(ms: number): Promise<void> {
     const job: Job = { settled: false, limitMs: this.#world.nowMs + ms };
     this.#tripwires ??= installTripwires();

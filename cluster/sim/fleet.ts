@@ -33,7 +33,6 @@ const machinePrefix = "192.168.0";
 export class Fleet {
   /** The machine with the control planes. */
   readonly first: SimSupervisor;
-  /** The host of the supervisors and the administrator's client. */
   readonly admin: SimHost;
   readonly #site: SimSite;
   readonly #joined: SimSupervisor[] = [];

@@ -4,10 +4,8 @@ export const callLimitMs = 60_000;
 export const startLimitMs = 60_000;
 /** How long a fault that targets the leader waits for one to be elected. */
 export const leaderLimitMs = 30_000;
-/** The polling interval of `ready` and `until`. */
 export const pollIntervalMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const changeLimitMs = 600_000;
 export const maxSimWorkers = 200;
-/** The default capacity of a simulated node. */
 export const defaultCapacity: Readonly<Record<string, string>> = { cpu: "4", memory: "8Gi", pods: "110" };

@@ -20,7 +20,6 @@ export interface SimMachine {
   readonly starts: number;
 }
 
-/** The interface that a simulated process needs from its machine. */
 export interface ProcessOwner {
   start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<RunningComponent>;
   readonly pool: Pick<InstancePool, "report" | "exited">;
@@ -66,7 +65,6 @@ export class SimProcess implements SimMachine {
     return this.#pid;
   }
 
-  /** Starts the process unless it is running. */
   powerOn(): void {
     if (this.running) return;
     const platform = this.#host.running ? this.#host.platform : this.#host.restart();

@@ -30,7 +30,6 @@ export interface SimFederation extends AsyncDisposable {
   slowDown(member: string, delayMs: number): void;
   /** Copies a single-control-plane cluster's store. The result restores it while the cluster is powered off. */
   backUp(cluster: string): () => void;
-  /** Creates a member's Cluster and Secret, as `federation join` does. */
   register(member: string): Promise<void>;
 }
 

@@ -16,7 +16,6 @@ import { SimProcess } from "./process.ts";
 export interface SimSite extends SimSettings {
   readonly world: World;
   readonly authority: SimAuthority;
-  /** The platform of the supervisors and the administrator's client. */
   readonly platform: Platform;
   /** The prefix of every host name, so that several clusters can share a world. */
   readonly prefix: string;

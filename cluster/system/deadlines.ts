@@ -13,12 +13,10 @@ export function scaleDeadlines(waitMs: number): void {
   deadlineScale = Math.max(deadlineScale, waitMs / defaultWaitMs);
 }
 
-/** Scales a deadline by the `--wait` factor. */
 export function scaledTimeout(ms: number): number {
   return Math.min(Math.round(ms * deadlineScale), maxDeadlineMs);
 }
 
-/** A wait that reached its deadline. */
 export class DeadlineError extends CliError {
   /** @param what completes the phrase "waiting for ..." */
   constructor(what: string, ms: number, hint = "--wait gives more time") {

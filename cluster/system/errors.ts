@@ -24,7 +24,6 @@ interface CliErrorOptions {
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: ExitCode;
-  /** The remedy, if one is known. */
   readonly hint: string | undefined;
   constructor(code: ExitCode, message: string, options: CliErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -42,13 +41,11 @@ function errorWith(code: ExitCode): (message: string, options?: CliErrorOptions)
   return (message, options) => new CliError(code, message, options);
 }
 
-/** A failure that the operating system reported. */
 export interface SystemFailure {
   /** The reason, without Deno's error numbers and names of calls. */
   readonly reason: string;
   /** The affected path, or "". */
   readonly path: string;
-  /** The usual remedy. */
   readonly way: string;
 }
 

@@ -51,7 +51,6 @@ export function entriesOf(directory: string, disk: Disk = hostPlatform.disk): Pr
   });
 }
 
-/** Writes all bytes, continuing after short writes. */
 export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
 }

@@ -1,4 +1,3 @@
-/** Returns the path of a program on the PATH, or null if it is not found. */
 export async function findOnPath(program: string): Promise<string | null> {
   for (const directory of (Deno.env.get("PATH") ?? "").split(":")) {
     if (directory === "") continue;

@@ -9,7 +9,6 @@ export async function probeCgroup(platform: Platform): Promise<readonly string[]
   return cgroups.notes;
 }
 
-/** Returns the unenforceable limits for a cgroup that systemd delegated with these controllers. */
 export async function delegationProblems(controllers: readonly string[]): Promise<readonly string[]> {
   const { missingControllers } = await import("../../containers/mod.ts");
   return missingControllers([...controllers, "cpuacct"], await controllersOf("/sys/fs/cgroup"));

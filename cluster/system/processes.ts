@@ -58,7 +58,6 @@ export async function recordProcess(path: string, process: ProcessId | null): Pr
   await writeTextAtomic(path, JSON.stringify(process) + "\n");
 }
 
-/** Returns the process recorded in a file, if it is still running. */
 export async function runningProcess(path: string): Promise<ProcessId | null> {
   const process = parseProcess(await readTextIfPresent(path));
   return process !== null && isAlive(process) ? process : null;

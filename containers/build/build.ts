@@ -20,12 +20,10 @@ import { type BuildContext, proxyArgs, StageState } from "./stage.ts";
 import { openStepCache } from "./steps.ts";
 
 export interface BuildRequest {
-  /** The absolute path of the build context. */
   readonly directory: string;
   readonly dockerfile: string;
   /** The content of .dockerignore, or "". */
   readonly ignore: string;
-  /** The names that the built image gets. */
   readonly names: readonly string[];
   readonly args: ReadonlyMap<string, string>;
   /** The name or index of the stage to build; "" means the last stage. */
@@ -50,7 +48,6 @@ export interface BuildDeps {
   readonly report: BuildReport;
 }
 
-/** Receives the progress of a build. */
 export interface BuildReport {
   step(step: { readonly number: number; readonly total: number; readonly text: string }): void;
   /** Reports how the last step was completed. */

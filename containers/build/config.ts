@@ -39,7 +39,6 @@ export function absolutePath(path: string, from: string): string {
 }
 
 interface Context {
-  /** Expands the variables in a word. */
   readonly expand: (word: string) => string;
   /** Whether this stage set CMD itself. ENTRYPOINT resets only an inherited CMD. */
   readonly hasOwnCommand: boolean;

@@ -10,7 +10,6 @@ export const maxWordLength = 128 * 1024;
 /** The longest pattern in `${A#pattern}` and similar. Matching costs pattern length times value length. */
 export const maxPatternLength = 1024;
 
-/** The maximum nesting depth of `${A:-${B:-...}}`. */
 export const maxNesting = 50;
 
 /** The limit on a stage's instructions, and on the number of stages. */

@@ -6,7 +6,6 @@ import { BuildError } from "./errors.ts";
 import { type CopySource, ownedByRoot } from "./layers/copy.ts";
 import type { BuildContext, StageState } from "./stage.ts";
 
-/** A file that ADD fetches. */
 export interface RemoteFile {
   readonly name: string;
   readonly digest: Digest;

@@ -20,7 +20,6 @@ export interface CommandDeps {
   readonly timers: Timers;
   readonly launcher: Launcher;
   readonly processor: "x86_64" | "aarch64";
-  /** Called with each chunk of the command's output. */
   readonly onOutput: (bytes: Uint8Array) => void;
 }
 

@@ -15,9 +15,7 @@ import { systemPaths } from "./written.ts";
 
 type Run = Instruction & { readonly kind: "run" };
 
-/** The parts of the host that a RUN step needs for its container. */
 export interface BuildHost extends CommandDeps {
-  /** The directory that holds the `RUN --mount=type=cache` directories. */
   readonly directory: string;
 }
 

@@ -15,7 +15,6 @@ import type { Owner } from "./layers/copy.ts";
 import { directoryItem, encodeItems } from "./layers/item.ts";
 import type { StepCache } from "./steps.ts";
 
-/** The state that all stages of a build share. */
 export interface BuildContext {
   readonly archives: Archives;
   readonly parts: ImageParts;

@@ -9,7 +9,6 @@ import { buildImage, type BuildRequest } from "./build.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 
-/** The image and the output of a build. */
 export interface BuildResult {
   readonly image: StoredImage;
   /** One line per step, such as `COPY . /app: made`. */

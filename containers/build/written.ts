@@ -8,9 +8,7 @@ import { resolvedPathOf, type SourceFiles } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems, type LayerItem, opaqueName, whiteoutPrefix } from "./layers/item.ts";
 
-/** Identifies a container's writable layer and its image. */
 export interface WritableLayer {
-  /** The ID of the container's image. */
   readonly imageId: string;
   /** The absolute path of the overlay's upper directory. */
   readonly upper: string;

@@ -14,7 +14,6 @@ export interface ContentDeps extends Pick<Platform, "disk" | "processes" | "rand
   readonly archives: Archives;
   readonly locks: Locks;
   readonly unpacker: UnpackerProgram;
-  /** The name of the directory of unpacked layers. */
   readonly layers: string;
 }
 
@@ -49,7 +48,6 @@ export class Content {
     return `${this.#directory}/${this.#deps.layers}/${hexOf(diffId).slice(0, 24)}`;
   }
 
-  /** Returns a blob's size, or null if it is not stored. */
   async blobSize(digest: Digest): Promise<number | null> {
     return (await this.#deps.disk.stat(this.blobPath(digest)))?.size ?? null;
   }

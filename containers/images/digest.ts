@@ -13,7 +13,6 @@ export function hexOf(digest: Digest): string {
   return digest.slice("sha256:".length);
 }
 
-/** Finalizes the hash and returns its digest. */
 export function digestOf(hash: Hash): Digest {
   return `sha256:${hash.digest().toHex()}`;
 }

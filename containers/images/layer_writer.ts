@@ -14,7 +14,6 @@ const opaqueName = ".wh..wh..opq";
 const metadataPrefix = ".wh..wh.";
 const opaqueValue = new Uint8Array(["y".charCodeAt(0)]);
 
-/** The record of a path that has been created. */
 interface CreatedNode {
   kind: "directory" | "whiteout" | "other";
   /** The archive's entry for a directory, if it has one. */
@@ -37,7 +36,6 @@ interface EntryLocation {
  * devices and privileged attributes are skipped.
  */
 export class LayerWriter implements TarSink {
-  /** The total size of all files. */
   sizeBytes = 0;
   /** The directories that have contents but no entry in the archive, parents first. */
   readonly implied: string[] = [];

@@ -1,7 +1,6 @@
 /** The largest extended header of a tar archive (names, attributes, a sparse map), as in Go's archive/tar. */
 export const maxTarHeaderBytes = 1024 * 1024;
 
-/** The chunk size for reading and hashing blobs. */
 export const readChunkBytes = 1024 * 1024;
 
 /**
@@ -18,7 +17,6 @@ export const maxUnpackers = 2;
 
 /** The number of attempts per registry request, with exponential backoff. */
 export const attemptsPerRequest = 4;
-/** The cap on a registry's Retry-After header. */
 export const maxRetryAfterMs = 30_000;
 export const responseTimeoutMs = 30_000;
 export const maxRedirects = 5;

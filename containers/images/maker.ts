@@ -23,7 +23,6 @@ export interface ImagePlan {
   readonly layers: readonly BuiltLayer[];
 }
 
-/** Assembles images from layers. */
 export interface ImageMaker {
   /** Runs `work`, blocking garbage collection until it finishes. */
   make<T>(work: (parts: ImageParts) => Promise<T>): Promise<T>;
@@ -53,7 +52,6 @@ interface MakerDeps extends Omit<FetchDeps, "roots"> {
   readonly disk: Disk;
   readonly random: Random;
   readonly locks: Locks;
-  /** The image store's directory. */
   readonly directory: string;
   readonly existing: (nameOrId: string) => Promise<ImageRecord>;
   /** Returns the host's trusted CA certificates as PEM. */

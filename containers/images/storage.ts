@@ -26,7 +26,6 @@ export function storedImage(content: Content, record: ImageRecord): StoredImage 
   return { id, names, sizeBytes, config, layers: directories, createdAtMs, lastUsedAtMs };
 }
 
-/** Finds an image by its full name, its ID or a prefix of its ID. */
 export function findRecord({ images }: Catalog, fullName: string | null, asked: string): ImageRecord | null {
   const digits = asked.startsWith("sha256:") ? hexOf(asked) : asked;
   const named = images.find((image) => fullName !== null && image.names.includes(fullName));

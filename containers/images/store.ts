@@ -38,7 +38,6 @@ export interface ImageStoreOptions {
   readonly layers?: string;
 }
 
-/** Opens the image store in a directory, creating it if necessary. */
 export async function createImageStore(
   parts: ImageStoreParts,
   options: ImageStoreOptions,

@@ -8,7 +8,6 @@ import { digestOfBytes, type TestImage } from "./testing.ts";
 import type { ImageStore } from "./types.ts";
 import { unpackerMain } from "./unpacker.ts";
 
-/** A stub request context, which the registry ignores. */
 const context = { peer: null, remoteAddress: "" } as unknown as RequestContext;
 
 /** Returns the `certs.d` files that allow plain HTTP for a host. */

@@ -10,7 +10,6 @@ import type { TarEntry } from "./tar/types.ts";
 import type { ImageStore } from "./types.ts";
 import { concatBytes } from "../../base/bytes.ts";
 
-/** A tar entry, with its content if it is a file. */
 export type TestFile = Partial<TarEntry> & { readonly path: string; readonly text?: string };
 
 export function tarOf(files: readonly TestFile[]): Uint8Array<ArrayBuffer> {

@@ -1,4 +1,3 @@
-/** The defaults with which a container of the image starts. */
 export interface ImageConfig {
   /** Entries of the form `KEY=value`. */
   readonly env: readonly string[];
@@ -30,7 +29,6 @@ export interface StoredImage {
   readonly lastUsedAtMs: number;
 }
 
-/** The credentials for a registry. */
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;

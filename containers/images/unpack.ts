@@ -10,7 +10,6 @@ import { TarError } from "./tar/types.ts";
 export interface UnpackedLayer {
   /** The digest of the uncompressed tar archive, by which an image's configuration names the layer. */
   readonly diffId: string;
-  /** The total size of all files. */
   readonly sizeBytes: number;
   /** The directories that have contents but no entry in the archive, parents first. */
   readonly implied: readonly string[];

@@ -117,7 +117,6 @@ function parseResponse(line: string): UnpackedLayer {
   throw new ImageError(kind, textOf(answer.message));
 }
 
-/** The entry point of the unpacker subprocess. */
 export async function unpackerMain(
   parts: { readonly disk: Disk; readonly archives: Archives },
   stdin: ReadableStream<Uint8Array>,

@@ -63,7 +63,6 @@ export function createHostMounter(lists: SyscallListRunner, disk: Disk): HostMou
   };
 }
 
-/** Returns the mountinfo line of the mount that contains `path`. */
 function mountOf(lines: readonly string[], path: string): string {
   const enclosingMounts = lines.filter((line) =>
     line !== "" && `${path}/`.startsWith(mountPoint(line).replace(/\/?$/, "/"))

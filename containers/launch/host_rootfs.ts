@@ -20,7 +20,6 @@ const directories = [
   "etc/pki/tls/certs",
   "etc/ssl/certs",
 ].filter((name) => name !== "share" && name !== "libexec");
-/** The files of /etc that are copied into the skeleton. */
 const files = ["passwd", "group", "nsswitch.conf", "ld.so.cache", "ld.so.conf", "services", "protocols", "os-release"];
 
 export interface HostRootfs {
@@ -28,7 +27,6 @@ export interface HostRootfs {
   readonly mounts: readonly MountSpec[];
 }
 
-/** Returns a recursively read-only bind mount of a host path. */
 export function readOnlyMount(source: string, target: string, isFile: boolean): MountSpec {
   return { source, target, isFile, readOnly: true, recursiveReadOnly: true, propagation: "private" };
 }

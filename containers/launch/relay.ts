@@ -35,7 +35,6 @@ export interface RelaySpec {
 }
 
 export interface RelayStarter {
-  /** Starts a relay, and resolves when it is listening. */
   startRelay(spec: RelaySpec): Promise<RunningServer>;
 }
 

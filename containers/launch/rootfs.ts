@@ -28,7 +28,6 @@ import {
 import type { ContainerSpec } from "./types.ts";
 import { becomeRoot } from "./user_namespace.ts";
 
-/** A bind mount and the descriptor of its detached clone. */
 interface DetachedMount {
   readonly file: BindMount;
   readonly tree: Call;

@@ -43,7 +43,6 @@ export function recordState(steps: Steps, what: "shimPid" | "pid" | "waitStatus"
 export interface ListState extends ContainerState {
   /** The PID of the process that the launcher spawned, or 0 if the list did not get as far as recording it. */
   readonly shimPid: number;
-  /** The first step that failed, or null. */
   readonly failure: LaunchError | null;
 }
 

@@ -92,7 +92,6 @@ export class TestWorld {
     }
   }
 
-  /** Runs a container to completion. */
   async run(command: string | readonly string[], change: Partial<ContainerSpec> = {}): Promise<RunResult> {
     const spec = this.spec(command, change);
     const { ended } = await this.launcher.start(spec);

@@ -163,7 +163,6 @@ export interface ContainerSpec extends ProgramSpec {
   readonly marks: Readonly<Record<string, string>>;
 }
 
-/** A container's state, as recorded by its shim. */
 export interface ContainerState {
   /** The host PID of the container's init process, or 0 before it has started. */
   readonly pid: number;
@@ -199,7 +198,6 @@ export interface ExecProcess {
   readonly stderr: ReadableStream<Uint8Array>;
   /** Rejects with {@linkcode LaunchError} when the command could not be started. */
   readonly exitCode: Promise<number>;
-  /** Resizes the command's terminal. */
   resize(rows: number, columns: number): Promise<void>;
   kill(): void;
 }
@@ -233,7 +231,6 @@ export interface Launcher {
    * closes the container's stdin; aborting it leaves stdin open for the next client.
    */
   attachStdin(directory: string): WritableStream<Uint8Array>;
-  /** Resizes the terminal of a container whose spec has `terminal`. */
   resizeTerminal(pid: number, rows: number, columns: number): Promise<void>;
   /** Runs network calls in the host's namespace, for bridges, routes and NAT. */
   changeNetwork(calls: readonly NetworkCall[]): Promise<void>;

@@ -217,12 +217,10 @@ export function tablesOf({ address }: Range): Record<"shared" | "services" | "po
   return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
 }
 
-/** Returns the name of the table for a node that has its own network namespace. */
 export function nodeTableOf(range: Range, worker: number): string {
   return `${tablesOf(range).shared}-node-${worker}`;
 }
 
-/** Returns the prefix of the names of the cluster's links. */
 export function linkPrefixOf({ address }: Range): string {
   return `${linkPrefix}${networkName(address)}-`;
 }

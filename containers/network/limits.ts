@@ -3,5 +3,4 @@
 /** The interval between ARP requests. The kernel sends three. */
 export const neighbourRetryMs = 100;
 
-/** The timeout of one CNI plug-in call. */
 export const pluginTimeoutMs = 60_000;

@@ -26,7 +26,6 @@ const routeAttribute = { destination: 1, device: 4, gateway: 5 } as const;
 const afInet = 2;
 const up = 1;
 
-/** The index of the loopback interface in every network namespace. */
 export const loopbackIndex = 1;
 
 export interface Link {

@@ -5,7 +5,6 @@ import type { Link } from "./links.ts";
  * the bridge sp-64-1. A system-call list can thus refer to them before they exist.
  */
 
-/** The names of all of Sauropod's links begin with this prefix. */
 export const linkPrefix = "sp-";
 
 /**

@@ -32,7 +32,6 @@ export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDe
   await launcher.changeNetwork([callFor(peer, routeCall, routeMessage)]);
 }
 
-/** This host's end of its tunnels. */
 export interface TunnelEnd {
   /** The address at which the other hosts reach this host. */
   readonly machine: string;

@@ -43,7 +43,6 @@ export interface PodNetworkConfig extends ClusterNetworkConfig {
  * address.
  */
 export interface PodNetwork {
-  /** The node's InternalIP and the pods' gateway. */
   readonly nodeAddress: string;
   /** The pod CIDR. Its first two addresses are reserved. */
   readonly podCidr: string;

@@ -20,7 +20,6 @@ interface Upload {
   busy: boolean;
 }
 
-/** The registry's blobs by digest, and the uploads in progress. */
 export class Blobs {
   readonly #deps: BlobDeps;
   readonly #directory: string;
@@ -40,7 +39,6 @@ export class Blobs {
     return (await this.#deps.disk.stat(this.#pathOf(digest)))?.size ?? null;
   }
 
-  /** Streams a blob's bytes from `start` up to `end`. */
   read(digest: Digest, start: number, end: number): AsyncGenerator<Uint8Array> {
     return readChunks(this.#deps.disk, this.#pathOf(digest), start, end);
   }
@@ -56,7 +54,6 @@ export class Blobs {
     }
   }
 
-  /** Starts an upload and returns its ID. */
   async begin(): Promise<string> {
     const [oldest] = this.#uploads.size >= maxUploads ? this.#uploads.keys() : [];
     if (oldest !== undefined) await this.abandon(oldest);

@@ -4,7 +4,6 @@ export const maxManifestBytes = 4 * 1024 * 1024;
 /** The maximum number of open uploads. Beyond it, the least recently used one is evicted. */
 export const maxUploads = 100;
 
-/** The default and maximum page size of list responses. */
 export const maxPageSize = 1000;
 
 /** The longest repository name. It becomes a file name, with up to four more characters. */

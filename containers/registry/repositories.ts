@@ -28,7 +28,6 @@ export class Repositories {
     return `${this.#directory}/${name.replaceAll("/", "+")}`;
   }
 
-  /** Returns the names of the repositories that have a manifest, sorted. */
   async names(): Promise<string[]> {
     const files = await this.#disk.list(this.#directory);
     return files.filter((file) => !file.endsWith(".tmp")).map((file) => file.replaceAll("+", "/")).sort();

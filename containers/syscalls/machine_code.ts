@@ -12,7 +12,6 @@
 import type { Processor } from "./numbers.ts";
 
 export const rowBytes = 88;
-/** The address of the first row. */
 export const firstRowAddress = 0x2000_0200;
 
 /** An instruction's bytes in hex, and its assembly text. */

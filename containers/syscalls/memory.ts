@@ -1,6 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
 
-/** A bump allocator that builds the memory image of a list. */
 export class Memory {
   readonly #base: number;
   #view = new DataView(new ArrayBuffer(1 << 16));

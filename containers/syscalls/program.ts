@@ -3,7 +3,6 @@ import { rowBytes } from "./machine_code.ts";
 import { Memory } from "./memory.ts";
 import { numberOf, type Processor, type SystemCall } from "./numbers.ts";
 
-/** An argument of a system call. */
 export type Argument =
   | number
   | bigint

@@ -4,14 +4,12 @@ import { errorNumber } from "./errors.ts";
 import type { SystemCall } from "./numbers.ts";
 import { type AddressOf, addressOf, type Argument, Call, words } from "./program.ts";
 
-/** The exit code of a process in which a step has failed. */
 export const failedStepCode = 125;
 
 const relayBytes = 8192;
 
 interface Step {
   readonly call: Call;
-  /** The index of the call that follows this one in the list. */
   readonly nextIndex: number;
   readonly label: string;
   /** The address of the negative errno. */

@@ -4,7 +4,6 @@
  */
 import type { Processor } from "./numbers.ts";
 
-/** The effect of an instruction, independent of the processor. */
 type Operation =
   | { readonly kind: "set"; readonly to: string; readonly value: bigint; readonly keepBelow?: number }
   | { readonly kind: "load"; readonly to: string; readonly base: string; readonly offset: number }

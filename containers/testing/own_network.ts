@@ -57,7 +57,6 @@ export function ranToItsEnd(output: string): boolean {
   return /^ok \| \d+ passed/m.test(output) && !/^(note|warning) .*called `?Deno\.exit\(/m.test(output);
 }
 
-/** The names of the ignored tests and steps in the output of `deno test`. */
 export function ignoredTests(output: string): string[] {
   return [...output.matchAll(/^\s*(.+) \.\.\. ignored/gm)].map(([, name = ""]) => name);
 }

@@ -4,7 +4,6 @@ const root = new URL("../..", import.meta.url).pathname;
 
 export interface ReadableCopy {
   readonly deno: string;
-  /** Maps a path in the checkout to its path in the copy. */
   pathOf(original: string): string;
 }
 

@@ -23,7 +23,6 @@ export interface CloudInformers {
   readonly all: readonly Watched[];
 }
 
-/** Creates the informers without starting them. */
 export function createCloudInformers(client: RestClient, deps: InformerDeps): CloudInformers {
   const all: Watched[] = [];
   function addInformer<T extends KubeObject>(

@@ -5,7 +5,6 @@ import type { Instance } from "./core/instance.ts";
 export interface CloudProvider {
   /** The URI scheme of the cloud's provider IDs. */
   readonly name: string;
-  /** Returns the machine behind a Node, or undefined if the cloud has none with that name. */
   instance(nodeName: string): Promise<Instance | undefined>;
   /** The autoscaled pool. If it is absent, machines are never added or removed. */
   readonly pool?: Pool;

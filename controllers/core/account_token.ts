@@ -7,7 +7,6 @@ import { decide, type Decision } from "./action.ts";
 const nameAnnotation = "kubernetes.io/service-account.name";
 const uidAnnotation = "kubernetes.io/service-account.uid";
 
-/** Returns the ServiceAccount name of a token Secret, or undefined for other Secret types. */
 export function accountNameOf({ type, metadata }: Readonly<Secret>): string | undefined {
   return type === "kubernetes.io/service-account-token" ? metadata?.annotations?.[nameAnnotation] : undefined;
 }
@@ -33,7 +32,6 @@ export function fillSecret(
   return decide([{ kind: "patch", info: secrets, object: secret, patch }]);
 }
 
-/** Removes a deleted token Secret from its account's `secrets` list. */
 export function forgetSecret(secret: Readonly<Secret>, account: Readonly<ServiceAccount> | undefined): Decision {
   if (!belongsTo(secret, account)) return decide([]);
   const remainingSecrets = (account.secrets ?? []).filter(({ name }) => name !== secret.metadata?.name);

@@ -13,7 +13,6 @@ export interface PendingEvent {
   readonly source?: string;
 }
 
-/** Returns a factory for Events about one object. */
 export function eventsFor(
   info: ResourceInfo,
   about: Readonly<KubeObject>,
@@ -84,13 +83,11 @@ export function setFinalizer(
   return [{ kind: "patch", info, object, patch: { metadata: { finalizers } } }];
 }
 
-/** Returns the shorter of two optional delays. */
 export function minDelay(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;
   return b === undefined ? a : Math.min(a, b);
 }
 
-/** Builds a Decision with an optional requeue delay. */
 export function decide(actions: readonly Action[], requeueAfterMs?: number): Decision {
   return requeueAfterMs === undefined ? { actions } : { actions, requeueAfterMs: Math.max(0, requeueAfterMs) };
 }

@@ -11,7 +11,6 @@ import {
   type Workload,
 } from "./autoscaler_replicas.ts";
 
-/** The response of a metrics API. */
 export type Reading = readonly Sample[] | Problem;
 
 export interface Proposal {

@@ -4,7 +4,6 @@ import { matchesSelector, type Selector, SelectorError, selectorFromObject } fro
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
 
-/** Builds the controller owner reference that points to `owner`. */
 export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObject>): OwnerReference {
   return {
     apiVersion: apiVersionOf(info),

@@ -53,7 +53,6 @@ export class ContainerUsage {
     this.#samples = saved.totalSamplesCount ?? 0;
   }
 
-  /** The time of the last sample. */
   get lastAt(): number {
     return this.#lastAt;
   }

@@ -26,7 +26,6 @@ export interface RevisionedOwner {
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The hash label: `controller-revision-hash` for DaemonSets, otherwise `controller.kubernetes.io/hash`. */
   readonly hashLabel: string;
-  /** The owner's `status.collisionCount`. */
   readonly collisionCount: number | undefined;
 }
 
@@ -37,7 +36,6 @@ export interface History {
   readonly olds: readonly Readonly<ControllerRevision>[];
   /** Other revisions with the same content as `current`. DaemonSets relabel their pods and delete them, as upstream. */
   readonly duplicates: readonly Readonly<ControllerRevision>[];
-  /** The value for `status.collisionCount`. */
   readonly collisionCount: number | undefined;
   /** Creates the current revision or, after a rollback, gives it the highest revision number. */
   readonly actions: readonly Action[];
@@ -63,7 +61,6 @@ export function revisionHash(revision: Readonly<ControllerRevision>, hashLabel: 
   return revision.metadata?.labels?.[hashLabel] ?? revision.metadata?.name ?? "";
 }
 
-/** Orders revisions by number, and equal numbers by age. */
 export function byRevision(a: Readonly<ControllerRevision>, b: Readonly<ControllerRevision>): number {
   return a.revision - b.revision || byCreation(a, b);
 }

@@ -13,7 +13,6 @@ const scheduledKey = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 export interface CronJobView {
   readonly cronJob: Readonly<CronJob>;
-  /** The Jobs that the CronJob controls. */
   readonly jobs: readonly Readonly<Job>[];
   /** Returns whether a Job with this name exists in the namespace, regardless of its owner. */
   isTaken(name: string): boolean;

@@ -115,12 +115,10 @@ export function templateGeneration({ metadata }: Readonly<DaemonSet>): string | 
 
 /** The label values that identify pods of the current template. */
 export interface TemplateRevision {
-  /** The hash of the current revision. */
   readonly hash: string;
   readonly generation: string | undefined;
 }
 
-/** Returns whether the pod was created from the current template. */
 export function isUpdated({ metadata }: Readonly<Pod>, { hash, generation }: TemplateRevision): boolean {
   const labels = metadata?.labels;
   return labels?.[revisionLabel] === hash || (generation !== undefined && labels?.[generationLabel] === generation);

@@ -14,7 +14,6 @@ export interface DaemonState extends TemplateRevision {
   readonly now: number;
 }
 
-/** The nodes to create pods on, and the pods to delete. */
 export interface Changes {
   readonly createOn: string[];
   readonly remove: Readonly<Pod>[];

@@ -13,7 +13,6 @@ const historyAnnotation = "deployment.kubernetes.io/revision-history";
 const desiredAnnotation = "deployment.kubernetes.io/desired-replicas";
 const maxAnnotation = "deployment.kubernetes.io/max-replicas";
 const nameMax = 253;
-/** The Deployment annotations that are not copied to its ReplicaSets. */
 const skippedAnnotations = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
   revisionAnnotation,
@@ -32,13 +31,11 @@ export interface Member {
 }
 
 export interface Sets {
-  /** The ReplicaSet that has the Deployment's current template, if any. */
   readonly current: Member | null;
   /** The other ReplicaSets, oldest first. */
   readonly olds: readonly Member[];
 }
 
-/** Sorts the Deployment's ReplicaSets into the current one and the others. */
 export function setsOf(deployment: Readonly<Deployment>, owned: readonly Readonly<ReplicaSet>[]): Sets {
   const ordered = [...owned].sort(byCreation);
   const template = deployment.spec?.template;
@@ -78,7 +75,6 @@ function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec {
   return { ...template, metadata: { ...metadata, labels } };
 }
 
-/** Returns the name of the ReplicaSet for the current template. */
 export function replicaSetName(deployment: Readonly<Deployment>): string {
   const suffix = `-${hashOf(deployment)}`;
   return (deployment.metadata?.name ?? "").slice(0, nameMax - suffix.length) + suffix;
@@ -181,7 +177,6 @@ export function isSaturated(deployment: Readonly<Deployment>, current: Member | 
     (replicaSet.spec?.replicas ?? 1) === desired && (replicaSet.status?.availableReplicas ?? 0) === desired;
 }
 
-/** Returns one patch for each ReplicaSet that has pending changes. */
 export function patchesOf(deployment: Readonly<Deployment>, sets: Sets): Action[] {
   const actions: Action[] = [];
   for (const member of [...(sets.current === null ? [] : [sets.current]), ...sets.olds]) {

@@ -60,7 +60,6 @@ export function pausedConditions(deployment: Readonly<Deployment>, now: number):
   }, now);
 }
 
-/** Computes the replica counts and the Available condition from the ReplicaSets. */
 export function countedStatus(
   deployment: Readonly<Deployment>,
   { current, olds }: Sets,

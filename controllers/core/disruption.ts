@@ -9,7 +9,6 @@ import { type Action, decide, type Decision, eventsFor, minDelay } from "./actio
 
 export interface DisruptionView {
   readonly budget: Readonly<PodDisruptionBudget>;
-  /** Pods that the budget selects. */
   readonly pods: readonly Readonly<Pod>[];
   /** The scale of each pod controller, by its UID. One that is absent is unknown. */
   readonly scales: ReadonlyMap<string, Scale>;

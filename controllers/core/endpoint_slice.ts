@@ -15,9 +15,7 @@ export const headlessLabel = "service.kubernetes.io/headless";
 
 export interface EndpointSliceView {
   readonly service: Readonly<Service>;
-  /** The pods that the Service selects. */
   readonly pods: readonly Readonly<Pod>[];
-  /** Slices of the Service that this controller manages. */
   readonly slices: readonly Readonly<EndpointSlice>[];
   /** The `topology.kubernetes.io/zone` label by node name. */
   readonly zones: ReadonlyMap<string, string>;
@@ -98,7 +96,6 @@ export function takeUnusedSlice(
   return at < 0 ? undefined : unused.splice(at, 1)[0];
 }
 
-/** The desired content of an EndpointSlice. */
 interface Content {
   /** The existing slice to update, if any. */
   readonly slice?: Readonly<EndpointSlice>;

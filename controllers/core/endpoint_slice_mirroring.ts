@@ -19,7 +19,6 @@ export const mirroredBy = "endpointslicemirroring-controller.k8s.io";
 const skipLabel = "endpointslice.kubernetes.io/skip-mirror";
 /** Marks an Endpoints object that is used for leader election, which is not mirrored. */
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
-/** The annotations that are not copied from the Endpoints to its slices. */
 const skippedAnnotations: ReadonlySet<string> = new Set([
   triggerTimeAnnotation,
   "kubectl.kubernetes.io/last-applied-configuration",
@@ -28,7 +27,6 @@ const skippedAnnotations: ReadonlySet<string> = new Set([
 export interface MirroringView {
   /** The Endpoints object, or undefined if it was deleted. */
   readonly endpoints: Readonly<Endpoints> | undefined;
-  /** The Service of the same name. */
   readonly service: Readonly<Service> | undefined;
   /** The mirrored slices of that Service. */
   readonly slices: readonly Readonly<EndpointSlice>[];
@@ -144,7 +142,6 @@ function create(endpoints: Readonly<Endpoints>, { addressType, ports, endpoints:
   return { kind: "create", info: endpointSlices, object };
 }
 
-/** Returns a patch for the slice, or null if it is up to date. */
 function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, wanted: DesiredSlice): Action | null {
   const labels = labelsOf(endpoints);
   const annotations = annotationsOf(endpoints);
@@ -165,7 +162,6 @@ function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, 
   return { kind: "patch", info: endpointSlices, object: slice, patch };
 }
 
-/** Returns the merge patch that turns `old` into `next`. */
 function replaced(old: Readonly<Record<string, string>>, next: Readonly<Record<string, string>>) {
   const removedKeys = Object.keys(old).filter((key) => !(key in next)).map((key) => [key, null]);
   return { ...Object.fromEntries(removedKeys), ...next };

@@ -21,9 +21,7 @@ const overCapacity = "endpoints.kubernetes.io/over-capacity";
 export interface EndpointsView {
   /** The Service, or undefined if it was deleted. */
   readonly service: Readonly<Service> | undefined;
-  /** The pods that the Service selects. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The existing Endpoints object with the Service's name. */
   readonly current: Readonly<Endpoints> | undefined;
   /** `current` existed when the Service was deleted, so it is deleted too, even if a user created it. */
   readonly isLeft?: boolean;

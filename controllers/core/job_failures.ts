@@ -17,7 +17,6 @@ export interface BackoffRecord {
 
 export const noFailures: BackoffRecord = { failures: 0, lastFailureMs: 0 };
 
-/** Updates the record with newly finished pods. */
 export function recordFinished(
   record: BackoffRecord,
   succeeded: readonly Readonly<Pod>[],
@@ -71,7 +70,6 @@ export function hasFailed(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
 
 export interface PolicyResult {
   readonly action: "Ignore" | "Count" | "FailJob" | "FailIndex";
-  /** The message to report if the Job fails. */
   readonly message: string;
 }
 

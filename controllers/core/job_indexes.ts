@@ -10,7 +10,6 @@ const completionIndexEnv = "JOB_COMPLETION_INDEX";
 /** The longest prefix of a generated name, before the five random characters. */
 const generateNameMax = 58;
 
-/** Returns the pod's completion index, or undefined if it is missing or invalid. */
 export function completionIndexOf(pod: Readonly<Pod>): number | undefined {
   const text = pod.metadata?.annotations?.[completionIndexKey] ?? "";
   return /^\d+$/.test(text) ? Number(text) : undefined;

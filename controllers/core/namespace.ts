@@ -9,9 +9,7 @@ export interface NamespaceView {
   readonly namespace: Readonly<Namespace>;
   /** The number of remaining objects by `resource.group` (`pods.`, `deployments.apps`). Zeros are omitted. */
   readonly remaining: ReadonlyMap<string, number>;
-  /** The number of remaining objects by finalizer. */
   readonly finalizers: ReadonlyMap<string, number>;
-  /** The errors from failed deletions. */
   readonly failures: readonly string[];
   /** The group versions whose discovery failed, and which may therefore hold more objects. */
   readonly silent: readonly string[];

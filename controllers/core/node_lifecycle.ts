@@ -121,7 +121,6 @@ function statusEvent(node: Readonly<Node>): Action {
   return { kind: "announce", event: eventsFor(nodes, node)("Normal", "NodeNotReady", message) };
 }
 
-/** Returns the event for a node that this controller has registered or removed. */
 export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" | "RemovingNode"): Action {
   const { name = "" } = node.metadata ?? {};
   const text = reason === "RegisteredNode" ? `Registered Node ${name} in` : `Removing Node ${name} from`;
@@ -158,7 +157,6 @@ function desiredTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: 
   ];
 }
 
-/** Returns whether `action` adds an eviction taint to a node that had none. */
 export function addsNoExecuteTaint(node: Readonly<Node>, action: Action): boolean {
   if (action.kind !== "patch" || action.info !== nodes) return false;
   const { spec } = action.patch as { spec?: { taints?: readonly Taint[] | null } };

@@ -12,7 +12,6 @@ export interface PodGcView {
   readonly pods: readonly Readonly<Pod>[];
   /** The nodes that a delayed live lookup has confirmed to be deleted. */
   readonly absentNodes: ReadonlySet<string>;
-  /** The number of terminated pods to keep. */
   readonly threshold: number;
 }
 
@@ -38,7 +37,6 @@ export function collectPods(view: PodGcView, now: number): Decision {
   return decide(actions);
 }
 
-/** Returns whether a node has the out-of-service taint and is not ready. */
 export function isOutOfService(node: Readonly<Node>): boolean {
   const hasOutOfServiceTaint = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
   const ready = findCondition(node, "Ready");

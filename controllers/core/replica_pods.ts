@@ -7,7 +7,6 @@ import { parseTime } from "../../api/time.ts";
 import { type Action, eventsFor, minDelay } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
-/** Builds a pod from the owner's template. The API server generates its name. */
 export function podFromTemplate(
   info: ResourceInfo,
   owner: Readonly<KubeObject>,
@@ -26,7 +25,6 @@ export function podFromTemplate(
   };
 }
 
-/** Returns the action that creates pods and records upstream's events on their owner. */
 export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, objects: readonly Pod[]): Action {
   const makeEvent = eventsFor(info, owner);
   return {
@@ -38,7 +36,6 @@ export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, obj
   };
 }
 
-/** Returns the action that deletes pods and records upstream's events on their owner. */
 export function podDeletion(
   info: ResourceInfo,
   owner: Readonly<KubeObject>,

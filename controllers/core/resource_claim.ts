@@ -20,7 +20,6 @@ const prefixMax = 57;
 
 export interface PodClaimsView {
   readonly pod: Readonly<Pod>;
-  /** Claims that the pod owns. */
   readonly owned: readonly Readonly<ResourceV1ResourceClaim>[];
   claimNamed(name: string): Readonly<ResourceV1ResourceClaim> | undefined;
   templateNamed(name: string): Readonly<ResourceClaimTemplate> | undefined;

@@ -13,7 +13,6 @@ export interface ReplicaCounts {
    * observed, because pods may still be created for an earlier size.
    */
   readonly present: number;
-  /** The available replicas in the ReplicaSet's status. */
   readonly available: number;
   /** The Deployment's replicas + maxSurge when this ReplicaSet was last scaled, or 0 if not recorded. */
   readonly maxReplicasBefore: number;

@@ -13,7 +13,6 @@ export function claimNames(set: Readonly<StatefulSet>, ordinal: number): string[
   return (set.spec?.volumeClaimTemplates ?? []).map((template) => claimName(set, template, ordinal));
 }
 
-/** Whether a claim of this name may be one of the set's. */
 export function isClaimOf(set: Readonly<StatefulSet>, name: string): boolean {
   return (set.spec?.volumeClaimTemplates ?? []).some((template) => {
     const prefix = claimName(set, template, 0).slice(0, -1);

@@ -20,7 +20,6 @@ export function replicasOf({ spec }: Readonly<StatefulSet>): number {
   return spec?.replicas ?? 1;
 }
 
-/** Returns whether the ordinal is in the set's desired range. */
 export function isInRange(set: Readonly<StatefulSet>, ordinal: number): boolean {
   return ordinal >= firstOrdinal(set) && ordinal < firstOrdinal(set) + replicasOf(set);
 }
@@ -41,12 +40,10 @@ export function podName(set: Readonly<StatefulSet>, ordinal: number): string {
   return `${set.metadata?.name ?? ""}-${ordinal}`;
 }
 
-/** Returns the name of the revision that a pod was created from. */
 export function revisionOf(pod: Readonly<Pod>): string {
   return pod.metadata?.labels?.[revisionLabel] ?? "";
 }
 
-/** Returns the pod template stored in a revision, or undefined if it has none. */
 export function templateOf({ data }: Readonly<ControllerRevision>): PodTemplateSpec | undefined {
   // The cast is safe because controllers write this data with `templatePatch`, and it is immutable.
   const held = data as { readonly spec?: { readonly template?: PodTemplateSpec & { readonly $patch?: string } } };

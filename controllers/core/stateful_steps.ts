@@ -169,7 +169,6 @@ function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Actio
   return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "Delete") }];
 }
 
-/** Repairs a pod's identity and the owners of its claims. */
 function repairPod(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
   if (isDeleted(pod)) return [];
   const patch = missingIdentity(state.set, ordinal, pod);
@@ -215,7 +214,6 @@ function syncClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, c
   });
 }
 
-/** The Events of a write to a pod. */
 function podEvents({ set }: StatefulState, verb: "Create" | "Update" | "Delete") {
   const announce = eventsFor(statefulSets, set);
   const text = `${verb} Pod {name} in StatefulSet ${set.metadata?.name}`;

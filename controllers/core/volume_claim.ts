@@ -15,11 +15,9 @@ import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 export interface ClaimView {
   readonly claim: Readonly<PersistentVolumeClaim>;
-  /** The volume that the claim names. */
   readonly named: Readonly<PersistentVolume> | undefined;
   /** The volumes that are reserved for the claim, and the free ones of its class. */
   readonly candidates: readonly Readonly<PersistentVolume>[];
-  /** The claim's StorageClass. */
   readonly storageClass: Readonly<StorageClass> | undefined;
   /** The class for claims that specify none. */
   readonly defaultClass: string | undefined;
@@ -95,7 +93,6 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
   return decide([...actions, { kind: "announce", event: announce("Normal", "ExternalProvisioning", message) }]);
 }
 
-/** Reconciles a claim that requests a specific volume by name. */
 function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return decide([]);
   const announce = eventsFor(persistentVolumeClaims, claim);

@@ -8,7 +8,6 @@ import type { Enqueue, ReconcileContext } from "../runner.ts";
 import type { Drivers } from "./drivers.ts";
 import type { SnapshotKinds } from "./snapshot_kinds.ts";
 
-/** The dependencies that all storage controllers share. */
 export interface Storage extends SnapshotKinds {
   readonly informers: Informers;
   readonly client: RestClient;

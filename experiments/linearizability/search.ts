@@ -173,7 +173,6 @@ function optionsIn(state: number, timeline: Timeline): readonly Move[] {
 class Timeline {
   /** The operations, sorted by their call. */
   readonly #moves: readonly Move[];
-  /** The operations that have a response, sorted by their return. */
   readonly #returns: readonly Move[];
   readonly #position = new Map<Move, number>();
   readonly #done: Uint8Array;
@@ -295,7 +294,6 @@ class Timeline {
   }
 }
 
-/** The search positions that were already visited. */
 class VisitedPositions {
   readonly #visited = new Map<string, (readonly number[])[]>();
 

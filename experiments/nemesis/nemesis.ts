@@ -18,11 +18,9 @@ export const nemesisKinds = [
 export type NemesisKind = typeof nemesisKinds[number];
 
 export interface Nemesis {
-  /** The number of injected faults by kind. */
   readonly counts: Readonly<Record<NemesisKind, number>>;
   /** Stops and heals all faults. Rejects if the cluster did not recover from a fault. */
   stop(): Promise<void>;
-  /** Resolves with the error if the nemesis gives up. */
   readonly failed: Promise<Error>;
 }
 

@@ -29,7 +29,6 @@ function conclusionOf(
   return linearizable.verdict === "undecided" && !isBad ? "UNDECIDED: nothing is proven either way" : "RED";
 }
 
-/** Formats the final report as text. */
 export function nemesisText(report: NemesisReport): string {
   const { operations, watches, linearizable, latencyMs } = report;
   const mark = (good: boolean) => good ? "✔" : "✖";

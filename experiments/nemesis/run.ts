@@ -270,7 +270,6 @@ class Windows {
   }
 }
 
-/** The counters and check results of a run. */
 class RunStats {
   readonly #spec: ClusterSpec;
   readonly #config: NemesisConfig;

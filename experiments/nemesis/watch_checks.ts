@@ -78,7 +78,6 @@ export class WatchChecker {
     return this.#matches(key);
   }
 
-  /** Records that the watch was opened or reopened at `revision`. */
   opened(revision: number): void {
     this.#openRevisions.push(revision);
     if (this.#completeRevision === 0) this.#completeRevision = revision - 1;

@@ -6,7 +6,6 @@ import { fieldValues, matchesAffinity } from "./select.ts";
 export interface Candidate {
   readonly name: string;
   readonly cluster: Readonly<Cluster>;
-  /** The number of replicas currently assigned to the member. */
   readonly current: number;
   /** The number of additional replicas that fit. Used only for dynamic weights and Aggregated division. */
   readonly room: number;

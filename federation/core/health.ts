@@ -3,7 +3,6 @@ import { dig, isRecord, items, numberOrZero, record } from "../../api/json_value
 import type { Health, Kind, Template } from "../types.ts";
 import { keyOfKind, replicasOf } from "./kinds.ts";
 
-/** The entry of `status.conditions` with this type, or an empty object. */
 export function conditionIn(status: unknown, type: string): Record<string, unknown> {
   return record(items(dig(status, "conditions")).find((condition) => dig(condition, "type") === type));
 }

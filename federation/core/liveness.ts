@@ -29,7 +29,6 @@ export class Liveness {
     this.#contacts.delete(member);
   }
 
-  /** Records a successful probe. */
   heard(member: string, sentAt: number, now: number): void {
     const contact = this.#contacts.get(member);
     if (contact === undefined) return;

@@ -43,7 +43,6 @@ export function isHealthTaint({ key, effect }: Taint): boolean {
 
 const executionPrefix = "karmada-es-";
 
-/** The namespace of the hub that holds a member's Works. */
 export function executionNamespace(member: string): string {
   return executionPrefix + member;
 }

@@ -19,7 +19,6 @@ export class OverrideError extends Error {
   override readonly name = "OverrideError";
 }
 
-/** The overriders of a policy that target the member. */
 export function overridersFor({ spec }: Readonly<OverridePolicy>, cluster: Readonly<Cluster>): Overriders[] {
   return (spec.overrideRules?.length ? spec.overrideRules : [spec])
     .flatMap(({ targetCluster, overriders }) =>

@@ -105,7 +105,6 @@ const everyMember: Placement = { clusterTolerations: [{ operator: "Exists" }] };
 /** The implicit policy that sends namespaces to every member. It has no name, so bindings do not record it. */
 const namespacePolicy: PropagationPolicy = { spec: { resourceSelectors: [], placement: everyMember } };
 
-/** The annotations by which a binding names its policy. */
 export function claimOf({ metadata }: Readonly<PropagationPolicy>): Record<string, string> {
   if (metadata?.name === undefined) return {};
   return { [metadata.namespace === undefined ? clusterPolicyAnnotation : policyAnnotation]: metadata.name };

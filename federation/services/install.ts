@@ -10,7 +10,6 @@ import { exportDefinition, importDefinition } from "../definitions/multicluster.
 import { maxRetryMs } from "../limits.ts";
 import * as limits from "./limits.ts";
 
-/** The two resources, each in a version that one cluster serves. */
 export interface ServedResources {
   readonly exports: ResourceInfo;
   readonly imports: ResourceInfo;

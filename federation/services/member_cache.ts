@@ -21,7 +21,6 @@ export interface CacheEvents {
   exportChanged(key: string): void;
   /** Called when a Service or its endpoints change, whether or not it is exported. */
   serviceChanged(key: string): void;
-  /** Called when an object that was imported into this member changes. */
   importChanged(key: string): void;
   namespaceAdded(name: string): void;
 }
@@ -90,7 +89,6 @@ export class MemberCache {
     return this.#exports.list().map(keyOf);
   }
 
-  /** Returns the keys of everything that has been imported into this member. */
   importedKeys(): string[] {
     return [
       ...this.#imports.list().map(keyOf),

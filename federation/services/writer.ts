@@ -27,7 +27,6 @@ export function startQueue(
   return queue;
 }
 
-/** A cluster, and the versions that it serves. */
 export interface WriteTarget {
   readonly rest: RestClient;
   readonly resources: ServedResources;

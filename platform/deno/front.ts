@@ -40,7 +40,6 @@ export interface FrontOptions {
   readonly serveHttp2: (socket: TLSSocket, caller: Caller) => { announceEnd(): void };
 }
 
-/** An HTTP/1.1 client connection. */
 interface Client {
   readonly socket: TLSSocket;
   readonly flow: FlowControl;

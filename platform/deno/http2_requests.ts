@@ -118,7 +118,6 @@ function streamBody(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Arra
   }, { highWaterMark: 0 });
 }
 
-/** Sends the response to one request. */
 class Reply {
   /** Called when the stream is reset, to fail a request body that is still being read. */
   onBroken: () => void = () => {};

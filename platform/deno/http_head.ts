@@ -18,7 +18,6 @@ export function headLength(bytes: Uint8Array): number | null {
   return null;
 }
 
-/** Parses an HTTP/1.1 head. Returns null if it is malformed. */
 export function parseHead(bytes: Uint8Array): HttpHead | null {
   const [line = "", ...rest] = toLatin1(bytes).replace(/(?:\r\n)+$/, "").split("\r\n");
   const match = /^(\S+) (\S+)(?: (.*))?$/.exec(line);

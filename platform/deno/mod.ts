@@ -153,7 +153,6 @@ export async function loadDatabase(): Promise<OpenDatabase> {
   return (await import("./database.ts")).openDatabase;
 }
 
-/** Lazily loads the ciphers for encryption at rest. */
 export async function loadCiphers(): Promise<Ciphers> {
   return (await import("./ciphers.ts")).ciphers;
 }

@@ -6,7 +6,6 @@ function remoteOf(address: Deno.Addr): Address {
   return address.transport === "tcp" ? tcpAddress(address.hostname, address.port) : "unix:";
 }
 
-/** Writes all of `bytes`, repeating partial writes. */
 export async function writeAll(conn: Deno.Conn, bytes: Uint8Array): Promise<void> {
   for (let at = 0; at < bytes.length;) at += await conn.write(at === 0 ? bytes : bytes.subarray(at));
 }

@@ -11,7 +11,6 @@ import { connectDeno } from "./connect.ts";
 import { byteConnection } from "./streams.ts";
 import { encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 
-/** Sends a protocol upgrade request on a new connection. */
 export async function requestUpgrade(
   url: URL,
   tls: Partial<TlsIdentity> | undefined,

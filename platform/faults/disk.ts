@@ -1,6 +1,5 @@
 import { type Disk, DiskError, type DiskFile } from "../mod.ts";
 
-/** The injected faults of a component's disk. */
 export interface DiskCondition {
   /** Creating or growing a file fails. Overwriting, reading, renaming and removing still work. */
   readonly full: boolean;

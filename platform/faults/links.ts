@@ -84,7 +84,6 @@ export interface Link {
 }
 
 export interface LinkFaultsConfig {
-  /** The name of this process's component. */
   readonly self: string;
   /** Maps an address (`unix:...`, `tcp:host:port`) to its component, or to null if faults never apply to it. */
   readonly nameOf: (address: string) => string | null;

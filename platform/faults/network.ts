@@ -16,7 +16,6 @@ export function faultyFrames(frames: Frames, faults: LinkFaults): Frames {
   };
 }
 
-/** Wraps `streams` with fault injection. */
 export function faultyStreams(streams: Streams, faults: LinkFaults): Streams {
   return {
     listen: (address, options, accept) => streams.listen(address, options, accept),

@@ -16,7 +16,6 @@ export type DialHttp2 = (
 export interface GrpcClientOptions {
   readonly address: Address;
   readonly tls?: Partial<TlsIdentity>;
-  /** Sent with every call. */
   readonly metadata?: readonly Field[];
   /** Called when the connection is lost. The next RPC reconnects. */
   readonly onLost?: () => void;

@@ -22,7 +22,6 @@ export class MessageReader {
     this.#messageBytesMax = messageBytesMax;
   }
 
-  /** Whether the reader is at a message boundary. */
   get idle(): boolean {
     return this.#prefixFilled === 0;
   }

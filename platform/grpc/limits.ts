@@ -2,7 +2,6 @@
 export const grpcLimits = {
   /** The largest request that the server accepts: etcd's 1.5 MiB plus its 512 KiB of overhead. */
   requestBytesMax: 2 * 1024 ** 2,
-  /** The largest response that the client accepts. */
   responseBytesMax: 512 * 1024 ** 2,
   /** Longer status messages are truncated. */
   messageLengthMax: 4_096,

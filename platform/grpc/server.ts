@@ -21,7 +21,6 @@ export interface GrpcStream extends GrpcContext {
   /** Called when the send queue becomes empty. */
   onDrained: () => void;
   send(message: Uint8Array): void;
-  /** Ends the call with `error`, or with status OK. */
   end(error?: GrpcError): void;
   /** The response bytes waiting for the client's flow control window. The handler must limit them. */
   readonly bufferedBytes: number;
@@ -36,7 +35,6 @@ export type GrpcMethods = ReadonlyMap<string, GrpcMethod>;
 
 export type GrpcDeps = Pick<Platform, "timers" | "log">;
 
-/** Handles each stream of an HTTP/2 server. */
 export type StreamHandler = (
   stream: Http2Stream,
   fields: readonly Field[],

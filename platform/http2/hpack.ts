@@ -9,7 +9,6 @@ export class HpackError extends Error {
 }
 
 const firstDynamic = staticTable.length + 1;
-/** The largest HPACK integer that is accepted. */
 const integerMax = 2 ** 24;
 
 /** Decodes HPACK header blocks (RFC 7541) for one direction of a connection. */

@@ -1,7 +1,6 @@
 import { errorCode } from "./frames.ts";
 import type { Field } from "./hpack_table.ts";
 
-/** The operations that a stream needs of its connection. */
 export interface StreamPort {
   writeHeaders(stream: Http2Stream, fields: readonly Field[], end: boolean): void;
   /** Called when the stream has data to send. */

@@ -11,7 +11,6 @@ const maxSockets = 256;
 export function createHttpClient({ tls = {}, overrides = {} }: HttpClientOptions): HttpClient {
   const { serverName, skipVerify = false, proxyUrl, headers = {} } = overrides;
   const settings = { ...tls, servername: serverName, rejectUnauthorized: !skipVerify };
-  /** The agents by URL scheme. */
   const agents = new Map<string, Promise<PlainAgent>>();
   let closed = false;
   return {

@@ -49,7 +49,6 @@ function applyOperation(to: GrowingBytes, operation: FileOperation): void {
   else to.truncate(operation.length);
 }
 
-/** The fate of unsynced operations in a crash. */
 export type CrashOutcome = "lost" | "kept" | "mixed";
 
 function drawCrashOutcome(random: Prng): CrashOutcome {
@@ -85,7 +84,6 @@ export interface Attributes {
   gid: number;
 }
 
-/** A symbolic link. */
 export class LinkNode {
   readonly kind = "link";
   readonly attributes: Attributes = { mode: 0o777, uid: 0, gid: 0 };
@@ -101,7 +99,6 @@ export class LinkNode {
 export class FileNode {
   readonly kind = "file";
   readonly attributes: Attributes = { mode: 0o600, uid: 0, gid: 0 };
-  /** The content that readers see. */
   current = new GrowingBytes();
   /** The content that survives any crash. */
   #durable = new GrowingBytes();

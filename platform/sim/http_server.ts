@@ -21,7 +21,6 @@ function requestOf(head: RequestHead, body: ReadableStream<Uint8Array<ArrayBuffe
   return new Request(head.url, init);
 }
 
-/** Serves the single request of one simulated connection. */
 class ServedRequest {
   readonly #exchange: Exchange;
   readonly #options: HttpServeOptions;

@@ -13,7 +13,6 @@ export interface LinkOptions {
   readonly bytesPerMs?: number;
 }
 
-/** Linux's minimal retransmission timeout. */
 const retransmitMs = 200;
 /** Linux's initial SYN timeout, and its maximum retransmission timeout. */
 export const synResendMs = 1_000;
@@ -53,7 +52,6 @@ export class Links {
     this.#options.set(key(from, to), { ...this.#of(from, to), ...options });
   }
 
-  /** Resets every link to the default options. */
   clearOptions(): void {
     this.#options.clear();
     this.#default = defaultLink;
@@ -90,7 +88,6 @@ export class Links {
     return link.delayMs + link.jitterMs * this.#random.next() + lostMs;
   }
 
-  /** Returns the time to transmit `bytes` at the link's bandwidth. */
   transmitMs(from: string, to: string, bytes: number): number {
     return bytes / (this.#of(from, to).bytesPerMs ?? Infinity);
   }

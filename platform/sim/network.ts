@@ -112,7 +112,6 @@ export class Endpoint {
     this.#resetOther("connection reset by peer");
   }
 
-  /** Reports that the dial failed. */
   fail(error: NetworkError): void {
     if (this.#closed) return;
     this.#release();
@@ -173,7 +172,6 @@ export interface NetworkOptions {
 
 /** Tracks all simulated listeners by address, and establishes connections to them. */
 export class SimNetwork {
-  /** Holds copies of the data in flight. */
   readonly arena = new Arena();
   readonly #options: NetworkOptions;
   readonly #pipes: PipeWorld;

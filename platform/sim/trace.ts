@@ -23,7 +23,6 @@ export class TraceHash {
     this.#addWord(hash);
   }
 
-  /** Sixteen hexadecimal digits. */
   digest(): string {
     return [this.#high, this.#low].map((word) => (word >>> 0).toString(16).padStart(8, "0")).join("");
   }

@@ -38,7 +38,6 @@ export interface SimHost {
   readonly running: boolean;
   readonly disk: SimDisk;
   readonly diskFaults: DiskFaults;
-  /** Programs that `platform.processes.spawn` finds. */
   readonly programs: Map<string, SimProgram>;
   /**
    * Kills the process. Its timers, connections and unsynced data are lost, and its pending promises never settle. Peers
@@ -60,11 +59,9 @@ export interface SimNetworkControl {
   setDefaultLink(options: Partial<LinkOptions>): void;
   /** Configures one direction of a link. */
   setLink(from: string, to: string, options: Partial<LinkOptions>): void;
-  /** Resets every link to the default options. */
   resetLinks(): void;
   /** Blocks traffic between the two groups in both directions. */
   partition(groupA: readonly string[], groupB: readonly string[]): void;
-  /** Blocks traffic from `from` to `to` only. */
   partitionOneWay(from: readonly string[], to: readonly string[]): void;
   /** Holds all traffic for `durationMs`, and then delivers it in order. */
   clog(from: string, to: string, durationMs: number): void;
@@ -87,7 +84,6 @@ export interface World {
   host(name: string): SimHost;
   /** Schedules `fn` in virtual time for the test driver, independently of any host. */
   schedule(delayMs: number, fn: () => void): void;
-  /** Runs until virtual time `untilMs`. */
   run(untilMs: number): Promise<void>;
   /** Runs until `predicate` holds or virtual time reaches `limitMs`. Returns whether it held. */
   runUntil(predicate: () => boolean, limitMs: number): Promise<boolean>;

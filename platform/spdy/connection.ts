@@ -29,7 +29,6 @@ const statusProtocolError = 1;
 const statusRefused = 3;
 const statusCancel = 5;
 
-/** One end of a stream that the client opened. */
 export class SpdyStream {
   readonly id: number;
   readonly headers: SpdyHeaders;
@@ -49,7 +48,6 @@ export class SpdyStream {
     this.headers = headers;
   }
 
-  /** Whether the peer reset the stream or the connection closed. */
   get isReset(): boolean {
     return this.#reset;
   }

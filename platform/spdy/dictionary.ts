@@ -33,7 +33,6 @@ function build(): Uint8Array {
 
 export const headerDictionary: Uint8Array = build();
 
-/** Returns the Adler-32 checksum (RFC 1950). */
 export function adler32(bytes: Uint8Array): number {
   let a = 1;
   let b = 0;

@@ -5,7 +5,6 @@ export const maxFrameBytes = 1024 * 1024;
 /** The limits on one frame's decompressed header size and header count. */
 export const maxHeaderBytes = 64 * 1024;
 export const maxHeaders = 100;
-/** Streams open at once on one connection. */
 export const maxStreams = 512;
 /** Reading from the connection pauses while its streams hold more unread data than this. */
 export const maxUnreadBytes = 1024 * 1024;

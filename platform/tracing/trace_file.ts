@@ -7,7 +7,6 @@ import type { SpanSink } from "./tracer.ts";
 
 /** A span file with one batch per line, as the OpenTelemetry collector's `otlpjsonfile` receiver expects. */
 export interface TraceFile extends SpanSink {
-  /** Flushes the queued spans and closes the file. */
   close(): Promise<void>;
 }
 

@@ -7,7 +7,6 @@ export interface Span {
   readonly context: TraceContext;
   child(name: string, kind: SpanKind): Span;
   set(key: string, value: AttributeValue): void;
-  /** Marks the span as failed. */
   fail(message: string): void;
   /** Ends the span. Later calls and changes are ignored. */
   end(): void;

@@ -48,7 +48,6 @@ export class MessageReader {
     return messages;
   }
 
-  /** Adds a frame, and returns the message if this frame completes it. */
   #join({ fin, opcode, payload }: Frame): Message | null {
     if (opcode >= opcodes.close) {
       if (!fin || payload.length > 125) throw new WebSocketError(1002, "control frame in parts");

@@ -9,7 +9,6 @@ export interface HealthCheck {
   readonly localEndpoints: number;
 }
 
-/** Builds a Service's health check, or returns null if it has no `healthCheckNodePort`. */
 export function healthCheckOf(
   { metadata, spec }: Readonly<Service>,
   slices: readonly Readonly<EndpointSlice>[],

@@ -16,7 +16,6 @@ export interface Binding {
   readonly exclusive: boolean;
 }
 
-/** Where a proxy serves node ports. */
 export interface OwnNode {
   readonly name: string;
   readonly address: string;
@@ -53,7 +52,6 @@ export function bindingsOf(
 
 /** The node network's lookups that a proxy needs: which node a client is on, and which port to listen on. */
 export interface NodeNetwork {
-  /** Returns the node of a pod address, or null for other addresses. */
   readonly nodeOf: (address: string) => string | null;
   /** Returns the port to which the kernel redirects connections for this address and port, or null if it does not. */
   readonly listenPort: (address: string, port: number) => number | null;

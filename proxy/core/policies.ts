@@ -33,7 +33,6 @@ export interface Policies {
   readonly groups: readonly ReadonlySet<string>[];
   /** For each port name and protocol, the port numbers by pod address. */
   readonly namedPorts: readonly ReadonlyMap<string, readonly number[]>[];
-  /** Addresses of all pods. */
   readonly known: ReadonlySet<string>;
 }
 

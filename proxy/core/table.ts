@@ -2,7 +2,6 @@ import type { EndpointHints, EndpointSlice, Service } from "../../api/gen/types.
 import type { Protocol } from "../types.ts";
 import { isHostAddress, isPort } from "./addresses.ts";
 
-/** A backend to which connections can be forwarded. */
 export interface Endpoint {
   readonly ip: string;
   readonly port: number;

@@ -68,7 +68,6 @@ export class Objects {
   }
 }
 
-/** Builds a Service with TCP and UDP port 80. */
 export function serviceAt(clusterIP: string, spec: ServiceSpec = {}, nodePort = 0): Service {
   const ports = ["TCP", "UDP"].map((protocol) => ({ name: protocol, protocol, port: 80, nodePort }));
   return { metadata: { name: clusterIP, namespace: "default" }, spec: { clusterIP, ports, ...spec } };

@@ -22,7 +22,6 @@ export class World {
   readonly plane: Plane;
   readonly ranges: PodRanges;
   readonly nodes: readonly LocalNode[];
-  /** The problems that proxies have reported. */
   readonly problems: string[] = [];
   readonly #slice: number;
   readonly #directory = Deno.makeTempDirSync({ prefix: "proxy-" });
@@ -57,7 +56,6 @@ export class World {
     return `${this.plane === "loopback" ? 127 : 10}.${this.#slice}.${end}`;
   }
 
-  /** Adds a pod that serves on port 8080. */
   async addPod(worker: number, number: number): Promise<Host> {
     const ip = this.at(`${worker}.${number}`);
     const pod = new Host(ip, `n${worker}`, this.plane === "loopback" ? null : await this.#runSandbox(worker, ip));

@@ -68,7 +68,6 @@ export function rejectedNodes(filterRunner: FilterRunner, evaluation: Evaluation
   return first.map((node) => ({ node: node.name, reasons: filterRunner.texts(evaluation.reason(node.index), node) }));
 }
 
-/** A ring buffer of recent decisions. */
 export class DecisionLog {
   readonly #ring: DecisionRecord[] = [];
   readonly #size: number;

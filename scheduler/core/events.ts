@@ -16,7 +16,6 @@ export type ClusterEvent =
   | { readonly kind: "StorageChange" }
   /** Devices were added or freed, or a ResourceClaim or DeviceClass has changed. */
   | { readonly kind: "DeviceChange" }
-  /** A user-defined plugin has changed. */
   | { readonly kind: "PluginChange" }
   /** The waiting pod itself changed. */
   | { readonly kind: "PodUpdate"; readonly old: PodInfo; readonly pod: PodInfo };

@@ -24,7 +24,6 @@ export class Nominations {
     return this.#byPod.size;
   }
 
-  /** The nodes to which any pod is nominated. */
   nodes(): Iterable<string> {
     return this.#byNode.keys();
   }
@@ -50,7 +49,6 @@ export class Nominations {
     this.#onChange(node);
   }
 
-  /** Removes and returns a pod's nomination. */
   delete(uid: string): Nomination | undefined {
     const nomination = this.#byPod.get(uid);
     if (nomination === undefined) return undefined;

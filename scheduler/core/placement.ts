@@ -33,13 +33,11 @@ export function place(snapshot: Snapshot, waiting: PodInfo, evaluator: Evaluator
   return { pod, decision, release };
 }
 
-/** Undoes a placement. */
 export function undoPlacement(snapshot: Snapshot, { pod, decision, release }: Placement): void {
   release(false);
   if (decision.ok) snapshot.forget(pod.uid);
 }
 
-/** Turns a successful placement into a rejection by `plugin`. */
 export function rejectedPlacement({ pod, decision }: Omit<Placement, "release">, plugin: string, message: string) {
   const { evaluated, feasible, nodes } = decision;
   return {

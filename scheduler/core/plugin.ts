@@ -6,7 +6,6 @@ import type { ClusterEvent } from "./events.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** The best score of a plugin for a node. */
 export const maxNodeScore = 100;
 
 /**
@@ -27,7 +26,6 @@ export interface Plugin {
   /** Looks for a way to fit an unschedulable pod, such as preemption. Null defers to the next plugin. */
   postFilter?(attempt: FailedAttempt): PostFilterResult | null;
   readonly score?: Score | ClusterScore;
-  /** Reserves resources for the pod on its node and returns a release function, or a failure message. */
   reserve?(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | string | null;
   /** The queueing hint (KEP-4247): whether `event` may help a pod that this plugin rejected. Defaults to true. */
   hint?(pod: PodInfo, event: ClusterEvent): boolean;

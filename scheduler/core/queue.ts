@@ -14,7 +14,6 @@ export interface QueueConfig {
   readonly leftoverPeriodMs: number;
 }
 
-/** The plugins' rules for waiting pods. */
 export interface QueueRules extends Pick<Profile, "helps" | "rank"> {
   gate(pod: PodInfo["pod"]): string | null;
 }
@@ -40,15 +39,12 @@ export interface QueuedPod {
   readonly info: PodInfo;
   /** When the pod was last queued, in monotonic milliseconds. */
   readonly timestamp: number;
-  /** When the pod was first tried, or null if it has not been. */
   readonly firstTriedAt: number | null;
-  /** The number of attempts started. */
   readonly attempts: number;
   /** The plugins that rejected the pod in its last attempt. */
   readonly plugins: readonly string[];
   /** The pod's queue, or `inFlight` if it has been popped and not yet returned or deleted. */
   readonly place: QueueName | "inFlight";
-  /** The reason why the pod is gated, or null. */
   readonly gate: string | null;
 }
 
@@ -126,7 +122,6 @@ export class SchedulingQueue {
     return [...this.#entries.values()].sort((a, b) => (a.info.key < b.info.key ? -1 : 1)).slice(0, limit);
   }
 
-  /** Adds a pod, or updates it if it is already queued. */
   set(info: PodInfo, now: number): void {
     const entry = this.#entries.get(info.uid);
     if (entry === undefined) return this.#add(info, now);

@@ -22,7 +22,6 @@ export interface Topology {
 /** The pod counts per domain for a {@linkcode CountQuery}. They are kept up to date until the next cycle begins. */
 export class DomainCounts {
   readonly topology: Topology;
-  /** The number of domains with at least one included node. */
   readonly domainCount: number;
   total = 0;
   readonly #query: CountQuery;
@@ -46,7 +45,6 @@ export class DomainCounts {
     return domain < 0 ? -1 : this.#counts[domain] ?? 0;
   }
 
-  /** The count of the domain that has the fewest pods. */
   get least(): number {
     return this.#min ??= Math.min(...this.#histogram.keys());
   }
@@ -65,7 +63,6 @@ export class DomainCounts {
   }
 }
 
-/** Returns the number of distinct domains that these nodes are in. */
 export function distinctDomains({ domains, size }: Topology, nodes: readonly NodeInfo[]): number {
   const seen = new Uint8Array(size);
   let count = 0;

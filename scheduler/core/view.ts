@@ -8,7 +8,6 @@ import type { SchedulingQueue } from "./queue.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { Listers } from "./listers.ts";
 
-/** The callbacks by which the view reports to the log. */
 export interface ViewCallbacks {
   /** Called when an object is skipped for an invalid quantity or selector, which API validation should prevent. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
@@ -52,7 +51,6 @@ export class ClusterView {
     this.#queue.wakeFor({ kind: "NodeDelete" }, now);
   }
 
-  /** Called when a namespace's labels change. */
   namespaceChanged(now: number): void {
     this.snapshot.topologyCounts.forget();
     this.#queue.wakeFor({ kind: "NamespaceUpdate" }, now);

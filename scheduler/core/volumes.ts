@@ -153,7 +153,6 @@ export function matchVolumes({ unbound }: VolumeNeeds, node: Readonly<Node>) {
   return matches;
 }
 
-/** Why the pod cannot have its volumes on this node. */
 export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): string[] {
   if (!needs.bound.every((volume) => isReachedFrom(volume, node))) {
     return ["node(s) didn't match PersistentVolume's node affinity"];

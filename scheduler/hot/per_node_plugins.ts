@@ -6,7 +6,6 @@ import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "
 import type { Snapshot } from "../core/snapshot.ts";
 import { bitsAmongNominated, reasonBits } from "../plugins/shortages.ts";
 
-/** A node's weighted score by one plugin. */
 export type NodeScorer = (node: NodeInfo) => number;
 
 const noScorers: ReadonlyMap<string, NodeScorer> = new Map();

@@ -18,7 +18,6 @@ interface Needs {
   on(node: Readonly<Node>): readonly Choice[] | string;
 }
 
-/** Returns a pod's device requirements, or null if it has no claims. */
 function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   if (!pod.spec?.resourceClaims?.length) return null;
   const unsatisfiable = (reason: string) => ({ claims: [], deviceRequests: [], on: () => reason });

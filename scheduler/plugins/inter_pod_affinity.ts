@@ -76,7 +76,6 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   };
 }
 
-/** Counts the pods that match all these terms. */
 function countMatchingPods(
   terms: readonly Term[],
   topologyKey: string,
@@ -89,7 +88,6 @@ function countMatchingPods(
   });
 }
 
-/** Counts the pods that have this term. */
 function countPodsWithTerm({ id, topologyKey }: Term, { topologyCounts }: Snapshot): DomainCounts {
   return topologyCounts.tally({
     id,

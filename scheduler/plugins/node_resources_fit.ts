@@ -24,7 +24,6 @@ function allocatableIncreased(pod: PodInfo, old: Readonly<Node>, node: Readonly<
     );
 }
 
-/** Returns whether an updated pod now requests less of a resource that `pod` requests. */
 function requestDecreased(pod: PodInfo, old: PodInfo, changed: PodInfo): boolean {
   const { request } = pod;
   const less = (name: "cpu" | "memory" | "ephemeral") => request[name] > 0 && old.request[name] > changed.request[name];

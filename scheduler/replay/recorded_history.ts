@@ -10,7 +10,6 @@ interface Change {
   play(): void;
 }
 
-/** The maximum number of changes that one replay holds in memory. */
 const changesMax = 1_000_000;
 
 /**

@@ -27,7 +27,6 @@ export interface RestoredState extends SeedState {
   readonly summary: BackupSummary;
 }
 
-/** The initial state of a new cluster's members. */
 export interface SeedState {
   /** The restored store's revision, and the oldest one that can be watched from. */
   readonly revision: number;

@@ -17,7 +17,6 @@ export interface BoltBucket {
 /** Pairs in ascending order of their keys. */
 export interface BoltPairs {
   readonly size: number;
-  /** Returns the length of a pair's key and value together. */
   lengthOf(index: number): number;
   key(index: number): Uint8Array;
   value(index: number): Uint8Array;

@@ -51,7 +51,6 @@ export function etcdError(name: EtcdErrorName): GrpcError {
   return new GrpcError(code, text);
 }
 
-/** Maps store error codes to etcd errors. */
 const etcdErrorByCode: Readonly<Record<StoreErrorCode, EtcdErrorName | null>> = {
   Compacted: "compacted",
   FutureRevision: "futureRevision",

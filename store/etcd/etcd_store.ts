@@ -32,7 +32,6 @@ import { rangeInput, rangeResponse, txnInput, txnResponse } from "./unconvert.ts
 import { EtcdWatches } from "./watches.ts";
 
 export interface EtcdStoreConfig {
-  /** Client addresses of the members. */
   readonly endpoints: readonly Address[];
   /** Absent: without TLS. */
   readonly tls?: Partial<TlsIdentity>;

@@ -14,7 +14,6 @@ import { watchService } from "./watch.ts";
 
 export interface GatewayConfig {
   readonly clusterId: string;
-  /** The member that this gateway serves. */
   readonly memberId: string;
   /** Returns the URL of a member's gateway, or null if it has none. */
   readonly clientUrl: (member: ClusterMember) => string | null;

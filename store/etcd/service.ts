@@ -6,7 +6,6 @@ import { toEtcd } from "./errors.ts";
 import type { Headers } from "./headers.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
-/** The dependencies that all services of the facade share. */
 export interface GatewayContext extends Pick<Platform, "clock" | "timers" | "log"> {
   /** A client of the whole cluster, which uses any available member. */
   readonly store: Store;

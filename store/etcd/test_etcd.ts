@@ -8,7 +8,6 @@ export interface RealEtcd {
   stop(): Promise<void>;
 }
 
-/** Returns the version of the installed etcd, or null if there is none. */
 export async function etcdVersion(): Promise<string | null> {
   if (findTool("etcd") === null) return null;
   const { stdout } = await new Deno.Command("etcd", { args: ["--version"], stderr: "null" }).output();

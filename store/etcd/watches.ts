@@ -12,7 +12,6 @@ interface Entry {
   wantsProgress: boolean;
 }
 
-/** Opens a Watch call. */
 type OpenCall = (
   answers: { onMessage(bytes: Uint8Array): void; onEnd(error: GrpcError | null): void },
 ) => Promise<GrpcClientCall>;

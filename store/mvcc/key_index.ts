@@ -49,7 +49,6 @@ function olderAfter(older: readonly KeyValue[], revision: number): number {
   return low;
 }
 
-/** The live pair at `revision`. */
 export function liveAt(record: KeyRecord, revision: number): KeyValue | undefined {
   const kv = versionAt(record, revision);
   return kv === undefined || kv.version === 0 ? undefined : kv;
@@ -73,7 +72,6 @@ export class KeyIndex {
     return this.#tree.get(text);
   }
 
-  /** Adds `kv` as the newest version of its key. */
   append(record: KeyRecord | undefined, text: string, kv: KeyValue): KeyRecord {
     this.#bytes += versionBytes(kv);
     if (record === undefined) {

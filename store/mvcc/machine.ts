@@ -32,7 +32,6 @@ export class StoreMachine {
     return this.#appliedIndex;
   }
 
-  /** Whether any watch is open. */
   get watched(): boolean {
     return this.#hub.size > 0;
   }
@@ -65,7 +64,6 @@ export class StoreMachine {
     return new SnapshotOfMvcc(this.mvcc);
   }
 
-  /** Returns a snapshot as a single buffer. */
   snapshotBytes(): Uint8Array {
     return encodeSnapshot(this.mvcc);
   }

@@ -3,7 +3,6 @@ import { SlabRef, type Slabs } from "../../base/slabs.ts";
 import type { KeyValue, LeaseId, Revision } from "../types.ts";
 
 export interface MemoryOptions {
-  /** The allocator for in-memory values. */
   readonly slabs: Slabs;
   /** The disk storage for superseded values, which historical reads and watches still need. */
   readonly overflow: Overflow;

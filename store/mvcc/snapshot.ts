@@ -125,7 +125,6 @@ export class SettledSnapshot {
     return this.#writer.length < partBytes ? null : takePart(this.#writer);
   }
 
-  /** Returns the last part. */
   end(): Uint8Array {
     this.#writer.u32(endOfList);
     this.#writer.u32(endOfList); // The history is empty.

@@ -11,7 +11,6 @@ export const snapshotWindowChunks = 8;
 export const pacedChunkBytes = 32 * 1024;
 /** A remote peer's window is the data it acknowledged in this many ticks, which bounds the delay of heartbeats. */
 export const pacedWindowTicks = 4;
-/** The largest snapshot that a member accepts. */
 export const maxSnapshotBytes = 2 * 1024 * 1024 * 1024;
 /** Ticks without an acknowledged chunk after which a transfer has failed. */
 export const snapshotStallTicks = 40;

@@ -11,13 +11,10 @@ export interface PeerLinkOptions {
   readonly address: Address;
   readonly tickMs: number;
   readonly hello: Hello;
-  /** Called when the connection has opened. */
   readonly onOpened: () => void;
   /** Called when the connection ends. `isSilent` means that it timed out, so the peer may still be running. */
   readonly onLost: (isSilent: boolean) => void;
-  /** Called with the frame by which the peer rejected the connection. */
   readonly onRefused: (frame: PeerFrame) => void;
-  /** Called with the reason when a remote peer is unreachable. */
   readonly onUnreachable: (reason: string) => void;
   readonly onWelcome: () => void;
 }
@@ -47,7 +44,6 @@ export class PeerLink {
     return this.#connection !== null;
   }
 
-  /** The protocol version of the current connection. */
   get version(): number {
     return this.#version ?? protocolVersions.oldest;
   }

@@ -29,7 +29,6 @@ export interface TransportEvents {
   onRest(from: MemberId, ticks: number): void;
   /** Called when a peer leaves quiescence. */
   onWake(from: MemberId): void;
-  /** Called when the connection to a peer opens. */
   onConnected(member: MemberId): void;
   /** Called when an incoming or outgoing connection with a peer ends. */
   onConnectionLost(member: MemberId): void;
@@ -81,7 +80,6 @@ export class Transport {
     this.#routes = new Routes(deps.frames, config);
   }
 
-  /** Listens, then dials the peers. */
   async start(): Promise<void> {
     const { address } = this.#config;
     if (address !== undefined) this.#listener = await this.#routes.listen(address, (each) => this.#accept(each));
@@ -103,7 +101,6 @@ export class Transport {
     }
   }
 
-  /** Whether the outgoing connection to a peer is open. */
   connected(id: MemberId): boolean {
     return this.#peers.get(id)?.link.connected === true;
   }

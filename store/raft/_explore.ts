@@ -30,7 +30,6 @@ export class SafetyChecker {
   readonly #reads = new Map<number, number>();
   /** The highest commit index that any member has reached. */
   #committed = 0;
-  /** The number of completed reads. */
   answered = 0;
 
   check(cluster: TestCluster, restarted: ReadonlySet<string>): void {
@@ -121,10 +120,8 @@ class LogMatching {
   }
 }
 
-/** The parameters of a random run. */
 export interface Exploration {
   readonly seed: number;
-  /** The initial number of voters. */
   readonly initial: number;
   /** The number of members that can be added. If it is above 0, the run changes the membership at random. */
   readonly joiners?: number;

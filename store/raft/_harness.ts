@@ -8,7 +8,6 @@ import { majorityQuorum, type Quorum } from "./quorum.ts";
 import { Raft } from "./raft.ts";
 import type { RaftRule, RaftStatus } from "./types.ts";
 
-/** The content of a test member's disk. */
 interface TestDisk {
   hardState: HardState;
   snapshot: SnapshotPoint;

@@ -59,7 +59,6 @@ function difference(before: readonly MemberId[], after: readonly MemberId[]): nu
   return removedCount + after.filter((id) => !before.includes(id)).length;
 }
 
-/** Returns the configuration that follows a joint one. */
 export function afterLeaving({ voters, learners, learnersNext }: Configuration): Configuration {
   return { voters, outgoing: [], learners: [...learners, ...learnersNext], learnersNext: [] };
 }

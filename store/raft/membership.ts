@@ -54,7 +54,6 @@ export function votesIn(state: RaftState, change: Entry): boolean {
   return isVoter(decodeConfiguration(change.data).configuration, state.config.id);
 }
 
-/** Switches to the committed configuration `next`. */
 export function adopt(state: RaftState, next: Configuration): void {
   const { id } = state.config;
   const leaving = state.peers.filter((peer) => !membersOf(next).includes(peer));

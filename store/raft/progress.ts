@@ -26,7 +26,6 @@ export class Progress {
   readonly #maxInflight: number;
   /** Tracks the follower's silence, for check-quorum. */
   readonly electionTimer: ElectionTimer;
-  /** The commit index last sent to the follower. */
   sentCommit: LogIndex = 0;
   /** Whether the follower needs commits promptly. It is assumed until the follower reports otherwise. */
   wantsCommits = true;

@@ -7,7 +7,6 @@ import type { Configuration, LogIndex, MemberId } from "./messages.ts";
 export interface Quorum {
   /** Returns the highest index that a quorum has, given each voter's match index. */
   committed(matches: readonly number[]): number;
-  /** Returns the result of a vote from the counts so far. */
   outcome(votes: { granted: number; refused: number; voters: number }): VoteResult;
 }
 

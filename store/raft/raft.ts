@@ -69,7 +69,6 @@ export class Raft {
 
   // ---- inputs -------------------------------------------------------------------------------------------------
 
-  /** Advances time by one tick. */
   tick(): void {
     tick(this.#state);
   }
@@ -84,7 +83,6 @@ export class Raft {
     if (this.#state.role === "follower") this.#state.electionTimer.overdue(ticks);
   }
 
-  /** Processes a message from a peer. */
   step(message: Message): void {
     step(this.#state, message);
   }
@@ -107,7 +105,6 @@ export class Raft {
     return readIndex(this.#state, context);
   }
 
-  /** Called when a connection to `member` opens. */
   peerConnected(member: MemberId): void {
     peerConnected(this.#state, member);
   }
@@ -157,7 +154,6 @@ export class Raft {
     return ready(this.#state);
   }
 
-  /** Called when `save` is durable. */
   advance(save: Save): void {
     advance(this.#state, save);
   }

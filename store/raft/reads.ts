@@ -21,7 +21,6 @@ export function readIndex(state: RaftState, context: number): boolean {
   return true;
 }
 
-/** Handles a read request from a follower. */
 export function stepReadIndex(state: RaftState, from: MemberId, context: number): void {
   if (state.role !== "leader" || state.reads.size >= state.config.limits.maxPendingReads) return;
   state.reads.add({ from, context });

@@ -49,7 +49,6 @@ function nextSave(state: RaftState): Save | null {
   return state.saving;
 }
 
-/** Called when `save` is durable. */
 export function advance(state: RaftState, save: Save): void {
   invariant(save === state.saving, "one save at a time");
   state.saving = null;

@@ -34,7 +34,6 @@ export class RaftState {
   // Membership: membership.ts
   /** The most recently applied configuration. */
   configuration: Configuration;
-  /** The other members in `configuration`. */
   peers: readonly MemberId[];
 
   // These fields exist in every role.
@@ -118,7 +117,6 @@ function peersIn(configuration: Configuration, id: MemberId): readonly MemberId[
   return membersOf(configuration).filter((member) => member !== id);
 }
 
-/** Makes `configuration` the active one. */
 export function setConfiguration(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;
   state.peers = peersIn(configuration, state.config.id);
@@ -128,7 +126,6 @@ export function followsRule(state: RaftState, rule: RaftRule): boolean {
   return state.config.without !== rule;
 }
 
-/** Returns the common fields of a message to `to`. */
 export function envelope(state: RaftState, to: MemberId): { from: MemberId; to: MemberId; term: Term } {
   return { from: state.config.id, to, term: state.term };
 }

@@ -8,7 +8,6 @@ import { becomeFollower } from "./roles.ts";
 import { outcome, type RaftState } from "./state.ts";
 import { reconsiderPreVote } from "./voting.ts";
 
-/** Advances time by one tick. */
 export function tick(state: RaftState): void {
   state.isResting = false;
   learnFromDisk(state);

@@ -22,7 +22,6 @@ export class MemberTable {
   readonly #directory: MemberDirectory;
   /** The addresses from the startup configuration. A logged address change replaces them. */
   readonly #configuredAddresses: Map<string, MemberAddresses>;
-  /** The last log index at startup. */
   readonly #restoredIndex: number;
   /** The configuration assumed for a snapshot that has none, because it was written before members could change. */
   readonly #initialConfiguration: Configuration;
@@ -42,7 +41,6 @@ export class MemberTable {
     return this.#directory.configuration;
   }
 
-  /** Where this member listens. */
   get ownAddresses(): MemberAddresses | undefined {
     return this.#configuredAddresses.get(this.#id);
   }
@@ -88,7 +86,6 @@ export class MemberTable {
     return this.#directory.encode();
   }
 
-  /** Applies a committed membership change. */
   apply({ index, data }: Entry, state: ApplyContext): void {
     const before = this.#directory.configuration;
     const moved = this.#directory.apply(data);
@@ -113,7 +110,6 @@ export class MemberTable {
   }
 }
 
-/** Returns the initial configuration: the configured members, or none for a joining member. */
 export function configurationAtStart(config: ReplicaConfig): Configuration {
   return config.join === true ? noConfiguration : votersOnly(config.members.map((member) => member.id));
 }

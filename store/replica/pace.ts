@@ -49,7 +49,6 @@ export class Ticker {
     this.#timer?.cancel();
   }
 
-  /** Called for each proposal or read. */
   requested(): void {
     if (++this.#requests > (this.#state.config.timers.rest?.maxRequests ?? Infinity)) this.wake();
   }

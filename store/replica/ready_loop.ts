@@ -11,7 +11,6 @@ import type { Snapshotter } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
-/** The parts to which the loop hands its work. */
 export interface ReadyLoopParts<R> {
   readonly machine: Machine<R>;
   readonly requests: Requests<R>;

@@ -73,7 +73,6 @@ export class Requests<R> {
     this.reads.ask(tick, 4 * config.timers.heartbeatTicks, this.#requestReadIndex);
   }
 
-  /** Fails the requests that have timed out. */
   tick(nowTick: number): void {
     this.proposals.expire(nowTick);
     this.reads.tick(nowTick);

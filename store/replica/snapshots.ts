@@ -8,7 +8,6 @@ import type { Machine, MachineSnapshot } from "./types.ts";
 export class Snapshotter<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
-  /** Called when the disk has no space for a snapshot. */
   readonly #onNoSpace: () => void;
   readonly #snapshotEntries: number;
   #inProgress = false;
@@ -34,7 +33,6 @@ export class Snapshotter<R> {
     return this.#state.phase === "stopped";
   }
 
-  /** Records that entries were applied. */
   logGrew(entries: number, bytes: number): void {
     this.#entriesSince += entries;
     this.#bytesSince += bytes;

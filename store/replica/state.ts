@@ -12,7 +12,6 @@ export interface ReplicaState {
   readonly raft: RaftCore;
   readonly transport: Transport;
   readonly memberTable: MemberTable;
-  /** The timeout of proposals and reads, in ticks. */
   readonly requestTicks: number;
   readonly failpoint: (name: FailpointName) => void;
   readonly without: ReplicaRule | null;

@@ -125,7 +125,6 @@ export interface Replica<R> {
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void>;
   /** Returns the cluster's members, as far as this member has applied the log. */
   members(): readonly ClusterMember[];
-  /** Whether this member is connected to `member`. */
   connected(member: string): boolean;
   /** Returns a follower's match index on the leader, or 0 if it is unknown. */
   matchOf(member: string): number;
@@ -144,7 +143,6 @@ export interface Replica<R> {
   overdue(): void;
   /** Subscribes to non-fatal ENOSPC errors. Returns a function that unsubscribes. */
   onDiskFull(listener: () => void): () => void;
-  /** Whether the log can grow. */
   hasSpace(): Promise<boolean>;
   /** Sends a short, best-effort message to another member, bypassing the log. */
   tell(member: string, note: Uint8Array): void;

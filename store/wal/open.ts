@@ -32,7 +32,6 @@ export interface Storage {
   };
   /** The initial configuration, or null if the segment that recorded it was deleted. */
   readonly firstConfiguration: Configuration | null;
-  /** The size of the torn write that was truncated. */
   readonly tornBytes: number;
 }
 

@@ -19,7 +19,6 @@ export class LogReplay {
   #first: LogIndex | null = null;
   /** The index of the snapshot that last replaced the whole log. Entries up to it must not be overwritten. */
   #floor: LogIndex = 0;
-  /** The problem with the log, if there is one. */
   problem: string | null = null;
 
   get lastIndex(): LogIndex {

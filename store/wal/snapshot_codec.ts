@@ -39,7 +39,6 @@ export function decodeSnapshot(bytes: Uint8Array): { point: SnapshotPoint; data:
   return reader.counter() === data.length ? { point, data } : null;
 }
 
-/** Returns the checksum for the format `kind`, or null if the format is unknown. */
 function checksumOf(kind: number, fields: Uint8Array, data: Uint8Array): number | null {
   switch (kind) {
     case magic:

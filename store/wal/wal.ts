@@ -11,7 +11,6 @@ export interface Segment {
   readonly path: string;
   /** The highest entry index in the segment, or 0. It can be deleted once a snapshot covers this index. */
   lastIndex: LogIndex;
-  /** The file's size. */
   bytes: number;
 }
 
@@ -32,7 +31,6 @@ export interface WalOptions {
   readonly configuration?: Configuration;
 }
 
-/** The state of the WAL after recovery. */
 export interface WalPosition {
   readonly segments: Segment[];
   /** The open last segment, which is valid up to `offset`. */
@@ -60,7 +58,6 @@ export class Wal {
   #mark: SnapshotPoint;
   /** A reusable frame buffer. Each frame is written before the next is encoded. */
   #writer = new ByteWriter();
-  /** The preallocated next segment. */
   #spare: Promise<Spare | null> | null = null;
   /** Obsolete segment files to reuse. They are already allocated, and their old frames have lower sequence numbers. */
   readonly #recycled: string[] = [];
@@ -220,7 +217,6 @@ export function openingRecords(start: SegmentStart, hardState: HardState, mark: 
   ];
 }
 
-/** Creates the spare file, filled with zeros and synced. */
 export async function zeroedFile(options: WalOptions, length: number): Promise<DiskFile> {
   const file = await options.disk.open(sparePath(options.directory), { create: true, truncate: true });
   try {

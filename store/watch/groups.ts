@@ -1,7 +1,6 @@
 import { fromLatin1, prefixEnd, toLatin1 } from "../../base/bytes.ts";
 import { contains, type Interval } from "../mvcc/interval.ts";
 
-/** The watchers of one key interval. */
 export interface Group<T> {
   readonly interval: Interval;
   readonly members: Set<T>;
@@ -52,7 +51,6 @@ export class Groups<T> {
     for (const group of this.#others.values()) if (contains(group.interval, key)) visit(group);
   }
 
-  /** Every member of every group. */
   all(): T[] {
     const members: T[] = [];
     for (const map of [this.#singles, this.#prefixes, this.#others]) {

@@ -45,7 +45,6 @@ export class WatchHub {
   readonly #mvcc: Mvcc;
   readonly #synced = new Groups<Watcher>();
   readonly #unsynced = new Set<Watcher>();
-  /** The watches with a pending progress request. */
   readonly #awaitingProgress = new Set<Watcher>();
   readonly #pending = new Deque<Published>();
   #publishing = false;
@@ -62,7 +61,6 @@ export class WatchHub {
     this.#published = mvcc.revision;
   }
 
-  /** The number of open watches. */
   get size(): number {
     return this.#size;
   }
@@ -101,7 +99,6 @@ export class WatchHub {
     watcher.state = "closed";
   }
 
-  /** Ends every watch with `error`. */
   closeAll(error: StoreError | null): void {
     for (const watcher of [...this.#synced.all(), ...this.#unsynced]) this.#close(watcher, error);
   }

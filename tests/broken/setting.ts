@@ -9,7 +9,6 @@ export interface Setting {
   readonly network: Network;
   /** The directory of the machines' homes. */
   readonly homes: string;
-  /** The start of every cluster's name. */
   readonly prefix: string;
   readonly signal: AbortSignal;
   readonly cleanUp: AsyncDisposableStack;

@@ -37,7 +37,6 @@ export class Visitor implements AsyncDisposable {
     return visitor;
   }
 
-  /** Another visitor, at the sign-in form. */
   stranger(link = given("LINK")): Promise<Visitor> {
     return Visitor.at(new URL(link).origin, this.browser);
   }
@@ -55,7 +54,6 @@ export class Visitor implements AsyncDisposable {
     return this.find(role, name).click();
   }
 
-  /** The button of the open dialog. */
   async confirm(name: string): Promise<void> {
     const dialog = this.page.getByRole("dialog");
     await dialog.getByRole("button", { name, exact: true }).click();
@@ -70,7 +68,6 @@ export class Visitor implements AsyncDisposable {
     await this.page.evaluate((route) => location.hash = `#/${route}`, route);
   }
 
-  /** Adds to the end of a line of the editor. */
   async append(line: string, text: string): Promise<void> {
     await this.page.locator(".cm-line", { hasText: line }).last().click();
     await this.page.keyboard.press("End");

@@ -13,7 +13,6 @@ const escape = "no\x1b[2Jsuch";
 const candidates = ["", "0", "2", "-1", "1.5", "4000000000", "99999999999999999999", "../x", escape];
 /** Verbs that make a cluster: with the name of an existing one, every value must be refused. */
 const creating = ["up", "join", "snapshot restore"];
-/** Flags for which any text is good. */
 const freeText = ["description", "buildArg"];
 
 /** Good values for arguments and required flags, so that the one bad value is all that is wrong. */

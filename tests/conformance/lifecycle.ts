@@ -116,7 +116,6 @@ async function discovered(api: Api, info: ResourceInfo): Promise<void> {
   }
 }
 
-/** Read, patch and update of /status. */
 export async function status(api: Api, path: string, info: ResourceInfo): Promise<void> {
   good(await api.call("GET", `${path}/status`), 200, "get status");
   const lastTransitionTime = "2026-01-01T00:00:00Z";

@@ -92,7 +92,6 @@ export class TestHome {
     return test;
   }
 
-  /** The environment of the test's programs. */
   get env(): Readonly<Record<string, string>> {
     return this.#env;
   }
@@ -163,7 +162,6 @@ export class TestHome {
     return shown;
   }
 
-  /** Applies a manifest. */
   async apply(yaml: string): Promise<void> {
     const ran = await this.kubectl(["apply", "-f", "-"], { stdin: yaml });
     assert.equal(ran.code, 0, ran.stderr);

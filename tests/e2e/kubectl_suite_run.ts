@@ -1,7 +1,6 @@
 import { describeMismatch, rewritten, runSession, type SuiteOptions } from "./kubectl_suite.ts";
 
 const directory = new URL("../testdata/kubectl", import.meta.url).pathname;
-/** Sessions at once. */
 const concurrency = 4;
 
 /** Runs every session, or those named. @returns how many commands ran, and each that answered otherwise */

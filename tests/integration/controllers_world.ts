@@ -41,7 +41,6 @@ export class World implements AsyncDisposable {
   readonly running = new Set<string>();
   /** Directories of volumes that the controllers made. */
   readonly volumes = new Set<string>();
-  /** The volumes of other machines, by node. */
   readonly otherDisks = new Map<string, LocalVolumes>();
   /** The responses to GET that stand in for an extension API server, by path and query. */
   readonly served = new Map<string, unknown>();
@@ -221,7 +220,6 @@ export class World implements AsyncDisposable {
   }
 }
 
-/** A Deployment of one container. */
 export function web(replicas = 3): Deployment {
   return {
     metadata: { name: "web", namespace: "default" },

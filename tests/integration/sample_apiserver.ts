@@ -97,7 +97,6 @@ export class SampleApiServer implements AsyncDisposable {
     });
   }
 
-  /** How many watches are open. */
   get watches(): number {
     return this.#watches.size;
   }

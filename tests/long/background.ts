@@ -3,7 +3,6 @@ import { root } from "../e2e/harness.ts";
 
 /** A program that runs beside a test, and is killed at its end. */
 export class Background implements AsyncDisposable {
-  /** The end of its output and its errors. */
   said = "";
   readonly #process: Deno.ChildProcess;
   readonly #ended: Promise<unknown>;
@@ -36,7 +35,6 @@ export class Background implements AsyncDisposable {
   }
 }
 
-/** The command that runs a module of this repository. */
 export function ownModule(path: string, ...args: string[]): string[] {
   return [
     Deno.execPath(),

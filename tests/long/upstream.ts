@@ -20,7 +20,6 @@ export interface Upstream extends AsyncDisposable {
 }
 
 export interface UpstreamOptions {
-  /** The number of etcd members. Default 1. */
   readonly members?: number;
   readonly featureGates?: readonly string[];
   readonly apiServerFlags?: readonly string[];

@@ -1,4 +1,3 @@
-/** Totals over seeds. */
 export interface Totals {
   operations: number;
   crashes: number;
@@ -20,7 +19,6 @@ export interface BlocksOptions {
 }
 
 export interface BlocksResult {
-  /** Seeds that were run. */
   readonly done: number;
   /** The first that was not. */
   readonly next: number;

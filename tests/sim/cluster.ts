@@ -7,7 +7,6 @@ import { segmentPath } from "../../store/wal/wal.ts";
 import { type MutantName, mutatePlatform, mutateRaft, mutateTesting } from "./mutants.ts";
 import type { Swarm } from "./swarm.ts";
 
-/** The first members. */
 export const memberIds = ["s1", "s2", "s3"] as const;
 /** The first members, and the ones that may be added. */
 export const everyId = [...memberIds, "s4", "s5", "s6"] as const;
@@ -20,7 +19,6 @@ const timers = { tickMs: 20, heartbeatTicks: 2, electionTicks: 10 };
 interface Place {
   readonly host: SimHost;
   member: Member | null;
-  /** The running member's. */
   data: Mvcc | null;
   /** Counts the starts; what an older process reports is no news. */
   life: number;
@@ -98,7 +96,6 @@ export class SimCluster {
     return this.#places.get(id)?.gone === true;
   }
 
-  /** It has started, and runs. */
   isUp(id: string): boolean {
     const place = this.#places.get(id);
     return place !== undefined && place.host.running && place.member !== null;
@@ -248,7 +245,6 @@ export class SimCluster {
       );
   }
 
-  /** For the message of a failure. */
   describe(): string {
     const shown = [...this.#places].map(([id, { member, gone }]) => {
       const status = member?.status();

@@ -25,9 +25,7 @@ export function deployment(name: string, replicas: number): Deployment & KubeObj
 export interface StoryReport {
   readonly traceHash: string;
   readonly virtualMs: number;
-  /** The pods at the end, with their nodes. */
   readonly placed: readonly string[];
-  /** The node that died. */
   readonly lostNode: string;
 }
 

@@ -22,7 +22,6 @@ export interface SimReport {
   readonly leaders: number;
   readonly committed: number;
   readonly watchResumed: number;
-  /** Changes of members that were made. */
   readonly changes: number;
   /** Members whose data were lost or rolled back. */
   readonly lostDisks: number;

@@ -4,7 +4,6 @@ import { ignoredTests } from "../../containers/testing/own_network.ts";
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
-  /** Names of the ignored tests and steps. */
   readonly skipped: readonly string[];
 }
 

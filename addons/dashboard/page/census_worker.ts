@@ -15,7 +15,6 @@ export interface UsageUpdate {
   readonly cells: readonly Cell[];
   /** The error for each resource: null while loading, "" if there is none. */
   readonly errors: Record<"nodes" | "pods", string | null>;
-  /** The number of pod changes in the last second. */
   readonly changesPerSecond: number;
 }
 

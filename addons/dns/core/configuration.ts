@@ -110,7 +110,6 @@ function readKey(key: string, line: number): Name {
   return readZone(zone, line, key);
 }
 
-/** Returns the option if it is called `name`, and throws otherwise. */
 function requireOption(option: Directive, name: string): Directive {
   if (option.name === name) return option;
   throw new CorefileError(option.line, `"${option.name}" is unknown here: what may be said is ${name}`);

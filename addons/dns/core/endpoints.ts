@@ -2,7 +2,6 @@ import type { EndpointSlice } from "../../../api/gen/types.ts";
 import { sourceClusterLabel } from "../../../api/multicluster.ts";
 import { addressKey } from "./addresses.ts";
 
-/** A ready endpoint address of a Service. */
 export interface Endpoint {
   /** The DNS label that precedes the Service's name. */
   readonly name: string;

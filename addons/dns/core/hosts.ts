@@ -25,7 +25,6 @@ export function readHostsTable(lines: readonly string[]): HostsTable {
   return { addresses, names };
 }
 
-/** Returns the matching records, or null if the name is not in the table. */
 export function answerHosts(
   { name, type }: Question,
   table: HostsTable,

@@ -3,7 +3,6 @@ import { addressBytes } from "./addresses.ts";
 /** Resolvers ignore any further nameserver lines. */
 const maxServers = 3;
 
-/** Returns the nameserver addresses in a resolv.conf. */
 export function readServers(text: string): string[] {
   return text.split("\n").flatMap((line) => {
     const [word, address = ""] = line.trim().split(/\s+/);

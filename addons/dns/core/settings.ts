@@ -1,9 +1,7 @@
 import type { Name } from "./names.ts";
 
-/** The settings that a Corefile describes. */
 export interface Settings {
   readonly blocks: readonly ServerBlock[];
-  /** The port that serves `/health`, or null if it is disabled. */
   readonly healthPort: number | null;
   readonly readyPort: number | null;
   readonly metricsPort: number | null;
@@ -57,11 +55,9 @@ export interface ForwardSettings {
 
 export type ForwardTarget =
   | { readonly kind: "server"; readonly host: string; readonly port: number }
-  /** The path of a resolv.conf. */
   | { readonly kind: "file"; readonly path: string };
 
 export interface CacheSettings {
-  /** Only names in these zones are cached. */
   readonly zones: readonly Name[];
   readonly success: CacheLimits;
   readonly denial: CacheLimits;
@@ -82,7 +78,6 @@ export interface CacheLimits {
 export interface HostsSettings {
   readonly path: string | null;
   readonly zones: readonly Name[];
-  /** Lines of a hosts file. */
   readonly lines: readonly string[];
   readonly ttlSeconds: number;
   readonly reverse: boolean;

@@ -2,7 +2,6 @@ import type { Edns, Message, Question, ResourceRecord } from "./message.ts";
 import { recordTypes } from "./message.ts";
 import { lowerLabel, maxLabelBytes, maxNameBytes, type Name, nameBytes } from "./names.ts";
 
-/** The bytes are not a valid DNS message. */
 export class MessageError extends Error {
   override readonly name = "MessageError";
 }

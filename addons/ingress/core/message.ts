@@ -6,7 +6,6 @@ export type Field = readonly [name: string, value: string];
 export interface Head {
   /** The headers, excluding the connection-specific {@linkcode hopFields}. */
   readonly fields: readonly Field[];
-  /** The Content-Length, or null if it is absent. */
   readonly length: number | null;
   /** The requested or negotiated Upgrade protocol, or "". */
   readonly upgrade: string;

@@ -9,7 +9,6 @@ import type { Certificate, Site } from "./site.ts";
 
 /** This module defines the input and the result of planning Ingresses and Gateways. */
 
-/** The controller name in IngressClasses and GatewayClasses. */
 export const controllerName = "sauropod.dev/ingress";
 
 /** Looks up the objects that a plan depends on. Keys are `namespace/name`. */
@@ -20,7 +19,6 @@ export interface Lookup {
   namespaceLabels(name: string): Labels | undefined;
   /** @throws SyntaxError */
   compile(expression: string): RegExp;
-  /** The Service in front of the controller's own pods. */
   readonly own: Readonly<Service> | undefined;
   readonly nowMs: number;
 }

@@ -6,7 +6,6 @@ import type { RuleTable } from "./rule_table.ts";
 
 /** The routing configuration of one pod port. */
 export interface Site {
-  /** The external port that clients connect to. */
   readonly port: number;
   readonly isTls: boolean;
   readonly wildcards: Wildcards;

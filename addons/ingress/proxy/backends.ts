@@ -76,7 +76,6 @@ export class Backends {
     }
   }
 
-  /** Logs a backend failure, rate-limited per endpoint. */
   #logFailure(endpoint: Endpoint, { service }: Target, error: unknown): void {
     if (endpoint.quietUntil > this.#watchdog.now) return;
     endpoint.quietUntil = this.#watchdog.now + limits.ejectionMs;

@@ -29,7 +29,6 @@ export interface ServerContext {
   isEnding(): boolean;
 }
 
-/** The backend sent no response. */
 export class NoResponseError extends Error {
   override readonly name = "UnansweredError";
   /** `unreached`: connecting failed. `refused`: the backend did not process the request. `lost`: it may have. */

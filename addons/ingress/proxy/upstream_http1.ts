@@ -5,7 +5,6 @@ import { type Body, type Call, NoResponseError, type ProxyResponse } from "./cal
 import { Http1Body, sendBody } from "./http1_body.ts";
 import type { BufferedConnection } from "./wire.ts";
 
-/** The HTTP/1.1 connections to one endpoint. */
 export class Http1Pool {
   /** Idle connections, used LIFO: the newest is the least likely to be stale, and surplus ones time out. */
   readonly #idle: BufferedConnection[] = [];

@@ -16,7 +16,6 @@ interface PooledConnection {
   calls: number;
 }
 
-/** The HTTP/2 connections to one endpoint. */
 export class Http2Pool {
   readonly #connections = new Set<PooledConnection>();
   readonly #dial: () => Promise<BufferedConnection>;
@@ -30,7 +29,6 @@ export class Http2Pool {
     this.#watchdog = watchdog;
   }
 
-  /** Sends a request and resolves when the response head arrives. */
   async send(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     let found = this.#connections.values().find((it) =>
       it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed

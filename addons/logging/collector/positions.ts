@@ -4,7 +4,6 @@ import { DiskError, type Platform } from "../../../platform/mod.ts";
 
 /** The point up to which a container's log has been stored. */
 export interface Position {
-  /** The time of the last line that was read. */
   readonly timeMs: number;
   /** The restart count of the container instance that was being read. */
   readonly run: number;

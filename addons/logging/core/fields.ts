@@ -51,7 +51,6 @@ export function isString({ type }: Field): boolean {
 
 export type Scalar = string | number | boolean;
 
-/** Flattens a document into its values by dotted field name. */
 export function flatten(document: Json): Map<string, Scalar[]> {
   const found = new Map<string, Scalar[]>();
   function visit(value: unknown, name: string, depth: number): void {
@@ -133,7 +132,6 @@ const mappedTypes: readonly (readonly [FieldType, RegExp])[] = [
   ["boolean", /^boolean$/],
 ];
 
-/** Returns the field names and types in a mapping's `properties`. */
 export function readMapping(mapping: unknown, path: readonly string[] = []): [string, FieldType][] {
   if (path.length > limits.depthMax) throw illegalArgument(`a mapping may be ${limits.depthMax} levels deep`);
   const { type = "object", properties = {} } = objectOf(mapping ?? {}, "mappings");

@@ -45,7 +45,6 @@ interface Summary {
   readonly written: Span;
 }
 
-/** An LRU cache of open database files. */
 export class OpenFiles {
   readonly #open: OpenDatabase;
   readonly #files = new Map<string, Database>();
@@ -233,7 +232,6 @@ export class Segment {
 }
 
 export interface Cursor {
-  /** The time at which the scan starts. */
   readonly startMs: number;
   /** Returns the next lines. Fewer than `count` means that the cursor is exhausted and must not be used again. */
   next(count: number): LinePosition[];

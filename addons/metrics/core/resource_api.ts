@@ -19,7 +19,6 @@ export const usageResources = [
 interface ObjectUsage {
   readonly of: KubeObject;
   readonly total: Usage;
-  /** The fields that are specific to the object's kind. */
   readonly fields: object;
 }
 

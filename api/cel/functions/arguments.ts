@@ -20,7 +20,6 @@ export function listAt(args: readonly Value[], index: number): readonly Value[] 
   return isList(value) ? value : noOverload();
 }
 
-/** Returns the argument at `index` as a list of strings. */
 export function textsAt(args: readonly Value[], index: number): string[] {
   return listAt(args, index).map((item) => typeof item === "string" ? item : noOverload());
 }

@@ -35,7 +35,6 @@ export interface AddOnDefinition {
   objects(spec: ClusterSpec, certificateFor: CertificateProvider): Promise<readonly Manifest[]>;
 }
 
-/** Returns the certificate stored in a kube-system Secret, or a new one for `host`. */
 export type CertificateProvider = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
 
 /** The default StorageClass. It binds immediately, because all workers of one machine share a disk. */

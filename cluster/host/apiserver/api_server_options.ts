@@ -29,7 +29,6 @@ import type { ApiServerOptions } from "../../model/mod.ts";
 export interface ApiServerRequest {
   /** Encrypts Secrets with a newly generated AES-GCM key. */
   readonly encryptSecrets?: boolean;
-  /** An EncryptionConfiguration. */
   readonly encryptionConfigFile?: string;
   /** A Policy of audit.k8s.io/v1. */
   readonly auditPolicyFile?: string;
@@ -62,7 +61,6 @@ const files = {
   tokenWebhook: "token-webhook.yaml",
 } as const;
 
-/** Reads and checks the files that the flags name. */
 export async function readApiServerRequest(request: ApiServerRequest): Promise<ReadOptions> {
   const configFiles = new Map<string, string>();
   if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
@@ -129,7 +127,6 @@ function admissionPlugins(
   return { enable, disable };
 }
 
-/** Reads the YAML file at `path`, validates it with `check` and returns its text. */
 async function readChecked(path: string, check: (value: unknown) => unknown): Promise<string> {
   const text = asYaml(await readUserFile(path));
   checked(path, () => {
@@ -202,7 +199,6 @@ export function loadApiServerOptions(options: ApiServerOptions): LoadedOptions {
   };
 }
 
-/** Returns the path of an apiserver's audit log, relative to the cluster's directory. */
 export function auditLogPath(component: string): string {
   return `${layout.logs}/audit-${component}.log`;
 }

@@ -83,7 +83,6 @@ function authority(cert: string, keyPem: string, caCert: x509.X509Certificate, c
   };
 }
 
-/** Loads an existing CA from its PEM certificate and key. */
 export async function loadAuthority({ cert, key }: KeyPair): Promise<CertificateAuthority> {
   return authority(cert, key, new x509.X509Certificate(cert), await importKey(key));
 }

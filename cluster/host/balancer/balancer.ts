@@ -38,7 +38,6 @@ interface Backend {
   isStale?: boolean;
   /** The monotonic time of the backend's last activity: any probe response, or any byte sent to a client. */
   heardAt: number;
-  /** The open connections to this backend. */
   readonly sessions: Set<Session>;
 }
 
@@ -78,7 +77,6 @@ export function startBalancer(
   const health: HttpClient = network.http.client({ tls: { ca: config.ca }, http2: false, direct: true });
   const shutdown = new AbortController();
   const probes = new Map<Backend, Timer>();
-  /** The backends that are on the slower, idle probe schedule. */
   const idleBackends = new Set<Backend>();
   let wakePromise = Promise.resolve();
   let lastClientAt = clock.monotonic();

@@ -9,9 +9,7 @@ function hasLink(a: Instance, b: Instance): boolean {
 }
 
 interface Side {
-  /** The instances selected by name. */
   readonly named: readonly Instance[];
-  /** The instances selected by kind. */
   readonly ofKind: readonly Instance[];
 }
 
@@ -124,7 +122,6 @@ export function describeLinks(links: readonly LinkFault[]): string[] {
   return lines;
 }
 
-/** Formats all faults in the table, one per line. */
 export function describeFaults(table: FaultTable): string[] {
   return [...describeLinks(table.links), ...table.disks.map(({ component }) => `${component} disk full`)];
 }

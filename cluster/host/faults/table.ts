@@ -43,14 +43,12 @@ export function isEmpty(table: FaultTable): boolean {
   return table.links.length === 0 && table.disks.length === 0;
 }
 
-/** Validates `value` as a fault table. Returns null if it is invalid. */
 export function asFaultTable(value: unknown): FaultTable | null {
   const { version, links, disks } = record(value);
   if (typeof version !== "number" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
   return { version, links, disks };
 }
 
-/** Validates `value` as a fault change. Returns null if it is invalid. */
 export function asFaultChange(value: unknown): FaultChange | null {
   const { kind, owner, links, disks } = record(value);
   if (kind === "heal" && (owner === null || typeof owner === "string")) return { kind, owner };

@@ -14,7 +14,6 @@ import { denoRun, homeDirectory, imageDirectory, ownProgram } from "../../direct
 /** The paths of the system CA bundle on common Linux distributions. */
 const caBundlePaths = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
 
-/** Opens the per-user image store that all clusters share. */
 export async function openImageStore(
   platform: Platform,
   directory = imageDirectory(),

@@ -97,7 +97,6 @@ export function entriesNamed(text: string, name: string): { cluster?: Fields; co
   }));
 }
 
-/** Returns true if the kubeconfig has no clusters, contexts or users. */
 export function isEmptyConfig(text: string): boolean {
   const { value } = readTextMap(text);
   return lists.every((list) => entries(value, list).length === 0);
@@ -213,7 +212,6 @@ export function currentOf(config: unknown): string {
   return typeof current === "string" ? current : "";
 }
 
-/** Returns `name` if a context with that name exists, and "" otherwise. */
 function existingContext(config: unknown, name: string): string {
   return entries(config, "contexts").some((each) => each["name"] === name) ? name : "";
 }

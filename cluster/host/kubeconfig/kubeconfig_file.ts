@@ -203,7 +203,6 @@ interface MergeRecord {
 
 const recordFiles = [layout.kubeconfigUndo, layout.callersKubeconfigUndo];
 
-/** Reads the merge records from the cluster's data directory. */
 async function readRecords(directory: string): Promise<MergeRecord[]> {
   const texts = await Promise.all(recordFiles.map((file) => readTextIfPresent(`${directory}/${file}`)));
   return texts.flatMap((text) => parseRecord(text) ?? []);

@@ -5,7 +5,6 @@ import { errorMessage } from "../../../base/errors.ts";
 export interface Edit {
   /** Offset in characters. */
   readonly at: number;
-  /** The number of characters to delete. */
   readonly remove: number;
   readonly insert: string;
 }

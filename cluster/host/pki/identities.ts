@@ -7,7 +7,6 @@ import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
-/** Creates the CAs, keys and certificates of a new cluster. */
 export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });

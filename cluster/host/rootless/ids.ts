@@ -15,7 +15,6 @@ export interface IdsHost {
   readonly gid: number;
   /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
-  /** Returns whether the program is installed. */
   has(program: string): Promise<boolean>;
 }
 
@@ -83,7 +82,6 @@ export function mappingOf(own: number, ranges: readonly Range[]): number[] {
   return mapping;
 }
 
-/** Finds the ID mappings for this process's user. */
 export function findIdMappings(): Promise<FoundIds> {
   return findIds({
     uid: Deno.uid() ?? 0,

@@ -3,7 +3,6 @@ import { layout } from "../../directory/mod.ts";
 import { type ByteConnection, type Network, splice, type StreamListener } from "../../../platform/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
-/** A port on the host, and the unix socket in the cluster's directory to which it is forwarded. */
 export interface PortForward {
   readonly outside: string;
   readonly inside: string;

@@ -9,7 +9,6 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
 
 /** Connections beyond this limit are closed immediately. */
 const connectionsMax = 4_096;
-/** The size of `struct sockaddr_in`. */
 export const bytesOfAddress = 16;
 
 /** Dials the destination that each connection names. @param isDenied rejects forbidden destinations */

@@ -27,7 +27,6 @@ export function readStoreRequest(request: StoreFlags): StoreOptions {
   });
 }
 
-/** Converts the stored options to member configuration. */
 export function memberOptions(
   { compaction, quotaBytes, corruptCheckMs }: StoreOptions,
 ): Pick<MemberConfig, "compaction" | "quotaBytes" | "hashCheckIntervalMs"> {
@@ -91,7 +90,6 @@ function durationMs(flag: string, text: string): number {
   return withFlagErrors(flag, text, () => duration(text));
 }
 
-/** Calls `read`, and adds the flag's name to its error. */
 function withFlagErrors<T>(flag: string, text: string, read: () => T): T {
   try {
     return read();

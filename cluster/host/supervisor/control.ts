@@ -5,7 +5,6 @@ import { fieldsOf } from "../../system/mod.ts";
 import type { MemoryGrowth } from "../../model/mod.ts";
 import type { Versions } from "./versions.ts";
 
-/** A component's state, as seen by the supervisor. */
 export type ComponentState = "starting" | "ready" | "unresponsive" | "paused" | "waiting" | "stopped";
 
 export interface ComponentStatus {
@@ -85,7 +84,6 @@ export function encodeControl(message: ControlRequest | ControlResponse): Uint8A
   return utf8(JSON.stringify(message));
 }
 
-/** Decodes a request frame. Returns null if it is invalid. */
 export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   const value = fieldsOf(frame);
   if (value.op === "status" && typeof value.whileReady === "number") {

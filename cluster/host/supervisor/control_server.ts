@@ -8,7 +8,6 @@ import { ownVersions } from "./versions.ts";
 
 const connectionsMax = 1_024;
 
-/** The parts of the supervisor that control requests act on. */
 export interface ControlTarget {
   readonly host: ProcessHost;
   readonly faults: FaultPublisher;
@@ -20,7 +19,6 @@ export interface ControlTarget {
   shutdown(respond: () => void): void;
 }
 
-/** Returns the handler of connections to the supervisor's control socket. */
 export function controlHandler(
   target: ControlTarget,
   { log, timers }: { log: Log; timers: Timers },

@@ -23,7 +23,6 @@ const inheritedPollMs = 100;
 const logBytesMax = 16 * 1024 * 1024;
 
 export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved" | "onEnded">>, MemoryWatchConfig {
-  /** Returns the command that starts an instance's process. */
   readonly command: (instance: Instance) => Command & { readonly env: Record<string, string> };
 }
 

@@ -20,7 +20,6 @@ const lastResponseMs = 20;
 export interface SupervisorConfig extends ProcessHostConfig {
   /** The instances that should run. Called at the start, and whenever the cluster's spec has changed. */
   readonly wanted: () => readonly Instance[];
-  /** The processes that the previous supervisor started. */
   readonly inherited?: readonly InheritedProcess[];
   /** Delays the standbys until the cluster is ready without them. */
   readonly defersStandbys?: boolean;

@@ -1,7 +1,6 @@
 import { kubernetesVersion } from "../../../api/version.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 
-/** The versions of this product and of what it runs on. */
 export interface Versions {
   readonly sauropod: string;
   readonly kubernetes: string;

@@ -17,7 +17,6 @@ const startFactor = 8;
 /** Each restart doubles the limits up to this factor, so that legitimately long work eventually completes. */
 const maxFactor = 8;
 
-/** The main thread of a process at one moment. */
 export interface ThreadSample {
   /** Field 3 of /proc/PID/stat: R runnable, S sleeping, D waiting for a disk, T stopped, t under a debugger. */
   readonly state: string;

@@ -24,7 +24,6 @@ export const chunkBytes = 1024 * 1024;
 /** The digest's header and block, and the end of the archive. */
 const trailerBytes = 2 * blockBytes + tarEnd.length;
 
-/** Yields the file's bytes from `start` to `end`. */
 export async function* chunksOf(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
   const file = await disk.open(path, { readOnly: true });
   try {
@@ -40,7 +39,6 @@ export async function* chunksOf(disk: Disk, path: string, start = 0, end = Infin
 
 export type Append = (bytes: Uint8Array) => Promise<void>;
 
-/** Opens an existing file for `write`, which appends to it. */
 export function appendTo<T>(disk: Disk, path: string, write: (append: Append) => Promise<T>): Promise<T> {
   return withFile(disk, path, {}, async (file) => {
     let size = await file.size();

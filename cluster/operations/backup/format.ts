@@ -46,7 +46,6 @@ const podFiles = /^(volumes\/[^./][^/]*|data\/kubelet-[^/]+\/root)\/./s;
 /** The trees that the cluster's own processes open. They may not contain symlinks or special files. */
 const ownTrees = /^(pki|config|volumes|data\/registry[^/]*|data\/kubelet-[^/]+\/(manifests|seccomp|root))(\/|$)/;
 const ownEntries = /^(configuration\.json|data|data\/kubelet-[^/]+)$/;
-/** Matches unfinished copies of volumes. */
 const drafts = /^volumes\/\.drafts(\/|$)/;
 
 /** Returns whether pods or the cluster own a path in the cluster's directory, or null if backups exclude it. */

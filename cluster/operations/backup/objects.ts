@@ -29,7 +29,6 @@ function objectOf({ value }: KeyValue): unknown {
   return value[0] === "{".charCodeAt(0) ? parseJsonBytes(value).value : null;
 }
 
-/** The images that pods and workloads name, sorted. */
 export async function imageNames(disk: Disk, snapshot: string): Promise<string[]> {
   const names = new Set<string>();
   await readBackup(disk, snapshot, (block) => {
@@ -69,7 +68,6 @@ interface JoinedNode {
 export interface RewriteTarget {
   /** The saved cluster's directory, or null if the file does not record it. */
   readonly savedDirectory: string | null;
-  /** The directory of the restored cluster. */
   readonly directory: string;
   /** Whether a node's kubelet starts with the restored cluster. */
   readonly isLocalNode: (node: string) => boolean;

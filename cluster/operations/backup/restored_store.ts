@@ -36,7 +36,6 @@ export async function readRestoredStore(
   return { state, objects };
 }
 
-/** Creates the data directories of all members under `root`. */
 export async function seedMembers(
   root: string,
   spec: ClusterSpec,

@@ -172,7 +172,6 @@ async function saveStore(spec: ClusterSpec, path: string, platform: Platform): P
   } else await withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform));
 }
 
-/** Returns those of the named images that are in the local image store. */
 export async function findImages(names: readonly string[], platform: Platform): Promise<Manifest["images"]> {
   if (names.length === 0 || !exists(imageDirectory())) return [];
   const store = await openImageStore(platform);

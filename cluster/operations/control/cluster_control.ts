@@ -16,9 +16,7 @@ export interface ClusterControl {
   readSpec(): Promise<ClusterSpec>;
   /** @returns what was written */
   changeSpec(change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec>;
-  /** Issues any certificates that this spec needs and that are missing. */
   issueCertificates(spec: ClusterSpec): Promise<void>;
-  /** The processes that the supervisor runs for a spec. */
   processesOf(spec: ClusterSpec): readonly Instance[];
   /** `status`, `reload` and `replace` throw a CliError if no supervisor responds. */
   status(): Promise<Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat">>;

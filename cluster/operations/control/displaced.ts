@@ -10,7 +10,6 @@ import { type MarkedCluster, markedClusters, workingDirectories } from "./cluste
 export interface Displacement {
   readonly name: string;
   readonly cause: string;
-  /** The command that fixes it. */
   readonly cure: string;
 }
 

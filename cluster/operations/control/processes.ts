@@ -204,7 +204,6 @@ export async function launchSupervisor(
   await startUserNetworking(name, supervisor.pid, await markEnvironment(spec, platform.disk));
 }
 
-/** Stops the processes recorded in the given pid files. */
 export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
   const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
   await endProcesses(found.filter((each) => each !== null), scaledTimeout(stopGraceMs));

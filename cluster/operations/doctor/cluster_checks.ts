@@ -1,12 +1,10 @@
 import type { HostProblem } from "./host_problems.ts";
 import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 
-/** The observed state of one of this user's clusters. */
 export interface ClusterFacts {
   readonly name: string;
   /** `broken`: its spec is missing or unreadable. `orphaned`: its processes run without a supervisor. */
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
-  /** The components of a running cluster that are not ready. */
   readonly notReady: readonly string[];
   /**
    * A description of the firewall rule that blocks traffic between its pods, with the remedy; null if there is none.

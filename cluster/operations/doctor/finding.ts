@@ -1,4 +1,3 @@
-/** The result of one check of the machine or its clusters. */
 export type Finding =
   | { readonly state: "ok"; readonly says: string }
   /** `limited`: it works, but could be improved. `missing`: the requested feature does not work. */

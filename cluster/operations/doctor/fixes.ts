@@ -14,7 +14,6 @@ export interface Fix {
 export interface FixMachine {
   /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
-  /** Lists a directory, or returns nothing if it is missing. */
   list(directory: string): Promise<string[]>;
   has(program: string): Promise<boolean>;
   readonly hasSystemd: boolean;

@@ -11,7 +11,6 @@ export interface MachineFacts {
   /** The kernel release, such as `6.1.0-18-amd64`. */
   readonly kernel: string;
   readonly isRoot: boolean;
-  /** The runtime that `up` would choose. */
   readonly choice: RuntimeChoice;
   /** Why containerd or CRI-O is unusable, with the fix, or null if one is listening. */
   readonly criProblem: { readonly says: string; readonly way: string } | null;
@@ -23,11 +22,8 @@ export interface MachineFacts {
   readonly programs: ReadonlySet<string>;
   /** Why rootless containers are limited to one user ID, with the fix, or null if they are not. */
   readonly idsProblem: string | null;
-  /** The per-user limit on inotify instances, or null if there is none. */
   readonly inotifyInstances: number | null;
-  /** The per-process limit on open files. */
   readonly openFiles: number | null;
-  /** The disk that holds the clusters. */
   readonly disk: { readonly path: string; readonly freeBytes: number };
   /** Null where unknown. */
   readonly availableMemoryBytes: number | null;

@@ -3,11 +3,9 @@
 interface Manager {
   readonly program: string;
   readonly install: string;
-  /** The package that provides newuidmap. */
   readonly uidmap: string;
 }
 
-/** The supported package managers, in detection order. */
 const managers: readonly Manager[] = [
   { program: "apt-get", install: "apt-get install -y", uidmap: "uidmap" },
   { program: "dnf", install: "dnf install -y", uidmap: "shadow-utils" },

@@ -21,7 +21,6 @@ interface Context {
 export interface KubeconfigOptions {
   /** Only this member's context. */
   readonly member?: string | undefined;
-  /** Called for each member that is skipped. */
   readonly onNote: (line: string) => void;
 }
 

@@ -40,16 +40,13 @@ const defaultMembers = 3;
 const startsAtOnce = 4;
 
 export interface FederationRequest {
-  /** The name of the hub's cluster. */
   readonly name: string;
   /** Defaults to the current members, or to three for a new federation. */
   readonly members?: number | undefined;
   /** Gives each cluster three control planes and one process per component. */
   readonly ha: boolean;
-  /** The settings for newly created members. */
   readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
   readonly timers: UpRequest["timers"];
-  /** The port of the hub's API. */
   readonly port?: number | undefined;
 }
 

@@ -57,7 +57,6 @@ export function failureOf(subject: string): (cause: unknown) => never {
   };
 }
 
-/** Returns true for an authentication or authorization error. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof ApiError && (error.code === 401 || error.code === 403);
 }

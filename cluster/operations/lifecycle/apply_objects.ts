@@ -40,7 +40,6 @@ export function applyObject(object: KubeObject, transport: Transport): Promise<A
   return send("PATCH", object, transport);
 }
 
-/** Deletes an object. A missing object counts as success. */
 export function deleteObject(object: KubeObject, transport: Transport): Promise<ApplyFailure | null> {
   return send("DELETE", object, transport);
 }

@@ -327,7 +327,6 @@ export async function removeLocked(name: string, platform: Platform): Promise<re
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
-/** Reports the host's limitations for containers. */
 async function reportHostWarnings(
   spec: ClusterSpec,
   { onProgress }: BringUpOptions,

@@ -42,7 +42,6 @@ export async function requireExchangeable(name: string, disk: Disk): Promise<voi
   }
 }
 
-/** Creates an empty staging directory and returns its path. */
 export async function makeStaging(name: string, platform: Platform): Promise<string> {
   const { staging } = pathsOf(name);
   await removeTree(staging, platform);

@@ -66,7 +66,6 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly bareNodes?: boolean;
   /** Defaults to the standard add-ons for the runtime. */
   readonly addOns?: readonly AddOn[] | undefined;
-  /** Add-ons to enable in addition to `addOns`. */
   readonly moreAddOns?: readonly AddOn[] | undefined;
   /** Defaults to the best mode that works on this machine. */
   readonly proxyMode?: ProxyMode | undefined;

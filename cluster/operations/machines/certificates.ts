@@ -23,7 +23,6 @@ const purposes = {
 export interface NodeCertificateRequest {
   readonly node: string;
   readonly purpose: keyof typeof purposes;
-  /** The addresses of a serving certificate. */
   readonly addresses?: readonly string[];
   /** The PKCS#8 PEM key to reuse. If omitted, a new one is generated. */
   readonly key?: string;

@@ -17,7 +17,6 @@ import {
 } from "./neighbours.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
-/** This machine's routes to the pods of other machines. */
 export interface PodRoutes {
   /** Adds the route. @param joinedFrom this machine's address, if it has joined @returns why that is impossible, or null on success */
   open(neighbour: Neighbour, joinedFrom: string | undefined): Promise<string | null>;
@@ -33,7 +32,6 @@ export interface MachineControllerConfig {
   readonly apiNames: readonly string[];
   /** Returns whether this machine currently admits others. Absent on a worker, which never does. */
   readonly isLeader?: () => boolean;
-  /** Sets the detail that `cluster status` shows. */
   readonly report: (detail: string) => void;
 }
 

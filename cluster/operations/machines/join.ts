@@ -38,7 +38,6 @@ import { tokenText } from "./token.ts";
 import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
 
 export interface JoinRequest extends JoinTarget {
-  /** The cluster's name on this machine. */
   readonly name: string;
   readonly nodeName: string;
   /** If set, the machine joins as a control plane. */

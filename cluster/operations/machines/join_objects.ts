@@ -32,7 +32,6 @@ export function sharedSpec(spec: SharedSpec): SharedSpec {
   return { addOns: [], ...settingsOf(spec), timers, controlPlanes: spec.controlPlanes };
 }
 
-/** The spec of a machine that has joined. */
 export function joinedSpec(
   shared: SharedSpec,
   own: Required<Pick<ClusterSpec, "name" | "port" | "joined">>,

@@ -10,7 +10,6 @@ import {
 } from "../../model/mod.ts";
 import { type Membership, type MemberStep, stepsToJoin, stepsToLeave } from "./member_steps.ts";
 
-/** The known state of the store's members, by name. */
 export interface StoreView extends Membership {
   /** The members that respond and know a leader. */
   readonly up: ReadonlySet<string>;

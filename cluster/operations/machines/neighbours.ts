@@ -3,7 +3,6 @@ import { isIpv4 } from "../../../api/names.ts";
 import { leavingAnnotation } from "../../model/mod.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
-/** The identity of this machine within the cluster. */
 export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;

@@ -58,7 +58,6 @@ export function workerNumberOf(podCidr: string): number {
   return Number(podCidr.split(".")[2]);
 }
 
-/** Waits for the machine controller to assign the Node's pod CIDR. */
 export async function awaitPodCidr(
   client: RestClient,
   name: string,

@@ -78,7 +78,6 @@ export function machineRows(overview: Overview): MachineRow[] {
   });
 }
 
-/** Describes which machine losses the cluster can survive. */
 export function faultToleranceText(rows: readonly MachineRow[]): string {
   const ready = rows.filter(({ state }) => state === "Ready");
   const criticalMachines = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);

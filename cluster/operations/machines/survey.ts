@@ -26,7 +26,6 @@ export function membersUp(statuses: ReadonlyMap<string, StoreStatus>): Set<strin
   return new Set([...statuses].filter(([, { leaderId }]) => leaderId !== "").map(([id]) => id));
 }
 
-/** Returns the ports of a machine that this one cannot connect to. */
 export async function closedPorts(machine: RosterMachine, { network, timers }: Platform): Promise<number[]> {
   const expiry = new AbortController();
   const timer = timers.schedule(responseMs, () => expiry.abort());

@@ -13,7 +13,6 @@ export const joinerGroup = "system:bootstrappers:kubeadm:default-node-token";
 export const tokenNamespace = "kube-system";
 const alphabet = "abcdefghijklmnopqrstuvwxyz0123456789";
 
-/** Returns null if the text is not a well-formed token. */
 export function parseToken(text: string): BootstrapToken | null {
   const [, id, secret] = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(text) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret };

@@ -25,7 +25,6 @@ type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
 /** etcd advises no more than seven. */
 const membersMax = 7;
 const intervalMs = 50;
-/** The file that records the number of the member being added. */
 const addingRecord = "members/adding";
 
 export interface JoinOptions {
@@ -208,7 +207,6 @@ export async function settleMembers(control: ClusterControl): Promise<string[]> 
   return [...voters];
 }
 
-/** Promotes a learner to a voter. */
 export async function promoteMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
   await withMembership(control, (store) => store.membership.promote(name));
@@ -264,7 +262,6 @@ export async function waitForCatchUp(
   });
 }
 
-/** Calls `work` with a client of the cluster's own store members. */
 export async function withStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
   const spec = await control.readSpec();
   const access = storeAccess(spec, (who, authority) => identityOf(spec, who, authority));

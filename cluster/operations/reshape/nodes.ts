@@ -43,7 +43,6 @@ export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node
     .filter((number) => !usedNames.has(workerName(spec, number)) && !usedNames.has(workerOf(spec, number).podCidr));
 }
 
-/** Adds workers and waits until their Nodes are Ready. */
 export async function addWorkers(reshaping: ReshapeContext, added: readonly number[]): Promise<void> {
   const { spec } = reshaping;
   const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);

@@ -11,9 +11,7 @@ export interface ReshapeContext extends ClusterControl {
   /** The spec at the start of the change. */
   readonly spec: ClusterSpec;
   readonly client: RestClient;
-  /** The timeout for each step. */
   readonly waitMs: number;
-  /** Reports a completed step. */
   readonly tell: (line: string) => void;
 }
 

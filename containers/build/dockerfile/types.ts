@@ -2,7 +2,6 @@ import type { Heredoc } from "./statements.ts";
 
 /** A parsed Dockerfile. Variables are left unexpanded until their stage is built. */
 export interface Dockerfile {
-  /** The escape character. */
   readonly escape: string;
   /** The `ARG` instructions before the first `FROM`. */
   readonly args: readonly Argument[];
@@ -13,7 +12,6 @@ export interface Dockerfile {
 
 export interface Stage {
   readonly line: number;
-  /** The base image or stage. */
   readonly from: string;
   /** A platform such as `linux/arm64`; "" means the host's. */
   readonly platform: string;
@@ -58,7 +56,6 @@ export interface CopyInstruction {
   readonly chmod: string;
   /** Whether to preserve the parent directories of each source (`--parents`). */
   readonly parents: boolean;
-  /** Patterns of files to skip. */
   readonly exclude: readonly string[];
   readonly heredocs: readonly Heredoc[];
 }
@@ -73,7 +70,6 @@ export interface Healthcheck {
 export type Instruction =
   & {
     readonly line: number;
-    /** The instruction's source text, for display. */
     readonly text: string;
   }
   & (

@@ -40,7 +40,6 @@ export function expand(word: string, escape: string, lookup: Lookup, { keepsQuot
   return new Expander(word, escape, lookup, keepsQuotes).all();
 }
 
-/** Removes the quotes from a word without expanding variables. */
 export function removeQuotes(word: string, escape: string): string {
   let [text, quote] = ["", ""];
   for (let at = 0; at < word.length; at++) {

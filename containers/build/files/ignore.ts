@@ -54,7 +54,6 @@ export class IgnoreRules {
   }
 }
 
-/** Returns a view of `files` that hides the ignored paths. */
 export function withoutIgnored(ignored: IgnoreRules, files: SourceFiles): SourceFiles {
   const isVisible = (path: string): boolean => {
     if (path === "" || !ignored.has(path)) return true;

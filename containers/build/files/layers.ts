@@ -14,7 +14,6 @@ export function isOpaque(attributes: ReadonlyMap<string, Uint8Array>): boolean {
 /** A merged view of layers with overlayfs semantics. It needs no mount, so builds can be unprivileged. */
 export class LayeredFiles implements SourceFiles {
   readonly #layers: readonly FileTree[];
-  /** For each directory, the layers whose entries are visible in it. */
   readonly #layersByDirectory = new Map<string, readonly FileTree[]>();
 
   /** @param layers the layers, uppermost first; the caller closes them */

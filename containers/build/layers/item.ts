@@ -5,7 +5,6 @@ import { BuildError } from "../errors.ts";
 import type { SourceFiles } from "../files/source.ts";
 import { chunkBytes } from "../limits.ts";
 
-/** One entry of a layer. */
 export interface LayerItem {
   readonly entry: TarEntry;
   /** Marks a deletion. If unset, a name that begins with `.wh.` belongs to a real file. */

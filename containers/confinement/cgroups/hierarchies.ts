@@ -2,7 +2,6 @@ import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { writeFile } from "../../../platform/files.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 
-/** The controllers that container limits and statistics need. */
 const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
 /**
  * The controllers used on cgroup v1. `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset`
@@ -207,7 +206,6 @@ export async function write(disk: Disk, path: string, text: string): Promise<voi
   await writeFile(disk, path, utf8(text), {});
 }
 
-/** Returns a file's text, or null if it cannot be read. */
 export async function textOf(disk: Disk, path: string): Promise<string | null> {
   try {
     return fromUtf8(await disk.readFile(path));

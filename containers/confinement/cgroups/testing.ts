@@ -120,7 +120,6 @@ export class FakeCgroups {
     this.#make(path);
   }
 
-  /** Returns whether the path is inside a directory delegated to the user. */
   #isDelegated(path: string): boolean {
     return this.#machine.mine?.some((each) => path.startsWith(`${each}/`)) ?? true;
   }

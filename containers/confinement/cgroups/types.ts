@@ -57,7 +57,6 @@ export interface Cgroup {
    */
   update(resources: CgroupResources): Promise<void>;
   stats(): Promise<CgroupStats>;
-  /** Returns the number of processes in the cgroup that the OOM killer has killed. */
   oomKills(): Promise<number>;
   /** Lists the processes in the cgroup and its descendants, by their PIDs in the caller's namespace. */
   pids(): Promise<readonly number[]>;

@@ -19,7 +19,6 @@ const ifAtLeast = 0x35;
 const and = 0x54;
 const ret = 0x06;
 
-/** The offsets of the fields of struct seccomp_data. */
 const numberOffset = 0;
 const architectureOffset = 4;
 const argumentsOffset = 16;
@@ -35,7 +34,6 @@ const compatAbis = { x86_64: "i386", aarch64: "arm" } as const;
 
 /** The kernel's BPF_MAXINSNS. */
 const maxInstructions = 4096;
-/** The largest offset of a conditional jump. */
 const maxJump = 255;
 
 /**

@@ -8,7 +8,6 @@ import {
 } from "./profile.ts";
 import { type Abi, systemCallNumber } from "./system_calls.ts";
 
-/** The container and host for which a filter is compiled. */
 export interface SeccompContext {
   readonly processor: "x86_64" | "aarch64";
   /** The container's bounding set, named without the CAP_ prefix. */

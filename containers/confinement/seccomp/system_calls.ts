@@ -117,7 +117,6 @@ const numbers: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-/** Returns a system call's number, or null if the ABI does not have it. */
 export function systemCallNumber(name: string, abi: Abi): number | null {
   const number = numbers.get(name)?.[abis.indexOf(abi)] ?? "";
   return number === "" ? null : Number(number);

@@ -11,7 +11,6 @@ import { ImageError, type RegistryCredentials } from "../types.ts";
 export interface DockerConfig {
   /** The configuration file, usually `~/.docker/config.json`. */
   readonly path: string;
-  /** The environment for credential helpers. */
   readonly env: Readonly<Record<string, string>>;
 }
 

@@ -66,7 +66,6 @@ function describeResource(path: string): string {
   return path.startsWith("blobs/") ? `part ${path.slice("blobs/".length)} of it` : "such image";
 }
 
-/** Converts a connection or TLS failure to an ImageError. */
 export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
   const reason = errorMessage(error);

@@ -16,7 +16,6 @@ export interface FetchDeps {
   readonly roots: string;
 }
 
-/** The last part of a URL's path. */
 export function nameInUrl(url: string): string {
   const path = URL.parse(url)?.pathname ?? "";
   const name = percentDecoded(path).split("/").findLast((part) => part !== "") ?? "";

@@ -6,7 +6,6 @@ import { type DockerConfig, savedCredentials } from "./credentials.ts";
 import { endpointsOf } from "./hosts.ts";
 import { type Actions, Repository } from "./repository.ts";
 
-/** The host's configuration for connecting to registries. */
 export interface RegistrySettings {
   /** The directories searched for `REGISTRY/hosts.toml` and `REGISTRY/*.crt`. The first match wins. */
   readonly hosts: readonly string[];

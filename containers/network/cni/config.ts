@@ -11,7 +11,6 @@ export interface NetworkConfig {
   readonly version: string;
   /** The plug-ins, in the order in which ADD calls them. */
   readonly plugins: readonly PluginConfig[];
-  /** Whether the CNI CHECK command may be used. */
   readonly canCheck: boolean;
 }
 

@@ -15,10 +15,8 @@ export interface CniDeps extends PluginDeps {
   readonly disk: Disk;
 }
 
-/** A sandbox to attach to the network. */
 export interface ConnectedSandbox {
   readonly id: string;
-  /** The process that holds the sandbox's namespaces. */
   readonly pid: number;
   /** The sandbox's absolute directory, in which the state needed for CNI DEL is stored. */
   readonly directory: string;

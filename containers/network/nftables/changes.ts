@@ -24,7 +24,6 @@ export interface Chain {
 
 export const emptyLayout: Layout = { sets: new Map(), chains: new Map() };
 
-/** Replaces a table with an empty one. */
 export function emptyTable(table: string): Change[] {
   return [...dropTable(table), [messageTypes.newTable, [[1, table]]]];
 }

@@ -4,9 +4,7 @@ import type { Node, Taint } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { type Action, eventsFor } from "../../core/action.ts";
 
-/** A machine's metadata. */
 export interface Instance {
-  /** The name of the instance's Node. */
   readonly name: string;
   /** The provider ID, which starts with the cloud's name and `://`. */
   readonly providerId: string;

@@ -83,7 +83,6 @@ export class ClusterSnapshot {
     }
   }
 
-  /** Removes a node and its pods. */
   remove(name: string): void {
     for (const pod of this.podsOn(name)) this.take(pod, name);
     this.#pods.delete(name);

@@ -37,11 +37,9 @@ export interface RoundView {
 
 export interface Round {
   readonly growth: ScaleUpPlan;
-  /** The taint updates and their events. */
   readonly actions: Action[];
   readonly evicted: Readonly<Pod>[];
   readonly removed: string[];
-  /** A readable state for every machine. */
   readonly states: Record<string, string>;
   /** True if no timer is pending. */
   isAtRest: boolean;
@@ -145,7 +143,6 @@ function markUnneeded(
   }
 }
 
-/** Replaces the node's autoscaler taints with `taint`, or removes them if it is null. */
 function setAutoscalerTaint(node: Readonly<Node>, taint: Taint | null, now: number): Action {
   const taints = (node.spec?.taints ?? []).filter(({ key }) =>
     key !== unneededTaint.key && key !== toBeDeletedTaint.key

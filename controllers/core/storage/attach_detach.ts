@@ -7,13 +7,11 @@ import * as limits from "../../limits.ts";
 import { type Action, decide, type Decision, minDelay } from "../action.ts";
 import { eventAction, patchStatus } from "./objects.ts";
 
-/** One volume on one node. */
 export interface VolumeOnNode {
   readonly nodeName: string;
   readonly node: Readonly<Node> | undefined;
   readonly attachmentName: string;
   readonly attachment: Readonly<VolumeAttachment> | undefined;
-  /** The pods that need the volume on that node. */
   readonly pods: readonly Readonly<Pod>[];
   /** How long no pod on the node has needed the volume. */
   readonly unwantedMs: number;

@@ -35,7 +35,6 @@ function machineOf({ metadata }: Readonly<Node>): string {
   return metadata?.labels?.[otherDiskLabel] === undefined ? "" : metadata.name ?? "";
 }
 
-/** Returns whether the node is ready and its kubelet manages its machine's volumes. */
 function servesVolumes(node: Readonly<Node>): boolean {
   return node.metadata?.labels?.[diskLabel] !== undefined && hasCondition(node, "Ready");
 }

@@ -21,7 +21,6 @@ export interface ClusterExport extends Exported {
 
 type Problem = Pick<NewCondition, "reason" | "message">;
 
-/** Why a ServiceExport is not valid, or null. */
 function problemOf({ service, serviceExport }: SourceObjects): Problem | null {
   if (service === undefined) return { reason: "NoService", message: "There is no Service of this name" };
   if (service.spec?.type === "ExternalName") {
@@ -114,7 +113,6 @@ function conflictOf([oldest, ...others]: readonly ClusterExport[]): Problem | nu
   };
 }
 
-/** The conditions of one member's ServiceExport. */
 export function exportConditions(own: SourceObjects, exports: readonly ClusterExport[]): NewCondition[] {
   const problem = problemOf(own);
   const conflict = problem === null ? conflictOf(exports) : null;

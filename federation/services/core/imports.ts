@@ -17,7 +17,6 @@ import { copySlices, retainedSlices, shortHash, type SliceCopy, sliceWrites, sou
 import { managedByLabel, manager, type ServiceName, serviceNameLabel, type Source } from "./types.ts";
 import { put, putStatus, remove, type Write } from "./writes.ts";
 
-/** The current state of the importing member. */
 export interface Importer extends ServiceName {
   readonly cluster: string;
   readonly hubId: string;

@@ -5,7 +5,6 @@ import type { Write } from "./writes.ts";
 
 export interface HubService extends ServiceName {
   readonly service: Readonly<Service> | undefined;
-  /** The existing copies of the members' EndpointSlices. */
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 

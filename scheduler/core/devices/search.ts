@@ -6,7 +6,6 @@ import { type Amounts, consumption, countersSuffice, hasCapacityFor, lookUpQuali
 import { type AvailableDevice, isAvailableOnNode, type Pool } from "./inventory.ts";
 import { appliesToSubrequest, type DeviceSources, type Subrequest } from "./requests.ts";
 
-/** A device chosen for a subrequest. */
 export interface Choice {
   readonly subrequest: Subrequest;
   readonly offer: AvailableDevice;
@@ -76,7 +75,6 @@ export class DeviceSearch {
     });
   }
 
-  /** Tries to allocate devices for this request and all later ones. */
   #allocateRequest(requestIndex: number): boolean {
     return this.#deviceRequests[requestIndex]?.some((subrequest) => {
       const candidates = this.#candidates.get(subrequest) ?? [];

@@ -53,7 +53,6 @@ async function replaceAndCollect(api: Api, namespace: string, resource: string):
   assert.deepEqual(good(await api.call("GET", selected), 200, "list").items, []);
 }
 
-/** These checks need only an apiserver. */
 export const apiChecks: Readonly<Record<string, Check>> = {
   flowschemas: operations("flowschemas"),
   prioritylevels: operations("prioritylevelconfigurations"),

@@ -31,7 +31,6 @@ export class User {
     if (code !== 0) throw new Error(`${stderr}${await this.test.ok("get", "events", "--field-selector=type=Warning")}`);
   }
 
-  /** Runs a script in a pod, once that runs. */
   async sh(pod: string, script: string, container = "c"): Promise<string> {
     await this.wait(`pod/${pod}`, ".status.phase", "Running");
     return (await this.test.ok("exec", pod, "-c", container, "--", "sh", "-ec", script)).trim();
@@ -47,7 +46,6 @@ export class User {
     await this.wait(`pvc/${claim}`, ".status.capacity.storage", storage);
   }
 
-  /** A worker's directory for drivers. */
   csiOf(worker: string): string {
     return `${this.test.home}/clusters/default/data/kubelet-${worker}/csi`;
   }

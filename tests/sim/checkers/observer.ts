@@ -3,7 +3,6 @@ import { delegateTo } from "../../../store/bugs.ts";
 import type { Entry, HardState, MemberId, Message, Save } from "../../../store/raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../../../store/raft/mod.ts";
 
-/** The state that a member was told is durable. */
 interface Durable {
   hardState: HardState;
   snapshotIndex: number;
@@ -65,7 +64,6 @@ export class Observer {
     };
   }
 
-  /** The process is gone. */
   died(id: MemberId): void {
     this.#lives.set(id, (this.#lives.get(id) ?? 0) + 1);
   }

@@ -108,7 +108,6 @@ export function cloudManager(process: Process): Component[] {
   return [trials, startCloudManager({ provider: process.play.stage.machines.provider(process), scaling }, deps)];
 }
 
-/** Meets no faults. */
 export function scheduler({ platform, play }: Process): Component[] {
   return [
     startScheduler({ identity: "scheduler", seed: 1, schedulerName: "default-scheduler", timers }, {

@@ -18,7 +18,6 @@ const watchedKinds = [
 
 interface Stored {
   readonly object: Template;
-  /** When it was created or changed. */
   readonly atMs: number;
   readonly createdMs: number;
 }

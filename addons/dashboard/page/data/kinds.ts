@@ -59,12 +59,10 @@ export function pathOf(kind: Pick<Kind, "apiVersion" | "resource" | "namespaced"
   return `${rootOf(kind.apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
 }
 
-/** Returns the API path of a namespaced resource of the core group. */
 export function corePath(resource: string, place?: ObjectKey): string {
   return pathOf({ apiVersion: "v1", resource, namespaced: true }, place);
 }
 
-/** Returns the dashboard link to a list or an object. */
 export function linkTo(id: string, { namespace, name }: ObjectKey = {}, tab = ""): string {
   return withQuery(`#/${id}`, { namespace, name, tab });
 }

@@ -8,7 +8,6 @@ export interface ConditionFailure {
   readonly message: string;
 }
 
-/** A condition without its time and generation. */
 export interface ConditionValue extends ConditionFailure {
   readonly type: string;
   readonly status: "True" | "False";

@@ -15,7 +15,6 @@ export interface GatewayObjects {
   readonly gateways: readonly Readonly<api.Gateway>[];
   readonly httpRoutes: readonly Readonly<api.Route>[];
   readonly grpcRoutes: readonly Readonly<api.Route>[];
-  /** The Services that were created for Gateways. */
   readonly services: readonly Readonly<Service>[];
 }
 

@@ -14,7 +14,6 @@ export interface ListenerState {
   readonly conflict: ConditionFailure | undefined;
   readonly refusal: ConditionFailure | undefined;
   readonly unresolved: ConditionFailure | undefined;
-  /** The problem that keeps the listener from serving. */
   readonly invalid: ConditionFailure | undefined;
   readonly routes: Set<Source>;
   /** The rules for each host name of the routes. */

@@ -55,7 +55,6 @@ export interface ReferenceGrant extends KubeObject {
   spec?: { from: (GroupKind & { namespace: string })[]; to: (GroupKind & { name?: string })[] };
 }
 
-/** An HTTPRoute or a GRPCRoute. */
 export interface Route extends KubeObject {
   spec: { parentRefs?: Reference[]; hostnames?: string[]; rules?: RouteRule[] };
 }

@@ -10,7 +10,6 @@ import type { Source } from "../rule.ts";
  * the controller's pods. The Services are the only record of this mapping, so all pods agree on it.
  */
 
-/** The label that holds the Gateway's UID on its Service. */
 export const gatewayLabel = "sauropod.dev/gateway";
 
 export class GatewayServices {
