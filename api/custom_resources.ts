@@ -24,10 +24,7 @@ export function versionInfo(
   };
 }
 
-/**
- * Returns the version through which to list all of a CRD's objects: the storage version if it is served, otherwise the
- * first served one. Returns null if no version is served.
- */
+/** Returns the version to list a CRD's objects by: the storage version if served, else the first served, or null. */
 export function representative(definition: CustomResourceDefinition): ResourceInfo | null {
   if (!hasCondition(definition, "Established")) return null;
   const servedVersions = definition.spec.versions.filter((version) => version.served);

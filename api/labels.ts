@@ -278,10 +278,7 @@ export function selectorFromLabels(labels: Labels | undefined): Selector {
     .sort((a, b) => compareStrings(a.key, b.key));
 }
 
-/**
- * Converts a LabelSelector. An absent one gives undefined and matches nothing; an empty one matches everything.
- * @throws SelectorError for an invalid expression
- */
+/** An absent selector gives undefined and matches nothing; an empty one matches everything. @throws SelectorError */
 export function selectorFromObject(object: LabelSelector | undefined): Selector | undefined {
   if (object === undefined) return undefined;
   const requirements: Requirement[] = [...selectorFromLabels(object.matchLabels)];
@@ -308,10 +305,7 @@ export function isVacuous({ key, operator, values }: Requirement): boolean {
 
 const matchesNothing: Selector = [{ key: "", operator: "in", values: [] }];
 
-/**
- * Like {@linkcode selectorFromObject}, but an invalid selector, which earlier releases may have stored, matches nothing
- * instead of throwing.
- */
+/** Like {@linkcode selectorFromObject}, but an invalid one, which earlier releases may have stored, matches nothing. */
 export function lenientSelector(object: LabelSelector | undefined): Selector | undefined {
   try {
     return selectorFromObject(object);
@@ -349,10 +343,7 @@ export function validateLabelSelector(selector: LabelSelector | undefined, path:
   ];
 }
 
-/**
- * Validates one of the `matchExpressions` of a label selector or a node selector.
- * @param options.compares whether Gt and Lt are allowed, as in node selectors
- */
+/** Validates an item of `matchExpressions`. @param options.compares allows Gt and Lt, as in node selectors */
 export function validateExpression(
   { key, operator, values }: LabelSelectorRequirement,
   path: string,

@@ -1,7 +1,4 @@
-/**
- * This module validates names, label keys and values, ports and environment variables. Every function returns the
- * problems in Kubernetes's own words, or an empty list.
- */
+/** Validators of names, labels, ports and variables. Each returns a list of problems in Kubernetes's own words. */
 import { parseIpMixed, parseIpv4 } from "../base/ip.ts";
 import { byteLength } from "./go_text.ts";
 

@@ -1,7 +1,4 @@
-/**
- * This module has the conventions that kubelets, signers and the API share for trust bundles (KEP-3257) and pods'
- * certificates (KEP-4317).
- */
+/** The conventions of trust bundles (KEP-3257) and pods' certificates (KEP-4317), for kubelets, signers and the API. */
 import { emptyBytes } from "../base/bytes.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import type { Pod, V1beta1PodCertificateRequest } from "./gen/types.ts";

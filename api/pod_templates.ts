@@ -6,10 +6,7 @@ import { normalizeZeros } from "./zero_values.ts";
 
 const type = "io.k8s.api.core.v1.PodTemplateSpec";
 
-/**
- * Compares templates after defaulting, so that one stored by a release with other defaults or zero values does not
- * trigger a rollout.
- */
+/** Compares after defaulting, so that a template stored by a release with other defaults triggers no rollout. */
 export function equalTemplates(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
   return equalJson(a, b) || equalJson(canonical(a), canonical(b));
 }

@@ -167,10 +167,7 @@ export function findUntoleratedTaint(
 /** Omits vowels and ambiguous characters, like the alphabet of generated names. */
 const safeAlphabet = "bcdfghjklmnpqrstvwxz2456789";
 
-/**
- * Returns the `pod-template-hash` label. It differs from upstream's, which hashes Go's printout of the struct.
- * @param collisionCount the Deployment's status.collisionCount
- */
+/** Returns the `pod-template-hash` label. It differs from upstream's, which hashes Go's printout of the struct. */
 export function podTemplateHash(template: PodTemplateSpec, collisionCount = 0): string {
   return nameHash(template, collisionCount);
 }

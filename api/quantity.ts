@@ -1,7 +1,4 @@
-/**
- * Exact resource quantities, `500m`, `1.5Gi`, `3e6`: fixed-point numbers in nano units, as upstream's are.
- * @see apimachinery pkg/api/resource
- */
+/** Exact quantities (`500m`, `1.5Gi`, `3e6`) in fixed-point nano units, as in apimachinery pkg/api/resource. */
 
 export type QuantityFormat = "DecimalSI" | "BinarySI" | "DecimalExponent";
 

@@ -1,5 +1,2 @@
-/**
- * If "true" on a pod, failed startup probes emit no Unhealthy Event until they reach half the failure threshold, so
- * that a normal startup causes no warning.
- */
+/** If "true", startup probes emit no Unhealthy Event before half the failure threshold, so normal starts are quiet. */
 export const quietStartupAnnotation = "sauropod.dev/quiet-startup";

@@ -187,10 +187,7 @@ const requiredResources: ReadonlySet<string> = new Set([
   "requests.memory",
 ]);
 
-/**
- * Returns upstream's message listing the requests and limits that the pod's containers must set but do not, or "".
- * @param names the resources that the quota limits
- */
+/** Returns upstream's message on unset requests and limits, or "". @param names the resources that the quota limits */
 export function missingResourcesText(pod: Readonly<Pod>, names: readonly string[]): string {
   const containers = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []];
   const parts = names.filter((name) => requiredResources.has(name)).sort().flatMap((name) => {

@@ -1,10 +1,7 @@
 import { invariant } from "../base/assert.ts";
 import { schemaTable } from "./gen/schemas.ts";
 
-/**
- * The kinds of scalar fields. `bytes` is base64 text, `time` RFC 3339 in seconds, `microtime` has six digits, and `any`
- * is opaque JSON.
- */
+/** `bytes` is base64 text, `time` RFC 3339 in seconds, `microtime` has six digits, and `any` is opaque JSON. */
 export type ScalarKind =
   | "string"
   | "bool"
@@ -97,10 +94,7 @@ export function typeNames(): string[] {
   return Object.keys(schemaTable);
 }
 
-/**
- * Returns the type at a field path, looking through lists and maps: `typeAt(pod, "spec", "containers")` is Container.
- * Returns undefined if the path is not in the schema.
- */
+/** Looks through lists and maps: `typeAt(pod, "spec", "containers")` is Container. Unknown paths give undefined. */
 export function typeAt(type: string, ...path: readonly string[]): TypeSchema | undefined {
   let schema = findSchema(type);
   for (const name of path) {

@@ -286,10 +286,7 @@ export function serviceUnavailable(message: string, retryAfterSeconds = 0): ApiE
   return new ApiError(failure("ServiceUnavailable", message, details));
 }
 
-/**
- * Converts an error response to an ApiError. If the body is not a Status, one is built from `code`.
- * @param body the parsed body, if it could be parsed
- */
+/** If the parsed `body` of an error response is not a Status, one is built from `code`. */
 export function errorFromBody(code: number, body: unknown): ApiError {
   if (typeof body === "object" && body !== null && "kind" in body && body.kind === "Status") {
     // The fields are read one by one, since a proxy or an old server may send anything.

@@ -62,9 +62,7 @@ function decoded(body: Uint8Array): BatchRequest[] {
   }
 }
 
-/**
- * Returns the headers of authentication and impersonation, which the filters check again for each request of the batch.
- */
+/** Returns the authentication and impersonation headers, which the filters check again for each batched request. */
 function inheritedHeaders(headers: Headers): [string, string][] {
   const inherited: [string, string][] = [];
   for (const [given, value] of headerLines(headers) ?? headers) {

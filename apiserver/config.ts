@@ -92,9 +92,7 @@ export interface FrontProxy {
   readonly key: string;
   /** The CA that signed `cert`. */
   readonly ca: string;
-  /**
-   * The common names of the front proxies whose headers are trusted; empty trusts all. Default `front-proxy-client`.
-   */
+  /** The common names of trusted front proxies; empty trusts all. The default is `front-proxy-client`. */
   readonly allowedNames?: readonly string[];
   /** The CA of the cluster's client certificates. */
   readonly clientCa: string;

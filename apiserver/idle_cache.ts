@@ -20,10 +20,7 @@ export class IdleCache {
   readonly #entries = new Set<Entry>();
   #timer: Timer | null = null;
 
-  /**
-   * @param idleMs the sweep interval; a value is evicted one to two intervals after its last use
-   * @param max the maximum number of cached values
-   */
+  /** A value is evicted one to two `idleMs` after its last use. At most `max` values are cached. */
   constructor(timers: Timers, { idleMs, max }: { readonly idleMs: number; readonly max: number }) {
     this.#timers = timers;
     this.#idleMs = idleMs;

@@ -47,10 +47,7 @@ function encodedStatus(code: number, status: Status, encoding: Encoding): Respon
 
 const statusType = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
 
-/**
- * Responds with an ApiError's Status, or with a generic 500 that hides the details of any other error.
- * @param accept the request's Accept header
- */
+/** Responds with an ApiError's Status, or with a generic 500 that hides the details of any other error. */
 export function respondError(error: unknown, accept: string | null = null): Response {
   const encoding = negotiate(accept, { watch: false, shapes: false, pretty: false })?.encoding;
   return respondStatus(error instanceof ApiError ? error.status : internalStatus, encoding);

@@ -21,10 +21,7 @@ export interface ServiceEndpoint {
   readonly port: number;
 }
 
-/**
- * Picks a random ready endpoint of a Service port, or returns null. The apiserver dials endpoints directly because
- * ClusterIPs may not be routable from it.
- */
+/** Picks a random ready endpoint, or returns null. ClusterIPs may not be routable from the apiserver. */
 export function serviceAddress(
   lookup: ServiceLookup,
   wanted: { readonly name: string; readonly namespace: string; readonly port?: number },

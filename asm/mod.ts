@@ -42,10 +42,7 @@ interface ScoreExports {
   firstAbove(scores: number, count: number, from: number, bar: number): number;
 }
 
-/**
- * A pod's requests, in millicores and bytes. The `nonZero*` fields include the defaults for containers that request
- * nothing.
- */
+/** A pod's requests, in millicores and bytes. `nonZero*` includes defaults for containers that request nothing. */
 export interface ScoreRequest {
   readonly cpu: number;
   readonly memory: number;
@@ -68,9 +65,7 @@ export interface ScoreWeights {
   readonly affinity: number;
 }
 
-/**
- * The WebAssembly filter and score kernel, with columns for `capacity` nodes (a multiple of four) and `slots` slots.
- */
+/** The WebAssembly filter and score kernel, with columns for `capacity` nodes (a multiple of four). */
 export interface ScoreEngine {
   readonly capacity: number;
   readonly slots: number;
@@ -91,9 +86,7 @@ export interface ScoreEngine {
   score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights, from?: number): void;
   /** Index of the `tie`-th node with the best score. */
   pick(count: number, best: number, tie: number, from?: number): number;
-  /**
-   * Returns the index of the first node at or after `from` that scores above `bar`, or at least `count` if none does.
-   */
+  /** Returns the first index from `from` on that scores above `bar`, or at least `count` if none does. */
   firstAbove(count: number, from: number, bar: number): number;
 }
 

@@ -10,10 +10,7 @@ export function backoffMs({ initialMs, maxMs }: Backoff, retry: number): number 
   return Math.min(maxMs, initialMs * 2 ** Math.min(retry, 1023));
 }
 
-/**
- * Spreads a delay over 50% to 150% of its value, so that clients that failed together do not retry together.
- * @param random a number in [0, 1)
- */
+/** Spreads a delay over 50% to 150%, so that clients do not retry together. @param random a number in [0, 1) */
 export function withJitter(delayMs: number, random: number): number {
   return delayMs * (0.5 + random);
 }

@@ -1,8 +1,6 @@
 /** The most keys a node holds before it splits. With 64, three levels hold 200,000 keys. */
 const maxKeys = 64;
-/**
- * A node with fewer keys is rebalanced. This is well under half, so that alternating sets and deletes do not thrash.
- */
+/** A node with fewer keys is rebalanced. It is well under half, so alternating sets and deletes do not thrash. */
 const minKeys = 16;
 
 interface Leaf<V> {
@@ -62,10 +60,7 @@ export class BTree<V> {
     this.#size = 0;
   }
 
-  /**
-   * Visits the pairs with `from` <= key < `to` in ascending order; stops when `visit` returns false.
-   * @param to null: no upper bound
-   */
+  /** Visits `from` <= key < `to` in ascending order, until `visit` returns false. A null `to` is unbounded. */
   forRange(from: string, to: string | null, visit: (value: V, key: string) => boolean | void): void {
     walk(this.#root, from, to, visit);
   }
@@ -146,9 +141,7 @@ export class BTree<V> {
   }
 }
 
-/**
- * Merges `children[left]` and `children[left + 1]` if they fit in one node, and otherwise gives each half of the keys.
- */
+/** Merges `children[left]` with its right sibling if they fit in one node, and otherwise evens out their keys. */
 function rebalance<V>(parent: Branch<V>, left: number): void {
   const a = parent.children[left] as Node<V>;
   const b = parent.children[left + 1] as Node<V>;

@@ -33,9 +33,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && compareBytes(a, b) === 0;
 }
 
-/**
- * Returns the bytes backed by a plain ArrayBuffer. Copies only from shared memory, which Request and Response reject.
- */
+/** Copies the bytes only if they are in shared memory, which Request and Response reject. */
 export function unshared(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return bytes.buffer instanceof ArrayBuffer
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)

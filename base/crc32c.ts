@@ -17,10 +17,7 @@ function makeTables(): Int32Array {
   return all;
 }
 
-/**
- * Returns the checksum of `bytes` as an unsigned 32-bit integer.
- * @param previous the checksum of the preceding data: `crc32c(b, crc32c(a)) === crc32c(a + b)`
- */
+/** Returns an unsigned 32-bit checksum. `previous` chains calls: `crc32c(b, crc32c(a)) === crc32c(a + b)`. */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   const t = tables;
   let crc = ~previous;

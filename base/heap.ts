@@ -1,7 +1,4 @@
-/**
- * A binary min-heap with O(log n) push and pop. Equal items pop in unspecified order, so `less` should be a total
- * order.
- */
+/** A binary min-heap. Equal items pop in unspecified order, so `less` should be a total order. */
 export class Heap<T> {
   readonly #items: T[] = [];
   readonly #less: (a: T, b: T) => boolean;

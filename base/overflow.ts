@@ -64,10 +64,7 @@ export class OverflowRef {
     part.owner.emptied(part);
   }
 
-  /**
-   * Moves the value to another file if its own is marked for compaction. Returns the bytes moved, or 0 if the write
-   * fails.
-   */
+  /** Moves the value out of a file marked for compaction. Returns the bytes moved, or 0 if the write fails. */
   move(): number {
     const part = this.#segment;
     if (part === null || !part.leaving) return 0;
@@ -120,9 +117,7 @@ export class Overflow {
     }
   }
 
-  /**
-   * Marks the files that have gaps for compaction: appends to them stop, and `OverflowRef.move` relocates their values.
-   */
+  /** Marks files with gaps for compaction: appends to them stop, and `OverflowRef.move` relocates their values. */
   leave(): void {
     for (const part of this.#segments) part.leaving = part.needed < part.written + part.buffered;
     if (this.#current?.leaving === true) this.#current = null;

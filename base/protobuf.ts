@@ -9,9 +9,7 @@ export type Schema = {
   readonly [message: string]: { readonly [field: string]: readonly [number: number, kind: string] };
 };
 
-/**
- * The TypeScript type of each scalar kind. `int64` is clamped to a safe integer; `id64` and `uid64` keep all 64 bits.
- */
+/** `int64` is clamped to a safe integer; `id64` and `uid64` keep all 64 bits. */
 interface Scalars {
   readonly bytes: Uint8Array;
   readonly string: string;

@@ -93,9 +93,7 @@ async function saveEnabledState(spec: ClusterSpec, name: AddOn, enabled: boolean
   if (afterChange !== undefined) note(afterChange);
 }
 
-/**
- * Checks that the add-on created the object. The default StorageClass lacks the label, so its provisioner is compared.
- */
+/** The default StorageClass lacks the add-on's label, so its provisioner is compared. */
 function isManagedByAddOn(found: KubeObject, [, wanted]: Manifest): boolean {
   return found.metadata?.labels?.[managedByLabel] === wanted.metadata?.labels?.[managedByLabel] &&
     dig(found, "provisioner") === dig(wanted, "provisioner");

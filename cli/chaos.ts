@@ -6,10 +6,7 @@ import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { ok } from "./output.ts";
 import { componentStatuses } from "./status.ts";
 
-/**
- * Returns the running component that `target` selects by name (`store-1`) or by kind (`store`). With `leader`, only the
- * leader matches. Exported for tests.
- */
+/** Selects a running component by name (`store-1`) or kind (`store`). With `leader`, only the leader matches. */
 export function selectComponent(
   components: readonly ComponentStatus[],
   target: string,

@@ -56,10 +56,7 @@ export async function chaosHeal(spec: ClusterSpec): Promise<void> {
   if (before.disks.length > 0 && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
 }
 
-/**
- * Clears the store's NOSPACE alarm after disk space was freed. If the store cannot be reached the alarm stays, and
- * `etcdctl alarm disarm` clears it later.
- */
+/** If the store cannot be reached the NOSPACE alarm stays, and `etcdctl alarm disarm` clears it later. */
 async function clearNoSpaceAlarms(spec: ClusterSpec, platform: Platform): Promise<void> {
   // Imported lazily, because no other command in this file needs the store client.
   const [{ withStore }, { StoreError }] = await Promise.all([

@@ -146,10 +146,7 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
   if (bug !== undefined && on !== "store") throw usageError("--bug is judged on the store itself: use --on store");
 }
 
-/**
- * Returns the named cluster or, if there is none, a temporary cluster that is removed on disposal.
- * @throws CliError if the named cluster does not support the experiment
- */
+/** Returns the named cluster, or a temporary one that disposal removes. @throws CliError if it is unsuitable */
 export async function acquireCluster(
   options: Pick<ChaosRunOptions, "name" | "on" | "bug" | "timers"> & { readonly scenario: string },
   suffix: string,

@@ -78,10 +78,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   }
 }
 
-/**
- * Parses `--build-arg` as Docker does: a bare name takes its value from the environment, or keeps the Dockerfile's
- * default.
- */
+/** As in Docker, a bare name takes its value from the environment, or keeps the Dockerfile's default. */
 function parseBuildArg(text: string): [string, string][] {
   const at = text.indexOf("=");
   if (at >= 0) return [[text.slice(0, at), text.slice(at + 1)]];

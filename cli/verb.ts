@@ -4,10 +4,7 @@ import { requireSpec } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
-/**
- * A CLI subcommand. `frame.ts` derives parsing, help and completion from its definition. Each verb imports its
- * implementation lazily, to keep startup fast.
- */
+/** `frame.ts` derives parsing, help and completion from this. Verbs import their code lazily, for a fast start. */
 export interface Verb {
   readonly name: string;
   /** A short phrase that describes the verb in help output. */

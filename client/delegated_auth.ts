@@ -15,10 +15,7 @@ export type Access =
 
 /** Delegates authentication and authorization of a component's HTTP requests to the API server. */
 export interface DelegatedAuth {
-  /**
-   * @param caller the request and its verified client certificate, if any
-   * @param what describes the action in a denial, e.g. `get path "/metrics"`
-   */
+  /** @param what describes the action in a denial, e.g. `get path "/metrics"` */
   check(
     caller: { readonly request: Request; readonly peer: PeerIdentity | null },
     attributes: AccessAttributes,

@@ -280,10 +280,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     for (const each of notify) this.#notify(each);
   }
 
-  /**
-   * Adapts the batching delay to the event rate, at most once a second and with hysteresis, since each change reopens
-   * the watch.
-   */
+  /** Follows the event rate at most once a second and with hysteresis, since each change reopens the watch. */
   #adaptBatchWindow(): void {
     const { gatherMs = 0, busyGatherMs } = this.#options;
     if (busyGatherMs === undefined) return;

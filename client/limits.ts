@@ -3,10 +3,7 @@ export const requestTimeoutMs = 10_000;
 export const watchOpenTimeoutMs = 10_000;
 /** An endpoint that failed is tried last for this long. */
 export const deadEndpointMs = 2_000;
-/**
- * The maximum watches per HttpClient (one connection). Servers allow 200 HTTP/2 streams per connection, and further
- * ones hang without an error, so this stays well below that.
- */
+/** Servers allow 200 HTTP/2 streams per connection, and further ones hang without an error, so this is well below. */
 export const streamsPerWatchClient = 50;
 /** An endpoint is probed when its watches have been silent, or a request has waited, for this long. */
 export const watchProbePeriodMs = 2_000;

@@ -96,10 +96,7 @@ const controllerIndexers = {
     controllerOf(object.metadata) === undefined ? [object.metadata?.namespace ?? ""] : [],
 };
 
-/**
- * Creates informers for the objects that controllers read, and metadata-only informers for the garbage collector for
- * all other kinds except Events.
- */
+/** Kinds that no controller reads get metadata-only informers for the garbage collector, except for Events. */
 export function createInformers(client: RestClient, deps: InformerDeps, gates: readonly FeatureGate[] = []): Informers {
   const all: Watched[] = [];
   function addInformer<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {

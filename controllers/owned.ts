@@ -27,11 +27,7 @@ export function watchOwned<T extends KubeObject>(children: Informer<T>, changed:
   });
 }
 
-/**
- * Returns a function that enqueues a child's owner. Orphans are rare, so for one it enqueues all owners in the
- * namespace.
- * @param kind the owners' kind
- */
+/** Orphans are rare, so for one the function enqueues all owners in the namespace. @param kind the owners' kind */
 export function ownerEnqueuer<O extends KubeObject>(
   kind: string,
   owners: Informer<O>,

@@ -33,10 +33,7 @@ export interface ReconcileContext {
   readonly steppedMs: number;
   /** Corrects a stored timestamp for clock steps. Apply it before computing a deadline from the timestamp. */
   readonly rebase: Rebase;
-  /**
-   * Executes the decision's actions and schedules its requeue. If it rejects with `ActionError`, the key is retried
-   * with back-off.
-   */
+  /** Executes the actions and schedules the requeue. After an `ActionError`, the key is retried with back-off. */
   execute(decision: Decision): Promise<void>;
 }
 
@@ -46,9 +43,7 @@ export interface Controller {
   /** Upstream's name for the controller's work queue, if it differs from `name`. It labels the queue's metrics. */
   readonly queueName?: string;
   readonly workers?: number;
-  /**
-   * Syncs one key at a time, after the informers have seen all earlier writes. Needed to allocate from a shared pool.
-   */
+  /** For a shared pool: syncs one key at a time, after the informers have seen all earlier writes. */
   readonly serial?: boolean;
   /** The objects that the keys refer to. If `sync` throws, an Event is recorded on the object. */
   readonly objects?: Pick<Informer<KubeObject>, "get">;
@@ -72,10 +67,7 @@ export interface ControllerRunner {
   lead(leadership: AbortSignal): Promise<void>;
 }
 
-/**
- * Creates a runner that subscribes immediately but works only while leading. Keys enqueued earlier are dropped, because
- * a new leader syncs all keys.
- */
+/** Subscribes at once but works only while leading. Earlier keys are dropped, because a new leader syncs all. */
 export function createRunner(controller: Controller, deps: ControllerDeps): ControllerRunner {
   let queue: WorkQueue<string> | null = null;
   const metrics = createWorkQueueMetrics(controller.queueName ?? controller.name, deps);

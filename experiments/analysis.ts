@@ -111,10 +111,7 @@ export function percentiles(valuesMs: readonly (number | null)[]): Percentiles {
   return { count, p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
-/**
- * Returns the history for the checker. It leaves out operations that were never sent, and reads without a response,
- * which constrain nothing.
- */
+/** Leaves out operations that were never sent, and reads without a response, which constrain nothing. */
 export function checkedHistory(operations: readonly LoadRecord[]): RegisterOperation[] {
   return operations.filter((each) => !each.untried).map((each) => each.operation)
     .filter((each) => !(each.action.kind === "get" && each.outcome.kind === "unknown"));

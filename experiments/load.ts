@@ -26,10 +26,7 @@ export interface OpenLoop {
 }
 
 export interface LoadConfig {
-  /**
-   * An open loop sends at a fixed rate regardless of responses. Each of `loops` closed loops waits for its response
-   * before it sends again.
-   */
+  /** An open loop sends at a fixed rate. Each of `loops` closed loops waits for its response first. */
   readonly pace: OpenLoop | { readonly loops: number };
   readonly writesOnly?: boolean;
   readonly seed: number;

@@ -1,7 +1,4 @@
-/**
- * Emulates machines as network namespaces on a bridge, each with its own home directory. The caller must be root and in
- * its own network namespace.
- */
+/** Emulates machines as namespaces on a bridge, each with a home. The caller must be root, in its own network. */
 import { fromUtf8 } from "../base/bytes.ts";
 import type { RestClient } from "../client/types.ts";
 import { failedError, notReadyError } from "../cluster/system/errors.ts";

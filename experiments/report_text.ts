@@ -5,9 +5,7 @@ export function medianRun(report: Report): RunTimeline | undefined {
   return sorted[(sorted.length - 1) >> 1];
 }
 
-/**
- * Returns a run's main figure: the time to its first bind or reconcile if probed, else to its first acknowledged write.
- */
+/** Returns the time to a run's first bind or reconcile if probed, else to its first acknowledged write. */
 export function gapOf(run: RunTimeline): number | null {
   return run.firstProbeMs ?? run.firstAckMs;
 }

@@ -145,10 +145,7 @@ export interface WatchVerdict {
   readonly events: number;
 }
 
-/**
- * Checks that every watcher saw the same versions, once each and in order. A watcher that had to relist is not checked
- * for gaps, and is counted in `relists`.
- */
+/** Every watcher must see the same versions, once and in order. One that relisted may have gaps, and is counted. */
 export function checkWatches(records: readonly WatchRecord[], acknowledged: readonly string[]): WatchVerdict {
   const all = new Set(acknowledged);
   for (const { events } of records) for (const { resourceVersion } of events) all.add(resourceVersion);

@@ -7,11 +7,7 @@ import { tryParseJson } from "../base/json.ts";
 import type { Transport } from "../client/mod.ts";
 import { managerName } from "./core/names.ts";
 
-/**
- * Server-side apply. Resolves with the object as it is stored.
- * @param force takes over fields that other managers have set to other values
- * @throws ApiError
- */
+/** Resolves with the stored object. @param force takes over other managers' fields @throws ApiError */
 export async function serverSideApply<T extends KubeObject>(
   transport: Transport,
   info: ResourceInfo,

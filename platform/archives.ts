@@ -72,9 +72,7 @@ export interface FileTree {
   /** Sets an extended attribute such as `security.capability`. */
   setExtended(path: string, name: string, value: Uint8Array): void;
   stat(path: string): TreeEntry | null;
-  /**
-   * Opens a subdirectory as a tree. Descending one component at a time is safe against concurrently created symlinks.
-   */
+  /** Descending one component at a time is safe against concurrently created symlinks. */
   openDirectory(path: string): FileTree;
   /** Returns the names in a directory, sorted. */
   list(path: string): string[];

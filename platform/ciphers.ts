@@ -2,9 +2,7 @@ type Bytes = Uint8Array;
 
 /** Symmetric ciphers. They are synchronous because they run between the store's events and the watch cache. */
 export interface Ciphers {
-  /**
-   * Encrypts with AES-GCM, using a 12-byte nonce and appending a 16-byte tag. The key length selects the AES variant.
-   */
+  /** Uses a 12-byte nonce and appends a 16-byte tag. The key length selects the AES variant. */
   sealGcm(key: Bytes, nonce: Bytes, plain: Bytes, associated: Bytes): Bytes;
   /** @throws Error if authentication fails */
   openGcm(key: Bytes, nonce: Bytes, sealed: Bytes, associated: Bytes): Bytes;

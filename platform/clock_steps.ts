@@ -1,7 +1,4 @@
-/**
- * Detects steps of the wall clock, by comparing it with the monotonic one. The monotonic clock stands still while a machine is
- * suspended, so a resume is a step forward.
- */
+/** Detects steps of the wall clock against the monotonic one, which stops during a suspend: a resume steps forward. */
 import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { Clock, Millis, Timer, Timers } from "./time.ts";
 
@@ -32,9 +29,7 @@ export class ClockSteps {
   #current: Period;
   #totalMs = 0;
   #last: { readonly byMs: Millis; readonly atMs: Millis } | null = null;
-  /**
-   * Caches the monotonic time chosen for each rebased timestamp, since the wall clock may pass that timestamp again.
-   */
+  /** Keeps each rebased timestamp's monotonic time, since the wall clock may pass that timestamp again. */
   readonly #cache = new Map<string, Millis>();
   readonly #listeners = new Set<() => void>();
 

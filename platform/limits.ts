@@ -38,10 +38,7 @@ export const webSocketOpenMs = 60_000;
 export const drainMs = 500;
 /** How long a closing HTTP listener waits for the last responses to be flushed. */
 export const lingerMs = 20;
-/**
- * The most concurrent requests per pooled HTTP connection. It is well below Deno.serve's limit of 200 streams, beyond
- * which a request hangs without an error.
- */
+/** This is well below Deno.serve's 200 streams per connection, beyond which a request hangs without an error. */
 export const maxStreamsPerConnection = 100;
 /** The most connections from one HTTP client to one origin. Beyond that, `fetch` rejects. */
 export const maxConnectionsPerClient = 256;
@@ -64,9 +61,7 @@ export const maxQueuedDatagrams = 256;
 export const maxDatagramBytes = 65_507;
 /** The most concurrent streams that the HTTP server allows per HTTP/2 connection, as in Go and hyper. */
 export const http2StreamsPerConnection = 200;
-/**
- * The burst limit on stream resets (CVE-2023-44487). It is twice the stream limit, since all watches may end at once.
- */
+/** The burst limit on resets (CVE-2023-44487) is twice the stream limit, since all watches may end at once. */
 export const http2ResetsAtOnce = 400;
 /** A request body with at most this content-length is buffered before the handler runs. */
 export const http2GatheredBytes = 64 * 1024;

@@ -44,10 +44,7 @@ export class DiskError extends Error {
 /** An open file. Data is durable only after `sync()`, and a directory entry only after `Disk.syncDirectory()`. */
 export interface DiskFile {
   readonly path: string;
-  /**
-   * Writes all of `bytes` at `offset`, growing the file as needed. Calls on one file run in order. Do not modify
-   * `bytes` until the promise resolves.
-   */
+  /** Writes all bytes, growing the file. Calls run in order. Do not modify `bytes` until it resolves. */
   writeAt(offset: number, bytes: Uint8Array): Promise<void>;
   /** Up to `length` bytes from `offset`; fewer only at the end of the file. */
   readAt(offset: number, length: number): Promise<Uint8Array>;
@@ -58,10 +55,7 @@ export interface DiskFile {
   close(): void;
 }
 
-/**
- * A temporary spill file that disappears with the process. It is synchronous because most calls only touch the page
- * cache. @throws DiskError
- */
+/** A spill file that ends with the process. It is synchronous, as most calls hit the page cache. @throws DiskError */
 export interface Scratch {
   /** Appends `bytes` and returns their offset. */
   append(bytes: Uint8Array): number;
@@ -112,10 +106,7 @@ export interface OpenOptions {
 export interface Disk {
   open(path: string, options: OpenOptions): Promise<DiskFile>;
   readFile(path: string): Promise<Uint8Array>;
-  /**
-   * Write to a temporary name, sync, rename, sync the directory: readers see the old or the new content. Mode 0600, or
-   * 0700 for a program.
-   */
+  /** Replaces the file durably: readers see the old or the new content. Mode 0600, or 0700 for a program. */
   writeFileAtomic(path: string, bytes: Uint8Array, options?: { isProgram?: boolean }): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   /** Removes `path`. A missing path is not an error. */

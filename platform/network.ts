@@ -50,9 +50,7 @@ export interface FrameConnection {
    * @param mayWait allows the write to be delayed until all microtasks of this event loop turn have run
    */
   send(frame: Uint8Array, mayWait?: boolean): void;
-  /**
-   * The bytes not yet accepted by the kernel. The caller must limit them. A peer that stops reading is disconnected.
-   */
+  /** The bytes that the kernel has not accepted. The caller limits them. A peer that stops reading is dropped. */
   readonly bufferedBytes: number;
   close(): void;
 }

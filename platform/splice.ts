@@ -12,10 +12,7 @@ export interface SpliceOptions {
   readonly onHeard?: () => void;
 }
 
-/**
- * Copies bytes both ways between two connections with backpressure, then closes both. An error in either direction ends
- * both. Never rejects.
- */
+/** Copies both ways with backpressure, then closes both connections, also after an error. Never rejects. */
 export async function splice(a: ByteConnection, b: ByteConnection, options: SpliceOptions): Promise<void> {
   const { until, onHeard } = options;
   function close(): void {

@@ -17,9 +17,6 @@ export interface TlsStreams {
   ): Promise<StreamListener>;
   /** Dials without verifying the server's certificate. @throws NetworkError, or the signal's reason */
   dialUnverified(address: Address, options: { alpn: string; signal: AbortSignal }): Promise<ByteConnection>;
-  /**
-   * Returns a certificate's DNS names and its expiry in epoch milliseconds.
-   * @throws Error if a server cannot use the certificate and key
-   */
+  /** Returns the DNS names and the expiry in epoch ms. @throws Error if a server cannot use the pair */
   inspect(pair: KeyPair): { names: string[]; notAfter: number };
 }

@@ -54,10 +54,7 @@ export class PolicyView {
     );
   }
 
-  /**
-   * Resolves once `current` is complete. If listing is forbidden, it reports that and resolves, so that Services are
-   * still served.
-   */
+  /** Resolves once `current` is complete, or after reporting that listing is forbidden, so Services still work. */
   async start(report: (problem: string) => void): Promise<void> {
     const { client, log } = this.#deps;
     this.#policies.start();

@@ -28,10 +28,7 @@ const algorithmBuckets = exponentialBuckets(0.001 / 64, 2, 15 + 6);
 /** Upstream groups this many attempts or more under one label. */
 const manyAttempts = 15;
 
-/**
- * Registers kube-scheduler's metrics, with the same names, labels and buckets. Labels are bound up front, so that
- * observations allocate nothing.
- */
+/** Uses kube-scheduler's names, labels and buckets. Labels are bound up front, so observations allocate nothing. */
 export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMetrics {
   const name = (rest: string) => `scheduler_${rest}`;
   const attempts = metrics.counter(

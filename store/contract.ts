@@ -20,9 +20,7 @@ export interface StoreUnderTest {
   readonly close: () => Promise<void>;
 }
 
-/**
- * Registers the contract tests. `open` is called once to create a client. `ignore` is a reason to skip them, or null.
- */
+/** Registers the contract tests. `open` is called once. `ignore` is a reason to skip them, or null. */
 export function storeContract(name: string, open: () => Promise<StoreUnderTest>, ignore: string | null = null): void {
   Deno.test({
     name: `store contract: ${name}${ignore === null ? "" : ` (skipped: ${ignore})`}`,

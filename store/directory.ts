@@ -101,10 +101,7 @@ export class MemberDirectory {
     return writer.finish();
   }
 
-  /**
-   * Loads a snapshot's prefix, or `otherwise` if it has none, and returns the state machine's data.
-   * @throws RangeError
-   */
+  /** Loads a snapshot's prefix, or `otherwise` without one, and returns the machine's data. @throws RangeError */
   restore(snapshot: Uint8Array, otherwise: Configuration): Uint8Array {
     this.#addresses.clear();
     this.#removed.clear();

@@ -40,11 +40,7 @@ export type OnAppended = (index: number, term: number) => void;
 
 /** Applies commands, either through a replicated log or immediately. */
 export interface Consensus {
-  /**
-   * Proposes a command and resolves with its result.
-   * @param encoded the encoded command, if the caller already has it
-   * @throws StoreError NotLeader, NoLeader, Unavailable
-   */
+  /** @param encoded the encoded command, if the caller has it @throws StoreError NotLeader, NoLeader, Unavailable */
   propose(command: Command, encoded?: Uint8Array, onAppended?: OnAppended): Promise<CommandResult>;
   /** Resolves when this member has applied everything that was committed at the time of the call. */
   readIndex(): Promise<void>;
@@ -89,11 +85,7 @@ export interface MachineParts {
  */
 export type MachineRule = "endCompactedWatches" | "keepEventsAtCompaction";
 
-/**
- * Creates the state machine and its watch hub.
- * @param without a rule to disable, for tests only
- * @param memory lets old values spill to disk. Without it they stay in memory.
- */
+/** @param without a rule to disable, for tests only @param memory lets old values spill to disk */
 export function createMachine(
   decode: (bytes: Uint8Array) => Command,
   without?: MachineRule,

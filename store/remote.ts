@@ -254,9 +254,7 @@ class RemoteStore implements Store {
     }
   }
 
-  /**
-   * Starts a timer that reports an overdue call to quiescent members. Under load there are none, so no timer is needed.
-   */
+  /** A timer reports an overdue call to quiescent members. Under load there are none, and so no timer. */
   #reportIfOverdue(): Timer | null {
     if (!this.#links.some((link) => link.news?.isResting)) return null;
     return this.#deps.timers.schedule(storeLimits.clientOverdueMs, () => {

@@ -3,9 +3,7 @@ import type { Address, FrameConnection, Frames, Listener, TlsIdentity } from "..
 export interface RouteConfig {
   /** Used only for `tcp:` addresses. Unix sockets are protected by their file mode. */
   readonly tls?: TlsIdentity | undefined;
-  /**
-   * Maps the published addresses of local members to Unix sockets. They listen on both, and local dials use the socket.
-   */
+  /** Maps local members' published addresses to Unix sockets. They listen on both; local dials use the socket. */
   readonly localAddresses?: ReadonlyMap<Address, Address> | undefined;
   /** Treats every address as remote. In the simulator, even Unix sockets connect different hosts. */
   readonly isAllRemote?: boolean;

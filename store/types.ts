@@ -121,9 +121,7 @@ export interface WatchSink {
   onEvents(events: readonly StoreEvent[], revision: Revision): void;
   /** Every event of this watch up to `revision` was delivered. Never sent early. */
   onProgress?(revision: Revision): void;
-  /**
-   * The last callback. `Compacted` carries `compactRevision`. After `Unavailable`, resume from the last revision + 1.
-   */
+  /** The last callback. `Compacted` has `compactRevision`. After `Unavailable`, resume at the last revision + 1. */
   onClose(error: StoreError | null): void;
   /** Returns true while the consumer is backed up. The watch then pauses, and later catches up from history. */
   congested?(): boolean;
@@ -221,10 +219,7 @@ export interface StoreStatus {
   readonly isLearner: boolean;
 }
 
-/**
- * The interface to the store. It has three implementations: in-memory, remote (our frame protocol) and etcd. Every call
- * may reject with {@linkcode StoreError}.
- */
+/** The store in memory, remote (our frame protocol) or in etcd. Every call may reject with {@linkcode StoreError}. */
 export interface Store {
   range(request: RangeRequest): Promise<RangeResponse>;
   /** @param trace the caller's span, which becomes the parent of the proposal's span */
@@ -243,20 +238,14 @@ export interface Store {
   status(): Promise<StoreStatus>;
   /** Makes the serving member reclaim the space that compaction freed, without blocking requests. */
   defragment(): Promise<void>;
-  /**
-   * Returns the serving member's data hash at `revision`, by default the current one.
-   * @throws StoreError Compacted, FutureRevision
-   */
+  /** Hashes the serving member's data at `revision`, or now. @throws StoreError Compacted, FutureRevision */
   hashKv(revision?: number): Promise<HashKvResponse>;
   alarm(request: AlarmRequest): Promise<readonly Alarm[]>;
   readonly membership: Membership;
   close(): void;
 }
 
-/**
- * All store error codes. `Overloaded` and `NoLeader` mean that the request was not processed. `Unavailable` means that
- * a write was sent but its outcome is unknown.
- */
+/** `Overloaded` and `NoLeader` mean not processed. `Unavailable` means that a sent write's outcome is unknown. */
 export type StoreErrorCode =
   | "Compacted"
   | "FutureRevision"

@@ -1,9 +1,6 @@
 import { type Edge, isTest } from "./import_rules.ts";
 
-/**
- * An import cycle between folders of one package. `folders` repeats the first at the end; `imports` has one edge per
- * step.
- */
+/** A cycle between folders of a package. `folders` repeats the first at the end; `imports` has one edge per step. */
 export interface ImportCycle {
   readonly folders: readonly string[];
   readonly imports: readonly Edge[];
@@ -22,10 +19,7 @@ function foldersOf({ from, to }: Edge): readonly [string, string] | null {
   return [a.slice(0, depth + 1).join("/"), b.slice(0, depth + 1).join("/")];
 }
 
-/**
- * Returns the shortest import cycle through each folder, without duplicates. Type-only imports are ignored because they
- * are erased at run time and cannot affect load order.
- */
+/** Returns each folder's shortest cycle once. Type-only imports are erased, so they cannot affect load order. */
 export function folderCycles(edges: readonly Edge[]): ImportCycle[] {
   return cyclesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
 }

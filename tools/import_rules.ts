@@ -1,6 +1,4 @@
-/**
- * This module lists the packages, the files that are cores, and the imports that are allowed. Paths are repo-relative.
- */
+/** Lists the packages, the files that are cores, and the allowed imports. Paths are repo-relative. */
 import { clusterViolation } from "./cluster_packages.ts";
 
 export interface Edge {

@@ -4,10 +4,7 @@ import type { Edge } from "./import_rules.ts";
 export const needsLinux =
   /^(containers\/(launch|network|confinement|build)|kubelet\/runtime\/(container|cri))\/|^platform\/deno\/libc\.ts$/;
 
-/**
- * These entry points must start on any system: the library, the CLI, and the processes of clusters whose containers are
- * processes or simulated.
- */
+/** These must start on any system: the library, the CLI, and the processes of clusters without real containers. */
 const portableEntries =
   /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 

@@ -51,11 +51,7 @@ export async function serveExtension(
   });
 }
 
-/**
- * Authorizes a request.
- * @param what the action for the error message, such as `get path "/x"`
- * @throws ApiError if the caller is not allowed
- */
+/** @param what the action, such as `get path "/x"` @throws ApiError if the caller is not allowed */
 export async function requireAccess(
   { auth, proxyNames }: RequestAuth,
   { request, context }: { readonly request: Request; readonly context: RequestContext },

@@ -7,10 +7,7 @@ const name = "dashboard";
 
 export const dashboardPod = { port: 9090, pageDirectory: "/etc/dashboard" };
 
-/**
- * Builds the dashboard's objects. Its ServiceAccount has no role. The page is shipped in a ConfigMap because built-in
- * images contain no npm packages.
- */
+/** The ServiceAccount has no role. The page is in a ConfigMap, because built-in images have no npm packages. */
 export function dashboardObjects(files: PageFiles): Manifest[] {
   const labels = labelsOf(name);
   const { port, pageDirectory } = dashboardPod;

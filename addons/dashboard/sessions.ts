@@ -18,10 +18,7 @@ export interface Session {
   usedAt: number;
 }
 
-/**
- * Holds the sessions of signed-in users. Tokens stay on the server; the browser only gets an ID that is invalid after a
- * restart.
- */
+/** Users' tokens stay on the server. The browser gets only an ID, which a restart invalidates. */
 export class Sessions {
   /** Sessions by ID, least recently used first. */
   readonly #sessions = new Map<string, Session>();

@@ -36,10 +36,7 @@ export interface Writer {
   readonly time: string;
 }
 
-/**
- * Returns the managers after a non-apply write: the writer takes ownership of the fields it changed.
- * @param before null for a create
- */
+/** The writer of a non-apply write takes ownership of the fields it changed. @param before null for a create */
 export function trackUpdate(
   managers: readonly FieldManager[],
   writer: Writer,

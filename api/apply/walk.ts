@@ -42,10 +42,7 @@ export function itemKey(type: ApplyType & { kind: "list" }, item: unknown): stri
   return `k:${jsonText(names)}`;
 }
 
-/**
- * Returns the fields that an applied configuration claims: every leaf that it names, every item of a keyed list, and
- * every key of a map.
- */
+/** Returns the fields that an applied configuration claims: its leaves, items of keyed lists and keys of maps. */
 export function fieldSetOf(value: unknown, type: ApplyType): FieldSet {
   const set = emptySet();
   collectFields(set, value, type);

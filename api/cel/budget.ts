@@ -1,9 +1,6 @@
 import { BudgetError } from "./values.ts";
 
-/**
- * The remaining cost that evaluation may spend, shared by the rules of one object. Units are cel-go's: about one for
- * each step.
- */
+/** The remaining evaluation cost, shared by one object's rules. Units are cel-go's: about one for each step. */
 export class Budget {
   #remaining: number;
 

@@ -245,10 +245,7 @@ class Checker implements CheckResult {
     return this.#resolve(node, name, types, overloads);
   }
 
-  /**
-   * Returns a call's result type, or dyn if the matching overloads disagree.
-   * @param fitting receives the matching overloads
-   */
+  /** Returns a call's result type, or dyn if overloads disagree. @param fitting receives those that match */
   #resolve(place: Node, name: string, types: readonly Type[], fitting: Overload[] = []): Type {
     let result: Type | undefined;
     for (const overload of overloadsOf(name) ?? []) {

@@ -38,10 +38,7 @@ export function scopeOf(values: Readonly<Record<string, Value>>, outer?: Scope):
   return { get: (name) => Object.hasOwn(values, name) ? values[name] : outer?.get(name) };
 }
 
-/**
- * Evaluates an expression. It always terminates, since loops are finite and each step is charged to the budget.
- * @throws CelError with cel-go's message, or BudgetError
- */
+/** Always terminates, since each step is charged to the budget. @throws CelError with cel-go's text, BudgetError */
 export function evaluate(node: Node, scope: Scope, budget: Budget, engine: Engine): Value {
   return new Evaluation(budget, engine).run(node, scope);
 }

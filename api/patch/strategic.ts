@@ -14,11 +14,7 @@ const retainKeysKey = "$retainKeys";
 const deletePrefix = "$deleteFromPrimitiveList/";
 const orderPrefix = "$setElementOrder/";
 
-/**
- * Applies the patch without modifying either argument.
- * @param type full type name of the document
- * @throws PatchError
- */
+/** Modifies neither argument. @param type the document's full type name @throws PatchError */
 export function applyStrategicMergePatch(document: unknown, patch: unknown, type: string): Json {
   patch ??= {};
   if (!isRecord(patch)) throw undecodable(patch, "value of type map[string]interface {}", "");

@@ -76,10 +76,7 @@ export function validateSliceUpdate({ spec }: ResourceSlice, { spec: old }: Reso
 
 type NodeSelection = Pick<ResourceSliceSpec, "nodeName" | "nodeSelector" | "allNodes" | "perDeviceNodeSelection">;
 
-/**
- * Returns which node selection fields are set, and their errors.
- * @param emptyName the error message for an empty `nodeName`
- */
+/** Returns the node selection fields that are set, and their errors. @param emptyName the error for `nodeName: ""` */
 function readNodeSelection(
   holder: NodeSelection,
   path: string,

@@ -4,10 +4,7 @@ import type { KubeObject } from "../meta.ts";
 import { clusterTrustBundles, podCertificateRequests, podGroups, type ResourceInfo } from "../resources.ts";
 import { TypeWalk } from "./type_walk.ts";
 
-/**
- * The gated fields of each type. The value is the resource whose gate in `up --feature-gates` also enables the field,
- * if there is one.
- */
+/** Maps each type's gated fields to the resource, if any, whose gate in `up --feature-gates` also enables them. */
 const gatedFields: ReadonlyMap<string, Readonly<Record<string, ResourceInfo | null>>> = new Map(
   Object.entries({
     "apps.v1.RollingUpdateStatefulSetStrategy": { maxUnavailable: null },

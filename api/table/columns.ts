@@ -27,10 +27,7 @@ export interface Printer {
   readonly conditions?: (object: Json) => readonly RowCondition[];
 }
 
-/**
- * A column spec is `Name`, with `*` for wide only, `#` for an integer, `?` for a boolean and `@` for a date:
- * `["Name", "Age", "IP*", "Count#*"]`.
- */
+/** Each spec is a name with optional suffixes: `*` wide only, `#` integer, `?` boolean, `@` date, as in `Count#*`. */
 export function columns(...specs: readonly string[]): Column[] {
   return specs.map((spec) => {
     const name = spec.replace(/[*#?@]+$/, "");

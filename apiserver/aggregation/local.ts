@@ -7,10 +7,7 @@ import { formatTime } from "../../api/time.ts";
 import type { DefaultObject } from "../bootstrap/types.ts";
 import { localPriority, registrationGroup } from "../discovery/priorities.ts";
 
-/**
- * This label marks a generated APIService: `onstart` for a built-in group version, and `true` for one that comes and
- * goes with CRDs.
- */
+/** Marks a generated APIService: `onstart` for a built-in group version, `true` for one that follows CRDs. */
 export const managedLabel = "kube-aggregator.kubernetes.io/automanaged";
 
 export interface LocalVersion {

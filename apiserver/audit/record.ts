@@ -77,10 +77,7 @@ function requestObjectOf({ body, exchange }: AuditRecord): unknown {
   return objectOf(body, exchange.request.headers.get("content-type") ?? "", exchange.info.info);
 }
 
-/**
- * Decodes a body for the audit log. Returns undefined if it is invalid, or is protobuf of another kind than the
- * resource's (such as a list or table).
- */
+/** Decodes a body for the audit log. Invalid ones and protobuf of another kind, such as a list, give undefined. */
 export function objectOf(bytes: Uint8Array, contentType: string, { type, kind }: ResourceInfo): unknown {
   const media = contentType.split(";", 1)[0]?.trim().toLowerCase() ?? "";
   try {

@@ -4,11 +4,7 @@ import type { Timers } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 import { TokenError } from "./token_authenticator.ts";
 
-/**
- * Reads the JSON response of an OIDC issuer or token webhook, with a timeout and a size limit.
- * @param ask sends the request
- * @throws TokenError, or any error from `ask`
- */
+/** Reads an OIDC issuer's or token webhook's JSON, bounded in time and size. @throws TokenError, or `ask`'s error */
 export async function fetchJson(
   what: string,
   timers: Timers,

@@ -46,10 +46,7 @@ export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
   };
 }
 
-/**
- * Records the use of a legacy token, even a rejected one, which keeps its Secret from being cleaned up.
- * @throws TokenError if the token is marked invalid
- */
+/** Records even a rejected use, which keeps the Secret from clean-up. @throws TokenError if it is marked invalid */
 async function checkLegacy(
   { find, noteUse }: Lookup,
   { namespace, secret, serviceAccount }: TokenClaims,

@@ -18,9 +18,7 @@ export class TokenError extends Error {
  */
 export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<AuthResult | null>;
 
-/**
- * Tries the authenticators in order and returns the first success. If none succeeds, throws the first error, if any.
- */
+/** Returns the first success of the authenticators, in order. Without one, it throws the first error, if any. */
 export function firstOf(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {
   return async (token, audiences) => {
     let failure: unknown;

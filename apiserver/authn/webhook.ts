@@ -26,10 +26,7 @@ export function parseTokenWebhook(value: unknown): TokenWebhook {
   return { url, ca: pem === undefined ? undefined : fromUtf8(pem) };
 }
 
-/**
- * Authenticates tokens by sending a TokenReview to a webhook. Positive and negative results are cached for two minutes
- * (--authentication-token-webhook-cache-ttl).
- */
+/** Sends TokenReviews, and caches either result for two minutes (--authentication-token-webhook-cache-ttl). */
 export function webhookTokens(
   webhook: TokenWebhook,
   { clock, timers, post }: { readonly clock: Clock; readonly timers: Timers; readonly post: PostHttps },

@@ -17,10 +17,7 @@ import {
 } from "./role_terms.ts";
 import { userRoles } from "./user_roles.ts";
 
-/**
- * The roles and bindings that every cluster has.
- * @see kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy
- */
+/** The roles and bindings of every cluster. @see kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy */
 export function defaultRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
   return [
     ...userRoles,

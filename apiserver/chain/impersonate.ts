@@ -69,10 +69,7 @@ function requestedIdentity(headers: Headers): Identity | null {
 
 const knownHeaders: ReadonlySet<string> = new Set(["impersonate-user", "impersonate-group", "impersonate-uid"]);
 
-/**
- * Splits a repeated header, which arrives comma-joined. A value that contains a comma is split too; this is safe
- * because each part is authorized separately.
- */
+/** Repeated headers arrive comma-joined. Splitting a value with a comma is safe, as each part is authorized. */
 function valuesOf(header: string): string[] {
   return textOf(header).split(",").map((value) => value.replace(/^[ \t]+|[ \t]+$/g, "")).filter((value) =>
     value !== ""

@@ -89,9 +89,7 @@ function routeOf(info: RequestInfo): string | null {
     (name === "" ? "" : "/{:name}") + (subresource === "" ? "" : `/${subresource}`);
 }
 
-/**
- * Wraps the dependencies of a traced request: its store calls become child spans, and webhooks get the trace context.
- */
+/** Makes a traced request's store calls child spans, and gives webhooks the trace context. */
 export function traced<
   T extends Pick<WriteDeps, "admission" | "store"> & { readonly postHttps: PostHttps | undefined },
 >(

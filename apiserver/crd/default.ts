@@ -1,10 +1,7 @@
 import { clone, isRecord, type Json, setOwn } from "../../api/json_value.ts";
 import type { Schema } from "./schema.ts";
 
-/**
- * Applies the schema's defaults. A null in a non-nullable field is treated as missing.
- * @see apiextensions-apiserver pkg/apiserver/schema/defaulting
- */
+/** A null in a non-nullable field counts as missing. @see apiextensions-apiserver pkg/apiserver/schema/defaulting */
 export function setDefaults(value: unknown, schema: Schema): void {
   if (!schema.hasDefaults) return;
   if (Array.isArray(value)) {

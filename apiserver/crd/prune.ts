@@ -4,10 +4,7 @@ import type { Schema } from "./schema.ts";
 /** Fields that root objects and embedded resources always have, regardless of the schema. */
 export const metaFields: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
 
-/**
- * Deletes the fields that `schema` does not specify, passing each path to `report` in document order.
- * @see apiextensions-apiserver pkg/apiserver/schema/pruning
- */
+/** Deletes unspecified fields, and reports them in document order. @see apiextensions-apiserver schema/pruning */
 export function prune(object: Json, schema: Schema, report: (path: string) => void = () => {}): void {
   pruneObject(object, schema, true, "", report, schema.preserveUnknown);
 }

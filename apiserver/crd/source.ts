@@ -25,10 +25,7 @@ export interface CompiledVersion {
 /** The schema for a version that has none. It accepts any object. */
 const permissiveSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 
-/**
- * A CRD in memory. Schemas and their compiled forms are large, so only the outline is retained; the rest is rebuilt on
- * demand from the watch cache's bytes.
- */
+/** Keeps only a CRD's outline, because schemas are large. The rest is rebuilt on demand from the watch cache. */
 export class DefinitionSource {
   #cached: CachedObject;
   #outline: CustomResourceDefinition;

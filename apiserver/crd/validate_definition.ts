@@ -11,10 +11,7 @@ import { allSchemas } from "./schema.ts";
 import { kindProblem } from "./validate_extensions.ts";
 import { labelErrors, versionsErrors } from "./validate_versions.ts";
 
-/**
- * @param old the stored CRD, on update
- * @throws ApiError 400 for a schema that cannot be decoded
- */
+/** @param old the stored CRD, on update @throws ApiError 400 for a schema that cannot be decoded */
 export function validateDefinition(
   definition: Definition,
   old: Definition | undefined,

@@ -40,10 +40,7 @@ function patternErrors(pattern: string | undefined, path: string, patterns: Patt
   }
 }
 
-/**
- * The root keywords (as Go field names) allowed with a status subresource. The status is validated on its own, so the
- * root must not constrain it.
- */
+/** The status subresource is validated on its own, so the root may have only these keywords (Go's field names). */
 const allowedWithStatus =
   ("Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength " +
     "MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example " +

@@ -13,10 +13,7 @@ export type Convert = (objects: readonly KubeObject[], apiVersion: string) => Pr
 
 const timeoutSeconds = 30;
 
-/**
- * Creates the CRD's webhook converter, or returns null if it has no conversion webhook.
- * @see apiextensions-apiserver pkg/apiserver/conversion
- */
+/** Returns null without a conversion webhook. @see apiextensions-apiserver pkg/apiserver/conversion */
 export function webhookConversion(registry: WebhookCaller, definition: CustomResourceDefinition): Convert | null {
   const { conversion } = definition.spec;
   const { webhook } = conversion ?? {};

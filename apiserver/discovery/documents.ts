@@ -131,10 +131,7 @@ function shortAndCategories(info: ResourceInfo): Json {
   };
 }
 
-/**
- * Builds the aggregated discovery document (KEP-3352) for /api (if `core`) or /apis.
- * @param version the version of apidiscovery.k8s.io
- */
+/** Builds aggregated discovery (KEP-3352) for /api (if `core`) or /apis. @param version of apidiscovery.k8s.io */
 export function aggregated(served: ServedApis, core: boolean, version: "v2" | "v2beta1"): Json {
   return {
     kind: "APIGroupDiscoveryList",

@@ -1,9 +1,6 @@
 const stages = ["alpha", "beta", ""];
 
-/**
- * Orders versions by preference: GA, beta, alpha, each with higher numbers first, then other names alphabetically.
- * @see apimachinery pkg/version/helpers.go
- */
+/** Orders GA, beta, alpha, each with higher numbers first, then others by name, as apimachinery pkg/version does. */
 export function compareVersions(a: string, b: string): number {
   const left = parse(a);
   const right = parse(b);

@@ -20,10 +20,7 @@ export class EncryptionConfigError extends Error {
   override readonly name = "EncryptionConfigError";
 }
 
-/**
- * Parses an apiserver.config.k8s.io/v1 EncryptionConfiguration. Each key becomes a separate provider, in order, so that
- * keys can be rotated. @throws EncryptionConfigError
- */
+/** Each key becomes a separate provider, in order, so that keys can be rotated. @throws EncryptionConfigError */
 export function parseEncryptionConfiguration(value: unknown): EncryptionRule[] {
   const { apiVersion, kind } = record(value);
   if (apiVersion !== "apiserver.config.k8s.io/v1" || kind !== "EncryptionConfiguration") {

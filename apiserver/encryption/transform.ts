@@ -24,10 +24,7 @@ export function isEncrypted(stored: Uint8Array): boolean {
   return startsWith(stored, encryptedPrefixBytes);
 }
 
-/**
- * Creates a transformer for upstream's format: `k8s:enc:aesgcm:v1:NAME:`, nonce, ciphertext.
- * @see kubernetes apiserver/pkg/storage/value
- */
+/** Uses the format of upstream's apiserver/pkg/storage/value: `k8s:enc:aesgcm:v1:NAME:`, nonce, ciphertext. */
 export function transformerOf(
   providers: readonly Provider[],
   deps: { readonly ciphers: Ciphers; readonly random: Pick<Random, "bytes"> },

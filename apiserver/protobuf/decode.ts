@@ -12,11 +12,7 @@ import { readFields } from "./wire.ts";
 /** The prefix `k8s\0` of every Kubernetes protobuf body. */
 const magic = [0x6b, 0x38, 0x73, 0x00] as const;
 
-/**
- * Decodes a protobuf body (the magic prefix, then a runtime.Unknown envelope) to the equivalent JSON.
- * @param type the full type name
- * @throws ProtobufError
- */
+/** Decodes the magic prefix and a runtime.Unknown envelope to JSON. @param type a full name @throws ProtobufError */
 export function decodeProtobuf(body: Uint8Array, type: string): Json {
   if (magic.some((byte, index) => body[index] !== byte)) {
     throw new ProtobufError("provided data does not appear to be a protobuf message, expected prefix 6b 38 73 00");

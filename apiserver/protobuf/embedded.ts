@@ -1,7 +1,4 @@
-/**
- * The field numbers of a Go-embedded message, whose fields JSON inlines into the parent. The schema tables lack these
- * numbers (see k8s.io/api generated.proto).
- */
+/** The field numbers of a Go-embedded message, which JSON inlines and the schema tables lack (see generated.proto). */
 export interface Embedded {
   readonly number: number;
   readonly fields: Readonly<Record<string, number>>;

@@ -213,10 +213,7 @@ export function merged(
   return object;
 }
 
-/**
- * Returns whether all conflicting fields still match the last-applied annotation. If so, kubectl can switch from
- * client-side to server-side apply without forcing.
- */
+/** If all conflicting fields match the last-applied annotation, kubectl may switch to server-side apply unforced. */
 function ownsByAnnotation(
   live: KubeObject,
   type: ReturnType<typeof applyTypeFor>,

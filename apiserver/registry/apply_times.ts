@@ -1,10 +1,7 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 
-/**
- * Restores the old managedFields if only their timestamps changed, so that a no-op apply (such as `data: {}` or
- * `paused: false`) causes no write.
- */
+/** Restores managedFields if only their times changed, so that a no-op apply such as `data: {}` causes no write. */
 export function keepTimesIfUnchanged(object: KubeObject, old: KubeObject): void {
   const managedFields = old.metadata?.managedFields;
   if (managedFields === undefined || !equalJson(withoutTimes(object), withoutTimes(old))) return;

@@ -26,10 +26,7 @@ export function contains(cidr: Cidr, address: string): boolean {
   return value !== undefined && value > cidr.first && value < cidr.first + cidr.size - 1;
 }
 
-/**
- * Returns the first offset for dynamic allocation. The lowest min(max(16, size/16), 256) addresses are left for
- * explicit requests (KEP-3070).
- */
+/** The lowest min(max(16, size/16), 256) addresses are left for explicit requests (KEP-3070). */
 export function dynamicStart(cidr: Cidr): number {
   if (cidr.size <= 16) return 1;
   return Math.min(Math.max(16, Math.floor(cidr.size / 16)), 256) + 1;

@@ -35,10 +35,7 @@ export function orphaningPolicy(object: KubeObject, { propagationPolicy }: Delet
   return propagationPolicy ?? (isDecided ? undefined : "Orphan");
 }
 
-/**
- * Returns the grace period: `grace` or else the pod's own, but 0 for an unscheduled or finished pod.
- * @see kubernetes pkg/registry/core/pod/strategy.go CheckGracefulDelete
- */
+/** Returns `grace` or the pod's own, but 0 if it is unscheduled or finished, as upstream's CheckGracefulDelete does. */
 export function podGraceSeconds(pod: KubeObject, grace: number | undefined): number {
   let seconds = grace ??
     (dig(pod, "spec", "terminationGracePeriodSeconds") === undefined
@@ -56,11 +53,7 @@ export type DeletionStep =
   /** It is already being deleted, and this request changes nothing. */
   | { readonly kind: "pending" };
 
-/**
- * Decides the effect of a DELETE without modifying the object.
- * @param graceSeconds the grace period, which is 0 for all kinds but pods
- * @param now wall-clock time in ms
- */
+/** Decides a DELETE's effect, modifying nothing. @param graceSeconds 0 except for pods @param now wall-clock ms */
 export function deletionStep(
   object: KubeObject,
   options: DeleteOptions,

@@ -22,11 +22,7 @@ function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
   };
 }
 
-/**
- * Builds the strategy of a built-in kind.
- * @param versions all versions of the resource, including this one
- * @param context returns the current rule context
- */
+/** Builds a built-in kind's strategy. @param versions all versions of the resource, including this one */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
   { cache, versions, context, isServed }: {

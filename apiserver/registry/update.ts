@@ -91,10 +91,7 @@ export async function checkMayCreate(registry: ApplyDeps, context: WriteContext,
   if (!decision.allowed) throw denied(context.user, attributes, decision.reason);
 }
 
-/**
- * Runs the update logic common to PUT and PATCH.
- * @param desired computes the new object from the current one; called again after each conflict
- */
+/** Runs a PUT or PATCH. @param desired computes the new object from the current one, again after each conflict */
 export async function change(
   registry: WriteDeps,
   context: WriteContext,

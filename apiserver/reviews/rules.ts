@@ -8,10 +8,7 @@ import type { Authorizer } from "../authz/authorizer.ts";
 
 type Deps = { readonly authorizer: Authorizer };
 
-/**
- * Evaluates a SelfSubjectRulesReview by listing the user's RBAC rules in a namespace. Node authorizer grants are
- * omitted, because they depend on pods.
- */
+/** Lists the user's RBAC rules in a namespace. Node authorizer grants are omitted, because they depend on pods. */
 export async function reviewRules(registry: Deps, user: User, review: KubeObject): Promise<Json> {
   const namespace = text(dig(review, "spec", "namespace"));
   if (namespace === "") throw badRequest("no namespace on request");

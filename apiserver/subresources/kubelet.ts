@@ -20,10 +20,7 @@ export interface ContainerLocation {
 export interface Kubelet {
   /** The host and port, such as `127.0.1.2:10250`. */
   readonly address: string;
-  /**
-   * Whether the kubelet may be from the previous release, which expects the API's parameter names for streams and
-   * ports. Both sets of names are then sent.
-   */
+  /** A kubelet of the previous release expects the API's names for streams and ports, so it gets both sets of names. */
   readonly needsApiNames: boolean;
 }
 
@@ -37,10 +34,7 @@ export function kubeletClient(deps: KubeletDeps): HttpClient {
   return deps.kubelets;
 }
 
-/**
- * Finds a pod's container and its kubelet. `asked` may be "" for a single-container pod.
- * @throws ApiError 400, 404
- */
+/** `asked` may be "" for a single-container pod. @throws ApiError 400, 404 */
 export async function findContainer(
   registry: ObjectDeps,
   namespace: string,

@@ -16,10 +16,7 @@ export interface StoredResource {
   readonly form?: StoredForm;
 }
 
-/**
- * Maps between stored and served objects, for custom resources (versions, pruning, defaults) and for built-in kinds
- * that are stored as another kind.
- */
+/** Maps stored to served objects, for custom resources (versions, pruning, defaults) and kinds stored as another. */
 export interface StoredForm {
   readonly info: ResourceInfo;
   /** Converts a stored object, possibly in place. Objects that need `conversion` are returned unchanged. */
@@ -113,10 +110,7 @@ const phasePath = ["status", "phase"];
 const labelsPath = ["metadata", "labels"];
 const noLabels: Readonly<Record<string, string>> = Object.freeze({});
 
-/**
- * A CachedObject that extracts each field on first use. Parsing is the main cost of an event, and most objects (Events,
- * Leases) are only ever selected by name.
- */
+/** Extracts each field on first use: parsing is an event's main cost, and most objects are selected only by name. */
 class LazyObject implements CachedObject {
   readonly key: string;
   readonly namespace: string;

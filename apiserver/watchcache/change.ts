@@ -28,10 +28,7 @@ export class Change {
     this.size = size;
   }
 
-  /**
-   * Returns the event type for a watcher's selector, or null to skip the change. An object that starts matching is
-   * ADDED, and one that stops matching is DELETED.
-   */
+  /** An object that starts matching the selector is ADDED, and one that stops is DELETED. Null skips the change. */
   typeFor(matches: (object: CachedObject) => boolean): ChangeType | null {
     const matchedBefore = this.previous !== null && matches(this.previous);
     const matchesNow = this.object !== null && matches(this.object);

@@ -13,10 +13,7 @@ export interface ConvertingOptions extends WatcherOptions {
   readonly error: (error: ApiError) => Uint8Array<ArrayBuffer>;
 }
 
-/**
- * A watcher that converts each object before sending it. Events are processed one at a time, in order, and a failed
- * conversion ends the watch with an error.
- */
+/** Converts each event's object before sending it, one at a time and in order. A failure ends the watch. */
 export class ConvertingWatcher implements Subscriber {
   readonly trigger: string | null;
   /** Resolves when the initial objects are converted. Rejects with ApiError. */

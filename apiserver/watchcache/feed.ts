@@ -91,10 +91,7 @@ export class StoreFeed {
     });
   }
 
-  /**
-   * Adds a cache, and resolves when it is loaded and the feed has reached its revision. Several caches may cover the
-   * same keys in different versions.
-   */
+  /** Resolves when the cache is loaded and the feed is at its revision. Caches of several versions may share keys. */
   async add(cache: ResourceCache): Promise<void> {
     const pending: PendingChange[] = [];
     this.#connect(cache);

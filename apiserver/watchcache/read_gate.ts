@@ -3,10 +3,7 @@ import type { Store } from "../../store/types.ts";
 
 const probeKey = utf8("/registry/health");
 
-/**
- * Reads the store's current revision linearizably. Callers that arrive during a read share the next one, because the
- * read must start after their request.
- */
+/** Reads the revision linearizably. Callers during a read share the next one, which starts after their request. */
 export class ReadGate {
   readonly #readRevision: () => Promise<number>;
   #running: Promise<number> | null = null;

@@ -1,6 +1,4 @@
-/**
- * Parsers for values that users type or paste. Each returns the value, or throws an error that shows the valid form.
- */
+/** Parsers for values that users type or paste. Their errors show the valid form. */
 export { byteCount } from "./byte_count.ts";
 export { duration } from "./duration.ts";
 export { filePath, type PathContext } from "./file_path.ts";

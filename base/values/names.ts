@@ -26,9 +26,7 @@ export function imageReference(text: string): string {
   throw new ValueError(`Not an image${hint}`);
 }
 
-/**
- * Converts `text` to a valid DNS label, such as `my-cluster` for `My_Cluster`. Returns "" if no character is usable.
- */
+/** Converts `My_Cluster` to `my-cluster`, for example. Returns "" if no character is usable. */
 export function toDnsLabel(text: string, lengthMax: number): string {
   const letters = normalizeToAscii(text).normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return letters.replace(/[^a-z0-9]+/g, "-").replace(/^-+/, "").slice(0, lengthMax).replace(/-+$/, "");

@@ -1,9 +1,6 @@
 import { procStatField } from "../../base/proc_stat.ts";
 
-/**
- * This module measures the cost of short-lived processes: all that a cluster's components started, and their
- * descendants.
- */
+/** Measures the cost of the short-lived processes that a cluster's components start, with their descendants. */
 
 const clockTicksPerSecond = 100;
 

@@ -1,8 +1,6 @@
 import { CronWorld } from "../../controllers/core/cron_testing.ts";
 
-/**
- * Runs the decision logic for an every-minute CronJob on a virtual clock, without an API. Returns the real ms taken.
- */
+/** Runs an every-minute CronJob's decision logic on a virtual clock, without an API. Returns the real ms taken. */
 export function cronMinutes(minutes: number): number {
   const began = performance.now();
   const world = new CronWorld({ successfulJobsHistoryLimit: 3 });

@@ -23,10 +23,7 @@ export interface Figure {
   readonly unit: string;
   /** One value per run, in run order. */
   readonly values: number[];
-  /**
-   * The CPU time of all the cluster's processes, including preparation. Other load on the machine changes this figure
-   * least.
-   */
+  /** The CPU time of all the cluster's processes, with preparation. Other load changes this figure least. */
   readonly cpuSeconds: number[];
 }
 

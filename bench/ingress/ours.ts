@@ -2,10 +2,7 @@ import { HttpProxy } from "../../addons/ingress/proxy/proxy.ts";
 import { ingress, planOf } from "../../addons/ingress/testing.ts";
 import { createDenoPlatform, loadTlsStreams } from "../../platform/deno/mod.ts";
 
-/**
- * Runs the ingress proxy without a cluster. Arguments: certificate directory, backend port, HTTP port, HTTPS port,
- * number of hosts.
- */
+/** Runs the ingress proxy alone. Arguments: certificate directory; backend, HTTP and HTTPS ports; number of hosts. */
 
 const [directory, backend, http, https, hosts] = Deno.args;
 const tls = await loadTlsStreams();

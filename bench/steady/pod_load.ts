@@ -59,10 +59,7 @@ export interface BoundWatch {
   stop(): void;
 }
 
-/**
- * Watches bound pods the way components do: directly on the apiservers, resuming after a disconnect. The time to resume
- * is part of the measurement.
- */
+/** Watches directly on the apiservers, as components do. Resuming after a disconnect is part of the measurement. */
 export async function watchBound(cluster: Target): Promise<BoundWatch> {
   const boundAt = new Map<string, number>();
   let waiter = { count: Infinity, resolve: () => {} };

@@ -83,10 +83,7 @@ function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
   return pods ?? Math.ceil(rate * seconds);
 }
 
-/**
- * Measures each rate in turn.
- * @param ours `cluster` again if it is Sauropod, whose schedulers report stage timings; otherwise null
- */
+/** @param ours `cluster` again if it is Sauropod, whose schedulers report stage timings; otherwise null */
 async function* measureRates(
   subject: Point["subject"],
   cluster: Target & Pick<LiveCluster, "cpu">,

@@ -43,9 +43,7 @@ export class ObjectFactory {
     await this.#createOnce(serviceAccounts, { metadata: { name: "default", namespace: name } });
   }
 
-  /**
-   * Gives a pod with `spec.priority` a matching PriorityClass. Admission requires one; scheduler_perf skips admission.
-   */
+  /** Gives a pod with `spec.priority` the PriorityClass that admission requires; scheduler_perf skips admission. */
   async admissible(pod: Pod): Promise<Pod> {
     if (!pod.spec?.priority || pod.spec.priorityClassName) return pod;
     const name = `${this.#id}-priority${pod.spec.priority}`;

@@ -27,10 +27,7 @@ interface Context {
   readonly template: (path: string) => Promise<KubeObject>;
 }
 
-/**
- * Reads the workloads of a scheduler_perf `performance-config.yaml`, named `TestCase/workload`.
- * @throws CliError if a selected workload cannot be run faithfully
- */
+/** Reads a scheduler_perf config's workloads as `TestCase/workload`. @throws CliError if one cannot run faithfully */
 export async function readPerfConfig(file: string, isWanted: (name: string) => boolean): Promise<Workload[]> {
   const workloads: Workload[] = [];
   let name = "";

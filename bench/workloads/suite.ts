@@ -26,9 +26,7 @@ function spread(whenUnsatisfiable: string): Pod {
   });
 }
 
-/**
- * Returns workloads modelled on scheduler_perf's, with its thresholds for 5,000 nodes. Pod counts scale with `nodes`.
- */
+/** Returns workloads like scheduler_perf's, with its thresholds for 5,000 nodes. Pod counts scale with `nodes`. */
 export function suiteOf(nodes: number): Workload[] {
   const namespace = "bench-0";
   const before = (share: number, template: Pod, more = {}): Operation => ({

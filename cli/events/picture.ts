@@ -9,10 +9,7 @@ const marks: Readonly<Record<TimelineEventKind, string>> = {
   restart: "R",
 };
 
-/**
- * Draws a timeline with one lane per source. If events share a column, the most severe is shown. @param columns the
- * width of a lane
- */
+/** Draws one lane per source, `columns` wide. If events share a column, the most severe is shown. */
 export function drawTimeLine(happenings: readonly TimelineEvent[], columns: number): string[] {
   const times = happenings.map(({ at }) => at);
   const first = Math.min(...times);

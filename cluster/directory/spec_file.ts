@@ -77,10 +77,7 @@ export async function writeSpec(directory: string, spec: ClusterSpec, disk = hos
   await writeText(disk, `${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
 }
 
-/**
- * Changes the spec under a lock, so that the second of two concurrent changes sees the first.
- * @returns what was written
- */
+/** Takes a lock, so that the second of two concurrent changes sees the first. @returns what was written */
 export async function changeSpec(
   directory: string,
   change: (spec: ClusterSpec) => ClusterSpec,

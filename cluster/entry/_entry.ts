@@ -30,9 +30,7 @@ const hostBusyShare = 0.15;
 /** A component instance's context in a real process. Entry files add host-only dependencies to the shared `wiring/`. */
 export type Entry = InstanceContext;
 
-/**
- * Runs a component's process: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. argv: its name.
- */
+/** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
   holdOwnBundle();
   const name = Deno.args[0] ?? "";

@@ -1,10 +1,7 @@
 import { loadLiveMemoryMeter } from "../../platform/deno/mod.ts";
 import { layout } from "../directory/home.ts";
 
-/**
- * If SOAK_LIVE_MEMORY is set (by `soak:broken`), SIGWINCH makes this process collect garbage and write its live memory
- * to `run/NAME.memory`.
- */
+/** With SOAK_LIVE_MEMORY (`soak:broken`), SIGWINCH collects garbage and writes the live memory to `run/NAME.memory`. */
 export async function reportLiveMemoryOnSignal(name: string): Promise<void> {
   if (!Deno.env.has("SOAK_LIVE_MEMORY")) return;
   const measure = await loadLiveMemoryMeter();

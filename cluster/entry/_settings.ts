@@ -12,10 +12,7 @@ export function refuse(message: string): never {
   Deno.exit(2);
 }
 
-/**
- * Parses an add-on's flags with the readers in `known`.
- * @param prefix the environment variable prefix: with `LOG`, `LOG_MAX_SIZE` also sets `--max-size`
- */
+/** Parses an add-on's flags. @param prefix with `LOG`, the variable `LOG_MAX_SIZE` also sets `--max-size` */
 export function readSettings<Known extends Readers>(
   args: readonly string[],
   prefix: string,

@@ -8,10 +8,7 @@ export interface ComponentTracer {
   readonly closing: (component: Component) => Component;
 }
 
-/**
- * Opens a tracer that appends to `logs/traces-COMPONENT.jsonl`, created on the first span. Spans are never exported,
- * but a collector can read the file.
- */
+/** Appends to `logs/traces-COMPONENT.jsonl` from the first span on. Nothing is exported; a collector can read it. */
 export function openTracer(component: string, platform: Platform): ComponentTracer {
   const { clock, random } = platform;
   const sink = openTraceFile(`${layout.logs}/traces-${component}.jsonl`, component, platform);

@@ -113,10 +113,7 @@ export class Fleet {
     }
   }
 
-  /**
-   * Simulates `join` after it has its certificate: the machine registers a Node, gets a pod range, and starts its
-   * components.
-   */
+  /** Simulates `join` after it has its certificate: registers a Node, gets a pod range, and starts components. */
   join(node: string): Promise<void> {
     return this.reshape(async (reshaping) => {
       const { platform } = this.#site;

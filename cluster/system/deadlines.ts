@@ -24,10 +24,7 @@ export class DeadlineError extends CliError {
   }
 }
 
-/**
- * Waits for `work`, which is not cancelled on timeout.
- * @param ms the timeout before scaling by `--wait` @throws DeadlineError
- */
+/** `work` is not cancelled on timeout. @param ms the timeout before scaling by `--wait` @throws DeadlineError */
 export async function withDeadline<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
   const expired = Promise.withResolvers<never>();
   const timer = setTimeout(() => expired.reject(new DeadlineError(what, scaledTimeout(ms))), scaledTimeout(ms));

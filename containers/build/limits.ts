@@ -1,10 +1,7 @@
 /** The longest Dockerfile, in UTF-16 code units. */
 export const maxDockerfileLength = 1024 * 1024;
 
-/**
- * The longest word after variable expansion, which is the kernel's limit for one argument. `ENV A=$A$A` doubles with
- * every line.
- */
+/** An expanded word may be as long as the kernel allows one argument to be. `ENV A=$A$A` doubles with every line. */
 export const maxWordLength = 128 * 1024;
 
 /** The longest pattern in `${A#pattern}` and similar. Matching costs pattern length times value length. */

@@ -3,9 +3,7 @@
 /** How long a cgroup's processes may take to exit after SIGKILL, and how often that is polled. */
 export const cgroupEmptyMs = 5_000;
 export const cgroupPollMs = 10;
-/**
- * How many levels of cgroups are walked below a node's: QoS class, pod, container, and those that a container created.
- */
+/** The levels walked below a node's cgroup: QoS class, pod, container, and those that a container created. */
 export const maxCgroupDepth = 16;
 /** The longest cgroup name, which is NAME_MAX. */
 export const maxCgroupNameBytes = 255;

@@ -7,9 +7,7 @@ export interface HostPlatform {
   readonly architecture: string;
 }
 
-/**
- * Selects a manifest from an index as containerd does: the first match, preferring no variant or the baseline variant.
- */
+/** Selects from an index as containerd does: the first match, preferring no variant or the baseline variant. */
 export function chooseManifest(
   manifests: readonly Descriptor[],
   machine: HostPlatform,

@@ -5,10 +5,7 @@ import { DiskError } from "../../platform/mod.ts";
 import type { TarSink } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";
 
-/**
- * An archive marks a file that it deletes from lower layers with this prefix; overlayfs uses a device 0/0 or an
- * attribute.
- */
+/** This prefix marks a deleted file in an archive; overlayfs uses a device 0/0 or an attribute. */
 const whiteoutPrefix = ".wh.";
 const opaqueName = ".wh..wh..opq";
 const metadataPrefix = ".wh..wh.";

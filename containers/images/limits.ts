@@ -3,10 +3,7 @@ export const maxTarHeaderBytes = 1024 * 1024;
 
 export const readChunkBytes = 1024 * 1024;
 
-/**
- * The largest manifest or configuration, since both are read into memory whole. Registries and containerd have the same
- * limit.
- */
+/** Manifests and configurations are read into memory whole. Registries and containerd have the same limit. */
 export const maxDocumentBytes = 8 * 1024 * 1024;
 
 /** The most layers in an image. More would not fit into the overlayfs mount options. */

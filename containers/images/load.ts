@@ -205,10 +205,7 @@ async function imageManifest(
   return { digest: chosen.digest, config: inner.config.digest };
 }
 
-/**
- * Returns the name from the annotations. Docker and containerd store a full name; other tools may store only a tag,
- * which is ignored.
- */
+/** Docker and containerd annotate a full name. Other tools may store only a tag, which is ignored. */
 function namesOf({ annotations }: Descriptor): string[] | null {
   const fullImageName = annotations["io.containerd.image.name"];
   const reference = annotations["org.opencontainers.image.ref.name"] ?? "";

@@ -13,10 +13,7 @@ import type { ImageStorage } from "./storage.ts";
 import { ImageError, type PushOptions } from "./types.ts";
 import { readChunks } from "./unpack.ts";
 
-/**
- * Pushes the blobs that the registry lacks, and then the manifest.
- * @return the manifest's digest @throws {ImageError}
- */
+/** Pushes the missing blobs, and then the manifest. @return the manifest's digest @throws {ImageError} */
 export async function pushImage(
   { content }: Pick<ImageStorage, "content">,
   parts: PullDeps,

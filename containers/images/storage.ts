@@ -51,10 +51,7 @@ export async function readImage(
   return { ...parsed, document: parseConfig(config, `the configuration of ${what}`) };
 }
 
-/**
- * Unpacks an image whose blobs are stored, and tags it. The tags move from any other image.
- * @throws {ImageError}
- */
+/** Unpacks an image whose blobs are stored, and moves the tags to it. @throws {ImageError} */
 export async function registerImage(
   { content, catalog, clock, machine }: ImageStorage,
   { manifest, names, what, signal }: {

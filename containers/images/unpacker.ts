@@ -23,9 +23,7 @@ export interface UnpackRequest {
   readonly directory: string;
 }
 
-/**
- * A pool of processes that unpack one image. They start on demand, since starting one costs as much as a small layer.
- */
+/** The processes that unpack one image start on demand, since starting one costs as much as a small layer. */
 export class Unpackers {
   readonly #processes: Processes;
   readonly #program: UnpackerProgram;

@@ -46,10 +46,7 @@ const propagations = { private: MS.PRIVATE, slave: MS.SLAVE, shared: MS.SHARED }
 const openWithoutLinks = openHow(O.PATH, RESOLVE.NO_SYMLINKS);
 const openHowBeneath = openHow(O.PATH, RESOLVE.BENEATH);
 
-/**
- * Clones the source and sets its propagation and attributes.
- * @return the descriptor of the detached mount, for {@linkcode attachMount}
- */
+/** Clones the source with its propagation and attributes. @return a detached mount for {@linkcode attachMount} */
 export function openTree(steps: Steps, bind: BindMount): Call {
   const { source, attributes, submounts, propagation, mapped } = bind;
   const recursive = submounts === "excluded" ? 0 : AT_RECURSIVE;
@@ -141,10 +138,7 @@ export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostR
   return { ...volume, mapped: false, within: { ...overlay, isRoot: isHostRoot, isMapped: mapped } };
 }
 
-/**
- * Returns the bind mounts of the container's own cgroups, from which programs read their limits. Cgroup v1 has one per
- * hierarchy, such as /sys/fs/cgroup/memory.
- */
+/** Programs read their limits from these mounts. Cgroup v1 has one per hierarchy, such as /sys/fs/cgroup/memory. */
 export function cgroupBindMounts(spec: ContainerSpec): BindMount[] {
   const root = "/sys/fs/cgroup";
   const restrictedFlags = MOUNT_ATTR.NOSUID | MOUNT_ATTR.NODEV | MOUNT_ATTR.NOEXEC;

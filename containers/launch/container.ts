@@ -115,10 +115,7 @@ function killWithLauncher(steps: Steps, pid: Call): void {
   });
 }
 
-/**
- * Sets OCI `process.oomScoreAdj` on the shim, from which the container inherits it. Errors are ignored, since lowering
- * it needs root.
- */
+/** The container inherits OCI `process.oomScoreAdj` from the shim. Errors are ignored: lowering it needs root. */
 function setOomScore(steps: Steps, score: number): void {
   const text = String(score);
   const file = steps.may("openat", AT_FDCWD, "/proc/self/oom_score_adj", O.WRONLY | O.CLOEXEC, 0);
@@ -126,10 +123,7 @@ function setOomScore(steps: Steps, score: number): void {
   steps.may("close", file);
 }
 
-/**
- * Opens the existing namespaces that the container joins (OCI `linux.namespaces` with a `path`). New ones are created
- * with its process.
- */
+/** Opens the namespaces to join (OCI `linux.namespaces` with a `path`). New ones are created with the process. */
 function openNamespaces(steps: Steps, spec: ContainerSpec): { readonly kind: string; readonly file: Call }[] {
   const { pidNamespace, sandboxPid, hasOwnUsers, keepsNetwork = false } = spec;
   const sharedNamespaces = [...(hasOwnUsers ? ["user"] : []), ...(keepsNetwork ? [] : ["net"]), "ipc", "uts"];

@@ -34,10 +34,7 @@ function deviceRules({ devices }: Pick<ContainerSpec, "devices">): DeviceRule[] 
   ];
 }
 
-/**
- * Applies the allow-list, which needs root on the host. Does nothing if none of the container's cgroups controls
- * devices.
- */
+/** Applies the allow-list, which needs root on the host, if one of the container's cgroups controls devices. */
 export function restrictDevices(steps: Steps, spec: ContainerSpec): void {
   const cgroup = spec.cgroups.find(({ controllers }) => spec.cgroupVersion === 2 || controllers.includes("devices"));
   if (cgroup === undefined) return;

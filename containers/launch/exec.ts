@@ -1,6 +1,4 @@
-/**
- * Builds the system-call list that runs a command in a running container (CRI `Exec`) and waits for it from outside.
- */
+/** Builds the system-call list that runs a command in a container (CRI `Exec`) and waits for it from outside. */
 import { CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
 import type { Processor } from "../syscalls/numbers.ts";
 import type { Call } from "../syscalls/program.ts";
@@ -67,10 +65,7 @@ export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, p
   return steps.finish();
 }
 
-/**
- * Opens the container's namespaces. The user namespace comes first, because it grants the capabilities to join the
- * others.
- */
+/** The user namespace comes first, because it grants the capabilities to join the others. */
 function openNamespaces(
   steps: Steps,
   { pid, hasOwnUsers }: ExecSpec,

@@ -6,10 +6,7 @@ import type { Steps } from "../syscalls/steps.ts";
 /** The size of struct mount_attr, whose fields are attr_set, attr_clr, propagation and userns_fd. */
 export const bytesOfMountAttr = 32;
 
-/**
- * Opens a file with O_CLOEXEC.
- * @param directory the directory descriptor against which a relative path is resolved
- */
+/** Opens a file with O_CLOEXEC. @param directory the descriptor against which a relative path is resolved */
 export function openFile(steps: Steps, path: string, flags: number, directory: Argument = AT_FDCWD): Call {
   return steps.must(`open ${path}`, "openat", directory, path, flags | O.CLOEXEC, 0);
 }
@@ -21,10 +18,7 @@ export function writeFile(steps: Steps, path: string, text: string, directory: A
   steps.may("close", file);
 }
 
-/**
- * Creates a socket pair for this process and a child. Each closes the other's end, and so reads EOF when the other
- * exits.
- */
+/** This process and a child each close the other's end, and so read EOF when the other exits. */
 export function socketPair(steps: Steps): [here: Argument, there: Argument] {
   const ends = new Uint8Array(16);
   steps.must("make a socket pair", "socketpair", AF.UNIX, SOCK.STREAM | SOCK.CLOEXEC, 0, ends);

@@ -13,9 +13,7 @@ export interface HostInfo {
   readonly isHostRoot: boolean;
   /** Whether only one ID can be mapped: the launcher is rootless and has no subordinate IDs. */
   readonly hasSingleId: boolean;
-  /**
-   * The MS_* access-time flags of the host's /proc and /sys. In a user namespace, new mounts of them must use the same.
-   */
+  /** The MS_* access-time flags of the host's /proc and /sys. Mounts in a user namespace must use the same. */
   readonly atime: { readonly proc: number; readonly sys: number };
 }
 

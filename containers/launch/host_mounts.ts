@@ -9,10 +9,7 @@ import { beginList } from "./state.ts";
 export interface HostMounter {
   /** Mounts a tmpfs on an existing directory. Without `sizeBytes`, the kernel's default size applies. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
-  /**
-   * Puts `directory` on a shared mount, so that mounts made below it by containers propagate to the host. It is
-   * idempotent.
-   */
+  /** Puts `directory` on a shared mount, so that containers' mounts below it reach the host. Idempotent. */
   share(directory: string): Promise<void>;
   /** Whether the mount that contains `path` takes part in propagation, as a shared or a slave mount. */
   isShared(path: string): Promise<boolean>;

@@ -6,10 +6,7 @@ import { type Disk, DiskError } from "../../platform/mod.ts";
 import type { MountSpec, RootSpec } from "./types.ts";
 
 const programDirectories = ["bin", "sbin", "lib", "lib32", "lib64", "libx32", "libexec", "share"];
-/**
- * The directories that are bind-mounted. /opt, /usr/local/etc and /etc/ssl/private are left out, because they hold
- * private files that root in a container could read.
- */
+/** /opt, /usr/local/etc and /etc/ssl/private are not mounted: root in a container could read their private files. */
 const directories = [
   ...["", "usr/", "usr/local/"].flatMap((prefix) => programDirectories.map((name) => prefix + name)),
   "nix/store",

@@ -95,10 +95,7 @@ export function createLauncher(
     return parseIdMapping({ uids: fromUtf8(uids ?? emptyBytes), gids: fromUtf8(gids ?? emptyBytes) });
   }
 
-  /**
-   * Waits for the start to succeed or fail. Both pipes close when the list has failed or has passed its last step that
-   * can fail.
-   */
+  /** Both pipes close when the list has failed or has passed its last step that can fail. */
   async function waitUntilStarted(child: ChildProcess, directory: string): Promise<ContainerState> {
     await Promise.all([drain(child.stdout), drain(child.stderr)]);
     await platform.disk.remove(`${directory}/list`); // The list contains the environment, which may hold secrets.

@@ -17,10 +17,7 @@ export interface RunOptions {
   readonly stdin?: "piped" | "null";
 }
 
-/**
- * Exec can briefly fail with ETXTBSY: a child that another thread has just forked may still have the new program open
- * for writing.
- */
+/** Exec can briefly fail with ETXTBSY, while another thread's new child still has the program open for writing. */
 const busyFileRetries = 20;
 const busyFileDelayMs = 5;
 
@@ -52,10 +49,7 @@ export class SyscallListRunner {
     return await this.#spawn(program, directory, options);
   }
 
-  /**
-   * Runs a list to completion in a temporary directory.
-   * @throws {LaunchError} if a step fails
-   */
+  /** Runs a list to completion in a temporary directory. @throws {LaunchError} if a step fails */
   async run(list: readonly Call[]): Promise<void> {
     try {
       await this.#runIn(list, this.newDirectory());
@@ -89,9 +83,7 @@ export class SyscallListRunner {
     return state;
   }
 
-  /**
-   * Removes the files one by one, because a recursive removal first reads the mount table, which grows with every pod.
-   */
+  /** Removes files one by one, because a recursive removal reads the mount table, which grows with every pod. */
   async #remove(directory: string): Promise<void> {
     const { disk } = this.#platform;
     await Promise.all(["list", "state"].map((name) => disk.remove(`${directory}/${name}`)));
@@ -115,10 +107,7 @@ export class SyscallListRunner {
     return this.#program;
   }
 
-  /**
-   * Writes the boot program unless an identical one exists. It is replaced atomically, so running processes keep the
-   * old one.
-   */
+  /** An identical boot program is kept. Another is replaced atomically, so running processes keep the old one. */
   async #writeProgram(): Promise<string> {
     const { disk } = this.#platform;
     const path = `${this.#directory}/boot`;

@@ -1,7 +1,4 @@
-/**
- * Adds network calls to a list. A socket stays in the network namespace in which it was opened, so one process can
- * configure both the host and the sandbox.
- */
+/** Network calls for a list. A socket stays in its network namespace, so one process configures host and sandbox. */
 import { AF, SO_RCVTIMEO, SO_SNDTIMEO, SOCK, SOL_SOCKET } from "../syscalls/constants.ts";
 import { addressOf, type Call, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -14,10 +11,7 @@ const connectTimeoutSeconds = 3;
 
 type Sockets = ReadonlyMap<string, Call>;
 
-/**
- * Opens the sockets that the calls of one side need.
- * @param side the network namespace that the process is in at this point
- */
+/** @param side the network namespace that the process is in at this point */
 export function openSockets(steps: Steps, calls: readonly NetworkCall[], side: NetworkCall["side"]): Sockets {
   const sockets = new Map<string, Call>();
   for (const call of calls) {

@@ -8,10 +8,7 @@ import { O } from "../syscalls/constants.ts";
 import { type Argument, type Call, valueAt, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 
-/**
- * The pauses between checks of a full file, about 20 s in total. Each is shorter than the shim's wait for the final
- * output.
- */
+/** A full file is checked for about 20 s. Each pause is shorter than the shim's wait for the final output. */
 const pausesMs = [5, 20, 75, 300, 600, ...new Array<number>(13).fill(1_500)];
 const bufferBytes = 8192;
 /** The most output that can be in flight: a full pipe (fs.pipe-max-size) plus the shim's buffer. */
@@ -30,10 +27,7 @@ export class OutputLimit {
     this.#lastOffset = offsetBytes((maxBytes ?? 0) - 1);
   }
 
-  /**
-   * Copies from `from` until EOF. Output that cannot be written is lost.
-   * @param file a descriptor opened for reading and appending
-   */
+  /** Copies until EOF, and loses what cannot be written. @param file opened for reading and appending */
   copy(steps: Steps, from: Argument, file: Call): void {
     if (this.#maxBytes === undefined) return steps.relay(from, file, { lossy: true });
     const [buffer, probe, notice] = [new Uint8Array(bufferBytes), new Uint8Array(8), utf8(droppedOutputNotice)];

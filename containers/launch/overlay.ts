@@ -20,10 +20,7 @@ export interface Overlay {
   readonly flags: number;
   /** The name of the mount step in error messages. */
   readonly label: string;
-  /**
-   * Whether root of the host mounts it. Otherwise overlayfs must keep its metadata in `user.*` attributes
-   * (`userxattr`).
-   */
+  /** Unless the host's root mounts it, overlayfs must keep its metadata in `user.*` attributes (`userxattr`). */
   readonly isRoot: boolean;
   /**
    * Whether the layers are accessed through an ID-mapped mount, which only root of the host can create. A sandbox with
@@ -32,10 +29,7 @@ export interface Overlay {
   readonly isMapped: boolean;
 }
 
-/**
- * Mounts the overlay, and changes the working directory to do so.
- * @param from where the layers' common parent is mounted, if not at its own path
- */
+/** Changes the working directory. @param from where the layers' common parent is mounted, if not at its own path */
 export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): void {
   const { lower, directory, isWritable, flags, label, isRoot } = overlay;
   const { shared, names } = commonParent(lower);

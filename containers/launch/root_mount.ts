@@ -1,6 +1,4 @@
-/**
- * Mounts and enters a container's root file system (OCI `root`): an overlay of the image's layers and a writable layer.
- */
+/** Mounts and enters a container's rootfs (OCI `root`): an overlay of the image's layers and a writable layer. */
 import { AT_FDCWD, MNT_DETACH, MS, O, OPEN_TREE_CLONE, RESOLVE } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -11,9 +9,7 @@ import { mergedOf, mountOverlay, openOverlayTree, type Overlay } from "./overlay
 import type { ContainerSpec } from "./types.ts";
 import type { IdMapping } from "./user_namespace.ts";
 
-/**
- * Creates the overlay's directories. `upper/` is the writable layer, and `merged/` is the mount point of the rootfs.
- */
+/** `upper/` is the overlay's writable layer, and `merged/` is the mount point of the rootfs. */
 export function makeRootDirectories(steps: Steps, { directory }: ContainerSpec, idMapping: IdMapping): void {
   for (const name of ["upper", "work", "merged"]) {
     steps.must(`make ${directory}/${name}`, "mkdirat", AT_FDCWD, name, 0o755);
@@ -31,10 +27,7 @@ export function mountLayers(steps: Steps, spec: ContainerSpec, { isHostRoot }: H
   mountOverlay(steps, { ...rootOf(spec), isRoot: isHostRoot, isMapped: false });
 }
 
-/**
- * Mounts the rootfs from ID-mapped layers, for a sandbox with its own user namespace.
- * @return a detached mount, which the container's process attaches
- */
+/** ID-maps the rootfs for a sandbox's own user namespace. @return a detached mount, which the container attaches */
 export function mountMappedLayers(steps: Steps, spec: ContainerSpec): Call {
   const overlay = { ...rootOf(spec), isRoot: true, isMapped: true };
   return openOverlayTree(steps, overlay, () => {
@@ -54,10 +47,7 @@ export function keepWritable(steps: Steps, path: string): void {
   onRoot.next.failed = steps.may("close", onRoot);
 }
 
-/**
- * Returns MS_NODEV unless the container is privileged. CAP_MKNOD is a default capability, and a created node must not
- * open the host's disk.
- */
+/** MS_NODEV, unless privileged: CAP_MKNOD is a default capability, and a new node must not open the host's disk. */
 export function deviceFlag(privileged: boolean): number {
   return privileged ? 0 : MS.NODEV;
 }

@@ -75,10 +75,7 @@ function waitForPeer(steps: Steps, end: Argument): void {
   read.next.failed = read.next.zero = steps.abort;
 }
 
-/**
- * Writes the sandbox's uid_map and gid_map.
- * @param self a descriptor of the sandbox's directory in /proc
- */
+/** Writes the sandbox's uid_map and gid_map. @param self a descriptor of the sandbox's directory in /proc */
 function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoot }: HostInfo): void {
   const text = (ranges: UserMapping["uids"]) => ranges.map((range) => range.join(" ")).join("\n");
   writeFile(steps, "uid_map", text(uids), self);
@@ -115,10 +112,7 @@ function mountRoot(steps: Steps, directory: string): Call {
   return openFile(steps, directory, O.PATH);
 }
 
-/**
- * Clones the sandbox's /dev/shm as a detached mount.
- * @return its descriptor, or an error for a sandbox of an earlier release, whose root is read-only
- */
+/** Clones /dev/shm as a detached mount. It fails for a sandbox of an earlier release, whose root is read-only. */
 export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot }: HostInfo): Call {
   const kinds = isRoot ? ["mnt"] : ["user", "mnt"];
   const namespaces = kinds.map((kind) => openFile(steps, `/proc/${spec.sandboxPid}/ns/${kind}`, O.RDONLY));
@@ -148,10 +142,7 @@ function openPortsAndPing(steps: Steps): void {
   write("ping_group_range", "0 0", "0 65535", "0 2147483647");
 }
 
-/**
- * Executes the pause process, PID 1 of a shared PID namespace. It drops all capabilities, because a container with
- * CAP_SYS_PTRACE can trace it.
- */
+/** Pause is PID 1 of a shared namespace. It drops all capabilities, as a container with CAP_SYS_PTRACE can trace it. */
 function execPause(steps: Steps, { marks }: SandboxSpec, processor: Processor): void {
   steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   setCapabilities(steps, new Set());
@@ -163,9 +154,7 @@ function execPause(steps: Steps, { marks }: SandboxSpec, processor: Processor): 
   sleepForever(steps);
 }
 
-/**
- * Closes all descriptors and sleeps for ever. SIGCHLD is ignored, so the kernel reaps orphans that are reparented here.
- */
+/** Closes all descriptors. SIGCHLD is ignored, so the kernel reaps orphans that are reparented here. */
 function sleepForever(steps: Steps): void {
   const [ignore, bytesOfSignalSet] = [1, 8];
   steps.may("rt_sigaction", SIGCHLD, words(ignore, 0, 0, 0), 0, bytesOfSignalSet);

@@ -19,10 +19,7 @@ interface Launch {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/**
- * Executes `program` from a sealed memfd. If the kernel forbids that (vm.memfd_noexec=2), the list continues with its
- * next step.
- */
+/** Executes `program` from a sealed memfd. If vm.memfd_noexec=2 forbids that, the list continues. */
 export function execSealed(steps: Steps, { name, program, env }: Launch): void {
   const file = steps.may("memfd_create", name.slice(name.lastIndexOf("/") + 1), allowSealing);
   steps.may("write", file, program, program.length);

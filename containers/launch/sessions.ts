@@ -8,10 +8,7 @@ import { beginList } from "./state.ts";
 import { resizeTerminal, terminalFd } from "./terminal.ts";
 import type { ExecProcess, ExecSpec } from "./types.ts";
 
-/**
- * Starts an exec session.
- * @param list the result of `execList`
- */
+/** Starts an exec session. @param list the result of `execList` */
 export async function startCommand(
   lists: SyscallListRunner,
   list: readonly Call[],

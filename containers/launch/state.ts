@@ -10,15 +10,10 @@ import { Steps } from "../syscalls/steps.ts";
 import { launchError } from "./failures.ts";
 import type { ContainerState, LaunchError } from "./types.ts";
 
-/**
- * The byte offsets of the fields. The wait status is that of wait(2). The failure comes last, because its length
- * varies.
- */
+/** The fields' byte offsets. The status is that of wait(2). The failure comes last, because its length varies. */
 const offsets = { shimPid: 0, pid: 8, waitStatus: 16, failure: 24 } as const;
 
-/**
- * The state file's descriptor in every process of a list. All descriptors above 2 are closed first, so it is always 3.
- */
+/** Every process of a list closes all descriptors above 2 first, so the state file's is always 3. */
 export const stateFd = 3;
 
 /** Starts a list: it creates a new session, closes inherited descriptors other than stdio, and opens the state file. */
@@ -64,10 +59,7 @@ function exitCode(waitStatus: number): number {
   return signal === 0 ? (waitStatus >> 8) & 0xff : 128 + signal;
 }
 
-/**
- * Decodes the first failure that {@linkcode Steps} wrote: a negative errno in 4 bytes, then the step's label and a zero
- * byte.
- */
+/** Decodes the first failure from {@linkcode Steps}: a negative errno in 4 bytes, the step's label and a zero byte. */
 function readFailure(bytes: Uint8Array): LaunchError {
   const errno = -new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, true);
   const end = bytes.indexOf(0, 4);

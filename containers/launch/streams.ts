@@ -19,10 +19,7 @@ import {
 import type { ContainerSpec } from "./types.ts";
 import type { IdMapping } from "./user_namespace.ts";
 
-/**
- * How long the shim waits for the remaining output after the container exits. Another process may still hold the pipes
- * open.
- */
+/** The shim waits only this long for output after the exit, as another process may hold the pipes open. */
 export const lastOutputSeconds = 2;
 
 export interface Streams {

@@ -1,6 +1,4 @@
-/**
- * Mounts a container's /proc, /sys and /dev (OCI "Default Filesystems"), and applies the masked and read-only paths.
- */
+/** Mounts /proc, /sys and /dev (OCI "Default Filesystems"), and applies the masked and read-only paths. */
 import { AT_FDCWD, MOVE_MOUNT, MS, O, RESOLVE } from "../syscalls/constants.ts";
 import { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -33,10 +31,7 @@ export const readOnlyPaths: readonly string[] = [
   "/proc/sysrq-trigger",
 ];
 
-/**
- * Creates the mount points. Like runc, it refuses symbolic links, whose targets could change before the masks are
- * mounted (CVE-2023-27561).
- */
+/** Like runc, it refuses symbolic links, whose targets could change before the masks are mounted (CVE-2023-27561). */
 export function makeSystemDirectories(steps: Steps): void {
   for (const path of ["/proc", "/sys", "/dev"]) {
     steps.may("mkdirat", AT_FDCWD, path, 0o755);

@@ -13,10 +13,7 @@ export interface TerminalSize {
 /** The pty master's descriptor. It is fixed so that a resize can find it. */
 export const terminalFd = 100;
 
-/**
- * Opens a pty from the container's /dev/ptmx, and keeps the master at {@linkcode terminalFd}.
- * @return the slave
- */
+/** Opens a pty from the container's /dev/ptmx, with the master at {@linkcode terminalFd}. @return the slave */
 export function openTerminal(steps: Steps): Call {
   const master = steps.must("open /dev/ptmx", "openat2", AT_FDCWD, "/dev/ptmx", ...openHow(O.RDWR | O.NOCTTY));
   steps.must("keep the terminal", "dup3", master, terminalFd, O.CLOEXEC);
@@ -54,10 +51,7 @@ export function sendTerminal(steps: Steps, socket: Argument): void {
   steps.may("close", terminalFd);
 }
 
-/**
- * Receives the pty master at {@linkcode terminalFd}.
- * @return the recvmsg call, which yields no descriptor if the sender has exited
- */
+/** Receives the pty master at {@linkcode terminalFd}. @return the recvmsg, which yields none if the sender exited */
 export function receiveTerminal(steps: Steps, socket: Argument): Call {
   const received = rightsMessage(0);
   const receive = steps.may("recvmsg", socket, message(received), 0);

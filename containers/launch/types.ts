@@ -5,10 +5,7 @@
 
 /** A program and its privileges (OCI `process`). */
 export interface ProgramSpec {
-  /**
-   * The program and its arguments; it must not be empty. A name without a slash is looked up in PATH inside the
-   * container.
-   */
+  /** It must not be empty. A program name without a slash is looked up in PATH inside the container. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** The working directory inside the container. It is created if it is missing. */
@@ -35,10 +32,7 @@ export type NetworkCall =
     readonly unless?: readonly string[];
   }
   & (
-    /**
-     * One netlink message that requests an acknowledgement. `family` is 0 for NETLINK_ROUTE or 12 for
-     * NETLINK_NETFILTER.
-     */
+    /** A netlink message that requests an ack. `family` is 0 for NETLINK_ROUTE or 12 for NETLINK_NETFILTER. */
     | { readonly kind: "netlink"; readonly family: number; readonly message: Uint8Array }
     | { readonly kind: "ioctl"; readonly request: number; readonly argument: Uint8Array }
     /** A TCP connect to a struct sockaddr_in, to test reachability. A refused connection counts as success. */
@@ -47,9 +41,7 @@ export type NetworkCall =
     | { readonly kind: "packet"; readonly address: Uint8Array; readonly message: Uint8Array }
   );
 
-/**
- * The descriptor of the sandbox's network namespace, for IFLA_NET_NS_FD in a netlink message that moves a link into it.
- */
+/** The descriptor of the sandbox's network namespace, for the IFLA_NET_NS_FD that moves a link into it. */
 export const sandboxNetworkFd = 30;
 
 export interface SandboxSpec {
@@ -93,14 +85,9 @@ export interface MountSpec {
   readonly propagation: "private" | "slave" | "shared";
   /** Whether the source is a block device that the container may open. */
   readonly isDevice?: boolean;
-  /**
-   * Whether a symbolic link anywhere in `source` is refused. One may have been put there since the path was checked.
-   */
+  /** Refuses a symbolic link anywhere in `source`, which may have been put there since the path was checked. */
   readonly withoutLinks?: boolean;
-  /**
-   * The layers of an image volume, uppermost first. `source` is then a directory inside them, or "" for their root, and
-   * the mount is read-only.
-   */
+  /** A read-only image volume's layers, uppermost first. `source` is then a directory in them, or "" for the root. */
   readonly layers?: readonly string[];
 }
 
@@ -133,10 +120,7 @@ export interface ContainerSpec extends ProgramSpec {
   readonly mounts: readonly MountSpec[];
   /** The PID of the sandbox, whose network, IPC and UTS namespaces the container joins. */
   readonly sandboxPid: number;
-  /**
-   * Whether to skip joining the network namespace, because the sandbox is in the launcher's. Only root of the host may
-   * call setns on the host's network namespace.
-   */
+  /** The sandbox is in the launcher's network namespace. Joining it is skipped, as only the host's root may. */
   readonly keepsNetwork?: boolean;
   /** The PID namespace. `of` selects that of another container, by the PID of its process. */
   readonly pidNamespace: "own" | "sandbox" | "host" | { readonly of: number };
@@ -153,10 +137,7 @@ export interface ContainerSpec extends ProgramSpec {
   readonly terminal: boolean;
   /** Whether stdin stays open for clients that attach. */
   readonly stdin: boolean;
-  /**
-   * The size at which the files `stdout` and `stderr` stop growing until their reader truncates them. There is no limit
-   * by default.
-   */
+  /** The size at which `stdout` and `stderr` stop growing until their reader truncates them. Default: no limit. */
   readonly maxOutputBytes?: number;
   /** Whether the container is killed, and its cgroups removed, when the launcher's process exits. */
   readonly endsWithLauncher?: boolean;
@@ -219,10 +200,7 @@ export class LaunchError extends Error {
 export interface Launcher {
   /** Starts a sandbox. Its process holds the namespaces until it is killed, and `ended` resolves then. */
   runSandbox(spec: SandboxSpec): Promise<{ readonly pid: number; readonly ended: Promise<void> }>;
-  /**
-   * Starts a container, and resolves once its execve has succeeded.
-   * @throws {LaunchError} if a step fails
-   */
+  /** Resolves once the container's execve has succeeded. @throws {LaunchError} if a step fails */
   start(spec: ContainerSpec): Promise<StartedContainer>;
   state(directory: string): Promise<ContainerState>;
   exec(spec: ExecSpec): Promise<ExecProcess>;

@@ -32,10 +32,7 @@ function toHostId(ranges: readonly Range[], id: number): number | null {
   return range === undefined ? null : range[1] + id - range[0];
 }
 
-/**
- * Switches to UID and GID 0 of the current user namespace. Until then the process has host IDs that are not mapped
- * there.
- */
+/** Switches to UID and GID 0 of the user namespace. Until then the process has host IDs that are not mapped there. */
 export function becomeRoot(steps: Steps): void {
   steps.must("become the sandbox's root", "setresgid", 0, 0, 0);
   steps.must("become the sandbox's root", "setresuid", 0, 0, 0);
@@ -54,8 +51,5 @@ export function closeUserNamespace(steps: Steps): void {
   steps.may("close", userNamespaceFd);
 }
 
-/**
- * The struct mount_attr for an ID-mapped mount, through which files of host UID n appear to belong to the sandbox's UID
- * n.
- */
+/** The struct mount_attr of an ID-mapped mount, which shows files of host UID n as the sandbox's UID n. */
 export const idmapAttr: Words = words(MOUNT_ATTR.IDMAP, 0, 0, userNamespaceFd);

@@ -48,9 +48,7 @@ export interface ClusterNetworkConfig {
   readonly podsElsewhere?: boolean;
   /** The relay that takes pods' outgoing TCP connections while there is no default route. */
   readonly relay?: { readonly address: string; readonly port: number };
-  /**
-   * Returns the current addresses and pod CIDRs of the cluster's other hosts. It is absent in a single-host cluster.
-   */
+  /** Returns the current addresses and pod CIDRs of the other hosts. It is absent in a single-host cluster. */
   readonly peers?: () => Promise<readonly string[]>;
   /** Returns the /16 of each other cluster on this host whose pods and this cluster's may connect to one another. */
   readonly linkedClusters?: () => Promise<readonly string[]>;
@@ -72,10 +70,7 @@ export interface NetworkCapabilities {
   readonly listenPort: (port: number) => number;
 }
 
-/**
- * The network state that all of a cluster's nodes on one host share. Every method is idempotent and may run in several
- * processes at once.
- */
+/** The state that a cluster's nodes on one host share. Methods are idempotent, and safe across processes. */
 export interface ClusterNetwork {
   /**
    * Adds `unreachable` routes for the cluster's ranges, so that their packets never leave the host, even when a pod or
@@ -148,10 +143,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       ),
   };
 
-  /**
-   * Writes the nftables table. If the kernel lacks a feature, it retries with fewer rules, dropping the least important
-   * first.
-   */
+  /** If the kernel lacks a feature, this retries with fewer rules, dropping the least important first. */
   async function makeTable(isRouter: boolean): Promise<NetworkCapabilities> {
     const linked = (await config.linkedClusters?.() ?? []).map(parseRange);
     const outbound = [
@@ -208,10 +200,7 @@ function relayRule(range: Range, relay: NonNullable<ClusterNetworkConfig["relay"
   return redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port);
 }
 
-/**
- * Returns the names of the cluster's nftables tables: the one written here, and two that the proxies write and leave
- * behind.
- */
+/** Names the cluster's nftables tables: the one written here, and two that the proxies write and leave behind. */
 export function tablesOf({ address }: Range): Record<"shared" | "services" | "policies", string> {
   const shared = `sauropod-${networkName(address)}`;
   return { shared, services: `${shared}-services`, policies: `${shared}-policies` };

@@ -8,10 +8,7 @@ import { createPodNetwork } from "./pod_network.ts";
 const testWorkers = [238, 239] as const;
 const port = 9;
 
-/**
- * The labels of the two probes. They detect any firewall that drops packets, whether Docker, ufw, firewalld or manual
- * rules.
- */
+/** The two probes detect any firewall that drops packets, whether Docker, ufw, firewalld or manual rules. */
 const labels = { machine: "connect to the host", pod: "connect to another pod" } as const;
 
 /**

@@ -49,10 +49,7 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
   });
 }
 
-/**
- * Creates a veth pair with `outer` on the host and `inner` in the sandbox. Fails with EEXIST if either exists, which
- * means that the pod address is still in use.
- */
+/** `outer` is on the host and `inner` in the sandbox. EEXIST for either means that the pod address is still in use. */
 export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
   const master: Attribute[] = bridgeIndex === undefined ? [] : [[linkAttribute.master, bridgeIndex]];
   return pairMessage(outer, master, inner, [[linkAttribute.networkFd, sandboxNetworkFd]]);

@@ -1,9 +1,6 @@
 import { emptyBytes, utf8 } from "../../base/bytes.ts";
 
-/**
- * Encodes and decodes netlink messages (RFC 3549, linux/netlink.h). Header fields are in host byte order, which is
- * little-endian on every platform that Deno supports.
- */
+/** Netlink messages (RFC 3549, linux/netlink.h). Headers are in host byte order: little-endian wherever Deno runs. */
 
 /** A netlink attribute. An array value nests attributes, a number is a u32, and a string is NUL-terminated. */
 export type Attribute = readonly [type: number, value: AttributeValue];

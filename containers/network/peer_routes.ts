@@ -24,10 +24,7 @@ export interface PeerRoute {
   readonly machine: string;
 }
 
-/**
- * Adds the route. It is idempotent.
- * @throws {LaunchError} ENETUNREACH if the other host is behind a router, which would have no route to the pods
- */
+/** Idempotent. @throws {LaunchError} ENETUNREACH if a router, which has no route to the pods, is in between */
 export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
   await launcher.changeNetwork([callFor(peer, routeCall, routeMessage)]);
 }

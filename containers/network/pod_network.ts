@@ -48,15 +48,9 @@ export interface PodNetwork {
   readonly podCidr: string;
   /** The CNI plug-ins that connect a sandbox after it is created. Without them, `callsFor` connects it. */
   readonly plugins?: PodPlugins;
-  /**
-   * Returns the calls for {@linkcode SandboxSpec.network}, which set up loopback, eth0 with this address and a default
-   * route.
-   */
+  /** Returns the calls for {@linkcode SandboxSpec.network}: loopback, eth0 with this address, a default route. */
   callsFor(address: string): readonly NetworkCall[];
-  /**
-   * Deletes a sandbox's veth pair, so that its address can be reused at once. The kernel would delete it only some time
-   * after the sandbox exits. It is idempotent.
-   */
+  /** Deletes the veth pair, which the kernel would do only later, so its address is free at once. Idempotent. */
   release(address: string): Promise<void>;
   /** Creates whatever is missing, in the cluster's network too, without disturbing running pods. */
   setUp(): Promise<NetworkCapabilities>;
@@ -64,9 +58,7 @@ export interface PodNetwork {
   tearDown(): Promise<void>;
 }
 
-/**
- * The interface index of eth0 in a sandbox. It is not 2, because some kernels create tunnel devices in a new namespace.
- */
+/** The index of a sandbox's eth0 is not 2, because some kernels create tunnel devices in a new namespace. */
 const innerIndex = 100;
 
 export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): PodNetwork {

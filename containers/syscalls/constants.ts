@@ -2,9 +2,7 @@
 
 /** The directory descriptor that stands for the working directory. */
 export const AT_FDCWD = -100;
-/**
- * The resolve flags of openat2. NO_SYMLINKS forbids links in the path; BENEATH allows those that stay below its start.
- */
+/** Flags of openat2. NO_SYMLINKS forbids links in the path; BENEATH allows those that stay below its start. */
 export const RESOLVE = { NO_XDEV: 1, NO_MAGICLINKS: 2, NO_SYMLINKS: 4, BENEATH: 8 } as const;
 export const AT_REMOVEDIR = 0x200;
 export const AT_EMPTY_PATH = 0x1000;

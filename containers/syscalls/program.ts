@@ -49,10 +49,7 @@ export class Call {
   }
 }
 
-/**
- * Encodes a list as its memory image at `base`: rows, results and the data they point to. The last call must not
- * return.
- */
+/** Encodes a list's memory image at `base`: rows, results and their data. The last call must not return. */
 export function encode(calls: readonly Call[], base: number, processor: Processor): Uint8Array {
   const memory = new Memory(base);
   const rows = memory.reserve(calls.length * rowBytes);

@@ -89,10 +89,7 @@ export class Steps {
     return result;
   }
 
-  /**
-   * Runs the steps that `work` adds in a new thread, which needs no stack.
-   * @return the handle for {@linkcode join}
-   */
+  /** Runs `work`'s steps in a new thread, which needs no stack. @return the handle for {@linkcode join} */
   thread(label: string, work: () => void): Call {
     const shared = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SYSVSEM;
     const clone = this.must(label, "clone", shared, 0, 0, 0, 0);

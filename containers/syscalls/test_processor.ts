@@ -1,7 +1,4 @@
-/**
- * An emulator for the few instructions in machine_code.ts, so that both architectures can be tested on any host. It
- * follows Intel SDM volume 2 and Arm ARM C6.2.
- */
+/** Emulates the instructions of machine_code.ts (Intel SDM 2, Arm ARM C6.2), so any host tests both architectures. */
 import type { Processor } from "./numbers.ts";
 
 type Operation =

@@ -1,7 +1,4 @@
-/**
- * Runs tests that create bridges, pods or clusters in a separate network namespace, so that their traffic cannot leave
- * the host and nothing is left behind.
- */
+/** Runs tests in a separate network namespace, so that their traffic cannot leave and nothing is left behind. */
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 
 /** Set to "own" in a process that already runs in its own network namespace. */

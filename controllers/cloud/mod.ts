@@ -18,10 +18,7 @@ export interface CloudManagerConfig {
   readonly scaling?: Scaling & { readonly ready: Promise<void> };
 }
 
-/**
- * Starts the cloud controllers. There is no leader election, so run only one instance. `stop` does not wait for
- * provider calls, which may take minutes.
- */
+/** Run only one, as there is no leader election. `stop` does not wait for provider calls, which may take minutes. */
 export function startCloudManager(
   { provider, scaling }: CloudManagerConfig,
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">,

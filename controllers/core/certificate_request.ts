@@ -1,7 +1,4 @@
-/**
- * The rules for auto-approving, signing and garbage-collecting CertificateSigningRequests.
- * @see kubernetes pkg/controller/certificates
- */
+/** Approves, signs and garbage-collects CertificateSigningRequests. @see kubernetes pkg/controller/certificates */
 import type { CertificateSigningRequest } from "../../api/gen/types.ts";
 import { identityRebase, parseTime, type Rebase } from "../../api/time.ts";
 import * as limits from "../limits.ts";
@@ -114,10 +111,7 @@ function usagesProblem(usages: readonly string[], purpose: string): string | nul
   return `usages did not match [${allowedUsages.join(" ")}]`;
 }
 
-/**
- * Returns the backdated validity period. Only a long-lived certificate has its end moved back as well.
- * @param now ms since the epoch
- */
+/** The period is backdated. Only a long-lived certificate's end moves back too. @param now ms since the epoch */
 export function validity(now: number, expirationSeconds: number | undefined): { notBefore: number; notAfter: number } {
   const requestedTtlMs = expirationSeconds === undefined ? limits.certificateTtlMs : expirationSeconds * 1000;
   const ttl = Math.min(Math.max(requestedTtlMs, limits.certificateTtlMinMs), limits.certificateTtlMs);

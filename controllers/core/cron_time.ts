@@ -16,10 +16,7 @@ export interface Due {
   readonly isTooMany: boolean;
 }
 
-/**
- * Returns the start that is due. Among several that were missed, only the latest is run.
- * @param now ms since the epoch
- */
+/** Returns the start that is due: the latest, if several were missed. @param now ms since the epoch */
 export function due(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): Due {
   const earliest = earliestOf(cronJob, now);
   const deadline = cronJob.spec.startingDeadlineSeconds;

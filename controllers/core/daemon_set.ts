@@ -45,11 +45,7 @@ export interface DaemonSetDecision extends Decision {
   readonly failedOn: readonly string[];
 }
 
-/**
- * Syncs a DaemonSet's pods, revisions and status. A rollout advances only when no other pods need to be created or
- * deleted.
- * @param now ms since the epoch
- */
+/** A rollout advances only when no other pods need to be created or deleted. @param now ms since the epoch */
 export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetDecision {
   const { daemonSet } = view;
   const { spec, metadata, status } = daemonSet;

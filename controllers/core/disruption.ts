@@ -143,10 +143,7 @@ function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number)
   return decide([...sameStatus(status, budget.status) ? [] : [update(budget, status)], { kind: "announce", event }]);
 }
 
-/**
- * Returns the budget's conditions, keeping those of other controllers. A failed sync does not advance
- * observedGeneration.
- */
+/** Conditions of other controllers are kept. A failed sync does not advance observedGeneration. */
 function conditionsOf(
   { metadata, status: stored }: Readonly<PodDisruptionBudget>,
   reason: "SufficientPods" | "InsufficientPods" | "SyncFailed",

@@ -9,11 +9,7 @@ const type = "DisruptionTarget";
 
 type Cause = Readonly<Pick<PodCondition, "reason" | "message" | "observedGeneration">>;
 
-/**
- * Returns the pod's conditions with DisruptionTarget set, which Job failure policies read, or null if it is already
- * set.
- * @param now ms since the epoch
- */
+/** Adds DisruptionTarget, which Job failure policies read, or returns null if it is set. @param now epoch ms */
 export function disruptedConditions(
   pod: Readonly<Pod>,
   why: Cause,
@@ -46,9 +42,7 @@ export function disrupt(
   ];
 }
 
-/**
- * Returns an undeleted pod's DisruptionTarget condition, unless the kubelet set it, in which case no delete follows.
- */
+/** Returns an undeleted pod's DisruptionTarget condition, except the kubelet's, which no delete follows. */
 export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined {
   const condition = podCondition(pod, type);
   return condition?.status === "True" && condition.reason !== "TerminationByKubelet" && isPodActive(pod)

@@ -26,10 +26,7 @@ export function ingressAddresses(service: Readonly<Service>): string[] {
   return (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
 }
 
-/**
- * Plans one step of allocating or releasing a Service's address. Events match those of upstream's service controller
- * (k8s.io/cloud-provider).
- */
+/** Plans one step of allocating or releasing a Service's address, with the Events of k8s.io/cloud-provider. */
 export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
   const { service, range } = view;
   const makeEvent = eventsFor(services, service);

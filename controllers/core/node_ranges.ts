@@ -11,10 +11,7 @@ export function podCidrsOf({ spec }: Readonly<Node>): readonly string[] {
   return spec?.podCIDRs?.length ? spec.podCIDRs : spec?.podCIDR ? [spec.podCIDR] : [];
 }
 
-/**
- * Assigns each waiting node, oldest first, the lowest free pod CIDR of the IPv4 `pool`. The Nodes are the only record
- * of allocations.
- */
+/** Gives waiting nodes, oldest first, the lowest free CIDR of the IPv4 `pool`. Only the Nodes record allocations. */
 export function allocateRanges(
   pool: CidrValue,
   all: readonly Readonly<Node>[],

@@ -106,9 +106,7 @@ function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: R
     : [setStatus(claim, { reservedFor: [...reservedFor, { resource: "pods", name, uid }] })];
 }
 
-/**
- * Deallocates a claim after its last pod, and deletes it if pod-owned. @param ended UIDs of finished or deleted pods
- */
+/** Deallocates a claim after its last pod, and deletes a pod-owned one. @param ended UIDs of finished or gone pods */
 export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: ReadonlySet<string>): Action[] {
   const { allocation, reservedFor = [] } = claim.status ?? {};
   const { finalizers = [], deletionTimestamp } = claim.metadata ?? {};

@@ -24,10 +24,7 @@ export function isInRange(set: Readonly<StatefulSet>, ordinal: number): boolean 
   return ordinal >= firstOrdinal(set) && ordinal < firstOrdinal(set) + replicasOf(set);
 }
 
-/**
- * Returns the ordinal in a pod's name, or undefined if the pod is not a member. Unlike upstream, it rejects `web-01`,
- * so that each ordinal has only one pod.
- */
+/** Returns undefined for a non-member. Unlike upstream, it rejects `web-01`, so that each ordinal has only one pod. */
 export function ordinalIn(set: Readonly<StatefulSet>, name: string): number | undefined {
   const prefix = `${set.metadata?.name ?? ""}-`;
   const digits = name.slice(prefix.length);

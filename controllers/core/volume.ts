@@ -3,10 +3,7 @@ import { persistentVolumes } from "../../api/resources.ts";
 import { bindingAnnotations } from "../../api/volume_binding.ts";
 import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
-/**
- * Derives a volume's phase from the state of its claim.
- * @param claim the claim named by `claimRef`, or null if it is confirmed not to exist
- */
+/** Derives a volume's phase. @param claim the one in `claimRef`, or null if it is confirmed not to exist */
 export function reconcileVolume(
   volume: Readonly<PersistentVolume>,
   claim: Readonly<PersistentVolumeClaim> | null,

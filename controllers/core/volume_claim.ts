@@ -29,10 +29,7 @@ export interface ClaimView {
   readonly canProvision: boolean;
 }
 
-/**
- * Binds a claim to a volume, or records an event that explains the delay.
- * @see kubernetes pkg/controller/volume/persistentvolume/pv_controller.go
- */
+/** Binds a claim, or records an event that explains the delay. @see kubernetes persistentvolume/pv_controller.go */
 export function reconcileClaim(view: ClaimView): Decision {
   const { claim } = view;
   if (claim.metadata?.annotations?.[bindingAnnotations.completed] !== undefined) return reconcileBound(view);

@@ -104,9 +104,7 @@ function namesAbsence(operation: RegisterOperation): boolean {
   return operation.action.kind === "create" || (operation.outcome.kind === "read" && operation.outcome.value === null);
 }
 
-/**
- * Draws the history with one row per client and time from left to right. Order is exact, but lengths are not to scale.
- */
+/** Draws one row per client, with time from left to right. Order is exact, but lengths are not to scale. */
 export function drawHistory(history: readonly RegisterOperation[]): string {
   const events = history.flatMap((operation) => [
     { operation, isCall: true, time: operation.calledAt },

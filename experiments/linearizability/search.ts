@@ -65,9 +65,7 @@ interface Choice {
   next: number;
 }
 
-/**
- * States are numbers: 0 if the key is absent, 1 for a value that is never read or expected, 2 and up for the others.
- */
+/** State 0 is an absent key, 1 a value that is never read or expected, and 2 and up are the others. */
 const absent = 0;
 const unnamed = 1;
 
@@ -147,9 +145,7 @@ function conditionOf(
   }
 }
 
-/**
- * Returns the writes worth trying next, known outcomes first. Called when no available read or refusal fits `state`.
- */
+/** Returns the writes worth trying, known outcomes first, when no available read or refusal fits `state`. */
 function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   const available = timeline.available();
   const firstOfKind = new Map<string, Move>();
@@ -167,9 +163,7 @@ function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   ];
 }
 
-/**
- * Tracks which operations are already ordered and which may come next: those called before the earliest pending return.
- */
+/** Tracks which operations are ordered, and which may come next: those called before the earliest pending return. */
 class Timeline {
   /** The operations, sorted by their call. */
   readonly #moves: readonly Move[];

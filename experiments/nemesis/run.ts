@@ -81,9 +81,7 @@ export interface NemesisReport {
   readonly green: boolean;
 }
 
-/**
- * Injects random faults into a live store under a mixed load, and checks the results continuously in bounded memory.
- */
+/** Injects random faults into a live store under a mixed load, checking continuously in bounded memory. */
 export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platform: Platform): Promise<NemesisReport> {
   const { clock, timers } = platform;
   const faultInjector = new Breaker(spec, platform);

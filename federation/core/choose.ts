@@ -121,10 +121,7 @@ function groupCount(members: readonly Candidate[], { spreadByField = "cluster" }
   return new Set(members.flatMap(({ cluster }) => fieldValues(cluster, spreadByField))).size;
 }
 
-/**
- * Applies spread constraints. Picks members in order: first to meet each zone, region or provider minimum, then as many
- * as the maximums allow.
- */
+/** Picks members in order: first to meet each zone, region or provider minimum, then up to the maximums. */
 function spread(eligible: readonly Candidate[], constraints: readonly SpreadConstraint[]): Candidate[] {
   if (constraints.length === 0) return [...eligible];
   const chosen: Candidate[] = [];

@@ -1,7 +1,4 @@
-/**
- * This module describes each kind for the hub: where its replicas and its pod spec are, what it depends on, and whether
- * it may move.
- */
+/** Describes each kind for the hub: where its replicas and pod spec are, its dependencies, and whether it may move. */
 import { representative } from "../../api/custom_resources.ts";
 import type { CustomResourceDefinition, Pod } from "../../api/gen/types.ts";
 import { dig, isRecord, items, record, setOwn, text } from "../../api/json_value.ts";

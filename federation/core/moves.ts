@@ -25,10 +25,7 @@ export function isPurging({ previous, members }: PlacementContext): boolean {
   });
 }
 
-/**
- * Returns the next assignment on the way to `clusters`.
- * @param reasonOf why a member loses replicas
- */
+/** Returns the next assignment on the way to `clusters`. @param reasonOf why a member loses replicas */
 export function moveTo(
   situation: PlacementContext,
   clusters: TargetCluster[],

@@ -15,10 +15,7 @@ export interface ServedResources {
   readonly imports: ResourceInfo;
 }
 
-/**
- * Creates missing CRDs and waits until they are served. Existing CRDs are not modified.
- * @return null if the signal aborts first
- */
+/** Creates only missing CRDs, and waits until they are served. @return null if the signal aborts first */
 export async function installDefinitions(
   rest: RestClient,
   cluster: string,

@@ -41,9 +41,7 @@ export function connectCsi(
   return { ...csi, close: () => grpc.close() };
 }
 
-/**
- * Returns a client for an in-process driver. Messages are still encoded, so that absent fields get their zero values.
- */
+/** Messages to the in-process driver are still encoded, so that absent fields get their zero values. */
 export function csiInProcess(handlers: CsiHandlers): CsiConnection {
   return { ...callsOver((method, bytes) => dispatch(handlers, method, bytes)), close() {} };
 }

@@ -1,7 +1,4 @@
-/**
- * The fields of `csi.v1` and `pluginregistration` that are sent or read here. Messages of one shape share an entry, and
- * a map is a list of pairs on the wire.
- */
+/** The used fields of `csi.v1` and `pluginregistration`. Like messages share an entry; a map is a list of pairs. */
 export const schema = {
   Pair: { key: [1, "string"], value: [2, "string"] },
   Empty: {},

@@ -2,10 +2,7 @@ import { digestOf } from "../sha256.ts";
 
 export { digestOf };
 
-/**
- * Returns the name of a VolumeAttachment. A kubelet may not list them, so it must compute the same name as the
- * controller.
- */
+/** A kubelet may not list VolumeAttachments, so it must compute the same name as the controller. */
 export function attachmentName(
   volume: { readonly driver: string; readonly volumeHandle: string },
   node: string,

@@ -195,9 +195,7 @@ export function withMappedErrorsSync<T>(doing: string, work: () => T): T {
   }
 }
 
-/**
- * Queues the flush of a scratch file. Flushes run one at a time, and errors are ignored: the data need not be durable.
- */
+/** Flushes scratch files one at a time. Errors are ignored, because the data need not be durable. */
 type WriteBack = (sync: () => Promise<void>) => void;
 
 function createWriteBack(): WriteBack {

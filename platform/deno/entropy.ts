@@ -1,7 +1,4 @@
-/**
- * Seeds the TLS library on a background thread. Otherwise the first key generation or handshake would spend 45 ms
- * gathering entropy from CPU jitter.
- */
+/** Seeds the TLS library off-thread, or the first key or handshake would spend 45 ms on entropy from CPU jitter. */
 export function warmUpEntropy(): void {
   crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]).catch(() => {});
 }

@@ -53,9 +53,7 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): H
   return connection;
 }
 
-/**
- * Handles a new stream. Its callbacks capture as little as possible, because there may be thousands of open watches.
- */
+/** A stream's callbacks capture as little as possible, because there may be thousands of open watches. */
 function receive(
   stream: Http2Stream,
   fields: readonly Field[],

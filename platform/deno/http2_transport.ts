@@ -46,10 +46,7 @@ export function join(
   return connection;
 }
 
-/**
- * Serves HTTP/2 with our own code, because node:http2's server aborts the process
- * (docs/adr/0017-own-http2-for-grpc.md).
- */
+/** Uses our own HTTP/2, because node:http2's server aborts the process (docs/adr/0017-own-http2-for-grpc.md). */
 export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> {
   const at = parseAddress(options.address);
   const connections = new Set<Http2Connection>();

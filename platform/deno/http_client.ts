@@ -61,9 +61,7 @@ function createClient({ tls, direct }: HttpClientOptions, http2: boolean | "only
   return withProxyBypass(direct === true, () => Deno.createHttpClient({ ...options, ...identity }));
 }
 
-/**
- * Wraps a response body to apply the link's injected faults, and to call `done` when it ends, fails or is cancelled.
- */
+/** Applies the link's injected faults to a body, and calls `done` when it ends, fails or is cancelled. */
 function trackBody(
   body: ReadableStream<Uint8Array<ArrayBuffer>>,
   link: Link | null,

@@ -41,9 +41,7 @@ class InFlight {
   }
 }
 
-/**
- * Identifies the caller by source address, or returns undefined to reject it. Without `times` there are no timeouts.
- */
+/** Identifies the caller by source address; undefined rejects it. Without `times` there are no timeouts. */
 type CallerLookup = (
   remote: Deno.NetAddr,
 ) => (Pick<BackendConnection, "caller"> & Partial<BackendConnection>) | undefined;
@@ -100,9 +98,7 @@ function timed(times: BackendConnection["times"], completed: Promise<void>): voi
   completed.then(ended, ended);
 }
 
-/**
- * Stops the server by aborting it. `server.shutdown()` would wait forever for open watches, and prevents a later abort.
- */
+/** Aborts the server, because `server.shutdown()` would wait forever for open watches, and prevents a later abort. */
 async function stopServer(started: ReturnType<typeof startServer>): Promise<void> {
   started.abort();
   await started.server.finished;

@@ -16,10 +16,7 @@ export function findTool(tool: string): string | null {
   }) ?? null;
 }
 
-/**
- * Returns the reason to skip a test that needs these tools, or null if all are installed.
- * @throws in CI if a required tool is missing
- */
+/** Returns the reason to skip a test, or null if all tools are installed. @throws in CI if one is missing */
 export function requires(...tools: readonly string[]): string | null {
   const missing = tools.filter((tool) => findTool(tool) === null);
   if (missing.length === 0) return null;

@@ -28,10 +28,7 @@ function texts(value: unknown): string[] {
   return Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
 }
 
-/**
- * Returns the subject of the verified client certificate, or null. `authorized` must be checked first, because the
- * subject is readable even if verification failed.
- */
+/** Returns the verified client's subject, or null. The subject is readable even if `authorized` is false. */
 export function peerOf(socket: TLSSocket): PeerIdentity | null {
   if (socket.authorized !== true) return null;
   const certificate = socket.getPeerCertificate();

@@ -127,10 +127,7 @@ export class TlsBytes implements ByteConnection {
   }
 }
 
-/**
- * Serves one upgrade request. Deno.serve is unsuitable: it responds to non-WebSocket upgrades by itself, and reads
- * WebSockets without backpressure.
- */
+/** Deno.serve is unsuitable: it answers non-WebSocket upgrades by itself, and reads WebSockets without backpressure. */
 export async function serveUpgrade(
   socket: TLSSocket,
   flow: FlowControl,

@@ -5,9 +5,7 @@ function sizeOf(data: Uint8Array | string): number {
   return typeof data === "string" ? data.length : data.length;
 }
 
-/**
- * Wraps a standard WebSocket as a channel. Sends are queued until it opens, and exceeding the queue limit closes it.
- */
+/** Sends are queued until the WebSocket opens, and exceeding the queue limit closes it. */
 export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocketChannel {
   socket.binaryType = "arraybuffer";
   let pending: (Uint8Array | string)[] = [];

@@ -89,10 +89,7 @@ export interface LinkFaultsConfig {
   readonly nameOf: (address: string) => string | null;
 }
 
-/**
- * The faults of every link that this process dials. The dialer injects them in both directions, because the listener on
- * a Unix socket cannot identify its peer.
- */
+/** The dialer injects a link's faults in both directions, because a Unix socket's listener cannot identify its peer. */
 export class LinkFaults {
   readonly #config: LinkFaultsConfig;
   readonly #deps: Pick<Platform, "clock" | "timers" | "random">;
@@ -121,9 +118,7 @@ export class LinkFaults {
     for (const [name, link] of this.#links) this.#apply(name, link);
   }
 
-  /**
-   * Returns the link to the component at `address`, or null if there is none. A component's addresses share one link.
-   */
+  /** Returns the link to the component at `address`, or null. A component's addresses share one link. */
   to(address: string): Link | null {
     const name = this.#config.nameOf(address);
     if (name === null) return null;

@@ -14,10 +14,7 @@ export interface Call {
   readonly signal: AbortSignal | null;
 }
 
-/**
- * Sends requests to one server, opening connections as needed. Requests made in the same event loop turn share a write,
- * and requests that wait for a connection share a dial.
- */
+/** Requests to one server in the same event loop turn share a write. Those waiting for a connection share a dial. */
 export class Http2Fetcher {
   readonly #dial: (signal: AbortSignal) => Promise<Http2Connection>;
   readonly #closing = new AbortController();

@@ -23,10 +23,7 @@ export class HpackDecoder {
     this.#table = new DynamicTable(tableBytesMax);
   }
 
-  /**
-   * Decodes a header block. Returns null if its fields exceed `listBytesMax`, but still updates the table.
-   * @throws HpackError
-   */
+  /** Returns null if the fields exceed `listBytesMax`, but still updates the table. @throws HpackError */
   decode(block: Uint8Array, listBytesMax: number): Field[] | null {
     this.#bytes = block;
     this.#at = 0;

@@ -1,9 +1,6 @@
 import { shortLivedPool } from "../../base/byte_pool.ts";
 
-/**
- * The code length of each symbol in HPACK's Huffman code (RFC 7541 Appendix B). The code is canonical, so the lengths
- * determine the codes.
- */
+/** The length of each symbol's code (RFC 7541 Appendix B). The code is canonical, so these determine it. */
 const lengths: readonly number[] = [
   ...[13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28],
   ...[28, 28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6, 5, 5, 5, 6, 6, 6, 6, 6, 6, 6, 7, 8, 15],

@@ -2,10 +2,7 @@ import { shortLivedPool } from "../../base/byte_pool.ts";
 import { toError } from "../../base/errors.ts";
 import { http2Limits } from "./limits.ts";
 
-/**
- * The output queue of a connection. Data queued in one event loop turn is coalesced into writes of at most
- * `http2Limits.transportWriteBytes`.
- */
+/** Coalesces a connection's data of one event loop turn into writes of at most `http2Limits.transportWriteBytes`. */
 export class WriteQueue {
   /** The bytes must not be modified until the promise resolves. */
   readonly #write: (bytes: Uint8Array) => Promise<void>;

@@ -74,10 +74,7 @@ function applyTorn(to: GrowingBytes, offset: number, bytes: Uint8Array, random: 
   }
 }
 
-/**
- * A file's mode and owner. A crash never loses them, since nothing that is simulated depends on when they become
- * durable.
- */
+/** A crash never loses a mode or an owner, since nothing simulated depends on when they become durable. */
 export interface Attributes {
   mode: number;
   uid: number;

@@ -73,10 +73,7 @@ export class Scheduler {
     return this.#executed;
   }
 
-  /**
-   * Counts a clock read, to detect busy loops that never leave the microtask queue. Loops through timers are detected
-   * after each task instead. @throws SpinError
-   */
+  /** Detects busy loops in the microtask queue. Timer loops are detected after each task. @throws SpinError */
   clockRead(machine: string): void {
     if (!this.#running) return;
     this.#lastReader = machine;

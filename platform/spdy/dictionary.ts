@@ -1,9 +1,6 @@
 import { utf8 } from "../../base/bytes.ts";
 
-/**
- * The header names in SPDY's preset zlib dictionary. In the dictionary each has a four-byte length prefix.
- * @see SPDY Protocol Draft 3.1, 2.6.10.1
- */
+/** The header names of the preset zlib dictionary, where each has a four-byte length (SPDY Draft 3.1, 2.6.10.1). */
 const names = [
   "options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow",
   "authorization cache-control connection content-base content-encoding content-language content-length",

@@ -53,9 +53,7 @@ function plainBlock(headers: SpdyHeaders): Uint8Array {
   return block;
 }
 
-/**
- * The compressed bytes inflated per step. At deflate's maximum ratio of 1032 a step overshoots the limit by 264 KiB.
- */
+/** The compressed bytes per step. At deflate's maximum ratio of 1032, a step overshoots the limit by 264 KiB. */
 const inflateStep = 256;
 
 /** Decodes header blocks. All blocks on a connection form one zlib stream, so none may be skipped. */

@@ -14,9 +14,7 @@ export interface Span {
 
 /** Creates spans. Every span is exported, so sampling is the caller's decision. */
 export interface Tracer {
-  /**
-   * Starts a span. `origin.parent`, which may be in another process, is its parent; `origin.link` is a related span.
-   */
+  /** `origin.parent` may be in another process. `origin.link` is a related span. */
   start(
     name: string,
     kind: SpanKind,

@@ -11,10 +11,7 @@ export function acceptKey(key: string): string {
   return createHash("sha1").update(key + guid).digest("base64");
 }
 
-/**
- * The server end of an established WebSocket. Messages are pulled one at a time, which provides the backpressure that
- * the standard WebSocket lacks.
- */
+/** Messages are pulled one at a time, which provides the backpressure that the standard WebSocket lacks. */
 export class ServerWebSocket {
   readonly #connection: ByteConnection;
   readonly #reader = new MessageReader();

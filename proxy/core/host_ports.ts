@@ -2,10 +2,7 @@ import type { Pod } from "../../api/gen/types.ts";
 import { isDeleted } from "../../api/meta.ts";
 import { type Endpoint, type Route, routeKey } from "./table.ts";
 
-/**
- * Builds routes, without a cluster IP, for the `hostPort`s of a node's pods. A terminating pod yields its port to its
- * replacement.
- */
+/** Builds routes, without a cluster IP, for a node's pods. A terminating pod yields its port to its replacement. */
 export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: string): [string, Route][] {
   const routes = new Map<string, Route>();
   for (const pod of pods.toSorted((a, b) => Number(isDeleted(a)) - Number(isDeleted(b)))) {

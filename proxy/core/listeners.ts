@@ -78,10 +78,7 @@ export function permitted(
   return endpoints.filter(({ ip, port }) => permits({ from: clientIP, to: ip, protocol, port }));
 }
 
-/**
- * Returns the endpoints that may serve a client that connected to `binding`.
- * @param clientNode null if the client is not a pod, in which case no node is preferred
- */
+/** @param clientNode null if the client is not a pod, in which case no node is preferred */
 export function endpointsFor(route: Route, { at, node = "" }: Binding, clientNode: string | null): readonly Endpoint[] {
   switch (at) {
     case "service":

@@ -22,10 +22,7 @@ export interface PolicyObjects {
 export type Direction = "ingress" | "egress";
 export const directions: readonly Direction[] = ["egress", "ingress"];
 
-/**
- * NetworkPolicies with selectors resolved to addresses. Rules refer to groups by index, so that pod churn changes only
- * the groups.
- */
+/** NetworkPolicies resolved to addresses. Rules refer to groups by index, so pod churn changes only the groups. */
 export interface Policies {
   /** The policies for each direction; null if there are none. */
   readonly rules: Readonly<Record<Direction, readonly Policy[] | null>>;
@@ -50,9 +47,7 @@ export interface AllowRule {
 
 export type Ports = { readonly protocol: Protocol } & (Ipv4Range | { readonly named: number });
 
-/**
- * Returns null if there are no policies. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
- */
+/** Returns null if there are none. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
 export function compilePolicies(objects: PolicyObjects): Policies | null {
   if (objects.policies.length === 0) return null;
   const index = new PodIndex(objects);

@@ -20,10 +20,7 @@ export function noneAvailable(total: number, counts: ReadonlyMap<string, number>
   return `0/${total} nodes are available: ${[...counts].map(([text, count]) => `${count} ${text}`).sort().join(", ")}.`;
 }
 
-/**
- * Explains why a pod fits on no node. @param evaluation with `feasible` 0
- * @see k8s.io/kubernetes pkg/scheduler/framework/types.go, FitError
- */
+/** Explains why a pod fits on no node, as upstream's FitError does. @param evaluation with `feasible` 0 */
 export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Diagnosis {
   const { profile, pod, preselected, snapshot: { nodes } } = filterRunner;
   if (preselected.reason !== null) {

@@ -1,8 +1,6 @@
 import type { NodeInfo } from "./node_info.ts";
 
-/**
- * The results of filtering and scoring for one pod, valid until the evaluator's next call. Indexes are the snapshot's.
- */
+/** One pod's filter and score results, valid until the evaluator's next call. Indexes are the snapshot's. */
 export interface Evaluation {
   readonly feasible: number;
   /** The best total score; -1 when no node is feasible. */

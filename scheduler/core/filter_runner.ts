@@ -28,19 +28,13 @@ export class FilterRunner {
     this.preselected = profile.preselect(pod, snapshot);
   }
 
-  /**
-   * The node's status code, 0 if the pod fits. It must fit without the nominated pods too, because they may never
-   * arrive.
-   */
+  /** Returns 0 if the pod fits. It must fit without the nominated pods too, because they may never arrive. */
   code(node: NodeInfo): number {
     if (this.preselected.nodes?.has(node.name) === false) return outsideCode;
     return this.#firstCode(node) || (this.#withNominatedPods(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /**
-   * Returns whether only NodeResourcesFit can reject this node, whichever pods are on it, and only for resources that
-   * the kernel sums.
-   */
+  /** Whether only NodeResourcesFit can reject this node, whatever its pods, and only for what the kernel sums. */
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
     // Filters earlier than the rejecting one have already passed the node.
     const rejecting = this.profile.filterOf(code)?.code ?? 0;

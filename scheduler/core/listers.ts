@@ -9,9 +9,7 @@ import { noVolumes, type VolumeSources } from "./volumes.ts";
 /** The objects other than nodes and pods that plug-ins read. */
 export interface Listers {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
-  /**
-   * Returns the selector for the pods of the same Services and the same controller. It is empty if the pod has neither.
-   */
+  /** Selects the pods of the same Services and the same controller. It is empty if the pod has neither. */
   readonly peersOf: (pod: PodInfo) => Selector;
   readonly budgets: (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
   readonly storage: VolumeSources;

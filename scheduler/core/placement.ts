@@ -7,10 +7,7 @@ import type { Release } from "./plugin.ts";
 import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/**
- * The result of one scheduling attempt. If it found a node, the pod is assumed there and has its reservations until
- * `release`.
- */
+/** If the attempt found a node, the pod is assumed there and has its reservations until `release`. */
 export interface Placement {
   /** The pod, with its volume requirements resolved. */
   readonly pod: PodInfo;

@@ -8,11 +8,7 @@ import type { Snapshot } from "./snapshot.ts";
 
 export const maxNodeScore = 100;
 
-/**
- * A scheduler plugin and the extension points that it implements. To enable one, list it in `plugins/mod.ts`. Plugins
- * are synchronous and do no I/O.
- * @see KEP-624
- */
+/** A plugin's extension points (KEP-624), which are synchronous and do no I/O. `plugins/mod.ts` lists the plugins. */
 export interface Plugin {
   /** The upstream plugin name, shown in Events, metrics and decisions. */
   readonly name: string;

@@ -58,10 +58,7 @@ interface Entry extends Mutable<QueuedPod> {
   ticket: number;
 }
 
-/**
- * A heap item copies the fields that order its entry, because an entry changes while its stale items are still in a
- * heap.
- */
+/** An item copies the fields that order its entry, because the entry changes while stale items are still in a heap. */
 interface Item {
   readonly entry: Entry;
   readonly ticket: number;

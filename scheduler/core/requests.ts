@@ -37,10 +37,7 @@ export function isScalarResource(name: string): boolean {
   return name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 }
 
-/**
- * Returns a pod's requests as kube-scheduler counts them: summed exactly, then rounded up once. Quantities must be
- * valid, which API validation ensures.
- */
+/** Sums exactly and rounds up once, as kube-scheduler does. API validation ensures that quantities are valid. */
 export function requestOf(pod: Readonly<Pod>): PodRequest {
   return plainRequest(pod) ?? exactRequest(pod);
 }

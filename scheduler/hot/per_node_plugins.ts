@@ -10,10 +10,7 @@ export type NodeScorer = (node: NodeInfo) => number;
 
 const noScorers: ReadonlyMap<string, NodeScorer> = new Map();
 
-/**
- * Runs the plugins that have no kernel column, node by node and only for pods that they apply to. Their results are
- * merged into the kernel's output arrays.
- */
+/** Runs the plugins without a kernel column node by node, where they apply, and merges into the kernel's output. */
 export class PerNodePlugins {
   readonly #profile: Profile;
   readonly #filters: readonly ListedFilter[];

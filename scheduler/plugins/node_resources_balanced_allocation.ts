@@ -15,10 +15,7 @@ export function balance(
   return Math.trunc((1 - deviation) * maxNodeScore);
 }
 
-/**
- * Prefers nodes whose balance the pod improves. The score is 75 for no change and 100 for the largest improvement.
- * @see kubernetes/kubernetes#135573, in v1.36
- */
+/** Scores 75 if the pod leaves a node's balance unchanged, up to 100 if it improves it (kubernetes#135573, v1.36). */
 export const nodeResourcesBalancedAllocation = {
   name: "NodeResourcesBalancedAllocation",
   score: {

@@ -12,10 +12,7 @@ interface Change {
 
 const changesMax = 1_000_000;
 
-/**
- * Records a range of the cluster's history across several kinds, to be played back in order. It relies on all kinds'
- * resourceVersions being revisions of a single store.
- */
+/** Records several kinds' history for playback in order. All resourceVersions must be revisions of a single store. */
 export class RecordedHistory {
   readonly #client: RestClient;
   readonly #from: number;
@@ -58,10 +55,7 @@ export class RecordedHistory {
     };
   };
 
-  /**
-   * Returns the changes of all opened resources, starting with their initial state.
-   * @throws ApiError 410 if the starting revision has been compacted
-   */
+  /** Returns the opened resources' initial state and changes. @throws ApiError 410 if the start was compacted */
   async read(): Promise<readonly Change[]> {
     await Promise.all(this.#readers.map((read) => read()));
     return this.#changes.sort((a, b) => a.revision - b.revision);

@@ -34,10 +34,7 @@ export interface SeedState {
   readonly parts: () => AsyncIterable<Uint8Array>;
 }
 
-/**
- * Verifies a backup and returns the initial state for a new cluster.
- * @throws StoreError like `readBackup`. Iterating over `parts` can throw it too.
- */
+/** Verifies a backup first. @throws StoreError like `readBackup`, also while iterating over `parts` */
 export async function readState(
   disk: Disk,
   path: string,
@@ -72,10 +69,7 @@ async function* partsOf(
 /** The synthetic log position of the initial snapshot on every member of a restored cluster. */
 const seedPoint = { index: 1, term: 1 };
 
-/**
- * Initializes a new member's data directory with the restored state. Every member must be seeded identically.
- * @throws StoreError InvalidArgument if the directory is not empty
- */
+/** Every member must be seeded identically. @throws StoreError InvalidArgument if the directory is not empty */
 export async function seedMember(
   member: {
     readonly clusterId: string;

@@ -81,10 +81,7 @@ export async function leaveQueue(store: Store, key: Uint8Array, revision: number
   return response.revision;
 }
 
-/**
- * Watches until `isDone` returns true for an event. A lost watch is resumed.
- * @throws StoreError such as Compacted, or the signal's reason
- */
+/** Watches, resuming if lost, until `isDone`. @throws StoreError such as Compacted, or the signal's reason */
 export async function follow(
   store: Store,
   request: WatchRequest & { readonly startRevision: number },

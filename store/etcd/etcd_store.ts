@@ -248,9 +248,7 @@ class EtcdStore implements Store {
     }
   }
 
-  /**
-   * Checks whether progress notifications can be trusted. In older etcds they can overtake events (etcd issue 15220).
-   */
+  /** In older etcds, progress notifications can overtake events (etcd issue 15220), and cannot be trusted. */
   async #detectVersion(): Promise<void> {
     const types = ["StatusRequest", "StatusResponse"] as const;
     const { answer } = await this.#call("Maintenance/Status", types, {}, { repeatable: true });

@@ -5,10 +5,7 @@ import { numberOf } from "./ids.ts";
 import { etcdLimits } from "./limits.ts";
 import type { Input } from "./messages.ts";
 
-/**
- * Builds etcd response headers. The term, and the default revision, are the newest that this gateway has seen. It polls
- * its member's status once a second.
- */
+/** The term and default revision of response headers are the newest seen. The member is polled once a second. */
 export class Headers {
   readonly memberId: bigint;
   readonly #clusterId: bigint;

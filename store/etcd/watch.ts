@@ -68,10 +68,7 @@ class WatchStream {
     watch.start();
   }
 
-  /**
-   * Tracks whether a watch has a member. A stream that requires a leader ends only after `leaderlessMs`, so that it
-   * survives a leader change.
-   */
+  /** A stream that requires a leader ends only `leaderlessMs` after losing its member, to survive an election. */
   #setServed(watch: StreamWatch, isServed: boolean): void {
     if (!this.#requireLeader) return;
     if (isServed) this.#unserved.delete(watch);
@@ -184,10 +181,7 @@ interface StreamPort {
   served(isServed: boolean): void;
 }
 
-/**
- * One etcd watch, backed by a store watch. If its member is lost or the client is too slow, it stops and later resumes
- * after the last delivered revision.
- */
+/** If its member is lost or the client is too slow, a watch stops, and resumes after the last delivered revision. */
 class StreamWatch implements WatchSink {
   readonly id: number;
   readonly #request: Message<"WatchCreateRequest">;

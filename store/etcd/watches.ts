@@ -16,10 +16,7 @@ type OpenCall = (
   answers: { onMessage(bytes: Uint8Array): void; onEnd(error: GrpcError | null): void },
 ) => Promise<GrpcClientCall>;
 
-/**
- * Multiplexes all watches of an etcd-backed store on one Watch stream. If the stream ends, every watch fails with
- * Unavailable, and the next watch opens a new stream.
- */
+/** All watches share one Watch stream. If it ends, each fails with Unavailable, and the next opens a new stream. */
 export class EtcdWatches {
   readonly #open: OpenCall;
   /** Whether this etcd's progress notifications can be trusted (etcd issue 15220). */

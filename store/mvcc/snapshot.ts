@@ -171,9 +171,7 @@ export function encodeSnapshot(mvcc: Mvcc): Uint8Array {
   }
 }
 
-/**
- * Replaces the content of `mvcc`. Throws RangeError for a truncated snapshot, and BugError for a wrong magic number.
- */
+/** Replaces the content of `mvcc`. @throws RangeError if truncated, BugError for a wrong magic number */
 export function restoreSnapshot(mvcc: Mvcc, bytes: Uint8Array): void {
   const reader = new ByteReader(bytes, littleEndian);
   const kind = reader.u32();

@@ -10,10 +10,7 @@ export interface MemberIdentity {
   readonly id: string;
 }
 
-/**
- * Returns the frame that rejects a hello, or null if the hello is accepted.
- * @param certificate the sender's verified identity, or null without TLS
- */
+/** Returns the rejecting frame, or null. @param certificate the sender's verified identity, or null without TLS */
 export function checkHello(
   hello: Hello,
   certificate: PeerIdentity | null,

@@ -211,10 +211,7 @@ export class Transport {
     this.#log.warn(message, { member, reason });
   }
 
-  /**
-   * Handles a lost connection. A timeout does not prove that the peer died, so that is left to the adaptive election
-   * timeout.
-   */
+  /** A timeout does not prove that the peer died, so that is left to the adaptive election timeout. */
   #onLost(id: MemberId, isSilent = false): void {
     if (this.#closed) return;
     const peer = this.#peers.get(id);

@@ -216,9 +216,7 @@ function entryText(entry: Entry): string {
   }
 }
 
-/**
- * Formats voters as `{1 2 3}`, a joint configuration as `{3 4}&{1 2}`, learners after `~` and future ones after `~~`.
- */
+/** Writes voters as `{1 2 3}`, a joint configuration as `{3 4}&{1 2}`, learners after `~`, future ones after `~~`. */
 export function formatConfiguration(configuration: Configuration): string {
   const { voters, outgoing, learners, learnersNext } = configuration;
   const old = isJoint(configuration) ? `&{${outgoing.join(" ")}}` : "";

@@ -63,10 +63,7 @@ export function afterLeaving({ voters, learners, learnersNext }: Configuration):
   return { voters, outgoing: [], learners: [...learners, ...learnersNext], learnersNext: [] };
 }
 
-/**
- * Encodes a `config` entry. It holds the whole configuration rather than a delta, so it does not depend on earlier
- * entries. `context` is opaque to the core.
- */
+/** An entry holds the whole configuration, so it does not depend on earlier ones. `context` is opaque to the core. */
 export function encodeConfiguration(configuration: Configuration, context: Uint8Array): Uint8Array<ArrayBuffer> {
   const writer = new ByteWriter();
   writeConfiguration(writer, configuration);

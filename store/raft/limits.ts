@@ -23,10 +23,7 @@ export const raftLimits: RaftLimits = {
   maxApplyEntries: 1024,
 };
 
-/**
- * The ticks between the campaigns of members that lost the leader at the same moment. Two ticks give the first one a
- * round trip each for its pre-vote and vote.
- */
+/** Members that lost the leader together campaign this far apart: a round trip each for the pre-vote and vote. */
 export const lostLeaderStaggerTicks = 2;
 
 /**

@@ -200,9 +200,7 @@ export class RaftLog {
     this.#stable = Math.min(this.#stable, index - 1);
   }
 
-  /**
-   * Returns the last position <= `from` with a term <= `term`, or the compaction point: where two logs may still match.
-   */
+  /** Returns where two logs may still match: the last position <= `from` with a term <= `term`, or the base. */
   lastIndexWithin(term: Term, from: LogIndex): SnapshotPoint {
     let index = Math.min(from, this.lastIndex);
     while (index > this.#base.index && (this.termAt(index) ?? 0) > term) index--;

@@ -136,10 +136,7 @@ export class Progress {
     return advanced;
   }
 
-  /**
-   * Records the rejection of the append with `prevIndex` `refused`, and backs up to `retryAt`.
-   * @return false if the response is stale
-   */
+  /** Backs up to `retryAt` after the append with `prevIndex` `refused` failed. @return false if that is stale */
   refused(refused: LogIndex, retryAt: LogIndex): boolean {
     if (this.#state === "snapshot") return false;
     if (this.#state === "replicate") {

@@ -1,9 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import type { Configuration, LogIndex, MemberId } from "./messages.ts";
 
-/**
- * Quorum arithmetic for one set of voters. It is injected, so that tests can validate their checkers with a wrong one.
- */
+/** Quorum arithmetic is injected, so that tests can validate their checkers with a wrong one. */
 export interface Quorum {
   /** Returns the highest index that a quorum has, given each voter's match index. */
   committed(matches: readonly number[]): number;
@@ -41,10 +39,7 @@ export function committedIn(
   return outgoing.length === 0 ? incoming : Math.min(incoming, quorum.committed(outgoing.map(matchOf)));
 }
 
-/**
- * Returns "won" if both halves of a joint configuration win, and "lost" if either loses. `voteOf` returns undefined for
- * a voter that has not responded.
- */
+/** Both halves of a joint configuration must win, and either can lose. `voteOf` is undefined for a silent voter. */
 export function outcomeIn(
   quorum: Quorum,
   { voters, outgoing }: Configuration,

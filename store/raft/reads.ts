@@ -2,9 +2,7 @@ import type { MemberId } from "./messages.ts";
 import { markCommitUnsent, sendHeartbeats } from "./replication.ts";
 import { envelope, followsRule, isQuorum, ownTermCommitted, type RaftState } from "./state.ts";
 
-/**
- * Linearizable reads with ReadIndex (thesis §6.4). Any member can request one; the leader confirms it by heartbeats.
- */
+/** Linearizable reads with ReadIndex (thesis §6.4). Any member can ask; the leader confirms by heartbeats. */
 
 /**
  * Requests a {@linkcode ReadState}. The request can be lost, so retry it after a timeout.

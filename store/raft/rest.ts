@@ -1,8 +1,6 @@
 import type { RaftState } from "./state.ts";
 
-/**
- * The core's support for quiescence ("rest"), in which heartbeats slow down. replica/pace.ts decides when to use it.
- */
+/** Quiescence ("rest"), in which heartbeats slow down. replica/pace.ts decides when to use it. */
 
 /** Whether this member is an idle leader, and every follower is caught up and responded to the last heartbeat. */
 export function canRest(state: RaftState): boolean {

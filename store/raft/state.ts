@@ -49,9 +49,7 @@ export class RaftState {
   // When to campaign: campaign.ts, tick.ts, connections.ts
   /** Times the leader's silence. It restarts with every campaign. */
   readonly electionTimer: ElectionTimer;
-  /**
-   * The random ticks added to the election timeout. They are drawn for every campaign, to avoid repeated split votes.
-   */
+  /** These ticks, added to the election timeout, are drawn for every campaign to avoid repeated split votes. */
   jitterTicks = 0;
   /** If set, a shorter election timeout in ticks. */
   soonTicks: number | null = null;
@@ -61,9 +59,7 @@ export class RaftState {
   readonly reached = new Set<MemberId>();
   /** The connection to the leader ended, and no leader was heard since. */
   lostLeader = false;
-  /**
-   * A pre-vote that was rejected because the leader seemed alive. Its sender may just have noticed the failure first.
-   */
+  /** A pre-vote rejected because the leader seemed alive. Its sender may just have noticed the failure first. */
   earlyPreVote: VoteMessage | null = null;
   /** The other members' votes in this campaign. */
   readonly votes = new Map<MemberId, boolean>();
@@ -76,10 +72,7 @@ export class RaftState {
   uncommittedBytes = 0;
   /** No configuration change may be proposed until this entry is applied. */
   pendingChange: LogIndex = 0;
-  /**
-   * Whether the pending change removes this leader. It then stops appending, or its log would beat the others' in
-   * votes.
-   */
+  /** A leader that the pending change removes stops appending, or its log would beat the others' in votes. */
   leaving = false;
   readonly reads = new ReadRounds();
   transferTarget: MemberId | null = null;

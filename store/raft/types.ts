@@ -22,9 +22,7 @@ export type RaftRule =
 export interface RaftConfig {
   readonly id: MemberId;
   readonly heartbeatTicks: number;
-  /**
-   * The minimum election timeout. Up to half as much is added at random (paper §5.2), and ElectionTimer can raise it.
-   */
+  /** The minimum timeout. Up to half as much is added at random (paper §5.2), and ElectionTimer can raise it. */
   readonly electionTicks: number;
   /** Followers that the quorum does not need get one append a tick. */
   readonly batchesAppends?: boolean | undefined;

@@ -19,9 +19,7 @@ export interface ReadyLoopParts<R> {
   readonly snapshots: Snapshotter<R>;
 }
 
-/**
- * Executes the core's Ready output: sends messages, applies entries, completes reads and persists, one save at a time.
- */
+/** Executes the core's Ready: sends messages, applies entries, completes reads and persists, one save at a time. */
 export class ReadyLoop<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
@@ -55,9 +53,7 @@ export class ReadyLoop<R> {
     return this.#backlog;
   }
 
-  /**
-   * Ticks the core, unless a save hangs: a leader with a stuck disk must stop its heartbeats, so that it is replaced.
-   */
+  /** No tick passes while a save hangs: a leader with a stuck disk must stop its heartbeats, to be replaced. */
   tickCore(): void {
     const { raft, config } = this.#state;
     if (this.#savingTicks !== null && ++this.#savingTicks > stuckDiskElections * config.timers.electionTicks) return;

@@ -162,10 +162,7 @@ class RunningReplica<R> implements Replica<R> {
     this.#ticker.start();
   }
 
-  /**
-   * Appends a WAL frame and records it in the watermark before any vote, so that a rollback to an older log is
-   * detected.
-   */
+  /** A WAL frame is recorded in the watermark before any vote, so that a rollback to an older log is detected. */
   async #openWatermark(): Promise<void> {
     const { config, deps, storage: { wal, restored } } = this.#state;
     if (config.watermark === undefined) return;

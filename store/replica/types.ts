@@ -30,10 +30,7 @@ export interface ReplicaTimers {
   readonly electionTicks: number;
   /** Sends followers outside the quorum only one append per tick. It is meant for members that share a machine. */
   readonly batchesAppends?: boolean;
-  /**
-   * Enables quiescence: with at most `maxRequests` per `ticks` (up to 255), the leader sends one heartbeat in that
-   * time.
-   */
+  /** Enables quiescence: with at most `maxRequests` per `ticks` (up to 255), the leader sends one heartbeat. */
   readonly rest?: { readonly ticks: number; readonly maxRequests: number };
 }
 
@@ -90,9 +87,7 @@ export interface ReplicaTesting {
   readonly without?: ReplicaRule;
 }
 
-/**
- * `markSnapshots` writes a WAL mark for each snapshot. `snapshotAtApplied` labels a snapshot with the applied index.
- */
+/** `markSnapshots` writes a WAL mark for each snapshot. `snapshotAtApplied` labels it with the applied index. */
 export type ReplicaRule = "markSnapshots" | "snapshotAtApplied";
 
 export interface ReplicaStatus extends RaftStatus {

@@ -70,10 +70,7 @@ export async function openStorage(options: WalOptions, watermark = 0): Promise<S
   return { wal, snapshots, restored: snapshot, firstConfiguration: replay.configuration, tornBytes };
 }
 
-/**
- * Reads the state that `openStorage` would restore, without changing anything. Returns null without a log.
- * @throws StoreError Corrupt
- */
+/** Reads what `openStorage` would restore, changing nothing. Returns null without a log. @throws StoreError Corrupt */
 export async function readStorage(
   location: LogLocation,
 ): Promise<{ readonly restored: Storage["restored"]; readonly lastFrame: number } | null> {
@@ -104,10 +101,7 @@ async function replaySegments(
   replay: LogReplay,
 ): Promise<SegmentContent & { size: number }> {
   let chain: ChainPoint | null = null;
-  /**
-   * The error for garbage at the end of the previous segment. It is harmless recycled data if this segment continues
-   * it.
-   */
+  /** Garbage at the end of the previous segment is harmless recycled data if this segment continues it. */
   let tornTailError: StoreError | null = null;
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1];

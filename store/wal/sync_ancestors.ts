@@ -1,9 +1,6 @@
 import { type Disk, DiskError } from "../../platform/mod.ts";
 
-/**
- * Syncs every ancestor of `directory`, which a crashed earlier start may have created without syncing. An ancestor that
- * we may not open was not created by us, and is skipped.
- */
+/** A crashed start may have created ancestors without syncing. One that we may not open is not ours, and is skipped. */
 export async function syncAncestors(disk: Disk, directory: string): Promise<void> {
   for (let path = directory; path !== ""; path = path.slice(0, path.lastIndexOf("/"))) {
     const parent = path.slice(0, Math.max(path.startsWith("/") ? 1 : 0, path.lastIndexOf("/"))) || ".";

@@ -122,9 +122,7 @@ export class WatchHub {
     return any;
   }
 
-  /**
-   * Delivers one revision's changes to the synced watches. Writes made by a sink are queued and delivered afterwards.
-   */
+  /** Delivers one revision to the synced watches. Writes made by a sink are queued and delivered afterwards. */
   publish(revision: Revision, changes: readonly HistoryEntry[]): void {
     this.#pending.push({ revision, changes });
     if (this.#publishing) return;

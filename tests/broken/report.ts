@@ -5,10 +5,7 @@ import type { Sample } from "./samples.ts";
 /** The limits that docs/unattended.md promises. */
 export const limits = { liveMbPerHour: 5, logKbPerHour: 20, descriptorsPerHour: 60, writesMs: 3_000 };
 
-/**
- * A store member keeps this much for each write, with or without a fault, until its history and its log reach their
- * limits.
- */
+/** A member keeps this much for each write, fault or not, until its history and its log reach their limits. */
 const historyBytesPerWrite = 300;
 
 export interface Rates {

@@ -82,9 +82,7 @@ export class Visitor implements AsyncDisposable {
     return response.status;
   }
 
-  /**
-   * Checks that the page keeps WCAG 2.1 AA as far as axe can tell, fits the window, and has made no element of markup.
-   */
+  /** Checks that the page keeps WCAG 2.1 AA as far as axe can tell, fits the window, and shows markup as text. */
   async audit(): Promise<void> {
     await this.page.evaluate(axe.source);
     const { violations } = await this.page.evaluate<axe.AxeResults>(

@@ -169,10 +169,7 @@ export class World implements AsyncDisposable {
     }
   }
 
-  /**
-   * Does the work of the scheduler and the kubelets: binds, runs and ends pods.
-   * @param run false leaves pods unready
-   */
+  /** Binds, runs and ends pods, as the scheduler and the kubelets do. @param run false leaves pods unready */
   async workPods(run = true): Promise<void> {
     const names = [...this.living];
     let next = 0;

@@ -5,10 +5,7 @@ export interface TrackedCrypto extends Disposable {
   idle(): Promise<void>;
 }
 
-/**
- * Web Crypto works on other threads, in real time. If virtual time ran on meanwhile, a busy machine would make a
- * signature take longer than anybody waits for it.
- */
+/** Web Crypto takes real time. If virtual time ran on meanwhile, a busy machine would make signatures time out. */
 export function trackCrypto(): TrackedCrypto {
   const underWay = new Set<Promise<unknown>>();
   const methods = ["generateKey", "importKey", "exportKey", "sign", "verify", "digest"] as const;

@@ -1,7 +1,4 @@
-/**
- * This module decides which test files share a process, and which processes may run at the same time. Every list holds
- * path prefixes.
- */
+/** Decides which test files share a process, and which processes run together. Every list holds path prefixes. */
 
 /** Timing-sensitive test files. Nothing runs concurrently with them. */
 const runsAlone: readonly string[] = [

@@ -18,10 +18,7 @@ export function rejectionReason({ host, origin }: RequestOrigin, isLocal: boolea
   return isSameOrigin ? null : "The dashboard answers only its own page";
 }
 
-/**
- * These headers go on every response. Styles may be inline because the editor and the terminal write their own; they
- * can fetch nothing.
- */
+/** Styles may be inline because the editor and the terminal write their own; they can fetch nothing. */
 export const securityHeaders = {
   "content-security-policy": "default-src 'none'; script-src 'self'; connect-src 'self'; img-src 'self'; " +
     "style-src 'self' 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",

@@ -49,10 +49,7 @@ function found(answers: readonly (ResourceRecord | null)[], additionals: readonl
   return { kind: "found", answers: answers.filter((each) => each !== null), additionals };
 }
 
-/**
- * Resolves a name in the cluster domain according to the Kubernetes DNS specification.
- * @param own the labels of the name that precede `zone`
- */
+/** Follows the Kubernetes DNS specification. @param own the labels of the name that precede `zone` */
 export function answerCluster(
   question: Question,
   own: Name,

@@ -1,7 +1,4 @@
-/**
- * A domain name as a list of labels, without the root label and with one character per byte. `www.example.org` is
- * `["www", "example", "org"]`, and the root is `[]`.
- */
+/** A domain name's labels, one character per byte: `example.org` is `["example", "org"]`, and the root is `[]`. */
 export type Name = readonly string[];
 
 export const maxLabelBytes = 63;

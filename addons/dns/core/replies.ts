@@ -7,10 +7,7 @@ export interface CachedReply<T> {
   readonly note: T;
 }
 
-/**
- * Caches authoritative replies by the bytes of their query. Entries have no TTL: the whole cache is cleared when
- * `version`, which counts changes to the source data, changes.
- */
+/** Caches authoritative replies by query bytes, without a TTL: a new `version` of the source data clears all. */
 export class ReplyCache<T> {
   readonly #entries = new Map<string, CachedReply<T>>();
   #version = 0;

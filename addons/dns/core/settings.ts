@@ -30,10 +30,7 @@ export type Fallthrough = readonly Name[] | null;
 
 export interface ClusterSettings {
   readonly zones: readonly Name[];
-  /**
-   * The subset of `zones` that serves imported Services. If it is empty, `clusterset.local` serves them while there are
-   * any.
-   */
+  /** The `zones` that serve imported Services. If it is empty, `clusterset.local` does while there are any. */
   readonly clusterSetZones: readonly Name[];
   readonly pods: "disabled" | "insecure" | "verified";
   readonly ttlSeconds: number;

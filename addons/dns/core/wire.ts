@@ -150,10 +150,7 @@ class Reader {
   }
 }
 
-/**
- * @param maxBytes records that do not fit are dropped. This sets the TC flag, unless only additional records are
- * dropped.
- */
+/** @param maxBytes records beyond it are dropped, which sets TC unless they are only additional records */
 export function encodeMessage(message: Message, maxBytes = 0xffff): Uint8Array {
   const writer = new Writer();
   const { edns } = message;

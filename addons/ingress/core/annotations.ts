@@ -9,10 +9,7 @@ const prefix = "nginx.ingress.kubernetes.io/";
 const accessControlAnnotations =
   /^(auth-|(white|allow|deny)list-source-range$|enable-modsecurity$|proxy-ssl-|ssl-passthrough$)|-snippet$/;
 
-/**
- * Parses an Ingress's ingress-nginx annotations.
- * @param warn called for each annotation that is unsupported or has an invalid value
- */
+/** Parses ingress-nginx annotations. @param warn called for each one that is unsupported or invalid */
 export function readAnnotations(
   all: Readonly<Record<string, string>>,
   warn: (reason: string, message: string) => void,

@@ -58,10 +58,7 @@ export function certificateFor({ certificates, wildcards }: Site, serverName: st
   );
 }
 
-/**
- * Decides whether a request is forwarded to a backend or answered by the proxy.
- * @param random returns numbers in [0, 1)
- */
+/** Decides whether a backend or the proxy answers a request. @param random returns numbers in [0, 1) */
 export function routeRequest(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
   const queryStart = head.target.indexOf("?");
   const rawPath = queryStart < 0 ? head.target : head.target.slice(0, queryStart);

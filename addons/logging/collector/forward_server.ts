@@ -14,9 +14,7 @@ export interface ForwardOptions {
   readonly sharedKey: string;
 }
 
-/**
- * Decompresses gzip, including Fluentd's multi-member form that DecompressionStream rejects. Throws above `maxBytes`.
- */
+/** Unlike DecompressionStream, this accepts Fluentd's multi-member gzip. It throws above `maxBytes`. */
 export type Gunzip = (bytes: Uint8Array, maxBytes: number) => Uint8Array;
 
 type Deps = Pick<Platform, "clock" | "timers" | "random" | "network" | "log"> & {

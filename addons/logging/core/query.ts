@@ -18,10 +18,7 @@ import { allOf, anyOf, type Filter, limitDepth, matchAll, matchNone, not } from 
 import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
 import { wildcard, wordsOf } from "./words.ts";
 
-/**
- * Compiles a query of Elasticsearch's DSL to a filter on one index. Nothing is scored, so boosts are ignored.
- * @throws Refusal
- */
+/** Compiles Elasticsearch's DSL to a filter on one index. Nothing is scored, so boosts are ignored. @throws Refusal */
 export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
   let clauses = 0;
   function countClauses(more: number): void {

@@ -9,10 +9,7 @@ export interface Sample {
   readonly isCounter: boolean;
 }
 
-/**
- * Parses the text exposition format 0.0.4, skipping malformed lines and non-finite values.
- * @param nowMs the default timestamp
- */
+/** Parses text format 0.0.4, skipping malformed lines and non-finite values. @param nowMs the default timestamp */
 export function readExposition(text: string, nowMs: number): Sample[] {
   const types = new Map<string, string>();
   const samples: Sample[] = [];

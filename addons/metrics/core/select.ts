@@ -4,10 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { badRequest } from "../../../api/status.ts";
 import type { MetricsRequest } from "../types.ts";
 
-/**
- * Returns the objects that a request names or selects, sorted by namespace and name.
- * @throws SelectorError, ApiError
- */
+/** Returns the named or selected objects, sorted by namespace and name. @throws SelectorError, ApiError */
 export function select<T extends KubeObject>(objects: readonly T[], { name, query }: MetricsRequest): T[] {
   if (name !== "") return objects.filter(({ metadata }) => metadata?.name === name);
   const labels = parseSelector(query.labelSelector ?? "");

@@ -53,11 +53,7 @@ export function checkedUsage(
   };
 }
 
-/**
- * Computes the meters of each simulated node. A pod's containers get equal shares; a pod with an invalid annotation has
- * no metrics.
- * @param pods all running pods
- */
+/** A pod's containers get equal shares, and an invalid annotation gives no metrics. @param pods all running pods */
 export function simulateMeters(
   nodes: readonly string[],
   pods: readonly Readonly<Pod>[],

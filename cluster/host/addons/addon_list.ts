@@ -17,10 +17,7 @@ export interface AddOnDefinition {
   readonly summary: string;
   /** Whether `up` enables it by default where it can run. */
   readonly isUsual: boolean;
-  /**
-   * The add-on's pods run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`. It is absent for an add-on without
-   * pods.
-   */
+  /** The add-on's pods, if it has any, run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`. */
   readonly program?: {
     readonly runtimes: readonly WorkerRuntime[];
     readonly v8Flags: string;

@@ -22,10 +22,7 @@ import { readUserFile, usageError } from "../../system/mod.ts";
 import { layout } from "../../directory/mod.ts";
 import type { ApiServerOptions } from "../../model/mod.ts";
 
-/**
- * The apiserver flags of `up`. Files are read once, copied into the cluster's `config/`, and read from there
- * afterwards.
- */
+/** The apiserver flags of `up`. Their files are copied into the cluster's `config/`, and read from there. */
 export interface ApiServerRequest {
   /** Encrypts Secrets with a newly generated AES-GCM key. */
   readonly encryptSecrets?: boolean;

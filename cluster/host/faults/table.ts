@@ -1,10 +1,7 @@
 import { record } from "../../../api/json_value.ts";
 import { type DiskCondition, type LinkRule, rulesMax } from "../../../platform/faults/mod.ts";
 
-/**
- * The faults that are injected into a cluster. The supervisor owns the table, and every component holds the newest
- * version that it has received.
- */
+/** The injected faults. The supervisor owns the table, and each component holds the newest version it received. */
 export interface FaultTable {
   /** Incremented on each change. */
   readonly version: number;

@@ -4,10 +4,7 @@ import { denoRun, ownProgram } from "../../directory/mod.ts";
 import { findIdMappings } from "./ids.ts";
 import { inUserNamespace } from "./namespaces.ts";
 
-/**
- * Files of rootless containers may be owned by subordinate IDs, so they can be read or removed only inside a user
- * namespace.
- */
+/** Rootless containers' files may belong to subordinate IDs, so reading or removing them needs a user namespace. */
 
 type Output = "inherit" | "null";
 
@@ -28,10 +25,7 @@ export async function runInUserNamespace(command: Command, stdout: Output = "inh
 /** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
 const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
 
-/**
- * Runs this command line again in a user namespace.
- * @throws CliError when the verb needs one and the user may not create it
- */
+/** Runs this command line again in a user namespace. @throws CliError if the verb needs one and it is denied */
 export async function reexecInUserNamespace(args: readonly string[], stdout?: Output): Promise<number | null> {
   const problem = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
   if (problem !== null) {

@@ -48,10 +48,7 @@ async function readAddress(connection: ByteConnection): Promise<{ host: string; 
   return { host: bytes.subarray(4, 8).join("."), port: new DataView(bytes.buffer).getUint16(2) };
 }
 
-/**
- * Destinations that are never forwarded: the host's loopback, link-local addresses (where cloud metadata services
- * listen), multicast, and the cluster's own range.
- */
+/** These are never forwarded: loopback, link-local (cloud metadata services), multicast, and the cluster's range. */
 export function isEgressDenied(host: string, clusterCidr: string): boolean {
   const [first = 0] = host.split(".").map(Number);
   return first === 0 || first === 127 || first >= 224 || host.startsWith("169.254.") ||

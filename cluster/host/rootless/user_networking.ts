@@ -3,10 +3,7 @@ import { inHelperScope } from "../runtime/mod.ts";
 import { findOnPath, identify, recordProcess, spawnDetached } from "../../system/mod.ts";
 import { respawning } from "./respawn.ts";
 
-/**
- * The user-mode network stacks that give a rootless cluster egress, with their arguments. Neither accepts inbound
- * connections, nor lets pods reach the host's loopback.
- */
+/** The user-mode network stacks for egress. Neither accepts connections, nor lets pods reach the host's loopback. */
 const programs: Readonly<Record<string, (pid: number) => string[]>> = {
   pasta: (pid) => {
     const noPorts = ["-t", "-u", "-T", "-U"].flatMap((direction) => [direction, "none"]);
@@ -35,10 +32,7 @@ export async function startUserNetworking(name: string, pid: number, env: Record
   await recordProcess(`${dataDirectory(name)}/${layout.userNetworkingPid}`, identify(child.pid));
 }
 
-/**
- * Describes what limits the pods' egress and how to fix it, or returns null.
- * @param pid a process in the cluster's network namespace
- */
+/** Describes what limits egress and the fix, or returns null. @param pid a process in the cluster's network */
 export async function findEgressProblem(name: string, pid: number): Promise<string | null> {
   const { hasDefaultRoute } = await import("../../../containers/mod.ts");
   if (await hasDefaultRoute({ readFile: (path) => Deno.readFile(path) }, pid).catch(() => false)) return null;

@@ -6,10 +6,7 @@ const unixPathBytesMax = 107;
 /** A timeout is needed because a paused process accepts the connection but never responds. */
 const responseTimeoutMs = 10_000;
 
-/**
- * Calls `use` with the path of a cluster's socket. If the absolute path is too long, it changes into the data directory
- * for the call and passes a relative one.
- */
+/** If a socket's absolute path is too long, `use` gets a relative one and runs in the cluster's directory. */
 export async function atSocket<T>(cluster: string, socket: string, use: (path: string) => Promise<T>): Promise<T> {
   if (hasAbsoluteSocketPath(cluster, socket)) return await use(`${dataDirectory(cluster)}/${socket}`);
   return await inDirectory(dataDirectory(cluster), () => use(socket));

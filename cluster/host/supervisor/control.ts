@@ -32,10 +32,7 @@ export interface ComponentStatus {
 
 /** A request on the supervisor's socket. Requests travel as JSON frames. */
 export type ControlRequest =
-  /**
-   * With `whileReady`, this long-polls briefly while exactly that many components are ready. Older supervisors respond
-   * immediately.
-   */
+  /** `whileReady` long-polls briefly while that many components are ready. Older supervisors respond at once. */
   | { readonly op: "status"; readonly whileReady?: number }
   /** A component reports its readiness or a role change. */
   | {
@@ -120,10 +117,7 @@ function decodeResponse(frame: Uint8Array): ControlResponse | null {
   return null;
 }
 
-/**
- * Sends one request on a new connection. Returns null if the dial fails or the connection closes without a response.
- * @param signal aborts the call with its reason
- */
+/** Sends one request on a new connection. Returns null if it gets no response. `signal` aborts with its reason. */
 export async function callControl(
   network: Network,
   address: string,

@@ -3,10 +3,7 @@ import type { ComponentStatus } from "./control.ts";
 import { layout } from "../../directory/mod.ts";
 import { identify, isAlive, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 
-/**
- * Hands running components over to a new supervisor. It needs only the old supervisor's status, which every release
- * reports.
- */
+/** Hands running components to a new supervisor. It needs only the old one's status, which every release reports. */
 
 export interface InheritedProcess {
   readonly process: ProcessId;

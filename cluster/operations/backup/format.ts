@@ -38,10 +38,7 @@ export function isManifest(value: unknown): value is Manifest {
     images.every((each) => text(record(each).name) !== "" && text(record(each).id) !== "");
 }
 
-/**
- * The paths that pods write: the content of volumes and of isolated nodes' roots. They may hold links and special
- * files.
- */
+/** Pods write these paths: volumes and isolated nodes' roots. They may hold links and special files. */
 const podFiles = /^(volumes\/[^./][^/]*|data\/kubelet-[^/]+\/root)\/./s;
 /** The trees that the cluster's own processes open. They may not contain symlinks or special files. */
 const ownTrees = /^(pki|config|volumes|data\/registry[^/]*|data\/kubelet-[^/]+\/(manifests|seccomp|root))(\/|$)/;

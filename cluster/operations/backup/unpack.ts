@@ -7,10 +7,7 @@ const topFiles: readonly string[] = [entryNames.manifest, entryNames.spec, entry
 /** A run of zeros of this length is restored as a sparse-file hole. */
 const holeBytes = 4_096;
 
-/**
- * Rejects entries that `save` would never write. Each must be unique and inside a directory that an earlier entry
- * created, so no path can go through a symlink.
- */
+/** Each entry must be unique and in a directory that an earlier one created, so no path goes through a symlink. */
 export class EntryChecker {
   readonly #kinds = new Map<string, TarEntry["kind"]>([["", "directory"]]);
 

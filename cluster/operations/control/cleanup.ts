@@ -77,10 +77,7 @@ export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof
   return { parents, marked };
 }
 
-/**
- * Removes the containers' CRI pods, cgroups and mounts. Idempotent.
- * @param startedIn the cluster's original directories, if it may have been moved
- */
+/** Removes CRI pods, cgroups and mounts. Idempotent. @param startedIn the original directories of a moved cluster */
 export async function removeRuntimeState(
   spec: ClusterSpec,
   startedIn: readonly string[],
@@ -98,9 +95,7 @@ export async function removeRuntimeState(
   }
 }
 
-/**
- * Removes the cgroups, mounts, bridge, files and identity of workers that the cluster no longer has. It is idempotent.
- */
+/** Removes the cgroups, mounts, bridge, files and identity of former workers. Idempotent. */
 export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
   const clusterDirectory = dataDirectory(spec.name);
   for (const file of await platform.disk.list(`${clusterDirectory}/${layout.pki}`)) {

@@ -3,10 +3,7 @@ import { makeBundle, type Program } from "../../directory/mod.ts";
 import { downloadMs, failedError, outputWithin } from "../../system/mod.ts";
 import { componentKinds, entryOf } from "../../model/mod.ts";
 
-/**
- * Brings every component's npm packages into a bundle or Deno's cache, once, before twenty processes would each try. Cheap when
- * they are there already.
- */
+/** Bundles or caches the npm packages once, before twenty processes would each try. It is cheap if they are there. */
 export async function fetchDependencies(program: Program): Promise<void> {
   // The npm package has them inside.
   if (isCompiled() || await makeBundle(program)) return;

@@ -122,10 +122,7 @@ export async function askSettledStatus(name: string, platform: Platform): Promis
   return status;
 }
 
-/**
- * Changes the injected faults, or only reads them if `change` is null, and waits for acknowledgement.
- * @throws CliError if no supervisor responds
- */
+/** A null `change` only reads the faults. It waits for acknowledgement. @throws CliError if no supervisor responds */
 export async function requestFaults(
   name: string,
   change: FaultChange | null,

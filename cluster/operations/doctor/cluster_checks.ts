@@ -6,9 +6,7 @@ export interface ClusterFacts {
   /** `broken`: its spec is missing or unreadable. `orphaned`: its processes run without a supervisor. */
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
   readonly notReady: readonly string[];
-  /**
-   * A description of the firewall rule that blocks traffic between its pods, with the remedy; null if there is none.
-   */
+  /** Describes the firewall rule that blocks traffic between its pods, with the remedy; null if there is none. */
   readonly firewall: string | null;
   /** The certificate that expires first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;

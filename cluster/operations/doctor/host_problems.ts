@@ -1,7 +1,4 @@
-/**
- * Detects host problems that affect a cluster: clock, address, disk and backup directory. `status` and `doctor` report
- * them.
- */
+/** Detects problems of the host's clock, address, disk and backup directory, for `status` and `doctor`. */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Lease, Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";

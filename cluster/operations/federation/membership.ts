@@ -169,10 +169,7 @@ async function waitForKinds(
   });
 }
 
-/**
- * Saves the Secret before the Cluster, so that the controller never sees a member without credentials, then sets its
- * owner.
- */
+/** Saves the Secret before the Cluster, so that no member is seen without credentials, and then sets its owner. */
 async function saveMember(
   hub: RestClient,
   { cluster, secret }: { readonly cluster: Cluster; readonly secret: Secret },

@@ -204,10 +204,7 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
   await writeCreation(spec.name, null, platform.disk);
 }
 
-/**
- * Restarts a stopped or killed cluster with its objects and addresses, or waits for a running one. In both cases it
- * completes any interrupted command.
- */
+/** Restarts a stopped or killed cluster, or waits for a running one, and completes any interrupted command. */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   scaleDeadlines(options.waitMs);
   await requireSpec(name, platform.disk);

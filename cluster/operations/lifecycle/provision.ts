@@ -48,10 +48,7 @@ import {
 } from "../../host/network/mod.ts";
 import { writeIdentities } from "../../host/pki/mod.ts";
 
-/**
- * The input of `up`: the options of `options.ts`, plus those whose type differs from their flag's. {@linkcode
- * provision} validates it.
- */
+/** The options of `options.ts`, plus those whose type differs from their flag's. {@linkcode provision} validates it. */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
   readonly controlPlanes: number;
@@ -146,10 +143,7 @@ async function checkThresholds(text: string | undefined): Promise<void> {
   }
 }
 
-/**
- * Reads and validates the apiserver options. That needs the whole apiserver, which is loaded only when an option is
- * given.
- */
+/** Validation needs the whole apiserver, which is loaded only when an option is given. */
 async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
   if (Object.values(request).every((each) => each === undefined || each === false)) {
     return { options: {}, files: new Map() };

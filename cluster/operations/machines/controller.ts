@@ -106,9 +106,7 @@ export function startMachineController(
     report([count, ...problems].join("; "));
   }
 
-  /**
-   * Approves a kubelet-serving CSR for the node's own name and assigned address. Upstream leaves this to an operator.
-   */
+  /** Approves a kubelet-serving CSR for the node's own name and address. Upstream leaves this to an operator. */
   async function reviewServingRequest(request: Readonly<CertificateSigningRequest & KubeObject>): Promise<void> {
     const { spec, status, metadata } = request;
     if (spec.signerName !== "kubernetes.io/kubelet-serving" || (status?.conditions ?? []).length > 0) return;

@@ -77,10 +77,7 @@ export function serversOf({ roster, joined }: ClusterSpec): string[] {
   return roster?.machines.map(serverOf) ?? (joined === undefined ? [] : [joined.server]);
 }
 
-/**
- * Returns the roster that a server publishes, or null if it does not list that server, as with a store restored
- * elsewhere.
- */
+/** Returns the server's roster, or null if it does not list that server, as with a store restored elsewhere. */
 export async function rosterAt(server: string, client: RestClient): Promise<PublishedRoster | null> {
   const published = await readRoster(client);
   return published?.roster.machines.some((each) => serverOf(each) === server) ? published : null;

@@ -71,10 +71,7 @@ export async function awaitPodCidr(
   });
 }
 
-/**
- * Marks the Node as leaving. The machine controller then deletes it, unless a machine at another address has taken it
- * over.
- */
+/** The machine controller then deletes the Node, unless a machine at another address has taken it over. */
 export async function announceLeaving(
   client: RestClient,
   { name, address }: { readonly name: string; readonly address: string | undefined },

@@ -10,10 +10,7 @@ import { readOverview } from "./overview.ts";
 const leaseTimers = { leaseDurationMs: 30_000, renewDeadlineMs: 25_000, retryPeriodMs: 2_000 };
 const pollMs = 100;
 
-/**
- * Takes the cluster-wide restart lock, and checks that all other voters are up. Dispose of the result to release it.
- * @throws CliError
- */
+/** Takes the cluster-wide restart lock until disposal, and checks that all other voters are up. @throws CliError */
 export async function lockRestarts(control: MachineControl, waitMs: number): Promise<AsyncDisposable | null> {
   const { platform } = control;
   const spec = await control.readSpec();

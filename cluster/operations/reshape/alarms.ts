@@ -1,9 +1,6 @@
 import type { Store } from "../../../store/mod.ts";
 
-/**
- * Clears active NoSpace alarms, as `etcdctl alarm disarm` does. As in etcd, they do not clear by themselves.
- * @return the members that had the alarm
- */
+/** As in etcd, NoSpace alarms do not clear by themselves. @return the members that had the alarm */
 export async function disarmNoSpace(store: Store): Promise<string[]> {
   const ended: string[] = [];
   for (const { memberId, kind } of await store.alarm({ action: "list" })) {

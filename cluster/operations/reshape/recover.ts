@@ -120,9 +120,7 @@ function isNeeded(
   });
 }
 
-/**
- * Chooses the member with the most recent log in Raft's order. Among a majority, that one has every acknowledged write.
- */
+/** Chooses the most recent log in Raft's order. Among a majority, that one has every acknowledged write. */
 function chooseSurvivor(spec: ClusterSpec, members: readonly Member[], from: string | undefined): string {
   const candidates = members.filter(({ name }) => from === undefined || name === from);
   const [best] = candidates.flatMap(({ name, last }) => last === null ? [] : [{ name, ...last }])

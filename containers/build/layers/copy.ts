@@ -19,10 +19,7 @@ export interface CopyPlan {
   /** Null keeps the source's owner. */
   readonly owner: Owner | null;
   readonly mode: ModeChange | null;
-  /**
-   * Whether a file is left out of the copy. It is called with the path in the source's files, and with the path below
-   * the source.
-   */
+  /** Whether a file is not copied. It gets the path in the source's files, and the path below the source. */
   readonly isExcluded: (path: string) => boolean;
 }
 

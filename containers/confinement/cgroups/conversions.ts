@@ -29,9 +29,7 @@ export function cpuQuotaMicros(millis: number): number {
   return Math.max(minQuotaMicros, Math.floor((millis * cpuPeriodMicros) / 1000));
 }
 
-/**
- * Converts a huge page size to its spelling in cgroup file names, such as `2Mi` to `2MB`. An invalid size gives null.
- */
+/** Converts `2Mi` to `2MB`, as cgroup file names spell it. An invalid size gives null. */
 export function hugePageFileSize(size: string): string | null {
   const match = /^([1-9]\d*)(Ki|Mi|Gi)$/.exec(size);
   return match === null ? null : `${match[1]}${match[2]?.[0]}B`;

@@ -7,10 +7,7 @@ export interface Setting {
   readonly controller: Controller;
   readonly file: string;
   readonly value: string;
-  /**
-   * The errors to ignore: `missing` allows the file to be absent, and `refused` also allows the kernel to reject the
-   * value.
-   */
+  /** `missing` allows the file to be absent, and `refused` also allows the kernel to reject the value. */
   readonly tolerate?: "missing" | "refused";
 }
 

@@ -69,10 +69,7 @@ function directoryOf({ found }: GroupContext, path: string, controller: Controll
   return hierarchy === undefined ? null : `${hierarchy.base}/${path}`;
 }
 
-/**
- * Writes the settings, in order within a hierarchy and concurrently across them. Those of missing controllers are
- * skipped.
- */
+/** Writes in order within a hierarchy and concurrently across them. Settings of missing controllers are skipped. */
 export async function applySettings(
   context: GroupContext,
   path: string,
@@ -114,9 +111,7 @@ async function pidsBelow(disk: Disk, directory: string, depth = 0): Promise<numb
   return [...ownPids, ...descendantPids.flat()].filter((pid) => pid > 0); // 0 stands for a process in another PID namespace
 }
 
-/**
- * Kills all processes through `cgroup.kill`. Returns false if the file is missing (before Linux 5.14) or not writable.
- */
+/** Returns false if `cgroup.kill` is missing (before Linux 5.14) or not writable. */
 async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean> {
   try {
     await write(disk, `${directory}/cgroup.kill`, "1");
@@ -127,10 +122,7 @@ async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean>
   }
 }
 
-/**
- * Sends SIGKILL in rounds until the cgroup is empty. `pids.max` is set to 0 first, where possible, to stop further
- * forks.
- */
+/** Sends SIGKILL until the cgroup is empty. `pids.max` is set to 0 first, where possible, to stop forks. */
 async function killBySignals(context: GroupContext, path: string): Promise<void> {
   const { disk, timers, signal } = context;
   const pidsDirectory = directoryOf(context, path, "pids");
@@ -166,10 +158,7 @@ async function removeDirectory(context: GroupContext, directory: string, depth =
   }
 }
 
-/**
- * Removes a cgroup with rmdir, which also removes its interface files. Returns false if that fails, as when it is not
- * empty.
- */
+/** rmdir also removes a cgroup's interface files. Returns false if it fails, as when the cgroup is not empty. */
 export async function removeEmpty(disk: Disk, directory: string): Promise<boolean> {
   try {
     await disk.remove(directory);

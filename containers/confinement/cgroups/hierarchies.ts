@@ -3,10 +3,7 @@ import { writeFile } from "../../../platform/files.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 
 const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
-/**
- * The controllers used on cgroup v1. `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset`
- * is mounted too.
- */
+/** `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset` is mounted too. */
 const version1Controllers = [...wantedControllers, "devices", "cpuset"] as const;
 export type Controller = typeof version1Controllers[number];
 
@@ -20,10 +17,7 @@ export interface Hierarchy {
 export interface Hierarchies {
   readonly version: 1 | 2 | null;
   readonly hierarchies: readonly Hierarchy[];
-  /**
-   * The hierarchies that are not used here. Other runtimes create the same paths in them, which are removed along with
-   * ours.
-   */
+  /** The unused hierarchies. Other runtimes create the same paths in them, which are removed along with ours. */
   readonly others: readonly string[];
   readonly notes: readonly string[];
 }
@@ -31,14 +25,9 @@ export interface Hierarchies {
 const limitsNeedRights =
   "pods run without limits of CPU and memory. Limits need root, or cgroup v2 and a systemd user " +
   "manager, which a login by ssh or at the console starts";
-/**
- * The leaf cgroup for a cluster's own processes, inside a cgroup delegated to the cluster. Pod cgroups are its
- * siblings.
- */
+/** The leaf for a cluster's own processes inside its delegated cgroup. Pod cgroups are its siblings. */
 export const componentsCgroup = "sauropod-components";
-/**
- * The leaf to which processes are moved so that their cgroup can enable controllers. Other runtimes use the same name.
- */
+/** Processes move to this leaf so that their cgroup can enable controllers. Other runtimes use the same name. */
 const evacuationCgroup = "init";
 
 interface CgroupMount {
@@ -153,10 +142,7 @@ export function missingControllers(present: readonly string[], held: readonly st
   });
 }
 
-/**
- * Enables controllers for the children of `directory` through `cgroup.subtree_control`. Returns false if the kernel
- * refuses.
- */
+/** Writes `cgroup.subtree_control`, which affects the children. Returns false if the kernel refuses. */
 async function enableControllers(
   disk: Disk,
   directory: string,
@@ -175,9 +161,7 @@ async function enableControllers(
   return await tryWrite(disk, file, words);
 }
 
-/**
- * Whether this process can create and use the cgroup. It may already exist and belong to another user, such as root.
- */
+/** Whether this process can create and use the cgroup, which may exist and belong to another user. */
 async function canCreate(disk: Disk, directory: string): Promise<boolean> {
   const open = () => disk.open(`${directory}/cgroup.procs`, {});
   return await succeeds(disk.mkdir(directory).then(open).then((file) => file.close()));

@@ -10,10 +10,7 @@ export interface CgroupOwner {
   readonly container?: string;
 }
 
-/**
- * Returns a cgroup's path in the kubelet's layout. Guaranteed pods are directly below the node, and other pods are
- * below `burstable` or `besteffort`.
- */
+/** In the kubelet's layout, Guaranteed pods are directly below the node, others below `burstable` or `besteffort`. */
 export function podCgroup({ cluster, node, pod, container }: CgroupOwner): string {
   const parts = ["sauropod", cluster];
   if (node !== undefined) parts.push(node);
@@ -29,10 +26,7 @@ export function qosCgroup({ cluster, node }: { cluster: string; node: string }, 
   return qosClass === "Guaranteed" ? null : `${podCgroup({ cluster, node })}/${qosClass.toLowerCase()}`;
 }
 
-/**
- * Returns the resources of a node's QoS cgroups. The CPU weight of `burstable` is the sum of its pods' requests, and
- * `besteffort` gets the minimum.
- */
+/** The CPU weight of `burstable` is the sum of its pods' requests, and `besteffort` gets the minimum. */
 export function qosResources(
   pods: readonly { readonly qosClass: QosClass; readonly resources: CgroupResources }[],
 ): { readonly burstable: CgroupResources; readonly besteffort: CgroupResources } {

@@ -15,20 +15,14 @@ export interface CgroupResources {
    * is absent.
    */
   readonly memoryProtection?: "hard" | "soft";
-  /**
-   * Whether an OOM kill ends every process in the cgroup (`memory.oom.group`), as Kubernetes sets for containers. It
-   * applies on cgroup v2 only.
-   */
+  /** Sets `memory.oom.group` on cgroup v2, as Kubernetes does for containers: an OOM kill ends every process. */
   readonly oomKillsAll?: boolean;
 }
 
 /** A cgroup's statistics. A field is null if its controller is unavailable. */
 export interface CgroupStats {
   readonly cpuNanoseconds: number | null;
-  /**
-   * The number of CFS periods in which the cgroup was runnable. The next two fields count the throttled periods and
-   * time.
-   */
+  /** The CFS periods in which the cgroup was runnable. The next two fields count the throttled periods and time. */
   readonly cpuPeriods: number | null;
   readonly cpuThrottledPeriods: number | null;
   readonly cpuThrottledNanoseconds: number | null;
@@ -42,19 +36,13 @@ export interface CgroupStats {
 }
 
 export interface Cgroup {
-  /**
-   * The cgroup version, or null if cgroups are unusable. Nothing is then limited or counted, and `Cgroups.notes` says
-   * why.
-   */
+  /** Null if cgroups are unusable. Nothing is then limited or counted, and `Cgroups.notes` says why. */
   readonly version: 1 | 2 | null;
   /** The path relative to the base of each hierarchy. */
   readonly path: string;
   /** The cgroup's directory in each hierarchy. A process joins by writing `0` to every `cgroup.procs`. */
   readonly directories: readonly { readonly directory: string; readonly controllers: readonly string[] }[];
-  /**
-   * Replaces all limits.
-   * @throws {CgroupError} if the new memory limit is below the current usage
-   */
+  /** Replaces all limits. @throws {CgroupError} if the new memory limit is below the current usage */
   update(resources: CgroupResources): Promise<void>;
   stats(): Promise<CgroupStats>;
   oomKills(): Promise<number>;

@@ -19,10 +19,7 @@ export type SeccompSetting = { readonly type: "RuntimeDefault" | "Unconfined" } 
   readonly path: string;
 };
 
-/**
- * Returns a container's compiled seccomp filter, or null for `Unconfined`.
- * @throws {SeccompError} with the name of the profile's file
- */
+/** Returns the compiled filter, or null for `Unconfined`. @throws {SeccompError} naming the profile's file */
 export async function seccompFilter(
   setting: SeccompSetting,
   disk: Disk,

@@ -39,10 +39,7 @@ function parse(text: string): unknown {
   }
 }
 
-/**
- * Revives large integers as bigints. Arguments have 64 bits, and a JavaScript number cannot hold
- * `18446744073709551615`.
- */
+/** Revives large integers as bigints, because arguments have 64 bits, which a JavaScript number cannot hold. */
 function exactInteger(_key: string, value: unknown, context?: { source?: string }): unknown {
   const source = context?.source ?? "";
   return typeof value === "number" && !Number.isSafeInteger(value) && /^\d+$/.test(source) ? BigInt(source) : value;

@@ -33,9 +33,7 @@ const x32SyscallBit = 0x4000_0000;
 /** The first of ARM's private system call numbers, which lie far above all others. */
 const armPrivateSyscallBase = 0xf_0000;
 
-/**
- * Resolves a profile for one ABI into ranges of system call numbers. They start at 0, and equal neighbours are merged.
- */
+/** Resolves a profile for one ABI into ranges of call numbers, starting at 0, with equal neighbours merged. */
 export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompContext): Range[] {
   const byNumber = new Map<number, SeccompRule[]>();
   for (const rule of profile.rules) {
@@ -82,10 +80,7 @@ function isPermissive(action: number): boolean {
   return action === seccompActions.allow || action === seccompActions.log;
 }
 
-/**
- * Combines the rules for one call. As in libseccomp, an unconditional rule overrides conditional ones, whatever their
- * order.
- */
+/** As in libseccomp, a call's unconditional rule overrides conditional ones, whatever their order. */
 function decisionOf(rules: readonly SeccompRule[], defaultAction: number): Decision {
   const unconditional = rules.find(({ conditions }) => conditions.length === 0);
   return unconditional === undefined

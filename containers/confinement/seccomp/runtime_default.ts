@@ -43,10 +43,7 @@ const byArchitecture: Readonly<Record<string, string>> = {
   arm64: "arm_fadvise64_64 arm_sync_file_range breakpoint cacheflush set_tls",
 };
 
-/**
- * The system calls that are allowed only with a capability. The kernel checks it too, but these calls have had
- * vulnerabilities.
- */
+/** These calls need a capability. The kernel checks it too, but they have had vulnerabilities. */
 const byCapability: Readonly<Record<string, string>> = {
   BPF: "bpf",
   DAC_READ_SEARCH: "open_by_handle_at",
@@ -70,10 +67,7 @@ const byCapability: Readonly<Record<string, string>> = {
 const namespaceCloneFlags = 0x7e02_0000n;
 /** The allowed arguments of personality(2): PER_LINUX, PER_LINUX32, each of them with UNAME26, and the query value. */
 const personalities = [0x0n, 0x8n, 0x2_0000n, 0x2_0008n, 0xffff_ffffn];
-/**
- * The denied socket families. They reach the kernel's crypto API and the hypervisor or its other guests, past all
- * namespaces.
- */
+/** These denied socket families reach the kernel's crypto API, the hypervisor or its guests, past all namespaces. */
 const AF_ALG = 38n;
 const AF_VSOCK = 40n;
 
@@ -85,9 +79,7 @@ function allowIf(name: string, op: "EQ" | "LT" | "GT" | "MASKED_EQ", value: bigi
   return allow(name, { conditions: [{ index: 0, op, value, valueTwo: 0n }] });
 }
 
-/**
- * The `RuntimeDefault` profile. It allows the same system calls as containerd and Docker, under the same conditions.
- */
+/** `RuntimeDefault` allows the same system calls as containerd and Docker, under the same conditions. */
 export const runtimeDefault: SeccompProfile = {
   defaultAction: notPermitted,
   abis: ["i386", "arm"],

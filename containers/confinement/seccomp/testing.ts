@@ -5,10 +5,7 @@ export interface SeccompData {
   readonly args: readonly bigint[];
 }
 
-/**
- * Interprets the BPF program as the kernel does, and returns its result.
- * @throws if the kernel would reject the program
- */
+/** Interprets the BPF program as the kernel does. @throws if the kernel would reject the program */
 export function runFilter(program: Uint8Array, call: SeccompData): { readonly action: number; readonly steps: number } {
   const view = new DataView(program.buffer, program.byteOffset, program.length);
   const data = new DataView(new ArrayBuffer(64));

@@ -1,8 +1,6 @@
 import { pathParts } from "../../../base/paths.ts";
 
-/**
- * An image layer or a container's writable layer. It is the subset of the platform's `FileTree` that is needed here.
- */
+/** An image layer or a container's writable layer, as a subset of the platform's `FileTree`. */
 export interface LayerFiles {
   /** Returns an entry without following links, as lstat does, or null if this layer does not have it. */
   stat(path: string): { readonly kind: string; readonly major: number; readonly minor: number } | null;

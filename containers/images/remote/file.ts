@@ -22,10 +22,7 @@ export function nameInUrl(url: string): string {
   return ["", ".", ".."].includes(name) ? "download" : name;
 }
 
-/**
- * Downloads a URL into a directory as Docker's ADD does: named after the URL, with mode 0600 and the mtime from
- * Last-Modified. @throws {ImageError}
- */
+/** Downloads as Docker's ADD does: named after the URL, mode 0600, mtime from Last-Modified. @throws {ImageError} */
 export async function fetchFile(
   { http, timers, archives, roots }: FetchDeps,
   url: string,

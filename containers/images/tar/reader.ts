@@ -45,10 +45,7 @@ type State =
   | { readonly at: "content" }
   | { readonly at: "end" };
 
-/**
- * A streaming tar parser for ustar, PAX and GNU archives, including long names and sparse files. @throws {TarError}
- * from `write` and `finish`
- */
+/** A streaming parser of ustar, PAX and GNU archives, with long names and sparse files. @throws {TarError} */
 export class TarReader {
   readonly #sink: TarSink;
   readonly #block = new Uint8Array(blockBytes);
@@ -92,10 +89,7 @@ export class TarReader {
     }
   }
 
-  /**
-   * Ends the input, and fails if the archive is cut short. Some tools omit the end blocks and the last file's padding,
-   * which is accepted.
-   */
+  /** Fails if the archive is cut short. Some tools omit the end blocks and last padding, which is accepted. */
   finish(): void {
     const isAtEntryBoundary = this.#state.at === "header" && this.#blockFilled === 0;
     if (this.#state.at !== "end" && !isAtEntryBoundary) throw new TarError("The tar archive breaks off");

@@ -28,11 +28,7 @@ export function configFiles(names: readonly string[]): string[] {
   return names.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
 }
 
-/**
- * Parses a plug-in list, or a legacy single-plug-in configuration.
- * @param file the file name for error messages
- * @throws {CniError}
- */
+/** Parses a plug-in list, or a legacy single plug-in. @param file for error messages @throws {CniError} */
 export function parseNetworkConfig(text: string, file: string): NetworkConfig {
   const refuse = (why: string): never => {
     throw new CniError(`The CNI configuration ${file} is refused: ${why}`);
@@ -86,10 +82,7 @@ function isProgramName(value: unknown): value is string {
   return typeof value === "string" && /^[^/]+$/.test(value) && value !== "." && value !== "..";
 }
 
-/**
- * Builds the JSON that a plug-in reads from its standard input.
- * @param previous the `prevResult`, or null if there is none
- */
+/** Builds the JSON for a plug-in's standard input. @param previous the `prevResult`, or null */
 export function requestOf({ name, version }: NetworkConfig, plugin: PluginConfig, previous: unknown): string {
   const listFields = { name, cniVersion: version };
   return JSON.stringify({ ...plugin, ...listFields, ...(previous === null ? {} : { prevResult: previous }) });

@@ -33,11 +33,7 @@ export function hasRules(session: Session, table: string, chain: string): boolea
   return sendRequest(session, encodeChange([messageTypes.getRules, [[1, table], [2, chain]]], flags.dump)).length > 0;
 }
 
-/**
- * Sends netlink messages and returns the attribute bytes of each response.
- * @param unless the name of an errno to ignore
- * @throws {NetlinkError}
- */
+/** Returns the attribute bytes of each response. @param unless an errno's name to ignore @throws {NetlinkError} */
 export function sendRequest(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {
   return decodeMessages(session.exchange(messages)).flatMap(([type, body]) => {
     if (body.length < 4) throw new NetlinkError("Invalid netlink response: a message has no header");

@@ -21,10 +21,7 @@ export interface NodeTemplate {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-/**
- * Builds a template from a node, omitting custom labels and resources: a new node would lack them, and the pod that
- * triggered the scale-up would stay Pending.
- */
+/** Omits custom labels and resources: a new node would lack them, and the pod that needs it would stay Pending. */
 export function templateOf({ metadata, status }: Readonly<Node>): NodeTemplate {
   const pickKeys = (fields: Readonly<Record<string, string>> = {}, keys: RegExp) =>
     Object.fromEntries(Object.entries(fields).filter(([key]) => keys.test(key)));

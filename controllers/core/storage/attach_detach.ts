@@ -94,10 +94,7 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
   return actions;
 }
 
-/**
- * Returns the delay before detaching. A mounted volume is detached only if its node is out of service or has timed out
- * while not ready.
- */
+/** A mounted volume is detached only if its node is out of service or has timed out while not ready. */
 function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;

@@ -1,7 +1,4 @@
-/**
- * This module accounts for the use of devices: the capacity of one that several claims share (KEP-5075), and the
- * counters of its partitions (KEP-4815).
- */
+/** Accounts for the capacity of a device that claims share (KEP-5075), and its partitions' counters (KEP-4815). */
 import type { DeviceCapacity } from "../../../api/gen/types.ts";
 import { bigValue, formatQuantity, parseQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import type { AvailableDevice } from "./inventory.ts";

@@ -1,6 +1,4 @@
-/**
- * These checks cover the objects that every namespace gets, and the order in which its deletion removes its content.
- */
+/** Checks the objects that every namespace gets, and the order in which its deletion removes its content. */
 import assert from "node:assert/strict";
 import type { Api, Loose } from "../api.ts";
 import { type Check, core, create, eventually, gone, items, pod } from "../helpers.ts";

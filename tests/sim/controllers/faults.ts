@@ -20,10 +20,7 @@ export interface Odds {
   readonly conflict: number;
   /** The odds that a request gets no response, whether or not it was carried out. */
   readonly unanswered: number;
-  /**
-   * The odds that a request is carried out twice, and the second response counts. POST is exempt, since no client
-   * repeats it.
-   */
+  /** The odds that a request runs twice, and the second response counts. No client repeats a POST. */
   readonly twice: number;
   /** The odds that the process dies just before a write. */
   readonly death: number;

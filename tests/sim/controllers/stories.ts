@@ -1,6 +1,4 @@
-/**
- * Each story has a user's actions, the invariants of every revision meanwhile, and the end state whatever the faults.
- */
+/** A story has a user's actions, the invariants of every revision, and the end state whatever the faults. */
 import * as r from "../../../api/resources.ts";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Service, ServiceCIDR } from "../../../api/gen/types.ts";
 import { dig, items } from "../../../api/json_value.ts";

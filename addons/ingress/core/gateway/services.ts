@@ -61,10 +61,7 @@ export class GatewayServices {
     };
   }
 
-  /**
-   * Allocates a free port by hash, not lowest first, because a just-released port may still get its old Gateway's
-   * traffic.
-   */
+  /** Picks by hash, not lowest first, because a just-released port may still get its old Gateway's traffic. */
   #allocatePort(holder: string): number | undefined {
     const { first, count } = gatewayPorts;
     for (let at = crc32c(utf8(holder)) >>> 0; this.#portOwners.size < count; at++) {
