@@ -34,7 +34,7 @@ export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: n
       addClaim(used, object as PersistentVolumeClaim);
       break;
     default:
-      if (bareNameResources.has(info.resource) && info.group === "") used.set(info.resource, one);
+      if (bareNames.has(info.resource) && info.group === "") used.set(info.resource, one);
   }
   return used;
 }
@@ -47,7 +47,7 @@ function countName({ group, resource }: ResourceInfo): string {
 }
 
 /** Kinds of the core group that are also counted by their bare names. */
-const bareNameResources: ReadonlySet<string> = new Set([
+const bareNames: ReadonlySet<string> = new Set([
   "configmaps",
   "replicationcontrollers",
   "resourcequotas",
@@ -117,7 +117,7 @@ export function countsIn(info: ResourceInfo, name: string): boolean {
     case persistentVolumeClaims:
       return /(^|\.storageclass\.storage\.k8s\.io\/)(persistentvolumeclaims|requests\.storage)$/.test(name);
     default:
-      return info.group === "" && name === info.resource && bareNameResources.has(name);
+      return info.group === "" && name === info.resource && bareNames.has(name);
   }
 }
 

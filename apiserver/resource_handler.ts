@@ -67,7 +67,7 @@ export async function handleResource(
     case "delete":
       return await handleDelete(registry, exchange, request, strategy);
     case "deletecollection":
-      return await handleDeleteCollection(registry, exchange, request, strategy);
+      return await handleDeleteAll(registry, exchange, request, strategy);
   }
 }
 
@@ -281,7 +281,7 @@ async function handleDelete(registry: ResourceDeps, exchange: Exchange, request:
   return respondObject(code, request.info, deleted.written.bytes, output(registry, exchange, negotiated, strategy));
 }
 
-async function handleDeleteCollection(
+async function handleDeleteAll(
   registry: ResourceDeps,
   exchange: Exchange,
   request: ResourceRequest,

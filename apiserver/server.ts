@@ -176,7 +176,7 @@ async function start(
 ): Promise<void> {
   await parts.feed.start();
   await Promise.all([
-    retryStartupStep(parts, state, () => createBootstrapObjects(parts).then(() => publishAuthentication(parts))),
+    retryStep(parts, state, () => createBootstrapObjects(parts).then(() => publishAuthentication(parts))),
     startRoles(parts, state),
     definitions.start(),
   ]);
@@ -188,13 +188,13 @@ async function start(
 }
 
 async function startRoles(parts: ServerComponents, state: State): Promise<void> {
-  await retryStartupStep(parts, state, () => reconcileRoles(parts));
+  await retryStep(parts, state, () => reconcileRoles(parts));
   parts.authorizer.setLoaded();
   state.roles = true;
 }
 
 /** Retries an idempotent startup step while the store is slow or leaderless, since a restart would not help. */
-async function retryStartupStep(
+async function retryStep(
   { log, timers }: ServerComponents,
   state: State,
   step: () => Promise<void>,

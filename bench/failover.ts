@@ -1,7 +1,7 @@
 import type { ConfigMap } from "../api/gen/types.ts";
 import { configMaps } from "../api/resources.ts";
 import { apiRegisters } from "../experiments/api_registers.ts";
-import { Breaker } from "../experiments/breaker.ts";
+import { FaultInjector } from "../experiments/fault_injector.ts";
 import { gapAfter, injectFaultsUnderLoad, isAckedWrite } from "../experiments/strikes.ts";
 import { Latency, type Summary } from "./histograms.ts";
 import { startLiveCluster } from "./live_cluster.ts";
@@ -45,7 +45,7 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const machine = await describeMachine();
   log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
-  const faultInjector = new Breaker(cluster.spec, cluster.platform);
+  const faultInjector = new FaultInjector(cluster.spec, cluster.platform);
   const namespace = "default";
   let writeCount = 0;
   const { operations, faults } = await injectFaultsUnderLoad(

@@ -50,21 +50,21 @@ export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   return await interruptible(async (signal) => {
     const seed = options.seed ?? platform.random.int(2 ** 31);
     const sauropodRecording = await runOnSauropod(options, seed, signal);
-    const etcdRecordings = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
+    const etcdRuns = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
     const report = analyse(sauropodRecording);
-    const comparison = compare([report, ...etcdRecordings.map((recording) => analyse(recording))]);
-    const result = etcdRecordings.length === 0 ? report : comparison;
+    const comparison = compare([report, ...etcdRuns.map((recording) => analyse(recording))]);
+    const result = etcdRuns.length === 0 ? report : comparison;
     const json = JSON.stringify(result, null, 2);
     if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
     if (paths.html !== undefined) {
       await Deno.writeTextFile(
         paths.html,
-        reportHtml(report, sauropodRecording, etcdRecordings.length === 0 ? null : comparison),
+        reportHtml(report, sauropodRecording, etcdRuns.length === 0 ? null : comparison),
       );
       note(`report: ${paths.html}`);
     }
     print(options.output === "json" ? json : reportText(report));
-    if (options.output === "text" && etcdRecordings.length > 0) print(comparisonText(comparison));
+    if (options.output === "text" && etcdRuns.length > 0) print(comparisonText(comparison));
     return report.green ? exitCode.ok : exitCode.violated;
   });
 }

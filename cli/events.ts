@@ -3,7 +3,7 @@ import { events as eventResource } from "../api/resources.ts";
 import { createInformer } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
-import { readLogLine, type TimelineEvent } from "./events/happening.ts";
+import { readLogLine, type TimelineEvent } from "./events/timeline_event.ts";
 import { readEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
 import { type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";

@@ -46,7 +46,7 @@ export async function memberRemove(spec: ClusterSpec, name: string): Promise<voi
 export async function memberReplace({ name: cluster }: ClusterSpec, name: string, waitMs: number): Promise<void> {
   const successor = await reshape(
     cluster,
-    { waitMs, tell: ok },
+    { waitMs, report: ok },
     (it) => it.spec.roster === undefined ? replaceMember(it, name, waitMs) : replaceListedMember(it, name),
   );
   ok(`${successor} has replaced ${name}, whose data stay in data/${name}`);

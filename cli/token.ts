@@ -50,7 +50,7 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
   }
   if (controlPlane) {
     const { openToControlPlanes, reshape } = await import("../cluster/operations/reshape/mod.ts");
-    await reshape(spec.name, { waitMs, tell: note }, (it) => openToControlPlanes(it, Deno.hostname().toLowerCase()));
+    await reshape(spec.name, { waitMs, report: note }, (it) => openToControlPlanes(it, Deno.hostname().toLowerCase()));
   }
   const platform = toolPlatform();
   const client = adminClient(spec, platform);

@@ -14,11 +14,11 @@ import { TransportError } from "./errors.ts";
 import * as limits from "./limits.ts";
 import type { Transport } from "./types.ts";
 
-type RequestParts = Parameters<Transport>[1];
+type RequestOptions = Parameters<Transport>[1];
 
 interface QueuedRequest {
   readonly path: string;
-  readonly init: RequestParts;
+  readonly init: RequestOptions;
   readonly resolve: (response: Response | Promise<Response>) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -127,7 +127,7 @@ function takeBatch(waiting: QueuedRequest[]): QueuedRequest[] {
   return waiting.splice(0, count);
 }
 
-function requestOf(batch: readonly QueuedRequest[]): RequestParts {
+function requestOf(batch: readonly QueuedRequest[]): RequestOptions {
   const requests = batch.map(({ path, init }) => ({
     method: init.method,
     path,

@@ -58,7 +58,7 @@ export function createDelegatedAuth(
   const { client, clock, log } = deps;
   const users = new ExpiringCache<User | null>(clock);
   const decisions = new ExpiringCache<boolean>(clock);
-  let reviewsInFlight = 0;
+  let inFlight = 0;
 
   async function authenticateToken(token: string): Promise<User | null> {
     const cachedUser = users.get(token);
@@ -91,10 +91,10 @@ export function createDelegatedAuth(
 
   return {
     async check({ request, peer }, attributes, what) {
-      if (reviewsInFlight >= limits.maxAccessReviews) {
+      if (inFlight >= limits.maxAccessReviews) {
         return { allowed: false, status: 429, message: "Too many requests" };
       }
-      reviewsInFlight++;
+      inFlight++;
       try {
         const user = await identify(request, peer);
         if (user === null) return { allowed: false, status: 401, message: "Unauthorized" };
@@ -104,7 +104,7 @@ export function createDelegatedAuth(
         log.warn("TokenReview or SubjectAccessReview failed", { error: String(error) });
         return { allowed: false, status: 500, message: "Internal Server Error" };
       } finally {
-        reviewsInFlight--;
+        inFlight--;
       }
     },
   };

@@ -52,7 +52,7 @@ export type ClosableTransport = Transport & {
   close(): void;
 };
 
-type RequestParts = Parameters<Transport>[1];
+type RequestOptions = Parameters<Transport>[1];
 
 /** An HttpClient used for watches, with its number of open streams. */
 interface WatchClient {
@@ -134,7 +134,7 @@ class EndpointPool {
     for (const endpoint of this.#endpoints) this.#drop(endpoint, new NetworkError("The transport was closed"));
   }
 
-  async request(path: string, init: RequestParts): Promise<Response> {
+  async request(path: string, init: RequestOptions): Promise<Response> {
     for (let retries = 0;; retries++) {
       const response = await this.#requestWithFailover(path, init);
       const waitMs = retryAfterMs(response);
@@ -147,7 +147,7 @@ class EndpointPool {
   }
 
   /** Tries the endpoints in order and returns the first response. */
-  async #requestWithFailover(path: string, init: RequestParts): Promise<Response> {
+  async #requestWithFailover(path: string, init: RequestOptions): Promise<Response> {
     const isIdempotent = init.method === "GET" || init.method === "HEAD";
     let failure: unknown;
     let allNotSent = true;
@@ -195,7 +195,7 @@ class EndpointPool {
     if (this.#endpoints.length > 0) this.#current = (this.#current + 1) % this.#endpoints.length;
   }
 
-  async #requestEndpoint(endpoint: Endpoint, path: string, init: RequestParts): Promise<Response> {
+  async #requestEndpoint(endpoint: Endpoint, path: string, init: RequestOptions): Promise<Response> {
     const stream = init.stream === true;
     const watch = stream ? this.#watchClient(endpoint) : null;
     const client = watch?.client ?? (endpoint.unary ??= this.#client());
@@ -245,7 +245,7 @@ class EndpointPool {
     }
   }
 
-  #init(init: RequestParts, signal: AbortSignal, token = this.#options.token): RequestInit {
+  #init(init: RequestOptions, signal: AbortSignal, token = this.#options.token): RequestInit {
     // Override fetch()'s default, because on one machine compression costs more than it saves.
     const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
     if (token !== undefined) headers["authorization"] = `Bearer ${token}`;

@@ -40,7 +40,7 @@ export function certificateRequestController(
     const subject = await certificates.readRequest(requestPem(request));
     for (const approval of autoApprovals(request, subject)) {
       if (await isAllowed(client, request, approval)) {
-        return condition(request, "approval", approvedCondition(approval));
+        return condition(request, "approval", approved(approval));
       }
     }
     return null;
@@ -123,7 +123,7 @@ async function isAllowed(client: RestClient, { spec }: Request, { subresource }:
 
 type Condition = NewCondition & { readonly lastUpdateTime?: string };
 
-function approvedCondition({ message }: AutoApproval): Condition {
+function approved({ message }: AutoApproval): Condition {
   return { type: "Approved", status: "True", reason: "AutoApproved", message };
 }
 

@@ -227,7 +227,7 @@ export function nodeLifecycleController(
           silentForMs: evictionHeld ? silentForMs / 2 : silentForMs,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
           evictionHeld,
-          condemnationHeld: !isReady(node) && isEvictionRateLimited(node, now),
+          taintingHeld: !isReady(node) && isEvictionRateLimited(node, now),
         },
         timers,
         context.now,
@@ -237,7 +237,7 @@ export function nodeLifecycleController(
       await context.execute(
         decide(decision.actions, isUnhealthy ? minDelay(decision.requeueAfterMs, timers.periodMs) : undefined),
       );
-      if (addsEvictionTaint) zoneMetrics.condemned(node);
+      if (addsEvictionTaint) zoneMetrics.tainted(node);
       zoneMetrics.updated((clock.monotonic() - now) / 1000);
     },
   };

@@ -5,7 +5,7 @@ import { exponentialBuckets } from "../platform/metrics.ts";
 
 export interface NodeMetrics {
   updated(seconds: number): void;
-  condemned(node: Readonly<Node>): void;
+  tainted(node: Readonly<Node>): void;
 }
 
 /** Registers upstream's node_collector_* metrics. @param nodes the nodes to count by zone */
@@ -41,6 +41,6 @@ export function nodeMetrics(
   });
   return {
     updated: (took) => seconds.observe(took),
-    condemned: (node) => evictions.add(1, { zone: zoneOf(node) }),
+    tainted: (node) => evictions.add(1, { zone: zoneOf(node) }),
   };
 }

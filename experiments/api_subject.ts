@@ -10,7 +10,7 @@ import { adminTls } from "../cluster/host/access/api_access.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { apiRegisters } from "./api_registers.ts";
-import { Breaker, type Election } from "./breaker.ts";
+import { type Election, FaultInjector } from "./fault_injector.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import { startProbes } from "./probes.ts";
@@ -28,7 +28,7 @@ export function apiSubject(spec: ClusterSpec, platform: Platform): Subject {
   // The host reaches a rootless cluster through one port forward, which leads to the balancer.
   const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
   const { users, namespace, admin, close } = apiUsers(urls, adminTls(spec), platform);
-  const faultInjector = new Breaker(spec, platform);
+  const faultInjector = new FaultInjector(spec, platform);
   return {
     ...users,
     title: "sauropod, through the API",

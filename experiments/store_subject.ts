@@ -4,7 +4,7 @@ import { connectStore, type Store, StoreError, type TxnRequest } from "../store/
 import { dataDirectory } from "../cluster/directory/home.ts";
 import { processesOf, storeClientAddresses } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { Breaker } from "./breaker.ts";
+import { FaultInjector } from "./fault_injector.ts";
 import * as limits from "./limits.ts";
 import type { LiveAction, OperationResult, Registers } from "./registers.ts";
 import type { Subject } from "./subject.ts";
@@ -51,7 +51,7 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
 /** Returns a subject that tests the store directly through the protocol that the apiservers use. */
 export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
   const connections = connectMembers(spec, platform);
-  const faultInjector = new Breaker(spec, platform);
+  const faultInjector = new FaultInjector(spec, platform);
   const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
   let deposedLeader: Registers | null = null;
   return {

@@ -148,8 +148,8 @@ class Executor {
     if (object !== undefined && isKept(object, this.#hub.id)) {
       object = await this.#objects.adopt(kind.info, object, originOf(manifest));
     }
-    const isOurs = object !== undefined && isCopyOf(object, manifest);
-    const conflict = object === undefined || isOurs ? undefined : await this.#objects.conflictWith(object, manifest);
+    const isCopy = object !== undefined && isCopyOf(object, manifest);
+    const conflict = object === undefined || isCopy ? undefined : await this.#objects.conflictWith(object, manifest);
     if (object !== undefined && conflict !== undefined) {
       // An existing namespace is shared with the member and left unchanged. A terminating one must be recreated later.
       if (kind.info.kind === namespaces.kind && !isDeleted(object)) return { object, kind };
@@ -157,8 +157,8 @@ class Executor {
       return { reason: "Conflict", message: conflict };
     }
 
-    const desired = object === undefined ? asCreateOnly(manifest) : asUpdateOf(manifest, object, kind, isOurs);
-    if (wasApplied && isOurs && object !== undefined) {
+    const desired = object === undefined ? asCreateOnly(manifest) : asUpdateOf(manifest, object, kind, isCopy);
+    if (wasApplied && isCopy && object !== undefined) {
       // Member admission may have changed fields, so the result of the last apply does not count as drift.
       if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, desired)) {
         return { object, kind };
@@ -195,8 +195,8 @@ class Executor {
     // Remove the contents of a namespace or CRD first, since some may have to be preserved.
     if (this.#contentsOf(manifest).some(({ spec }) => spec.removing)) return this.#queue.addAfter(name, informerLagMs);
     // For a Work of an earlier Cluster, delete only the Work. `federation status` then reports its object.
-    const isOwn = isWorkOf(work, this.#member.cluster) && originOf(manifest) !== undefined;
-    const object = isOwn ? await this.#objects.get(info, manifest) : undefined;
+    const isFromHub = isWorkOf(work, this.#member.cluster) && originOf(manifest) !== undefined;
+    const object = isFromHub ? await this.#objects.get(info, manifest) : undefined;
     if (object !== undefined && isCopyOf(object, manifest) && !isDeleted(object)) {
       const preserves = work.spec.preserveResourcesOnDeletion === true;
       const dependent = preserves ? undefined : await this.#dependentOf(work, object);
@@ -264,7 +264,7 @@ function asCreateOnly(manifest: Readonly<Template>): Template {
 }
 
 /** Returns the manifest with update preconditions. With the retain-replicas label, it keeps the member's replicas. */
-function asUpdateOf(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind, isOurs: boolean): Template {
+function asUpdateOf(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind, isCopy: boolean): Template {
   const { uid, resourceVersion } = object.metadata ?? {};
   const replicas = replicasOf(kind, object);
   // Scaling to or from zero still applies, so that evacuation and failback work.
@@ -275,7 +275,7 @@ function asUpdateOf(manifest: Readonly<Template>, object: Readonly<Template>, ki
     metadata: omitUndefined({
       ...manifest.metadata,
       uid,
-      resourceVersion: retains || !isOurs ? resourceVersion : undefined,
+      resourceVersion: retains || !isCopy ? resourceVersion : undefined,
     }),
   };
   if (retains) setPath(wanted, kind.scale?.spec ?? [], replicas);

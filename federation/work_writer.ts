@@ -60,13 +60,13 @@ export class WorkWriter {
       return { ...pending, appliedMessage: error.message };
     }
     const annotations = workAnnotations(work, !holdersOf(binding.spec).includes(name));
-    const isOwn = work !== undefined && isWorkOf(work, cluster);
-    if (isOwn && equalJson([work.spec, work.metadata?.annotations ?? {}], [spec, annotations])) {
+    const isManaged = work !== undefined && isWorkOf(work, cluster);
+    if (isManaged && equalJson([work.spec, work.metadata?.annotations ?? {}], [spec, annotations])) {
       return memberStatus(work);
     }
     const isRequired = binding.spec.requiredBy?.some(({ clusters }) => clusters.some((each) => each.name === name));
     if (!hasPolicy && !isRequired) {
-      if (isOwn && work.spec.removing !== true) return pending;
+      if (isManaged && work.spec.removing !== true) return pending;
       // Without a policy, changes must not reach the member, but a suspended Work still tracks its object.
       spec = { ...spec, suspendDispatching: true };
     }

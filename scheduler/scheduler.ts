@@ -59,8 +59,8 @@ class SchedulerProcess implements Scheduler {
       rank: (info) => this.#frameworkOf(info.pod).profile.rank(info),
       helps: (rejectedBy, info, event) => this.#frameworkOf(info.pod).profile.helps(rejectedBy, info, event),
     }, this.#now());
-    const isOurs = (wanted: string) => profiles.some(({ schedulerName }) => schedulerName === wanted);
-    const view = this.#view = new ClusterView(queue, isOurs, {
+    const hasProfile = (wanted: string) => profiles.some(({ schedulerName }) => schedulerName === wanted);
+    const view = this.#view = new ClusterView(queue, hasProfile, {
       unreadable: (kind, name, message) => deps.log.error(`Cannot read a ${kind}`, { name, message }),
     }, sources.listers);
     this.#attempts = new Attempts(config, {

@@ -72,7 +72,7 @@ export interface FrontConfig {
 }
 
 /** A member's state machine and watch hub, connected to each other but not yet to a log. */
-export interface MachineParts {
+export interface MemberState {
   readonly machine: StoreMachine;
   readonly mvcc: Mvcc;
   readonly hub: WatchHub;
@@ -90,7 +90,7 @@ export function createMachine(
   decode: (bytes: Uint8Array) => Command,
   without?: MachineRule,
   memory?: MemoryOptions,
-): MachineParts {
+): MemberState {
   const mvcc = new Mvcc({ keepEventsAtCompaction: without !== "keepEventsAtCompaction" }, memory);
   const hub = new WatchHub(mvcc, { endCompacted: without !== "endCompactedWatches" });
   let hook: AppliedHook | null = null;
@@ -127,7 +127,7 @@ export class StoreFront implements Store {
 
   constructor(
     parts: {
-      machine: MachineParts;
+      machine: MemberState;
       consensus: Consensus;
       deps: FrontDeps;
       config: FrontConfig;

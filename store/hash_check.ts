@@ -13,7 +13,7 @@ export interface HashCheckDeps {
   readonly connected: (member: string) => boolean;
   readonly appliedIndex: () => number;
   /** Sends a message to another member, without a delivery guarantee. */
-  readonly tell: (member: string, note: Uint8Array) => void;
+  readonly sendNote: (member: string, note: Uint8Array) => void;
   /** Raises the Corrupt alarm for `member`, which is "" if the faulty member is unknown. */
   readonly raise: (member: string) => void;
   readonly timers: Timers;
@@ -110,7 +110,7 @@ export class HashCheck {
     if (ownHash.next === null) this.#requestsLeft = 0;
     this.#round = { question: request, asked: others, size: all.length, hashes: new Map([[id, ownHash.hash]]) };
     const note = encodeNote(noteKind.hashQuestion, ...Object.values(request));
-    for (const member of others) this.#deps.tell(member, note);
+    for (const member of others) this.#deps.sendNote(member, note);
   }
 
   /** Responds to a hash request. It retries while this member lags behind `index`, which is normal under load. */
@@ -126,7 +126,7 @@ export class HashCheck {
     }
     const same = mvcc.compactRevision === question.compactRevision;
     const hash = same ? hashSection(mvcc, question.revision, question, Infinity).hash : null;
-    this.#deps.tell(to, encodeNote(noteKind.hashAnswer, hash, ...Object.values(question)));
+    this.#deps.sendNote(to, encodeNote(noteKind.hashAnswer, hash, ...Object.values(question)));
   }
 
   /** Records a response. The whole request is compared, because request numbers restart with the process. */

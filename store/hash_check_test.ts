@@ -186,7 +186,7 @@ Deno.test("an answer to a question of an earlier life, which counted from one as
     members: () => ["a", "b", "c"],
     connected: () => true,
     appliedIndex: () => 7,
-    tell: (_member, note) => void asked.push(decodeNote(note).fields),
+    sendNote: (_member, note) => void asked.push(decodeNote(note).fields),
     raise: (member) => void accused.push(member),
     timers: { schedule: (_ms, fn) => (due.push(fn), { cancel: () => {} }), sleep: () => Promise.resolve() },
     log: { debug() {}, info() {}, warn() {}, error() {}, with: () => assert.fail("no other log is asked for") },

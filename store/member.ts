@@ -112,7 +112,7 @@ export async function startMember(
     members: () => replica.members().map((member) => member.id),
     connected: (member) => replica.connected(member),
     appliedIndex: () => replica.status().appliedIndex,
-    tell: (member, note) => replica.tell(member, note),
+    sendNote: (member, note) => replica.sendNote(member, note),
     raise: (member) => front.raiseAlarm("Corrupt", member),
     timers: platform.timers,
     log: platform.log,
@@ -127,7 +127,7 @@ export async function startMember(
     hasMetQuota: () => front.hasMetQuota,
     hasSpace: async () =>
       machine.mvcc.bytes <= (config.quotaBytes ?? storeLimits.databaseBytesMax) && await replica.hasSpace(),
-    tell: (member, note) => replica.tell(member, note),
+    sendNote: (member, note) => replica.sendNote(member, note),
     timers: platform.timers,
   });
   const server = new ClientServer({

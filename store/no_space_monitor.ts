@@ -14,7 +14,7 @@ export interface NoSpaceMonitorDeps {
   /** Whether the disk has free space and the store is within its quota. */
   readonly hasSpace: () => Promise<boolean>;
   readonly hasMetQuota: () => boolean;
-  readonly tell: (member: string, note: Uint8Array) => void;
+  readonly sendNote: (member: string, note: Uint8Array) => void;
   readonly timers: Timers;
 }
 
@@ -63,25 +63,25 @@ export class NoSpaceMonitor {
   }
 
   async #checkSpace(): Promise<void> {
-    const { id, leaderId, raised, end, hasSpace, hasMetQuota, tell } = this.#deps;
+    const { id, leaderId, raised, end, hasSpace, hasMetQuota, sendNote } = this.#deps;
     this.#check = null;
     if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
     if (await hasSpace()) {
       const leader = leaderId();
       if (leader === id) end(id);
-      else if (leader !== null) tell(leader, encodeNote(noteKind.space));
+      else if (leader !== null) sendNote(leader, encodeNote(noteKind.space));
     }
     // Repeat until the alarm is cleared, because the message may be lost.
     this.#checkLater();
   }
 
   #reportFull(tries: number): void {
-    const { id, leaderId, raised, raise, tell, timers } = this.#deps;
+    const { id, leaderId, raised, raise, sendNote, timers } = this.#deps;
     this.#timer = null;
     if (raised()) return;
     const leader = leaderId();
     if (leader === id) raise(id);
-    else if (leader !== null) tell(leader, encodeNote(noteKind.noSpace));
+    else if (leader !== null) sendNote(leader, encodeNote(noteKind.noSpace));
     if (tries > 1) this.#timer = timers.schedule(storeLimits.noSpaceRetryMs, () => this.#reportFull(tries - 1));
   }
 }

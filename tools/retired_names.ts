@@ -4,6 +4,7 @@ export const retiredNames: ReadonlyMap<string, string> = new Map(Object.entries(
   announcer: "eventsFor",
   asOwnRoot: "inUserNamespace",
   bequeath: "writeHandover",
+  Breaker: "FaultInjector",
   buildWorld: "prepareRootfs",
   closeWay: "removePeerRoute",
   createGate: "Semaphore",

@@ -88,9 +88,9 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
 
   function onPod(pod: Readonly<Pod>): void {
     podScraper.follow(pod.metadata?.uid ?? "");
-    const annotationError = usageAnnotationError(pod);
-    if (annotationError !== undefined) {
-      events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", annotationError);
+    const problem = usageAnnotationError(pod);
+    if (problem !== undefined) {
+      events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", problem);
     }
   }
 

@@ -93,14 +93,14 @@ export function applyConfig(
   options: ApplyOptions,
 ): ApplyResult {
   const self = { ...options.writer, operation: "Apply" as const };
-  const appliedConfig: Json = {};
+  const applied: Json = {};
   for (const [name, value] of Object.entries(ownableFields(config))) {
-    if (!options.ignored(name)) appliedConfig[name] = value;
+    if (!options.ignored(name)) applied[name] = value;
   }
-  const appliedFields = fieldSetOf(appliedConfig, type);
+  const appliedFields = fieldSetOf(applied, type);
   const before = managers.find((it) => isSame(it, self));
   const others = managers.filter((it) => it !== before);
-  const merged = mergeValues(live, appliedConfig, type) as Json;
+  const merged = mergeValues(live, applied, type) as Json;
   const object = before === undefined ? merged : pruneFields(merged, before.fields, appliedFields, others, type);
   const changes = compareValues(ownableFields(live), ownableFields(object), type);
   const conflicts = conflictsOf(others, self, union(changes.added, changes.modified));

@@ -175,13 +175,13 @@ function checkStatus(
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
     }
     if (certificate !== "") {
-      errors.push(...each(certificateProblems(certificate), "status.certificate", "<certificate data>"));
+      errors.push(...each(pemProblems(certificate), "status.certificate", "<certificate data>"));
     }
   }
   return errors;
 }
 
-function certificateProblems(base64: string): string[] {
+function pemProblems(base64: string): string[] {
   const blocks = readPem(toLatin1(decodeBase64(base64) ?? new Uint8Array()));
   if (blocks.length === 0) return ["must contain at least one CERTIFICATE PEM block"];
   const other = blocks.find(({ type }) => type !== "CERTIFICATE");

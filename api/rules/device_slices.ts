@@ -158,7 +158,7 @@ function validateDevice(device: Device, slice: ResourceSliceSpec, path: string):
     ),
     ...eachEntry(capacity, `${path}.capacity`, attributeNameMax, (name, value, at) => [
       ...attributeNameAt(name, at),
-      ...validateRequestPolicy(value, device.allowMultipleAllocations === true, `${at}.requestPolicy`),
+      ...validatePolicy(value, device.allowMultipleAllocations === true, `${at}.requestPolicy`),
     ]),
     ...boundedList(device.taints, 16, `${path}.taints`, validateTaint),
     ...boundedList(device.consumesCounters, 2, `${path}.consumesCounters`, ({ counterSet, counters }, at) => [
@@ -208,7 +208,7 @@ function exceeds(a: string, b: string): boolean {
   return parseQuantity(a).nanos > parseQuantity(b).nanos;
 }
 
-function validateRequestPolicy(
+function validatePolicy(
   { value, requestPolicy }: DeviceCapacity,
   isShared: boolean,
   path: string,
@@ -234,11 +234,11 @@ function validateRequestPolicy(
     ];
   }
   return validRange === undefined
-    ? validateValidValues(validValues ?? [], fallback, value, `${path}.validValues`)
+    ? validateValues(validValues ?? [], fallback, value, `${path}.validValues`)
     : validateValidRange(validRange, fallback, value, `${path}.validRange`);
 }
 
-function validateValidValues(
+function validateValues(
   values: readonly string[],
   fallback: string,
   capacity: string,

@@ -25,7 +25,7 @@ const envFieldPaths = [
   "status.podIP",
   "status.podIPs",
 ];
-const volumeFieldPaths = [
+const volumeFields = [
   "metadata.annotations",
   "metadata.labels",
   "metadata.name",
@@ -35,7 +35,7 @@ const volumeFieldPaths = [
 /** All recognized field paths. Environment variables and volumes each allow a subset. */
 const knownFieldPaths = new Set([
   ...envFieldPaths,
-  ...volumeFieldPaths,
+  ...volumeFields,
   "spec.restartPolicy",
   "spec.schedulerName",
   "spec.host",
@@ -64,7 +64,7 @@ export function validateEnv(
     if (variable.valueFrom !== undefined) {
       errors.push(...validateValueFrom(variable.valueFrom, variable.value ?? "", `${at}.valueFrom`));
       const file = variable.valueFrom.fileKeyRef;
-      if (file !== undefined) errors.push(...validateFileKeyRef(file, volumes, `${at}.valueFrom.fileKeyRef`));
+      if (file !== undefined) errors.push(...validateFileKey(file, volumes, `${at}.valueFrom.fileKeyRef`));
     }
   }
   return errors;
@@ -100,7 +100,7 @@ function validateValueFrom(from: EnvVarSource, value: string, path: string): Fie
   return errors;
 }
 
-function validateFileKeyRef(
+function validateFileKey(
   reference: FileKeySelector,
   volumes: ReadonlyMap<string, Volume>,
   path: string,
@@ -147,7 +147,7 @@ export function validateFieldRef(
     const text = `error converting fieldPath: field label not supported: ${fieldPath}`;
     return [invalid(`${path}.fieldPath`, fieldPath, text)];
   }
-  const allowed = place === "env" ? envFieldPaths : volumeFieldPaths;
+  const allowed = place === "env" ? envFieldPaths : volumeFields;
   return allowed.includes(fieldPath) ? [] : [notSupported(`${path}.fieldPath`, fieldPath, allowed)];
 }
 

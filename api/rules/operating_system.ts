@@ -95,18 +95,18 @@ function userNameProblems(name: string): string[] {
 
 /** Checks that either all or none of a pod's containers are HostProcess, and that such a pod uses `hostNetwork`. */
 export function validateHostProcess(spec: PodSpec, path: string): FieldError[] {
-  const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
+  const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   const containers = containersWithPaths(spec, path);
   const errors: FieldError[] = [];
   let count = 0;
   for (const { container, path } of containers) {
-    const containerHostProcess = container.securityContext?.windowsOptions?.hostProcess;
-    if (containerHostProcess ?? podHostProcess) count++;
-    if (containerHostProcess === undefined || podHostProcess === undefined || containerHostProcess === podHostProcess) {
+    const ofContainer = container.securityContext?.windowsOptions?.hostProcess;
+    if (ofContainer ?? ofPod) count++;
+    if (ofContainer === undefined || ofPod === undefined || ofContainer === ofPod) {
       continue;
     }
-    const text = `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`;
-    errors.push(invalid(`${path}.securityContext.windowsOptions.hostProcess`, containerHostProcess, text));
+    const text = `pod hostProcess value must be identical if both are specified, was ${ofPod}`;
+    errors.push(invalid(`${path}.securityContext.windowsOptions.hostProcess`, ofContainer, text));
   }
   if (count === 0) return errors;
   if (count < containers.length) {

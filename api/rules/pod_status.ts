@@ -78,7 +78,7 @@ export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
       ...eachItem(
         statuses,
         `status.${list}`,
-        (each, at) => validateContainer(each, containers.get(each.name), spec, at),
+        (each, at) => validateStatus(each, containers.get(each.name), spec, at),
       ),
     );
   }
@@ -133,7 +133,7 @@ function validateClaimStatuses(status: PodStatus, spec: PodSpec): FieldError[] {
   ];
 }
 
-function validateContainer(
+function validateStatus(
   status: ContainerStatus,
   container: Container | undefined,
   spec: PodSpec,

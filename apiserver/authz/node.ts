@@ -24,7 +24,7 @@ type ResourceAttributes = Extract<Attributes, { kind: "resource" }>;
 const allow: Decision = { allowed: true, reason: "" };
 const deny: Decision = { allowed: false, reason: "" };
 const readVerbs: readonly string[] = ["get", "list", "watch"];
-const ownObjectVerbs: readonly string[] = ["create", "delete", "get", "patch", "update"];
+const ownVerbs: readonly string[] = ["create", "delete", "get", "patch", "update"];
 
 /**
  * Implements the Node authorizer (plugin/pkg/auth/authorizer/node). A kubelet reads its own Node, its pods and the
@@ -43,7 +43,7 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "leases":
       return decideLease(node, it);
     case "csinodes":
-      if (!ownObjectVerbs.includes(it.verb)) {
+      if (!ownVerbs.includes(it.verb)) {
         return denyWith("can only get, create, update, patch, or delete a CSINode");
       }
       if (it.verb === "create" || it.name === node) return allow;
@@ -156,7 +156,7 @@ function decideOwnName(node: string, it: ResourceAttributes): Decision {
 }
 
 function decideLease(node: string, it: ResourceAttributes): Decision {
-  if (!ownObjectVerbs.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a node lease");
+  if (!ownVerbs.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a node lease");
   if (it.namespace !== "kube-node-lease") {
     return denyWith(`can only access leases in the "kube-node-lease" system namespace`);
   }

@@ -28,13 +28,13 @@ function quoted(text: string): string {
 function truncated(warnings: readonly string[]): readonly string[] {
   const { warningsLength: totalMax, truncatedWarningLength: eachMax } = limits;
   if (warnings.reduce((sum, warning) => sum + warning.length, 0) <= totalMax) return warnings;
-  const retainedWarnings: string[] = [];
+  const kept: string[] = [];
   for (
     let total = 0;
-    total < totalMax && retainedWarnings.length < warnings.length;
-    total += retainedWarnings.at(-1)?.length ?? 0
+    total < totalMax && kept.length < warnings.length;
+    total += kept.at(-1)?.length ?? 0
   ) {
-    retainedWarnings.push((warnings[retainedWarnings.length] ?? "").slice(0, eachMax).toWellFormed());
+    kept.push((warnings[kept.length] ?? "").slice(0, eachMax).toWellFormed());
   }
-  return retainedWarnings;
+  return kept;
 }

@@ -30,7 +30,7 @@ export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
     const header = request.headers.get("traceparent");
     const remote = header === null ? null : parseTraceparent(header);
     if (remote === null) return isSampled() ? tracer.start(spanName(info), "server") : null;
-    if (mayForceSampling(user)) {
+    if (isTrusted(user)) {
       return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
     }
     return isSampled() ? tracer.start(spanName(info), "server", { link: remote }) : null;
@@ -42,7 +42,7 @@ export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
   };
 }
 
-function mayForceSampling({ groups }: User): boolean {
+function isTrusted({ groups }: User): boolean {
   return groups.some((group) => trustedTraceGroups.has(group));
 }
 

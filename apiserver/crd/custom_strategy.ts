@@ -18,7 +18,7 @@ import type { DefinitionSource } from "./source.ts";
 import { resourceValidation } from "./validate_resource.ts";
 import type { Convert } from "./webhook_conversion.ts";
 
-export interface VersionParts {
+export interface VersionInput {
   readonly source: DefinitionSource;
   /** The version without its schema, which is available from `source`. */
   readonly version: CustomResourceDefinitionVersion;
@@ -26,7 +26,7 @@ export interface VersionParts {
   readonly convert: Convert | null;
 }
 
-export function customStrategy(parts: VersionParts): Strategy {
+export function customStrategy(parts: VersionInput): Strategy {
   const { source, version } = parts;
   const info = versionInfo(source.outline, version);
   const compiled = () => source.compiled(version.name);
@@ -104,7 +104,7 @@ function warningOf(info: ResourceInfo, version: CustomResourceDefinitionVersion)
 }
 
 /** Describes a custom resource's storage. Keys match upstream's `/registry/GROUP/PLURAL/[NAMESPACE/]NAME`. */
-function storedCustom({ source, version, convert }: VersionParts, info: ResourceInfo): StoredResource {
+function storedCustom({ source, version, convert }: VersionInput, info: ResourceInfo): StoredResource {
   const storage = source.outline.spec.versions.find((each) => each.storage) ?? version;
   const storageInfo = versionInfo(source.outline, storage);
   const selectable = (version.selectableFields ?? []).map(({ jsonPath }) => ({

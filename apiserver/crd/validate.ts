@@ -87,7 +87,7 @@ class Validator {
     return orNil(childPath(this.#base, path.replace(/^\./, "")));
   }
 
-  #reportInvalid(path: string, shown: unknown, text: string): void {
+  #invalid(path: string, shown: unknown, text: string): void {
     this.errors.push(invalid(this.#field(path), shown, `${path} in body should ${text}`));
   }
 
@@ -121,8 +121,8 @@ class Validator {
     const { maxLength, minLength, pattern } = schema.props;
     const length = (maxLength ?? minLength) === undefined ? 0 : [...value].length;
     if (maxLength !== undefined && length > maxLength) this.errors.push(tooLong(this.#field(path), maxLength));
-    else if (length < (minLength ?? 0)) this.#reportInvalid(path, value, `be at least ${minLength} chars long`);
-    else if (schema.matches?.(value) === false) this.#reportInvalid(path, value, `match '${pattern}'`);
+    else if (length < (minLength ?? 0)) this.#invalid(path, value, `be at least ${minLength} chars long`);
+    else if (schema.matches?.(value) === false) this.#invalid(path, value, `match '${pattern}'`);
     const format = formatOf(schema);
     if (format !== "" && !hasFormat(format, value)) this.#wrongType(path, format, value);
   }
@@ -143,22 +143,22 @@ class Validator {
       const factor = bound(multipleOf, "MultipleOf");
       const problem = `factor MultipleOf declared for ${path} must be positive: ${factor}`;
       if (factor <= 0) this.errors.push(invalid(this.#field(path), factor, problem));
-      else if (!isMultiple(value, factor)) this.#reportInvalid(path, value, `be a multiple of ${factor}`);
+      else if (!isMultiple(value, factor)) this.#invalid(path, value, `be a multiple of ${factor}`);
     }
     const lowerBound = minimum === undefined ? NaN : bound(minimum, "Minimum boundary");
     if (exclusiveMinimum ? value <= lowerBound : value < lowerBound) {
-      this.#reportInvalid(path, value, `be greater than ${exclusiveMinimum ? "" : "or equal to "}${lowerBound}`);
+      this.#invalid(path, value, `be greater than ${exclusiveMinimum ? "" : "or equal to "}${lowerBound}`);
     }
     const upperBound = maximum === undefined ? NaN : bound(maximum, "Maximum boundary");
     if (exclusiveMaximum ? value >= upperBound : value > upperBound) {
-      this.#reportInvalid(path, value, `be less than ${exclusiveMaximum ? "" : "or equal to "}${upperBound}`);
+      this.#invalid(path, value, `be less than ${exclusiveMaximum ? "" : "or equal to "}${upperBound}`);
     }
   }
 
   #list(value: readonly unknown[], schema: Schema, path: string, old: unknown): void {
     const { items, props: { maxItems = Infinity, minItems = 0 } } = schema;
     if (value.length > maxItems) this.errors.push(tooMany(this.#field(path), value.length, maxItems));
-    if (value.length < minItems) this.#reportInvalid(path, value.length, `have at least ${minItems} items`);
+    if (value.length < minItems) this.#invalid(path, value.length, `have at least ${minItems} items`);
     if (items === null) return;
     const before = itemsBefore(schema, old);
     for (const [index, item] of value.entries()) this.check(item, items, `${path}[${index}]`, before(item));
@@ -169,7 +169,7 @@ class Validator {
     const { maxProperties = Infinity, minProperties = 0 } = schema.props;
     if (keys.length > maxProperties) this.errors.push(tooMany(this.#field(path), keys.length, maxProperties));
     if (keys.length < minProperties) {
-      this.#reportInvalid(path, keys.length, `have at least ${minProperties} properties`);
+      this.#invalid(path, keys.length, `have at least ${minProperties} properties`);
     }
     for (const name of schema.required) {
       if (!Object.hasOwn(value, name)) this.errors.push(required(this.#field(childPath(path, name))));

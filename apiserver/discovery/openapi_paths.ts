@@ -23,7 +23,7 @@ const patchTypes = [
 const dryRun = ["dryRun", "string"] as const;
 const fieldManager = ["fieldManager", "string"] as const;
 const fieldValidation = ["fieldValidation", "string"] as const;
-const writeParameters = [dryRun, fieldManager, fieldValidation] as const;
+const writeParams = [dryRun, fieldManager, fieldValidation] as const;
 const listParameters = [
   ["allowWatchBookmarks", "boolean"],
   ["continue", "string"],
@@ -58,7 +58,7 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
   const placeholders = info.namespaced ? ["namespace"] : [];
   const make = (action: string, on: Target, options: Partial<OperationOptions> = {}) =>
     operation(action, on, { dialect, ...options });
-  const post = make("post", target, { parameters: writeParameters, body: target.type });
+  const post = make("post", target, { parameters: writeParams, body: target.type });
   if (isCreateOnly(info)) return { [collection]: pathItem(dialect, placeholders, { post }) };
   if (info === componentStatuses) {
     return {
@@ -82,8 +82,8 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
     }),
     [`${collection}/{name}`]: pathItem(dialect, [...placeholders, "name"], {
       get: make("get", target),
-      put: make("put", target, { parameters: writeParameters, body: target.type }),
-      patch: make("patch", target, { parameters: [...writeParameters, ["force", "boolean"]], patch: true }),
+      put: make("put", target, { parameters: writeParams, body: target.type }),
+      patch: make("patch", target, { parameters: [...writeParams, ["force", "boolean"]], patch: true }),
       delete: make("delete", target, { parameters: deleteParameters, body: deleteOptions, answer: status }),
     }),
   };
@@ -96,13 +96,13 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
     const operations: Json = {};
     if (sub.verbs.includes("get")) operations["get"] = make("get", sub);
     if (sub.verbs.includes("create")) {
-      operations["post"] = make("post", sub, { parameters: writeParameters, body: sub.type });
+      operations["post"] = make("post", sub, { parameters: writeParams, body: sub.type });
     }
     if (sub.verbs.includes("update")) {
-      operations["put"] = make("put", sub, { parameters: writeParameters, body: sub.type });
+      operations["put"] = make("put", sub, { parameters: writeParams, body: sub.type });
     }
     if (sub.verbs.includes("patch")) {
-      operations["patch"] = make("patch", sub, { parameters: writeParameters, patch: true });
+      operations["patch"] = make("patch", sub, { parameters: writeParams, patch: true });
     }
     paths[`${collection}/{name}/${name}`] = pathItem(dialect, [...placeholders, "name"], operations);
   }

@@ -68,14 +68,12 @@ export class FlowSchemaStatus implements Subscriber {
   /** Returns the status to apply, or null if the condition is already up to date. */
   #pendingStatus({ spec, status }: Readonly<FlowSchema>): object | null {
     const level = spec?.priorityLevelConfiguration?.name ?? "";
-    const desiredCondition = danglingCondition(level, this.#levels.get("", level) !== undefined);
+    const desired = danglingCondition(level, this.#levels.get("", level) !== undefined);
     if (
-      status?.conditions?.some(({ type, message }) =>
-        type === desiredCondition.type && message === desiredCondition.message
-      )
+      status?.conditions?.some(({ type, message }) => type === desired.type && message === desired.message)
     ) {
       return null;
     }
-    return { conditions: [{ ...desiredCondition, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };
+    return { conditions: [{ ...desired, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };
   }
 }

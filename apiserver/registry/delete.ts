@@ -21,7 +21,7 @@ export type DeleteResult =
   | { readonly kind: "object"; readonly written: WriteResult; readonly isGone: boolean }
   | { readonly kind: "status"; readonly status: Status };
 
-function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
+function isSystemClass({ info }: Strategy, name: string): boolean {
   return info === priorityClasses && (name === "system-cluster-critical" || name === "system-node-critical");
 }
 
@@ -35,7 +35,7 @@ export async function remove(
 ): Promise<DeleteResult> {
   const effectiveContext = options.dryRun && !context.dryRun ? { ...context, dryRun: true } : context;
   const { info } = strategy;
-  if (isSystemPriorityClass(strategy, name)) {
+  if (isSystemClass(strategy, name)) {
     throw forbidden(info, name, "this is a system priority class and cannot be deleted");
   }
   const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
@@ -131,7 +131,7 @@ export async function removeCollection(
 ): Promise<Page> {
   warnOfOrphans(context, strategy, options);
   const page = await list(registry, strategy.cache, target.namespace, target.selection, target.listOptions);
-  const selected = page.objects.filter(({ name }) => !isSystemPriorityClass(strategy, name));
+  const selected = page.objects.filter(({ name }) => !isSystemClass(strategy, name));
   const objects: CachedObject[] = [];
   // Concurrent deletes share the store's fsyncs.
   for (let at = 0; at < selected.length; at += limits.collectionDeletes) {

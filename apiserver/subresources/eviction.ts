@@ -135,13 +135,13 @@ async function markDisruptionTarget(
       checkPreconditions(strategy, object, options);
       const status = record(dig(object, "status"));
       const before = items(status["conditions"]).map(record);
-      const existingCondition = before.find((it) => it["type"] === evictionCondition.type);
-      if (existingCondition?.["status"] === "True" && existingCondition["reason"] === evictionCondition.reason) {
+      const existing = before.find((it) => it["type"] === desired.type);
+      if (existing?.["status"] === "True" && existing["reason"] === desired.reason) {
         return { kind: "keep" };
       }
       const lastTransitionTime = formatTime(registry.clock.now());
-      const conditions = [...before.filter((it) => it !== existingCondition), {
-        ...evictionCondition,
+      const conditions = [...before.filter((it) => it !== existing), {
+        ...desired,
         lastTransitionTime,
       }];
       return { kind: "put", object: { ...object, status: { ...status, conditions } } as KubeObject };
@@ -150,7 +150,7 @@ async function markDisruptionTarget(
   return parseBytes(writeResult);
 }
 
-const evictionCondition = {
+const desired = {
   type: "DisruptionTarget",
   status: "True",
   reason: "EvictionByEvictionAPI",

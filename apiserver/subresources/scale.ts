@@ -72,9 +72,9 @@ export async function handleScale(
     const desired = applyScale(registry, exchange, context, target);
     return respond(parseBytes(await change(registry, context, { ...target, applied: true }, desired)));
   }
-  const requestedScale = readRequestedScale(exchange, context, target);
+  const requested = readRequestedScale(exchange, context, target);
   return respond(
-    parseBytes(await change(registry, context, target, (old) => withScale(old, requestedScale(old), target))),
+    parseBytes(await change(registry, context, target, (old) => withScale(old, requested(old), target))),
   );
 }
 

@@ -51,23 +51,23 @@ export async function passUpgrade(
   dropWebSocketToken(headers);
   const slot = holdLongRunning(registry);
   try {
-    let upgradeResponse = await requestUpgrade(registry, client, url, exchange.request.method, headers);
+    let upgraded = await requestUpgrade(registry, client, url, exchange.request.method, headers);
     // Go's WebSocket server responds with 403 to unsupported subprotocols.
-    const streams = upgradeResponse.status === 403 ? translate : undefined;
+    const streams = upgraded.status === 403 ? translate : undefined;
     if (streams !== undefined) {
-      upgradeResponse = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
+      upgraded = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
     }
-    if (upgradeResponse.connection === null) {
-      throw await kubeletFailure(new Response(upgradeResponse.text, { status: Math.max(200, upgradeResponse.status) }));
+    if (upgraded.connection === null) {
+      throw await kubeletFailure(new Response(upgraded.text, { status: Math.max(200, upgraded.status) }));
     }
     if (streams !== undefined) {
       const { response, connection } = upgradeBytes(acceptHeaders(exchange.request.headers, "v5.channel.k8s.io"));
-      void translateStreams(new ServerWebSocket(connection), upgradeResponse.connection, streams).finally(slot.release);
+      void translateStreams(new ServerWebSocket(connection), upgraded.connection, streams).finally(slot.release);
       return response;
     }
-    const { response, connection } = upgradeBytes(pickHeaders(upgradeResponse.headers, returnedHeaders));
+    const { response, connection } = upgradeBytes(pickHeaders(upgraded.headers, returnedHeaders));
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;
-    void splice(connection, upgradeResponse.connection, options).finally(slot.release);
+    void splice(connection, upgraded.connection, options).finally(slot.release);
     return response;
   } catch (error) {
     slot.release();

@@ -51,16 +51,16 @@ export async function benchControllers(options: ControllersOptions): Promise<Con
       if (previous !== undefined) await clear(previous);
       const namespace = `${step}-${run}`;
       await cluster.direct.create(namespaces, { metadata: { name: namespace } });
-      const deploymentInformer = createInformer<Deployment>(
+      const informer = createInformer<Deployment>(
         cluster.direct,
         deployments,
         { namespace },
         cluster.platform,
       );
-      previous = { cluster, namespace, watched: deploymentInformer };
-      deploymentInformer.start();
+      previous = { cluster, namespace, watched: informer };
+      informer.start();
       const before = await cluster.cpu();
-      figure.values.push(tenths(await measure(previous, count).finally(() => deploymentInformer.stop())));
+      figure.values.push(tenths(await measure(previous, count).finally(() => informer.stop())));
       const cpuUsage = [...await cluster.cpu()].map(([name, seconds]) => ({
         name,
         seconds: Math.max(0, seconds - (before.get(name) ?? 0)),

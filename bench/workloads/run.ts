@@ -128,15 +128,15 @@ export class Run {
     const { namespace, count, collectMetrics } = step;
     await maker.namespace(namespace);
     const template = await maker.admissible(step.template);
-    const isOwn = (other: Operation) => other === step;
-    if (collectMetrics) this.#collecting = { since: performance.now(), counts: isOwn };
+    const isThisStep = (other: Operation) => other === step;
+    if (collectMetrics) this.#collecting = { since: performance.now(), counts: isThisStep };
     await inParallel(count, concurrency, async (i) => {
       if (i === count >> 1 && this.#collecting?.counts(step)) await halfway?.();
       const pod = maker.named(template, { namespace });
       this.#pendingPods.set(pod.metadata?.name ?? "", { since: performance.now(), step });
       await client.create(pods, pod);
     });
-    if (!step.skipWaitToCompletion) await this.#waitAllBound(isOwn);
+    if (!step.skipWaitToCompletion) await this.#waitAllBound(isThisStep);
     if (collectMetrics) this.#stopCollecting();
   }
 

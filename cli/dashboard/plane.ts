@@ -3,7 +3,7 @@ import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
 import { badRequest } from "../../api/status.ts";
 import type { RestClient } from "../../client/types.ts";
-import { Breaker } from "../../experiments/breaker.ts";
+import { FaultInjector } from "../../experiments/fault_injector.ts";
 import { isStoreScenario, type Scenario, scenarios } from "../../experiments/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls } from "../../cluster/host/access/mod.ts";
@@ -26,8 +26,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
   readonly #platform: Platform;
   readonly #client: RestClient;
   readonly #http: HttpClient;
-  /** Each fault has its own Breaker, because the membership can change between faults. */
-  readonly #faultInjectors: Breaker[] = [];
+  /** Each fault has its own FaultInjector, because the membership can change between faults. */
+  readonly #faultInjectors: FaultInjector[] = [];
   readonly #watches = new Map<string, number>();
   /** The holder of the leader Lease, by kind of component. */
   readonly #leaseHolders = new Map<string, string | undefined>();
@@ -42,7 +42,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
   }
 
   async view(): Promise<PlaneView> {
-    const all = await new Breaker(this.#spec, this.#platform).components();
+    const all = await new FaultInjector(this.#spec, this.#platform).components();
     const { table } = await requestFaults(this.#spec.name, null, this.#platform);
     void this.#pollApi(all);
     // Members report once a second, so the highest commit index of any member is shown as the leader's.
@@ -69,7 +69,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
 
   async inject({ action, target }: Fault, user: string): Promise<void> {
     const spec = await requireSpec(this.#spec.name);
-    const faultInjector = new Breaker(spec, this.#platform);
+    const faultInjector = new FaultInjector(spec, this.#platform);
     const all = await faultInjector.components();
     if (action === "heal") {
       for (const { pid } of all) if (pid !== null) signalProcess(pid, "SIGCONT");
@@ -94,7 +94,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
 
   /** Undoes the faults that were injected from the dashboard. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const breaker of this.#faultInjectors) await breaker.healAll();
+    for (const injector of this.#faultInjectors) await injector.healAll();
     await this.#trial?.stop();
     this.#http.close();
   }

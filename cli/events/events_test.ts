@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createLog } from "../../platform/log.ts";
-import { readLogLine, type TimelineEvent } from "./happening.ts";
+import { readLogLine, type TimelineEvent } from "./timeline_event.ts";
 import { readEvent } from "./kubernetes_event.ts";
 import { drawTimeLine } from "./picture.ts";
 

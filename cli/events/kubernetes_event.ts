@@ -1,5 +1,5 @@
 import type { CoreV1Event } from "../../api/gen/types.ts";
-import type { TimelineEvent } from "./happening.ts";
+import type { TimelineEvent } from "./timeline_event.ts";
 
 /** Converts an Event to a timeline entry dated at its latest occurrence. Returns null if it has no timestamp. */
 export function readEvent(event: Readonly<CoreV1Event>): TimelineEvent | null {

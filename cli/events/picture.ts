@@ -1,4 +1,4 @@
-import { type TimelineEvent, type TimelineEventKind, timelineEventKinds } from "./happening.ts";
+import { type TimelineEvent, type TimelineEventKind, timelineEventKinds } from "./timeline_event.ts";
 
 const marks: Readonly<Record<TimelineEventKind, string>> = {
   change: ".",

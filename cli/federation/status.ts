@@ -163,11 +163,11 @@ function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySe
   const { resource: { namespace = "", kind, name }, replicas = null, clusters = [], requiredBy = [] } = spec;
   // A dependency is placed in every cluster that runs a workload requiring it.
   const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
-  const replicasByMember = new Map([
+  const byMember = new Map([
     ...required,
     ...clusters.map(({ name, replicas = null }) => [name, replicas] as const),
   ]);
-  const members = [...replicasByMember].map(([name, replicas]) => {
+  const members = [...byMember].map(([name, replicas]) => {
     const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name);
     // Jobs and many custom resources lack `readyReplicas`, so their health is used instead.
     const count = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? replicas : 0));

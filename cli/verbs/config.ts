@@ -37,7 +37,7 @@ const configScheduler = clusterVerb({
   async run({ name }, { file, wait }) {
     const profiles = await (await import("../scheduler_config.ts")).readProfiles(file);
     const { configureSchedulers, reshape } = await import("../../cluster/operations/reshape/mod.ts");
-    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => configureSchedulers(reshaping, profiles));
+    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => configureSchedulers(reshaping, profiles));
   },
 });
 

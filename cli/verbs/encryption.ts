@@ -16,7 +16,7 @@ const rotate = clusterVerb({
       import("../../cluster/operations/encryption/mod.ts"),
       import("../../cluster/operations/reshape/mod.ts"),
     ]);
-    await reshape(name, { waitMs: wait, tell: ok }, (it) => rotateKey(it, { dropsOldKeys: dropOldKeys }));
+    await reshape(name, { waitMs: wait, report: ok }, (it) => rotateKey(it, { dropsOldKeys: dropOldKeys }));
     if (!dropOldKeys) note("the former keys still read, for earlier snapshots; --drop-old-keys removes them");
   },
 });

@@ -12,7 +12,7 @@ const nodeAdd = clusterVerb({
   },
   async run({ name }, { count, wait }) {
     const { reshape, scaleWorkers } = await import("../../cluster/operations/reshape/mod.ts");
-    const options = { waitMs: wait, tell: ok };
+    const options = { waitMs: wait, report: ok };
     await reshape(name, options, (it) => scaleWorkers(it, it.spec.workers + count, { force: false }));
   },
 });
@@ -25,7 +25,7 @@ const nodeDrain = clusterVerb({
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
     const { drainNodes, reshape } = await import("../../cluster/operations/reshape/mod.ts");
-    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => drainNodes(reshaping, nodes, { force }));
+    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => drainNodes(reshaping, nodes, { force }));
   },
 });
 
@@ -37,7 +37,7 @@ const nodeRemove = clusterVerb({
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
     const { removeWorkers, reshape } = await import("../../cluster/operations/reshape/mod.ts");
-    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => removeWorkers(reshaping, nodes, { force }));
+    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => removeWorkers(reshaping, nodes, { force }));
   },
 });
 

@@ -23,6 +23,6 @@ export const scale = clusterVerb({
     );
     const change =
       { "control-planes": scaleControlPlanes, "workers": scaleWorkers, "hollow-nodes": scaleHollowNodes }[what];
-    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => change(reshaping, count, { force }));
+    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => change(reshaping, count, { force }));
   },
 });

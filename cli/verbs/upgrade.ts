@@ -12,7 +12,7 @@ export const upgrade = clusterVerb({
     "control planes first.",
   async run({ name, controlPlanes, allInOne = false, joined, roster }, { all, wait }) {
     const { reshape, upgrade } = await import("../../cluster/operations/reshape/mod.ts");
-    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => {
+    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => {
       if (joined === undefined && (roster?.machines.length ?? 1) === 1 && (controlPlanes === 1 || allInOne)) {
         note("There is only one apiserver, so the API will be briefly unavailable");
       }

@@ -27,7 +27,7 @@ const packages =
   "addons api apiserver asm base cli client cluster containers controllers federation kubelet platform proxy scheduler store";
 const cache = ".cache";
 /** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
-const minBundleAgeMs = 600_000;
+const minAgeMs = 600_000;
 /** How long a source fingerprint is cached, so that components starting together share one scan. */
 const freshMs = 5_000;
 
@@ -37,7 +37,7 @@ function bundledEntries(test: (definition: ComponentDefinition) => boolean): str
 
 /** Builds the bundle for the current sources unless it exists. Returns whether a bundle is available. */
 export function makeBundle(program: Program): Promise<boolean> {
-  return makeNamedBundle(program, "", parts);
+  return makeNamed(program, "", parts);
 }
 
 /** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
@@ -51,7 +51,7 @@ export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 /** Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if the sources must be run instead. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const isBuilt = await makeNamedBundle(program, "-envtest", [
+  const isBuilt = await makeNamed(program, "-envtest", [
     (program, into) => bundle(program, envtestEntries, into),
   ]);
   const directory = isBuilt ? bundleOf(program, "-envtest") : null;
@@ -60,7 +60,7 @@ export async function holdEnvtestBundle(program: Program): Promise<Disposable & 
   return { directory, [Symbol.dispose]: () => handle.close() };
 }
 
-async function makeNamedBundle(program: Program, suffix: string, wanted: readonly Part[]): Promise<boolean> {
+async function makeNamed(program: Program, suffix: string, wanted: readonly Part[]): Promise<boolean> {
   const target = bundleOf(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
@@ -146,7 +146,7 @@ function removeUnused(parent: string): void {
     if (!name.endsWith(".entry")) continue;
     using directory = Deno.openSync(`${parent}/${name}`);
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
-    if (ageMs > minBundleAgeMs && directory.tryLockSync(true)) {
+    if (ageMs > minAgeMs && directory.tryLockSync(true)) {
       Deno.removeSync(`${parent}/${name}`, { recursive: true });
     }
   }

@@ -100,7 +100,7 @@ export class Fleet {
       await applySpec(control, callLimitMs);
       const client = machine.client(machine.spec.joined?.node ?? "admin");
       const logLine = (line: string) => control.platform.log.info(line);
-      await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, tell: logLine });
+      await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, report: logLine });
       // Simulated joined machines have no balancer, so they need the current control-plane count.
       for (const each of this.#joined) each.spec = { ...each.spec, controlPlanes: this.first.spec.controlPlanes };
     });

@@ -3,7 +3,7 @@ import { isRecord } from "../../base/json.ts";
 import type { Archives, FileTree } from "../../platform/archives.ts";
 import { resolveUser, UserError } from "../confinement/mod.ts";
 import { digestOf } from "../images/digest.ts";
-import type { BuiltLayer, ImageParts, ImagePlan } from "../images/maker.ts";
+import type { BuiltLayer, ImagePlan, ImageWorkspace } from "../images/maker.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { argvOf, changeConfig, emptyConfig, environmentOf, type RunConfig, workingDirectoryOf } from "./config.ts";
 import { expand, WordError } from "./dockerfile/words.ts";
@@ -17,7 +17,7 @@ import type { StepCache } from "./steps.ts";
 
 export interface BuildContext {
   readonly archives: Archives;
-  readonly parts: ImageParts;
+  readonly parts: ImageWorkspace;
   readonly cache: StepCache;
   readonly noCache: boolean;
   readonly escape: string;

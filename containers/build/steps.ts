@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../base/json.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { isDigest } from "../images/digest.ts";
-import type { BuiltLayer, ImageParts } from "../images/maker.ts";
+import type { BuiltLayer, ImageWorkspace } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
 /** Maps a digest of a step's inputs to the layer it produced, or to null if it changed no file. */
@@ -15,7 +15,7 @@ export interface StepCache {
 export function openStepCache(
   disk: Disk,
   path: string,
-  { has, exclusive }: Pick<ImageParts, "has" | "exclusive">,
+  { has, exclusive }: Pick<ImageWorkspace, "has" | "exclusive">,
 ): StepCache {
   async function read(): Promise<Map<string, BuiltLayer | null>> {
     if (await disk.stat(path) === null) return new Map();

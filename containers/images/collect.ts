@@ -24,7 +24,7 @@ export async function collectImages(
 ): Promise<CollectResult> {
   const now = storage.clock.now();
   const activeHolds = [
-    ...await activeCatalogHolds(disk, await storage.catalog.read()),
+    ...await catalogHolds(disk, await storage.catalog.read()),
     ...await storage.holds.living(),
   ];
   const heldImages = new Set(activeHolds.map(({ image }) => image));
@@ -55,7 +55,7 @@ export async function sweep(
 ): Promise<void> {
   await locks.ifFree("content", async () => {
     const before = await catalog.read();
-    const activeHolds = new Set(await activeCatalogHolds(disk, before));
+    const activeHolds = new Set(await catalogHolds(disk, before));
     const releasedHolds = new Set(before.holds.filter((hold) => !activeHolds.has(hold)).map(({ path }) => path));
     const { images, holds } = await catalog.update((now) =>
       releasedHolds.size === 0 ? null : { ...now, holds: now.holds.filter(({ path }) => !releasedHolds.has(path)) }
@@ -67,7 +67,7 @@ export async function sweep(
   });
 }
 
-async function activeCatalogHolds(disk: Disk, { holds }: Catalog): Promise<Hold[]> {
+async function catalogHolds(disk: Disk, { holds }: Catalog): Promise<Hold[]> {
   const activeHolds: Hold[] = [];
   for (const hold of holds) if (await disk.stat(hold.path) !== null) activeHolds.push(hold);
   return activeHolds;

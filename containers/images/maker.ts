@@ -25,10 +25,10 @@ export interface ImagePlan {
 
 export interface ImageMaker {
   /** Runs `work`, blocking garbage collection until it finishes. */
-  make<T>(work: (parts: ImageParts) => Promise<T>): Promise<T>;
+  make<T>(work: (parts: ImageWorkspace) => Promise<T>): Promise<T>;
 }
 
-export interface ImageParts {
+export interface ImageWorkspace {
   /** A temporary directory on the layers' file system, removed when `work` finishes. */
   readonly scratch: string;
   planOf(nameOrId: string): Promise<ImagePlan>;
@@ -82,7 +82,7 @@ function partsOf(
   unpackers: Unpackers,
   scratch: string,
   { existing, roots, disk, random, locks, ...fetching }: MakerDeps,
-): Omit<ImageParts, "scratch"> {
+): Omit<ImageWorkspace, "scratch"> {
   const { content } = storage;
   return {
     async planOf(nameOrId) {

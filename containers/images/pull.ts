@@ -18,7 +18,7 @@ export interface PullDeps extends Pick<Platform, "disk" | "processes" | "network
   readonly archives: Archives;
 }
 
-const acceptedMediaTypes = [
+const accepted = [
   mediaTypes.ociIndex,
   mediaTypes.dockerList,
   mediaTypes.ociManifest,
@@ -137,13 +137,13 @@ class Pull {
     const path = `manifests/${this.#name.tag}`;
     const servers = this.#servers.filter(({ endpoint }) => endpoint.resolves);
     const response = await this.#requestFromAny(
-      { method: "HEAD", path, headers: { accept: acceptedMediaTypes } },
+      { method: "HEAD", path, headers: { accept: accepted } },
       servers,
     );
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
     const getResponse = await this.#requestFromAny(
-      { method: "GET", path, headers: { accept: acceptedMediaTypes } },
+      { method: "GET", path, headers: { accept: accepted } },
       servers,
     );
     return await this.#storage.content.putDocument(await readText(getResponse, maxDocumentBytes));
@@ -155,7 +155,7 @@ class Pull {
     if (!isDigest(digest)) throw new ImageError("invalid", `unsupported digest ${digest}: only sha256 is in use`);
     await content.addOnce(digest, async () => {
       const path = `manifests/${digest}`;
-      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: acceptedMediaTypes } });
+      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } });
       const found = await content.putDocument(await readText(response, maxDocumentBytes));
       if (found !== digest) throw new ImageError("damaged", `the registry sent the manifest ${found} for ${digest}`);
     }, this.#options.signal);

@@ -20,7 +20,7 @@ import { findRecord, type ImageStorage, registerImage, storedImage } from "./sto
 import { ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
-export interface ImageStoreParts
+export interface ImageStoreDeps
   extends Pick<Platform, "disk" | "processes" | "network" | "clock" | "timers" | "random"> {
   readonly archives: Archives;
 }
@@ -39,7 +39,7 @@ export interface ImageStoreOptions {
 }
 
 export async function createImageStore(
-  parts: ImageStoreParts,
+  parts: ImageStoreDeps,
   options: ImageStoreOptions,
 ): Promise<ImageStore & ImageMaker> {
   const { disk, clock, timers } = parts;

@@ -8,14 +8,14 @@ export const procStep = "mount /proc";
 
 export function launchError(step: string, code: string): LaunchError {
   if (step.startsWith(execStep)) {
-    return new LaunchError(step, code, execFailureMessage(step.slice(execStep.length), code));
+    return new LaunchError(step, code, execMessage(step.slice(execStep.length), code));
   }
   const hint = hintFor(step, code);
   return hint === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${hint}`);
 }
 
 /** Returns runc's message for a failed exec, because people and tools search for those words. */
-function execFailureMessage(program: string, code: string): string {
+function execMessage(program: string, code: string): string {
   const quoted = `exec: ${JSON.stringify(program)}`;
   if (!program.includes("/") && ["ENOENT", "ENOTDIR", "EACCES"].includes(code)) {
     return `${quoted}: executable file not found in $PATH`;

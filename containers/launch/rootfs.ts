@@ -54,7 +54,7 @@ export function openBindMounts(steps: Steps, spec: ContainerSpec, host: HostInfo
   };
 }
 
-interface RootfsParts {
+interface RootfsMounts {
   readonly host: HostInfo;
   readonly detached: DetachedMounts;
   /** The rootfs as a detached mount if the shim had to create it for ID mapping, and otherwise null. */
@@ -65,7 +65,7 @@ interface RootfsParts {
   readonly connectStreams: () => void;
 }
 
-export function prepareRootfs(steps: Steps, spec: ContainerSpec, parts: RootfsParts): void {
+export function prepareRootfs(steps: Steps, spec: ContainerSpec, parts: RootfsMounts): void {
   const { host, detached, layers, shm, connectStreams } = parts;
   const attachAll = (files: readonly DetachedMount[]) =>
     files.forEach(({ file, tree }) => attachMount(steps, file, tree));

@@ -69,24 +69,24 @@ export function clusterAutoscaler(
     return planRound(cluster, fit(), timers, clock.now());
   }
 
-  function recordPodEvent(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
+  function podEvent(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
     recorder.event(referenceTo(podsInfo, pod), type, reason, message);
   }
 
   async function scaleUp({ added, helped, refused }: ScaleUpPlan, size: number): Promise<void> {
     for (const [pod, why] of refused) {
       if (lastMessages.get(pod.metadata?.uid) === why) continue;
-      recordPodEvent(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
+      podEvent(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
     }
     lastMessages = new Map([...refused].map(([pod, why]) => [pod.metadata?.uid, why]));
     if (added.length === 0) return;
     const change = `[{workers ${size}->${size + added.length} (max: ${pool.max})}]`;
-    for (const pod of helped) recordPodEvent(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: ${change}`);
+    for (const pod of helped) podEvent(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: ${change}`);
     try {
       await pool.create(added);
     } catch (error) {
       for (const pod of helped) {
-        recordPodEvent(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
+        podEvent(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
       }
       throw error;
     }
@@ -103,7 +103,7 @@ export function clusterAutoscaler(
         metadata: { name, namespace },
         deleteOptions: { preconditions: { uid } },
       });
-      recordPodEvent(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
+      podEvent(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     } catch (error) {
       log.debug("cannot evict yet", { namespace, name, error: errorMessage(error) });
     }

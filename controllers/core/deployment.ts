@@ -147,7 +147,7 @@ function sharesOf(sets: Sets): ReplicaCounts[] {
 /** Creates the ReplicaSet for the current template. If an unrelated one has its name, increments collisionCount. */
 function create(view: DeploymentView, sets: Sets, replicas: number, now: number): Decision {
   const { deployment, namesake, createFailure } = view;
-  if (namesake !== undefined && !isOurs(deployment, namesake)) {
+  if (namesake !== undefined && !isCurrentFor(deployment, namesake)) {
     const status = countedStatus(deployment, sets, pausedConditions(deployment, now), now);
     const collisionCount = (deployment.status?.collisionCount ?? 0) + 1;
     return decide([writeStatus(deployment, { ...status, collisionCount })]);
@@ -189,7 +189,7 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
   return decide(failed ? [...update, action] : [action, ...update]);
 }
 
-function isOurs(deployment: Readonly<Deployment>, replicaSet: Readonly<ReplicaSet>): boolean {
+function isCurrentFor(deployment: Readonly<Deployment>, replicaSet: Readonly<ReplicaSet>): boolean {
   return controllerOf(replicaSet.metadata)?.uid === deployment.metadata?.uid &&
     sameTemplate(replicaSet.spec?.template, deployment.spec?.template);
 }

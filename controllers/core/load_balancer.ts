@@ -68,7 +68,7 @@ function release(service: Readonly<Service>, current: string | undefined): Actio
 function choose(view: LoadBalancerView, current: string | undefined): { address: string } | { refused: string } {
   const { service, range } = view;
   /** A lost write response can leave two Services with the same address. The older one keeps it. */
-  function isOurs(address: string): boolean {
+  function isAssignable(address: string): boolean {
     const [first = service] = view.holders(address).toSorted((a, b) =>
       byCreation(a, b) || compareStrings(a.metadata?.namespace ?? "", b.metadata?.namespace ?? "")
     );
@@ -79,11 +79,11 @@ function choose(view: LoadBalancerView, current: string | undefined): { address:
     if (!isHostOf(range, requestedIp)) {
       return { refused: `loadBalancerIP ${quote(requestedIp)} is not in ${cidrText(range)}` };
     }
-    return isOurs(requestedIp)
+    return isAssignable(requestedIp)
       ? { address: requestedIp }
       : { refused: `loadBalancerIP ${quote(requestedIp)} is in use` };
   }
-  if (current !== undefined && isOurs(current)) return { address: current };
+  if (current !== undefined && isAssignable(current)) return { address: current };
   const { bits, width } = masked(range).address;
   for (let next = bits + 1n;; next++) {
     const address = ipText(new IpValue(next, width));

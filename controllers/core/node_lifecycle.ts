@@ -32,7 +32,7 @@ export interface NodeView {
   /** No node is healthy, which suggests a control plane fault, so unhealthy nodes do not evict their pods. */
   readonly evictionHeld: boolean;
   /** Tainting the node must wait, because its zone is rate-limited or has too many unhealthy nodes. */
-  readonly condemnationHeld: boolean;
+  readonly taintingHeld: boolean;
 }
 
 export interface NodeTimers {
@@ -131,7 +131,7 @@ export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" |
 }
 
 /** Returns the taints that the node's conditions require, or null if nothing changes. Other taints are kept. */
-function desiredTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: number): Taint[] | null {
+function desiredTaints({ node, evictionHeld, taintingHeld }: NodeView, now: number): Taint[] | null {
   const before = node.spec?.taints ?? [];
   const desired: Taint[] = [];
   const ready = findCondition(node, "Ready")?.status;
@@ -139,7 +139,7 @@ function desiredTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: 
   if (taintKey !== undefined) {
     desired.push({ key: taintKey, effect: "NoSchedule" });
     // A node that already has an eviction taint bypasses the rate limit when it goes from not ready to unreachable.
-    const hasTurn = !condemnationHeld || before.some(isEvictionTaint);
+    const hasTurn = !taintingHeld || before.some(isEvictionTaint);
     if (hasTurn && !evictionHeld) desired.push({ key: taintKey, effect: "NoExecute" });
   } else if (ready === undefined) {
     // The node has not posted a status yet, so keep the not-ready taint that it registered with.

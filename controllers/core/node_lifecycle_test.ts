@@ -31,7 +31,7 @@ function pod(name: string, tolerations: Toleration[] = [], status: Pod["status"]
 
 function reconcile(view: Partial<NodeView> & Pick<NodeView, "node">) {
   return reconcileNode(
-    { pods: [], silentForMs: 0, taintedForMs: new Map(), evictionHeld: false, condemnationHeld: false, ...view },
+    { pods: [], silentForMs: 0, taintedForMs: new Map(), evictionHeld: false, taintingHeld: false, ...view },
     timers,
     now,
   );
@@ -96,7 +96,7 @@ Deno.test("reconcileNode() taints by condition, keeps others' taints, and takes 
   assert.deepEqual(patchOf(reconcile({ node: node("True", [], { unschedulable: true }) })), [
     "node.kubernetes.io/unschedulable=:NoSchedule",
   ]);
-  for (const held of [{ evictionHeld: true }, { condemnationHeld: true }]) {
+  for (const held of [{ evictionHeld: true }, { taintingHeld: true }]) {
     assert.deepEqual(patchOf(reconcile({ node: node("Unknown"), ...silent, ...held })), [`${unreachable}=:NoSchedule`]);
   }
 });
@@ -151,7 +151,7 @@ Deno.test("with every node lost reconcileNode() takes its own NoExecute taint ba
 });
 
 Deno.test("reconcileNode() swaps unreachable for not-ready without waiting for the zone's turn again", () => {
-  const { actions } = reconcile({ node: node("False", bothTaints), condemnationHeld: true });
+  const { actions } = reconcile({ node: node("False", bothTaints), taintingHeld: true });
   const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoExecute" }];
   assert.partialDeepStrictEqual(actions, [{ patch: { spec: { taints } } }]);
 });

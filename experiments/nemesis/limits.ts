@@ -16,7 +16,7 @@ export const overlapProbability = 0.25;
 /** The interval between two-key transactions. */
 export const pairPeriodMs = 100;
 /** The interval for disarming the NOSPACE alarms of disks that are no longer full. */
-export const disarmPeriodMs = 1_000;
+export const clearAlarmPeriodMs = 1_000;
 /** The store fails the liveness check if no write is acknowledged for this long. Each fault lasts only seconds. */
 export const pauseMsMax = 60_000;
 /** The compaction interval, and the number of revisions that compaction keeps. */

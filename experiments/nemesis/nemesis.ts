@@ -1,6 +1,6 @@
 import type { Prng } from "../../base/prng.ts";
 import type { Platform } from "../../platform/mod.ts";
-import type { Breaker, Target } from "../breaker.ts";
+import type { FaultInjector, Target } from "../fault_injector.ts";
 import * as limits from "./limits.ts";
 
 export const nemesisKinds = [
@@ -26,7 +26,7 @@ export interface Nemesis {
 
 /** Injects random faults into the members of a live store, one at a time, until stopped. */
 export function startNemesis(
-  breaker: Breaker,
+  injector: FaultInjector,
   random: Prng,
   onFault: (kind: NemesisKind, target: string) => void,
   platform: Platform,
@@ -39,7 +39,7 @@ export function startNemesis(
   const upTo = (least: number, most: number) => least + random.int(most - least);
 
   async function members(): Promise<{ all: Target[]; leader: Target | undefined }> {
-    const stores = (await breaker.components()).filter((each) => each.kind === "store");
+    const stores = (await injector.components()).filter((each) => each.kind === "store");
     const targets = stores.flatMap(({ name, pid, role }) => pid === null ? [] : [{ name, pid, role }]);
     return { all: targets, leader: targets.find((each) => each.role === "leader") };
   }
@@ -56,33 +56,33 @@ export function startNemesis(
     switch (kind) {
       case "kill-leader":
       case "kill-one":
-        return breaker.kill(target);
+        return injector.kill(target);
       case "kill-all":
-        for (const each of all) breaker.kill(each);
+        for (const each of all) injector.kill(each);
         return;
       case "pause-leader":
       case "pause-one":
-        breaker.pause(target);
+        injector.pause(target);
         await hold();
-        return breaker.resume(target.name);
+        return injector.resume(target.name);
       case "partition-leader":
       case "partition-one":
-        await breaker.isolate([target.name], { oneWay: false });
+        await injector.isolate([target.name], { oneWay: false });
         break;
       case "partition-one-way":
-        await breaker.isolate(
+        await injector.isolate(
           random.int(2) === 0 ? [target.name] : all.filter((each) => each !== target).map((each) => each.name),
           { oneWay: true },
         );
         break;
       case "slow-links":
-        await breaker.disturb({ delayMs: upTo(1, 50), jitterMs: upTo(1, 100), lossRate: random.next() * 0.3 });
+        await injector.disturb({ delayMs: upTo(1, 50), jitterMs: upTo(1, 100), lossRate: random.next() * 0.3 });
         break;
       case "disk-full":
-        await breaker.fillDisk(target.name);
+        await injector.fillDisk(target.name);
     }
     await hold();
-    await breaker.healFaults();
+    await injector.healFaults();
   }
 
   async function run(): Promise<void> {
@@ -94,7 +94,7 @@ export function startNemesis(
         if (!String(error).includes("is not running")) throw error;
       });
       // Usually wait for recovery, to prove that the cluster survives each fault. Sometimes let faults overlap.
-      if (random.next() > limits.overlapProbability) await breaker.awaitRecovery();
+      if (random.next() > limits.overlapProbability) await injector.awaitRecovery();
     }
   }
   const running = run().catch((error) => settleFailed(error instanceof Error ? error : new Error(String(error))));
@@ -105,7 +105,7 @@ export function startNemesis(
     async stop() {
       stopping.abort();
       await running;
-      await breaker.healAll();
+      await injector.healAll();
     },
   };
 }

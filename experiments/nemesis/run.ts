@@ -10,7 +10,7 @@ import type { Store } from "../../store/mod.ts";
 import { disarmNoSpace } from "../../cluster/operations/reshape/alarms.ts";
 import { residentBytes } from "../../cluster/system/processes.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
-import { Breaker } from "../breaker.ts";
+import { FaultInjector } from "../fault_injector.ts";
 import { type Load, type LoadRecord, startLoad } from "../load.ts";
 import { connectMembers, rangeOf, storeRegisters } from "../store_subject.ts";
 import * as limits from "./limits.ts";
@@ -84,7 +84,7 @@ export interface NemesisReport {
 /** Injects random faults into a live store under a mixed load, checking continuously in bounded memory. */
 export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platform: Platform): Promise<NemesisReport> {
   const { clock, timers } = platform;
-  const faultInjector = new Breaker(spec, platform);
+  const faultInjector = new FaultInjector(spec, platform);
   const connections = connectMembers(spec, platform);
   const prefix = `/chaos/${platform.random.uuid().slice(0, 8)}/`;
   const state = new RunStats(spec, config);
@@ -160,7 +160,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
       if (target > revision) await store.compact(target);
     });
     // Disarm the alarm as an administrator would, but only when the disk has space, or it would be raised again.
-    every(limits.disarmPeriodMs, async () => {
+    every(limits.clearAlarmPeriodMs, async () => {
       if (!faultInjector.faulty) await disarmNoSpace(store);
     });
     every(limits.progressPeriodMs, () => config.onProgress(report()));

@@ -110,14 +110,14 @@ export class WatchChecker {
     const revision = event.kv.modRevision;
     const value = event.type === "put" ? fromUtf8(event.kv.value) : null;
     this.events++;
-    if (!this.#matches(key)) this.#reportViolation("Filter", `${key} at ${revision} was not asked for`);
+    if (!this.#matches(key)) this.#report("Filter", `${key} at ${revision} was not asked for`);
     const isDuplicate = this.#pairs.get(key)?.revision === revision;
-    if (isDuplicate) this.#reportViolation("Unique", `${key} at ${revision} came twice`);
-    else if (revision < this.#lastEvent) this.#reportViolation("Ordered", `${revision} came after ${this.#lastEvent}`);
+    if (isDuplicate) this.#report("Unique", `${key} at ${revision} came twice`);
+    else if (revision < this.#lastEvent) this.#report("Ordered", `${revision} came after ${this.#lastEvent}`);
     else if (revision === lastOfEarlierCalls) {
-      this.#reportViolation("Atomic", `${key} at ${revision} came apart from the rest of its revision`);
+      this.#report("Atomic", `${key} at ${revision} came apart from the rest of its revision`);
     } else if (revision <= this.#completeRevision) {
-      this.#reportViolation(
+      this.#report(
         "Bookmarkable",
         `${key} at ${revision} came after everything up to ${this.#completeRevision} was said to have`,
       );
@@ -135,13 +135,13 @@ export class WatchChecker {
     if (before?.revision !== reportedPrev?.revision || before?.value !== reportedPrev?.value) {
       const describe = (it: { revision: number; value: string | null } | null) =>
         it === null ? "none" : `${it.revision}`;
-      this.#reportViolation(
+      this.#report(
         "PrevKV",
         `${key} at ${kv.modRevision}: told ${describe(reportedPrev)}, was ${describe(before)}`,
       );
     }
     if (type === "put" && isCreate(kv) !== (before === null)) {
-      this.#reportViolation(
+      this.#report(
         "IsCreate",
         `${key} at ${kv.modRevision}, version ${kv.version}: existed ${before !== null}`,
       );
@@ -168,7 +168,7 @@ export class WatchChecker {
     return { told, seams: resumePoints };
   }
 
-  #reportViolation(check: WatchCheck, words: string): void {
+  #report(check: WatchCheck, words: string): void {
     this.#onViolation({ check, watch: this.name, words });
   }
 }

@@ -73,13 +73,13 @@ Deno.test("WatchChecker names each broken promise", () => {
   }
 });
 
-function compared(tell: (a: WatchChecker, b: WatchChecker) => void, acknowledged: readonly AcknowledgedWrite[] = []) {
+function compared(feed: (a: WatchChecker, b: WatchChecker) => void, acknowledged: readonly AcknowledgedWrite[] = []) {
   const violations: string[] = [];
   const note = ({ check, watch }: WatchViolation) => void violations.push(`${watch} ${check}`);
   const make = (name: string) => new WatchChecker({ name, matches: () => true, fromStart: true }, note);
   const [a, b] = [make("a"), make("b")];
   for (const each of [a, b]) each.opened(1);
-  tell(a, b);
+  feed(a, b);
   const result = compareHistories([a, b], acknowledged, 0, { contiguous: true }, note);
   return { ...result, violations };
 }

@@ -286,7 +286,7 @@ async function removeTree(path: string): Promise<void> {
     await Deno.remove(path, { recursive: true });
   } catch (error) {
     if (!(error instanceof Deno.errors.PermissionDenied)) throw error;
-    if ((await Deno.lstat(path)).isDirectory) await makeDirectoriesAccessible(path);
+    if ((await Deno.lstat(path)).isDirectory) await makeAccessible(path);
     await Deno.remove(path, { recursive: true });
   }
 }
@@ -300,10 +300,10 @@ async function requireNoMounts(path: string): Promise<void> {
   if (mounted !== undefined) throw new Error(`a file system is mounted at ${mounted}; unmount it first`);
 }
 
-async function makeDirectoriesAccessible(path: string): Promise<void> {
+async function makeAccessible(path: string): Promise<void> {
   await Deno.chmod(path, 0o700);
   for await (const entry of Deno.readDir(path)) {
-    if (entry.isDirectory) await makeDirectoriesAccessible(`${path}/${entry.name}`);
+    if (entry.isDirectory) await makeAccessible(`${path}/${entry.name}`);
   }
 }
 

@@ -85,7 +85,7 @@ function exchange(connection: Http2Connection, { fields, body, signal }: Call): 
       const init = { status: Number(head[0]?.[1]), headers: head.slice(1) as [string, string][] };
       const reader = ended || (stream.expectedBytes ?? Infinity) <= http2GatheredAnswerBytes
         ? bufferedBodyReader(stream, init, resolve, reject)
-        : streamingBodyReader(stream, init, resolve);
+        : bodyReader(stream, init, resolve);
       fail = reader.fail;
       stream.onData = (bytes, last) => {
         reader.take(bytes, last);
@@ -127,7 +127,7 @@ function bufferedBodyReader(
 }
 
 /** Streams a response body with backpressure. Data received before a failure is delivered before the error. */
-function streamingBodyReader(
+function bodyReader(
   stream: Http2Stream,
   init: ResponseInit,
   resolve: (response: Response) => void,

@@ -277,9 +277,9 @@ function handshake(
 ): { peer: PeerIdentity | null } | { refusal: string } {
   if (server === null) return client === null ? { peer: null } : { refusal: "the server speaks no TLS" };
   if (client === null) return { refusal: "the server speaks TLS only" };
-  const serverCertificate = readSimCertificate(server.cert);
-  if (serverCertificate === null) return { refusal: "the server's certificate is not of the simulated world" };
-  if (serverCertificate.ca !== client.ca) {
+  const certificate = readSimCertificate(server.cert);
+  if (certificate === null) return { refusal: "the server's certificate is not of the simulated world" };
+  if (certificate.ca !== client.ca) {
     return { refusal: "the server's certificate is signed by an unknown authority" };
   }
   const clientCertificate = client.cert === undefined ? null : readSimCertificate(client.cert);

@@ -34,15 +34,15 @@ export class SpdyStream {
   readonly headers: SpdyHeaders;
   readonly #connection: SpdyConnection;
   readonly #chunks: Uint8Array[] = [];
-  readonly #isOwn: boolean;
+  readonly #isOpenedHere: boolean;
   #ended = false;
   #reset = false;
   #writeEnded = false;
   #wake: () => void = () => {};
 
-  /** @param isOwn whether this end opened the stream */
-  constructor(connection: SpdyConnection, id: number, headers: SpdyHeaders, isOwn = false) {
-    this.#isOwn = isOwn;
+  /** @param isOpenedHere whether this end opened the stream */
+  constructor(connection: SpdyConnection, id: number, headers: SpdyHeaders, isOpenedHere = false) {
+    this.#isOpenedHere = isOpenedHere;
     this.#connection = connection;
     this.id = id;
     this.headers = headers;
@@ -95,7 +95,7 @@ export class SpdyStream {
     this.#reset = true;
     this.#ended = true;
     // A client keeps unread data, because Go's server resets streams right after a command's last output.
-    if (!this.#isOwn) { for (const chunk of this.#chunks.splice(0)) this.#connection.consumed(chunk.length); }
+    if (!this.#isOpenedHere) { for (const chunk of this.#chunks.splice(0)) this.#connection.consumed(chunk.length); }
     this.#wake();
   }
 

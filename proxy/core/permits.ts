@@ -13,7 +13,7 @@ export function createConnectionFilter(policies: Policies, machine: Machine, ran
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);
   // A connection from the machine to one of its own addresses has that address as its source.
-  const isOwn = inRanges(["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr]);
+  const isHostAddress = inRanges(["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr]);
   const podSpans = machine.nodes.map(podSpanOf);
   const isIn = (group: number, address: string) => policies.groups[group]?.has(address) === true;
 
@@ -41,7 +41,7 @@ export function createConnectionFilter(policies: Policies, machine: Machine, ran
 
   return (connection) => {
     const { from, to } = connection;
-    if (from === to || nodes.has(from) || nodes.has(to) || others.has(from) || isOwn(from)) return true;
+    if (from === to || nodes.has(from) || nodes.has(to) || others.has(from) || isHostAddress(from)) return true;
     return isAllowed("egress", connection) && isAllowed("ingress", connection);
   };
 }

@@ -17,18 +17,18 @@ export interface ViewCallbacks {
 export class ClusterView {
   readonly snapshot: Snapshot;
   readonly #queue: SchedulingQueue;
-  readonly #isOurs: (schedulerName: string) => boolean;
+  readonly #hasProfile: (schedulerName: string) => boolean;
   readonly #callbacks: ViewCallbacks;
 
   constructor(
     queue: SchedulingQueue,
-    isOurs: (schedulerName: string) => boolean,
+    hasProfile: (schedulerName: string) => boolean,
     notes: ViewCallbacks,
     listers?: Listers,
   ) {
     this.snapshot = new Snapshot(listers);
     this.#queue = queue;
-    this.#isOurs = isOurs;
+    this.#hasProfile = hasProfile;
     this.#callbacks = notes;
   }
 
@@ -121,7 +121,7 @@ export class ClusterView {
   #setWaiting(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
     const uid = pod.metadata?.uid ?? "";
     // Skip pods that are terminating or belong to another scheduler.
-    if (pod.metadata?.deletionTimestamp !== undefined || !this.#isOurs(pod.spec?.schedulerName ?? "")) {
+    if (pod.metadata?.deletionTimestamp !== undefined || !this.#hasProfile(pod.spec?.schedulerName ?? "")) {
       this.#queue.delete(uid);
       return this.release(uid, now);
     }

@@ -42,13 +42,13 @@ export class Extenders {
   /** Filters and scores the nodes that passed our plugins. @throws if a filter that is not `ignorable` fails */
   async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<ExtenderResult> {
     const rejected = new Map<string, string>();
-    const remainingNodes = () => nodes.filter(({ name }) => !rejected.has(name));
+    const remaining = () => nodes.filter(({ name }) => !rejected.has(name));
     for (const extender of this.#extendersFor("filterVerb", pod)) {
-      if (remainingNodes().length === 0) break;
+      if (remaining().length === 0) break;
       const answer = await this.#call(
         extender,
         "filterVerb",
-        argsOf(extender, pod, remainingNodes()),
+        argsOf(extender, pod, remaining()),
         extender.ignorable,
       );
       if (answer === undefined) continue;
@@ -57,17 +57,17 @@ export class Extenders {
       const reasons = new Map(
         ["failednodes", "failedandunresolvablenodes"].flatMap((name) => Object.entries(record(field(answer, name)))),
       );
-      for (const { name } of remainingNodes()) {
+      for (const { name } of remaining()) {
         if (!passedNames.has(name)) {
           rejected.set(name, text(reasons.get(name)) || `node(s) were left out by ${extender.urlPrefix}`);
         }
       }
     }
-    const scores = new Map(remainingNodes().map(({ name }) => [name, 0]));
+    const scores = new Map(remaining().map(({ name }) => [name, 0]));
     const scorers = scores.size < 2 ? [] : this.#extendersFor("prioritizeVerb", pod);
     await Promise.all(scorers.map(async (extender) => {
       for (
-        const each of items(await this.#call(extender, "prioritizeVerb", argsOf(extender, pod, remainingNodes()), true))
+        const each of items(await this.#call(extender, "prioritizeVerb", argsOf(extender, pod, remaining()), true))
       ) {
         const [host, score] = [text(field(each, "host")), Math.trunc(Number(field(each, "score")))];
         const before = scores.get(host);

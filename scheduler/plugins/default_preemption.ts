@@ -75,7 +75,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   let best: Candidate | null = null;
   if (eligibleNodes.length === 0 || !snapshot.hasBelow(pod.priority)) adjust(reasons, noVictims, eligibleNodes.length);
   else {
-    let candidateCount = Math.max(
+    let wanted = Math.max(
       Math.floor(eligibleNodes.length * minCandidateNodesPercentage / 100),
       minCandidateNodesAbsolute,
     );
@@ -97,7 +97,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
         continue;
       }
       if (best === null || isBetterCandidate(found, best)) best = found;
-      if (--candidateCount <= 0 && best.harm[0] === 0) break;
+      if (--wanted <= 0 && best.harm[0] === 0) break;
     }
     // The reasons are only reported if no candidate was found.
     for (const index of best === null ? unexplainedNodes : []) {
@@ -192,8 +192,8 @@ function selectVictims(
   }
   for (const victim of victims) trial.suppose(victim, 1);
   if (budgetViolators.length > 0) victims.sort((a, b) => lowerPriorityPods.indexOf(a) - lowerPriorityPods.indexOf(b));
-  const highestPriorityVictim = victims[0];
-  if (highestPriorityVictim === undefined) return [noVictims];
+  const topVictim = victims[0];
+  if (topVictim === undefined) return [noVictims];
   const violationCount = victims.filter((each) => budgetViolators.includes(each)).length;
   // Offset the priorities to be non-negative, so that each extra victim increases the sum.
   const priorities = victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0);
@@ -202,10 +202,10 @@ function selectVictims(
     victims,
     harm: [
       violationCount,
-      highestPriorityVictim.priority,
+      topVictim.priority,
       priorities,
       victims.length,
-      -highestPriorityVictim.startedAt,
+      -topVictim.startedAt,
     ],
   };
 }

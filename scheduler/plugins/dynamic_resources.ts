@@ -23,7 +23,7 @@ function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   const unsatisfiable = (reason: string) => ({ claims: [], deviceRequests: [], on: () => reason });
   const claims = claimsOf(pod, sources);
   if (typeof claims === "string") return unsatisfiable(claims);
-  if (claims.some((claim) => otherConsumerCount(claim, uid) >= reservationsMax)) {
+  if (claims.some((claim) => otherConsumers(claim, uid) >= reservationsMax)) {
     return unsatisfiable("resourceclaim in use");
   }
   const deviceRequests = deviceRequestsOf(
@@ -39,7 +39,7 @@ function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   return { claims, deviceRequests, on };
 }
 
-function otherConsumerCount({ status }: Claim, podUid: string): number {
+function otherConsumers({ status }: Claim, podUid: string): number {
   return status?.reservedFor?.filter(({ uid }) => uid !== podUid).length ?? 0;
 }
 
@@ -77,7 +77,7 @@ export const dynamicResources = {
   },
   postFilter({ filterRunner: { pod, snapshot: { listers: { devices }, nodes } } }) {
     const claim = needsOf(pod, devices)?.claims.find((each) =>
-      otherConsumerCount(each, pod.uid) === 0 && !devices.inventory.isPromised(each) &&
+      otherConsumers(each, pod.uid) === 0 && !devices.inventory.isPromised(each) &&
       nodes.some(({ node }) => !isUsableOn(each, node, devices))
     );
     return claim === undefined

@@ -30,9 +30,9 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
   if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
   const required = pod.terms.filter(({ kind }) => kind === "together");
   // As upstream, a single existing pod must match all required affinity terms.
-  const affinityCounts = required.map((term) => countMatchingPods(required, term.topologyKey, cluster));
+  const affinityCounts = required.map((term) => countMatching(required, term.topologyKey, cluster));
   const antiAffinityCounts = pod.terms.filter(({ kind }) => kind === "apart").map((term) =>
-    countMatchingPods([term], term.topologyKey, cluster)
+    countMatching([term], term.topologyKey, cluster)
   );
   const existingAntiAffinityCounts = termsMatching(pod, cluster).filter(({ kind }) => kind === "apart").map((term) =>
     countPodsWithTerm(term, cluster)
@@ -58,7 +58,7 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   const own = pod.terms.filter(({ kind }) => kind === "preferred");
   if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
   const weightedCounts = [
-    ...own.map((term) => ({ weight: term.weight, tally: countMatchingPods([term], term.topologyKey, cluster) })),
+    ...own.map((term) => ({ weight: term.weight, tally: countMatching([term], term.topologyKey, cluster) })),
     ...termsMatching(pod, cluster).map((term) => ({
       weight: term.kind === "together" ? hardPodAffinityWeight : term.weight,
       tally: countPodsWithTerm(term, cluster),
@@ -76,7 +76,7 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   };
 }
 
-function countMatchingPods(
+function countMatching(
   terms: readonly Term[],
   topologyKey: string,
   { topologyCounts, listers }: Snapshot,

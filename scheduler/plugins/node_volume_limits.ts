@@ -3,7 +3,7 @@ import { classOf } from "../../api/volume_binding.ts";
 import { noReasons, type Plugin } from "../core/plugin.ts";
 import type { VolumeSources } from "../core/volumes.ts";
 
-const volumeLimitReason = ["node(s) exceed max volume count"];
+const limitReason = ["node(s) exceed max volume count"];
 
 interface Attachable {
   readonly driver: string;
@@ -43,7 +43,7 @@ export const nodeVolumeLimits = {
           const attached = storage.attachments.byIndex("node", name)
             .flatMap(({ spec }) => attachablesOfVolume(storage.volumes.get(spec.source?.persistentVolumeName ?? "")));
           if (used.union(handles([...requestedVolumes, ...attached])).size > allocatable.count) {
-            return volumeLimitReason;
+            return limitReason;
           }
         }
         return noReasons;

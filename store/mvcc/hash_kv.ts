@@ -3,7 +3,7 @@ import { keptVersions } from "./key_index.ts";
 import type { Mvcc } from "./mvcc.ts";
 
 /** The key range [from, to) in index order. A null `to` means no upper bound. */
-export interface Section {
+export interface KeySpan {
   readonly from: string;
   readonly to: string | null;
 }
@@ -23,7 +23,7 @@ export function hashKv(mvcc: Mvcc, revision: number): number {
 export function hashSection(
   mvcc: Mvcc,
   revision: number,
-  { from, to }: Section,
+  { from, to }: KeySpan,
   bytesMax: number,
 ): { readonly hash: number; readonly next: string | null } {
   const header = new DataView(new ArrayBuffer(40));

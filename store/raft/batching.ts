@@ -12,7 +12,7 @@ import { outcome, type RaftState } from "./state.ts";
 export function batchedFollowers(state: RaftState): readonly MemberId[] {
   const { config, log, peers, progress } = state;
   if (config.batchesAppends !== true || state.isResting || state.savingTicks > 0) return [];
-  if (state.transferTarget !== null || state.pendingChange > log.handed) return [];
+  if (state.transferTarget !== null || state.pendingChange > log.delivered) return [];
   return peers.filter((peer) => {
     const own = progress.get(peer);
     if (own === undefined || !mayWait(own, log.lastIndex)) return false;

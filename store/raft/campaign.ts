@@ -46,7 +46,7 @@ function startVoting(state: RaftState, kind: "preVote" | "vote", term: Term, tra
     if (!isVoter(state.configuration, to)) continue;
     const { lastIndex, lastTerm } = state.log;
     // Sent after the next save, because the log position that it advertises must survive a crash.
-    state.promises.push({ kind, from: state.config.id, to, term, lastIndex, lastTerm, transfer });
+    state.messagesAfterSave.push({ kind, from: state.config.id, to, term, lastIndex, lastTerm, transfer });
   }
   if (kind === "preVote") countVote(state, state.config.id, true); // A real self-vote counts only once it is durable.
 }

@@ -47,7 +47,7 @@ function stepAppend(state: RaftState, message: AppendMessage): void {
     return accept(state, message.from, match);
   }
   const hint = log.lastIndexWithin(prev.term, prev.index);
-  state.promises.push({
+  state.messagesAfterSave.push({
     kind: "appendRefused",
     ...envelope(state, message.from),
     prevIndex: prev.index,
@@ -71,12 +71,12 @@ function stepSnapshot(state: RaftState, message: SnapshotMessage): void {
 }
 
 function accept(state: RaftState, to: MemberId, match: LogIndex): void {
-  state.promises.push({ kind: "appendAccepted", ...envelope(state, to), match });
+  state.messagesAfterSave.push({ kind: "appendAccepted", ...envelope(state, to), match });
 }
 
 export function respondToHeartbeat(state: RaftState, to: MemberId, readSequence: number): void {
   const { wantsCommits } = state;
-  state.promises.push({ kind: "heartbeatAnswer", ...envelope(state, to), readSequence, wantsCommits });
+  state.messagesAfterSave.push({ kind: "heartbeatAnswer", ...envelope(state, to), readSequence, wantsCommits });
 }
 
 /**

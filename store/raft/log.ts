@@ -48,7 +48,7 @@ const noEntries: readonly Entry[] = [];
 
 type PendingSnapshot = SnapshotContent & { readonly point: SnapshotPoint };
 
-/** The Raft log after the compaction point. Invariants: first - 1 <= handed <= committed <= last; stable <= last. */
+/** The Raft log after the compaction point. Invariants: first - 1 <= delivered <= committed <= last; stable <= last. */
 export class RaftLog {
   /** `#entries[i].index === #base.index + 1 + i`. */
   #entries: Entry[];
@@ -103,7 +103,7 @@ export class RaftLog {
   get stable(): LogIndex {
     return this.#stable;
   }
-  get handed(): LogIndex {
+  get delivered(): LogIndex {
     return this.#deliveredIndex;
   }
   get pendingSnapshot(): PendingSnapshot | null {

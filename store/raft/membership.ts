@@ -40,7 +40,7 @@ export function proposeChange(
 }
 
 function isChanging({ pendingChange, log, configuration }: RaftState): boolean {
-  return pendingChange > log.handed || isJoint(configuration);
+  return pendingChange > log.delivered || isJoint(configuration);
 }
 
 function appendConfiguration(state: RaftState, next: Configuration, context: Uint8Array): LogIndex {
@@ -77,6 +77,6 @@ export function adopt(state: RaftState, next: Configuration): void {
 /** Proposes leaving an applied joint configuration. Leader only (thesis §4.3). */
 export function leaveJointIfDue(state: RaftState): void {
   const { configuration, pendingChange, log } = state;
-  if (!isJoint(configuration) || pendingChange > log.handed || !ownTermCommitted(state)) return;
+  if (!isJoint(configuration) || pendingChange > log.delivered || !ownTermCommitted(state)) return;
   appendConfiguration(state, afterLeaving(configuration), emptyBytes);
 }

@@ -44,7 +44,7 @@ export class Raft {
       vote,
       leader,
       committed: log.committed,
-      applied: log.handed,
+      applied: log.delivered,
       stable: log.stable,
       firstIndex: log.firstIndex,
       lastIndex: log.lastIndex,
@@ -142,7 +142,7 @@ export class Raft {
   /** Compacts the log after a snapshot at `point` is durable, keeping `retain` entries for slow followers. */
   compact(point: SnapshotPoint, retain: number): void {
     const state = this.#state;
-    invariant(point.index <= state.log.handed, "a snapshot covers applied entries");
+    invariant(point.index <= state.log.delivered, "a snapshot covers applied entries");
     if (point.index > state.snapshot.index) state.snapshot = point;
     state.log.compactTo(point.index - retain);
   }

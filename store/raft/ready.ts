@@ -42,10 +42,10 @@ function nextSave(state: RaftState): Save | null {
   const snapshot = log.pendingSnapshot;
   const termOrVoteChanged = term !== saved.term || vote !== saved.vote;
   const writes = termOrVoteChanged || entries.length > 0 || snapshot !== null;
-  if (!writes && state.promises.length === 0) return null;
+  if (!writes && state.messagesAfterSave.length === 0) return null;
   const hardState = writes ? { term, vote, commit: log.committed } : null;
-  state.saving = { hardState, snapshot, entries, messages: state.promises };
-  state.promises = [];
+  state.saving = { hardState, snapshot, entries, messages: state.messagesAfterSave };
+  state.messagesAfterSave = [];
   return state.saving;
 }
 

@@ -13,10 +13,10 @@ import { envelope, type RaftState } from "./state.ts";
 export function addProgress(state: RaftState, peer: MemberId): void {
   const { limits, electionTicks } = state.config;
   // A response also waits for a disk, so the leader's timeout is longer than the followers'.
-  const electionTimer = state.patienceWith.get(peer) ??
+  const electionTimer = state.followerTimers.get(peer) ??
     new ElectionTimer(Math.ceil(electionTicks * followerTimeoutFactor));
   electionTimer.begin();
-  state.patienceWith.set(peer, electionTimer);
+  state.followerTimers.set(peer, electionTimer);
   state.progress.set(peer, new Progress(state.log.lastIndex + 1, limits.maxInflightAppends, electionTimer));
 }
 
@@ -83,7 +83,7 @@ function sendSnapshot(state: RaftState, peer: MemberId, progress: Progress): voi
 // ---- responses --------------------------------------------------------------------------------------------------
 
 export function stepResponse(state: RaftState, message: AppendAccepted | AppendRefused | HeartbeatResponse): void {
-  state.patienceWith.get(message.from)?.heard(); // Recorded even if this member is no longer the leader.
+  state.followerTimers.get(message.from)?.heard(); // Recorded even if this member is no longer the leader.
   const progress = state.progress.get(message.from);
   if (state.role !== "leader" || progress === undefined) return;
   switch (message.kind) {

@@ -16,7 +16,7 @@ export function reset(state: RaftState, term: Term): void {
     state.term = term;
     state.vote = null;
     // Drop unsent acknowledgements, because the new leader may overwrite their entries before they are saved.
-    state.promises = state.promises.filter((message) => message.kind !== "appendAccepted");
+    state.messagesAfterSave = state.messagesAfterSave.filter((message) => message.kind !== "appendAccepted");
     state.electionTimer.begin();
   }
   state.leader = null;

@@ -68,7 +68,7 @@ export class RaftState {
   heartbeatElapsed = 0;
   readonly progress = new Map<MemberId, Progress>();
   /** Each follower's adaptive timeout, kept across terms. */
-  readonly patienceWith = new Map<MemberId, ElectionTimer>();
+  readonly followerTimers = new Map<MemberId, ElectionTimer>();
   uncommittedBytes = 0;
   /** No configuration change may be proposed until this entry is applied. */
   pendingChange: LogIndex = 0;
@@ -82,7 +82,7 @@ export class RaftState {
   // These fields hold the output; see ready.ts.
   messages: Message[] = [];
   /** Votes and acknowledgements, which are sent only after the next save. */
-  promises: Message[] = [];
+  messagesAfterSave: Message[] = [];
   readStates: ReadState[] = [];
   saved: HardState;
   saving: Save | null = null;

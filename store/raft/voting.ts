@@ -27,7 +27,7 @@ export function stepVote(state: RaftState, message: VoteMessage): void {
     state.vote = message.from;
     state.electionTimer.restart();
   }
-  state.promises.push({ kind: "voteAnswer", ...envelope(state, message.from), granted });
+  state.messagesAfterSave.push({ kind: "voteAnswer", ...envelope(state, message.from), granted });
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Snapshotter } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
-export interface ReadyLoopParts<R> {
+export interface ReadyLoopDeps<R> {
   readonly machine: Machine<R>;
   readonly requests: Requests<R>;
   readonly applier: Applier<R>;
@@ -34,7 +34,7 @@ export class ReadyLoop<R> {
   /** The ticks that the current save has taken; null if none is under way. */
   #savingTicks: number | null = null;
 
-  constructor(state: ReplicaState, { machine, requests, applier, leadership, snapshots }: ReadyLoopParts<R>) {
+  constructor(state: ReplicaState, { machine, requests, applier, leadership, snapshots }: ReadyLoopDeps<R>) {
     this.#state = state;
     this.#machine = machine;
     this.#requests = requests;

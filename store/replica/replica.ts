@@ -287,7 +287,7 @@ class RunningReplica<R> implements Replica<R> {
     return this.#state.storage.wal.hasSpace();
   }
 
-  tell(member: string, note: Uint8Array): void {
+  sendNote(member: string, note: Uint8Array): void {
     if (this.#state.phase !== "stopped") this.#state.transport.sendNote(member, note);
   }
 

@@ -140,8 +140,8 @@ export interface Replica<R> {
   onDiskFull(listener: () => void): () => void;
   hasSpace(): Promise<boolean>;
   /** Sends a short, best-effort message to another member, bypassing the log. */
-  tell(member: string, note: Uint8Array): void;
-  /** Subscribes to the messages that peers send with `tell`. Returns a function that unsubscribes. */
+  sendNote(member: string, note: Uint8Array): void;
+  /** Subscribes to the messages that peers send with `sendNote`. Returns a function that unsubscribes. */
   onTold(listener: (from: string, note: Uint8Array) => void): () => void;
   /** Transfers leadership away from this member. Resolves when that is done or has timed out. */
   transferLeadership(target?: string): Promise<void>;

@@ -5,7 +5,7 @@ import { Network, shell } from "../../experiments/machines.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { faults } from "./faults.ts";
-import { type Outcome, ratesOf } from "./report.ts";
+import { type FaultResult, ratesOf } from "./report.ts";
 import { type Sample, sampleAll } from "./samples.ts";
 
 const [fault = "", minutes = "", directory = "", prefix = ""] = Deno.args;
@@ -32,7 +32,7 @@ async function msUntil(startedAt: number, check: () => Promise<unknown>, interva
   return performance.now() - startedAt;
 }
 
-async function hold(): Promise<Outcome> {
+async function hold(): Promise<FaultResult> {
   const homes = `${directory}/homes`;
   await using cleanUp = new AsyncDisposableStack();
   const network = cleanUp.use(await Network.make(homes, signal));

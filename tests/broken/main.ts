@@ -6,7 +6,7 @@ import { unshareArgs } from "../../containers/testing/own_network.ts";
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { faults } from "./faults.ts";
-import { failuresOf, type Outcome, reportOf } from "./report.ts";
+import { failuresOf, type FaultResult, reportOf } from "./report.ts";
 
 function refuse(message: string): never {
   console.error(`${message}\nUsage: deno task soak:broken [--minutes 20] [--only ${Object.keys(faults)}] [--keep]`);
@@ -42,7 +42,7 @@ onSignals(() => {
   for (const pid of children) signalProcess(pid, "SIGTERM");
 });
 
-const running: Promise<Outcome | string>[] = [];
+const running: Promise<FaultResult | string>[] = [];
 for (const [index, name] of names.entries()) {
   if (isInterrupted) break;
   const own = `${directory}/${name}`;

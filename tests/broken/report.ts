@@ -23,7 +23,7 @@ export interface Rates {
   readonly restarts: number;
 }
 
-export interface Outcome {
+export interface FaultResult {
   readonly fault: string;
   readonly processes: readonly Rates[];
   /** From the end of the fault until a write succeeds, and until everything works again. */
@@ -62,13 +62,13 @@ export function ratesOf(samples: readonly Sample[]): Rates[] {
 }
 
 /** The CPU of the third machine, which is the one that `cut-off` disconnects. */
-function thirdMachineCpu(outcomes: readonly Outcome[], fault: string): number | undefined {
+function thirdMachineCpu(outcomes: readonly FaultResult[], fault: string): number | undefined {
   return outcomes.find((each) => each.fault === fault)?.processes.filter(({ cluster }) => cluster.endsWith("c"))
     .reduce((sum, each) => sum + each.cpuPercent, 0);
 }
 
 /** Every broken limit, as a sentence. A rate that could not be measured counts as one. */
-export function failuresOf(outcomes: readonly Outcome[]): string[] {
+export function failuresOf(outcomes: readonly FaultResult[]): string[] {
   const failures: string[] = [];
   function check(subject: string, value: number | null, limit: number, unit: string): void {
     if (value !== null && value <= limit) return;
@@ -90,7 +90,7 @@ export function failuresOf(outcomes: readonly Outcome[]): string[] {
   return failures;
 }
 
-export function reportOf(outcomes: readonly Outcome[]): string {
+export function reportOf(outcomes: readonly FaultResult[]): string {
   const fixed = (...values: (number | null)[]) => values.map((value) => value?.toFixed(1) ?? "-");
   const processes = outcomes.flatMap(({ fault, processes }) =>
     processes.map((it) => [

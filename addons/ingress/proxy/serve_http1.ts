@@ -11,7 +11,7 @@ import type { BufferedConnection } from "./wire.ts";
 
 /** The start of the HTTP/2 client preface, with or without TLS. */
 const http2Preface = "PRI * HTTP/2.0\r\n\r\n";
-const continueResponse = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
+const continue100 = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
 
 /** Serves a client's requests sequentially. The caller closes the connection afterwards. @throws NetworkError */
 export async function serveClient(wire: BufferedConnection, serving: ServerContext): Promise<void> {
@@ -50,7 +50,7 @@ async function serveRequest(wire: BufferedConnection, head: Http1Request, servin
   if (body instanceof Http1Body) {
     body.onComplete = watchClient;
     if (head.expectsContinue) {
-      body.onStart = async () => void (response ?? await wire.connection.write(continueResponse));
+      body.onStart = async () => void (response ?? await wire.connection.write(continue100));
     }
   } else watchClient();
 

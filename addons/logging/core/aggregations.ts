@@ -54,10 +54,10 @@ function readAll(given: unknown, context: Context, depth: number): AggregatorFac
   if (depth > limits.depthMax) throw illegalArgument(`aggregations may be ${limits.depthMax} levels deep`);
   const named = Object.entries(objectOf(given ?? {}, "aggs"))
     .map(([name, each]) => ({ name, begin: readOne(objectOf(each, name), context, depth) }));
-  return () => combineAggregators(named, context);
+  return () => combine(named, context);
 }
 
-function combineAggregators(
+function combine(
   named: readonly { name: string; begin: AggregatorFactory }[],
   context: Context,
 ): Aggregator {
@@ -109,7 +109,7 @@ function readOne(
       const named = Object.entries(objectOf(objectOf(body, kind, kind).filters, kind))
         .map(([name, query]) => ({ name, begin: filtered(query, bucket, context) }));
       return () => {
-        const { add, result } = combineAggregators(named, context);
+        const { add, result } = combine(named, context);
         return { add, result: () => ({ buckets: result() }) };
       };
     }

@@ -68,9 +68,9 @@ export function simulateMeters(
     nodes.map((name) => [name, { node: meter(0, 0), pods: new Map<string, Map<string, Meter>>() }]),
   );
   const amounts = new Map<string, number>();
-  const nonTerminatingPods = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  const livePods = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   for (
-    const siblings of Map.groupBy(nonTerminatingPods, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()
+    const siblings of Map.groupBy(livePods, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()
   ) {
     for (const pod of siblings) {
       const { metadata, spec } = pod;

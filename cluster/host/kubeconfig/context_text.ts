@@ -55,7 +55,7 @@ export function addContext(text: string | null, context: KubeContext): { readonl
   const result = applyEdits(text, current === null ? edits : [...edits, current]);
   const after = requireSame(map, result, name);
   if (currentOf(after.value) !== name || existingContext(after.value, name) === "") {
-    throw new YamlTextError(uneditableMessage);
+    throw new YamlTextError(uneditable);
   }
   const pieceOf = ({ at, remove, insert }: Edit) => ({ now: insert, before: text.slice(at, at + remove) });
   const undo = {
@@ -102,7 +102,7 @@ export function isEmptyConfig(text: string): boolean {
   return lists.every((list) => entries(value, list).length === 0);
 }
 
-const uneditableMessage = "its form does not allow a change that leaves all else as it is";
+const uneditable = "its form does not allow a change that leaves all else as it is";
 const emptyUndo: Undo = { pieces: [], currentPiece: null, current: "" };
 
 /** Restores the original text of each inserted fragment that can still be found. */
@@ -222,10 +222,10 @@ function requireSame(before: TextMap, text: string, name: string): TextMap {
   try {
     after = readTextMap(text);
   } catch (cause) {
-    throw new YamlTextError(uneditableMessage, { cause });
+    throw new YamlTextError(uneditable, { cause });
   }
   if (!isDeepStrictEqual(withoutContext(before.value, name), withoutContext(after.value, name))) {
-    throw new YamlTextError(uneditableMessage);
+    throw new YamlTextError(uneditable);
   }
   return after;
 }

@@ -61,7 +61,7 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
 }
 
 /** Encodes text in the file's current encoding. Text decoded from UTF-16 still starts with its byte-order mark. */
-async function encodeLike(path: string, text: string): Promise<Uint8Array> {
+async function encodeAsExisting(path: string, text: string): Promise<Uint8Array> {
   const encoding = text.startsWith("\uFEFF") && await mayExist(path) ? encodingOf(await Deno.readFile(path)) : "utf-8";
   const bytes = Buffer.from(text, encoding === "utf-8" ? "utf8" : "utf16le");
   return encoding === "utf-16be" ? bytes.swap16() : bytes;
@@ -113,7 +113,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
   const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   const mode = info === null || info.mode === null ? 0o600 : info.mode & 0o7777;
   try {
-    const bytes = await encodeLike(target, text);
+    const bytes = await encodeAsExisting(target, text);
     try {
       await Deno.writeFile(temporary, bytes, { mode: 0o600, createNew: true });
       await (info === null ? giveToCaller(temporary) : preserveOwner(temporary, info));

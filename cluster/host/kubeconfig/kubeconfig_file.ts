@@ -82,8 +82,8 @@ async function mergeInto(path: string, context: KubeContext, name: string, recor
   await withKubeconfigLock(path, async () => {
     const { text, without, isOurs } = await inspectKubeconfig(path, name);
     // The user may have chosen a namespace since the last start.
-    const isOwn = await ownerIn(path, name, context.name) === "this cluster";
-    const namespace = isOwn ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
+    const isThisCluster = await ownerIn(path, name, context.name) === "this cluster";
+    const namespace = isThisCluster ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
     const added = change(
       path,
       () => addContext(without, { ...context, ...typeof namespace === "string" && { namespace } }),

@@ -33,7 +33,7 @@ export interface Destination {
   readonly present: ClusterSpec | null;
   /** Overrides the backup's listen address for other machines. */
   readonly listen: string | undefined;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 }
 
 /** @throws CliError */
@@ -61,32 +61,35 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
 }
 
 /** Returns the settings that a restore does not copy unchanged from the backup (docs/backup-and-upgrade.md). */
-async function survivingSettings(saved: ClusterSpec, { name, present, tell }: Destination) {
+async function survivingSettings(saved: ClusterSpec, { name, present, report }: Destination) {
   const isSameCluster = present?.clusterId === saved.clusterId;
   return {
     // This determines the context's name, and `kind delete cluster` must not gain control of an unrelated cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
     // A copy of a hub must not manage the original's members.
-    federation: isSameCluster ? present.federation : name === saved.name ? await resumedRole(saved, tell) : undefined,
+    federation: isSameCluster ? present.federation : name === saved.name ? await resumedRole(saved, report) : undefined,
     // Keep the port, so that existing kubeconfigs stay valid.
     port: isSameCluster ? present.port : saved.port,
-    backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, tell),
+    backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, report),
   };
 }
 
 /** Restores the backup schedule, raising `keep` so that an outdated value does not prune existing backups. */
-async function resumedSchedule(spec: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["backupSchedule"]> {
+async function resumedSchedule(
+  spec: ClusterSpec,
+  report: Destination["report"],
+): Promise<ClusterSpec["backupSchedule"]> {
   const { length } = await scheduledBackups(spec, hostPlatform.disk);
   if (!spec.backupSchedule) {
-    if (length > 0) tell("The backup is from a time without a backup schedule: backup schedule sets one again");
+    if (length > 0) report("The backup is from a time without a backup schedule: backup schedule sets one again");
     return spec.backupSchedule;
   }
   const keep = Math.max(spec.backupSchedule.keep, length);
-  tell(`The backup's schedule applies again, and keeps ${keep} backups in ${backupDirectory(spec)}`);
+  report(`The backup's schedule applies again, and keeps ${keep} backups in ${backupDirectory(spec)}`);
   return { ...spec.backupSchedule, keep };
 }
 
-function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destination): string | undefined {
+function listenAddressFor(saved: ClusterSpec, { listen, present, report }: Destination): string | undefined {
   if (listen !== undefined) {
     checkListen(listen, present === null ? saved.port : undefined);
     return listen;
@@ -96,7 +99,7 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destina
     address !== undefined && interfaceWith(address) !== undefined
   );
   if (saved.listen !== undefined && listenAddress === undefined) {
-    tell(
+    report(
       `This machine does not have the address ${saved.listen}: other machines can join only after a restore with --listen`,
     );
   }
@@ -107,7 +110,7 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destina
 async function virtualIpFor(
   spec: ClusterSpec,
   listen: string | undefined,
-  { present, tell }: Destination,
+  { present, report }: Destination,
 ) {
   const { virtualIp, port } = spec;
   if (virtualIp === undefined || listen === undefined) return undefined;
@@ -117,7 +120,7 @@ async function virtualIpFor(
     ? whyNotHoldable(virtualIp, listen)
     : await whyNotFree(virtualIp, listen, port);
   if (reason === null) return virtualIp;
-  tell(`The restored cluster does without its virtual IP ${virtualIp}: ${reason}`);
+  report(`The restored cluster does without its virtual IP ${virtualIp}: ${reason}`);
   return undefined;
 }
 
@@ -170,10 +173,15 @@ async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | nu
 }
 
 /** Keeps a member's role only if its hub still lists it, because `federation down` deletes members. */
-async function resumedRole({ federation }: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["federation"]> {
+async function resumedRole(
+  { federation }: ClusterSpec,
+  report: Destination["report"],
+): Promise<ClusterSpec["federation"]> {
   if (federation?.role !== "member") return federation;
   const hub = (await readSpec(federation.hub).catch(() => null))?.federation;
   if (hub?.role === "hub" && hub.members.includes(federation.name)) return federation;
-  tell(`No hub "${federation.hub}" lists this cluster, so it stands alone. To keep it a member, restore its hub first`);
+  report(
+    `No hub "${federation.hub}" lists this cluster, so it stands alone. To keep it a member, restore its hub first`,
+  );
   return undefined;
 }

@@ -94,7 +94,7 @@ export async function looksLikeBackup(disk: Disk, path: string): Promise<boolean
   return fromUtf8(concatBytes(head)) === `${entryNames.manifest}\0`;
 }
 
-function unreadableError(path: string, why: string, hint?: string): CliError {
+function unreadable(path: string, why: string, hint?: string): CliError {
   return failedError(`Cannot restore from ${path}: ${why}`, { hint });
 }
 
@@ -111,11 +111,11 @@ export async function readArchive(disk: Disk, path: string, sink: TarSink): Prom
     reader.finish();
   } catch (error) {
     if (!(error instanceof TarError)) throw error;
-    throw unreadableError(path, `it is damaged or cut short (${error.message})`);
+    throw unreadable(path, `it is damaged or cut short (${error.message})`);
   }
   const trailer = concatBytes(await Array.fromAsync(chunksOf(disk, path, Math.max(0, end))));
   if (!equalBytes(trailer, trailerFor(hash.digest("hex")))) {
-    throw unreadableError(path, "it is damaged or cut short (its checksum is wrong)");
+    throw unreadable(path, "it is damaged or cut short (its checksum is wrong)");
   }
 }
 
@@ -128,7 +128,7 @@ export interface Backup {
 /** Verifies a backup's checksum and entry names without writing anything. @throws CliError */
 export async function verifyBackup(disk: Disk, path: string): Promise<Backup> {
   if ((await disk.inspect(await disk.realPath(path)))?.kind !== "file" || !await looksLikeBackup(disk, path)) {
-    throw unreadableError(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
+    throw unreadable(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
   }
   const documents = new Map<string, Uint8Array[]>([[entryNames.manifest, []], [entryNames.spec, []]]);
   const textOf = (name: string) => fromUtf8(concatBytes(documents.get(name) ?? []));
@@ -147,19 +147,19 @@ export async function verifyBackup(disk: Disk, path: string): Promise<Backup> {
     },
   });
   const manifest = fieldsOf(textOf(entryNames.manifest));
-  if (!isManifest(manifest)) throw unreadableError(path, `its ${entryNames.manifest} is invalid`);
+  if (!isManifest(manifest)) throw unreadable(path, `its ${entryNames.manifest} is invalid`);
   const required = [entryNames.spec, entryNames.store, "pki/ca.crt", ...manifest.withImages ? [entryNames.images] : []];
   const missing = required.find((name) => !checker.has(name));
-  if (missing !== undefined) throw unreadableError(path, `it has no ${missing}`);
+  if (missing !== undefined) throw unreadable(path, `it has no ${missing}`);
   const spec = parseSpec(textOf(entryNames.spec), `${entryNames.spec} of ${path}`);
-  if (!hasSafeNames(spec)) throw unreadableError(path, `its ${entryNames.spec} is invalid`);
+  if (!hasSafeNames(spec)) throw unreadable(path, `its ${entryNames.spec} is invalid`);
   return { path, manifest, spec };
 }
 
 function requireKnownFormat(path: string, manifest: unknown): void {
   const { format } = record(manifest);
   if (typeof format !== "number" || format <= formatVersion) return;
-  throw unreadableError(
+  throw unreadable(
     path,
     `its format is ${format}, and this version reads ${formatVersion}`,
     "install a newer version",

@@ -97,7 +97,7 @@ export class ObjectRewriter {
     // The casts are safe, because the apiserver validated the objects.
     if (resource === "pods") return this.#markNotReady(objectOf(kv) as Pod | null) ?? kv.value;
     if (resource === "persistentvolumes") {
-      return this.#relocateVolume(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+      return this.#relocate(objectOf(kv) as PersistentVolume | null) ?? kv.value;
     }
     return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
   }
@@ -117,7 +117,7 @@ export class ObjectRewriter {
    * Rewrites a PersistentVolume's path to the new cluster directory. The path is informational for provisioned volumes,
    * which are found by handle, but user-defined volumes under `volumes/` are mounted by it.
    */
-  #relocateVolume(volume: PersistentVolume | null): Uint8Array | null {
+  #relocate(volume: PersistentVolume | null): Uint8Array | null {
     if (volume === null) return null;
     const handle = localVolumeHandle(volume);
     const machine = volume.metadata?.annotations?.[diskLabel] ?? "";

@@ -78,7 +78,7 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   const { name } = options;
   // Addresses held by an interrupted command's leftovers count as this cluster's own.
   const present = await readSpec(name, platform.disk).catch(() => null);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, report: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
   await ensureHome();
   const cleanUp = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
@@ -103,7 +103,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   await finishExchange(name, platform);
   const present = await readSpec(name, platform.disk).catch(() => null);
   await requireReplaceable(backup, present, options, platform);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, report: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
   const wasRunning = await queryStatus(name, platform).then((status) => status !== null, () => true);
   const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
@@ -183,7 +183,7 @@ async function stage(
     );
   };
   if (manifest.withImages && (await changedImages()).length > 0) {
-    await keepReplacedImages(manifest.images, log, platform);
+    await keepOldImages(manifest.images, log, platform);
     await options.loadImages(`${staging}/${entryNames.images}`);
   }
   const missing = (await changedImages()).map(({ name }) => name);
@@ -195,7 +195,7 @@ async function stage(
 }
 
 /** Retags the local images whose names the backup will overwrite, because they may have no other name. */
-async function keepReplacedImages(
+async function keepOldImages(
   saved: Manifest["images"],
   log: (line: string) => void,
   platform: Platform,

@@ -28,7 +28,7 @@ const pageKeys = 200;
 
 /** @throws CliError */
 export async function rotateKey(reshaping: ReshapeContext, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
-  const { spec, directory, platform: { disk, random }, tell } = reshaping;
+  const { spec, directory, platform: { disk, random }, report } = reshaping;
   await requireRotatable(reshaping);
   let generation = spec.roster === undefined ? 0 : await awaitMachines(reshaping);
   let text = await readConfiguration(disk, directory);
@@ -40,13 +40,13 @@ export async function rotateKey(reshaping: ReshapeContext, { dropsOldKeys }: { r
     text = next;
     if (spec.roster === undefined) await applyConfiguration(reshaping, text, reshaping.waitMs);
     else await publish(reshaping, text, ++generation);
-    tell(done);
+    report(done);
   }
   const name = `key-${random.bytes(4).toHex()}`;
   const secret = crypto.getRandomValues(new Uint8Array(32)).toBase64();
   await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
   await distribute(withWriteKey(text, name), "every apiserver writes with it");
-  tell(`encrypted ${await rewrite(reshaping, text)} objects with it`);
+  report(`encrypted ${await rewrite(reshaping, text)} objects with it`);
   if (!dropsOldKeys) return;
   // Compact first, because a starting apiserver replays recent history, which only the old keys can decrypt.
   await withStore(reshaping, compactAll);

@@ -196,9 +196,9 @@ export async function federationDown(
   platform: Platform,
 ): Promise<boolean> {
   checkName(name);
-  if ((await findRemovableClusters(name, platform)).length === 0) return false;
+  if ((await findRemovable(name, platform)).length === 0) return false;
   using _lock = await lockFederation(name, waitMs);
-  const clusters = await findRemovableClusters(name, platform);
+  const clusters = await findRemovable(name, platform);
   const hub = clusters.find((each) => each.name === name)?.spec;
   if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
   const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
@@ -215,7 +215,7 @@ export async function federationDown(
 }
 
 /** Lists the federation's clusters. `spec` is null if an `up` was interrupted before writing it. */
-async function findRemovableClusters(
+async function findRemovable(
   hub: string,
   platform: Platform,
 ): Promise<{ name: string; spec: ClusterSpec | null }[]> {

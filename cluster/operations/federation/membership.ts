@@ -52,7 +52,7 @@ export async function joinMember(
 ): Promise<string | undefined> {
   using _lock = await lockFederation(hubName, waitMs);
   const hub = await requireHub(hubName);
-  const expiresAt = await register(hub, request, { isOwn: false, waitMs }, platform);
+  const expiresAt = await register(hub, request, { isLocal: false, waitMs }, platform);
   await waitForMembers(hub, [request.name], waitMs, platform);
   return expiresAt;
 }
@@ -66,13 +66,13 @@ export async function registerOwnMember(
 ): Promise<void> {
   const spec = await requireSpec(clusterNameOf(hub.name, name));
   const access = { endpoints: [balancerUrl(spec)], tls: adminTls(spec) };
-  await register(hub, { name, access, zones: [zoneOf(name)] }, { isOwn: true, waitMs }, platform);
+  await register(hub, { name, access, zones: [zoneOf(name)] }, { isLocal: true, waitMs }, platform);
 }
 
 function register(
   hub: ClusterSpec,
   request: MemberRequest,
-  { isOwn, waitMs }: { readonly isOwn: boolean; readonly waitMs: number },
+  { isLocal, waitMs }: { readonly isLocal: boolean; readonly waitMs: number },
   platform: Platform,
 ): Promise<string | undefined> {
   const { name, access } = request;
@@ -96,7 +96,7 @@ function register(
       });
     }
     const isTaken = existing === undefined ? ownMembersOf(hub).includes(name) : existing.spec.id !== id;
-    if (isTaken && !isOwn) {
+    if (isTaken && !isLocal) {
       throw failedError(`Another cluster is the member "${name}"`, {
         hint: `choose another name, or first: ${federationCommand(hub.name, `leave ${name}`)}`,
       });
@@ -105,12 +105,12 @@ function register(
     async function enrol() {
       const { holder, token, expiresAt } = await createAccount(
         member.client,
-        { name: account, renews: !isOwn },
+        { name: account, renews: !isLocal },
         platform,
       )
         .catch(memberFailure);
       // An administrator's changes to a member that `up` made are kept.
-      const { zones, region, provider, labels }: Partial<MemberRequest> = isOwn && existing ? {} : request;
+      const { zones, region, provider, labels }: Partial<MemberRequest> = isLocal && existing ? {} : request;
       const topology = omitUndefined({ zones: zones && [...zones], region, provider, labels });
       const { skipVerify, proxyUrl } = access.overrides ?? {};
       const tls = omitUndefined({ ca: access.tls?.ca });

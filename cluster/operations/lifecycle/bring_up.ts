@@ -132,7 +132,7 @@ async function create(
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform, options);
     await waitReady(spec, startedAt, options, platform);
-    await reportHostWarnings(spec, options, platform);
+    await warnAboutHost(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
   } catch (error) {
     // A failure of the clean-up must not hide the original error. `down` tries again.
@@ -260,7 +260,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     { ...platform, client: adminClient(spec, platform) },
     () => waitReady(spec, startedAt, options, platform),
   );
-  await reportHostWarnings(spec, options, platform);
+  await warnAboutHost(spec, options, platform);
   await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
@@ -324,7 +324,7 @@ export async function removeLocked(name: string, platform: Platform): Promise<re
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
-async function reportHostWarnings(
+async function warnAboutHost(
   spec: ClusterSpec,
   { onProgress }: BringUpOptions,
   platform: Platform,

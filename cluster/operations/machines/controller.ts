@@ -55,7 +55,7 @@ export function startMachineController(
   const { client, timers, log } = deps;
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
   const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
-  let routedNeighbours = new Map<string, Neighbour>();
+  let routed = new Map<string, Neighbour>();
   /** The peers last allowed, or null if unknown because a previous run set them. */
   let admittedPeers: string | null = null;
   let timer: Timer | null = null;
@@ -87,14 +87,14 @@ export function startMachineController(
     neighbours: readonly Neighbour[],
     collectError: (work: Promise<unknown>) => Promise<unknown>,
   ): Promise<void> {
-    const desiredNeighbours = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
+    const desired = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
     if (peers.join() !== admittedPeers) await routes.admit(peers);
     admittedPeers = peers.join();
-    for (const [key, neighbour] of routedNeighbours) {
-      if (!desiredNeighbours.has(key)) await collectError(routes.close(neighbour));
+    for (const [key, neighbour] of routed) {
+      if (!desired.has(key)) await collectError(routes.close(neighbour));
     }
-    routedNeighbours = desiredNeighbours;
+    routed = desired;
     const problems: string[] = [];
     const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
     for (const neighbour of neighbours) {

@@ -36,7 +36,7 @@ export async function serveImages(
   return new Response(await images.save([fullName(parsed)]));
 }
 
-export interface ImageCopierParts {
+export interface ImageCopierDeps {
   readonly images: Pick<ImageStore, "find" | "load">;
   readonly client: Pick<RestClient, "list">;
   /** Opens a client with this node's certificate. */
@@ -52,8 +52,8 @@ interface ImageCandidate {
   readonly url?: string;
 }
 
-export function createImageCopier({ images, client, connect, timers, sources }: ImageCopierParts): CopyImage {
-  const pendingCopies = new Map<string, Promise<boolean>>();
+export function createImageCopier({ images, client, connect, timers, sources }: ImageCopierDeps): CopyImage {
+  const copies = new Map<string, Promise<boolean>>();
 
   async function lookUp(http: HttpClient, url: string): Promise<ImageCandidate[]> {
     using deadline = abortAfter(timers, lookupMs);
@@ -112,9 +112,9 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
     const parsed = parseImage(reference);
     if (parsed === null || parsed.digest !== "") return Promise.resolve(false);
     const key = `${from} ${fullName(parsed)}`;
-    return pendingCopies.getOrInsertComputed(
+    return copies.getOrInsertComputed(
       key,
-      () => copy(fullName(parsed), from).finally(() => pendingCopies.delete(key)),
+      () => copy(fullName(parsed), from).finally(() => copies.delete(key)),
     );
   };
 }

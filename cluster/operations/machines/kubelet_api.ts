@@ -4,7 +4,7 @@ import type { LocalVolumes } from "../../../controllers/mod.ts";
 import type { HttpHandler, Timers } from "../../../platform/mod.ts";
 import { imagesPath, serveImages } from "./images.ts";
 
-export interface MachineParts {
+export interface MachineApiDeps {
   readonly volumes: () => Promise<LocalVolumes>;
   /** Undefined if the runtime has no image store. */
   readonly images: Pick<ImageStore, "find" | "save"> | undefined;
@@ -12,7 +12,7 @@ export interface MachineParts {
 }
 
 /** Only the controller manager may change volumes, and only nodes may read images. */
-export function createMachineHandler({ volumes, images, timers }: MachineParts): HttpHandler {
+export function createMachineHandler({ volumes, images, timers }: MachineApiDeps): HttpHandler {
   let serveVolumes: Promise<(request: Request) => Promise<Response>> | undefined;
   return async (request, { peer }) => {
     if (peer === null) return new Response("Unauthorized", { status: 401 });

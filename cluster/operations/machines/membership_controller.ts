@@ -64,14 +64,14 @@ async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSig
 }
 
 async function findHealthyMembers(roster: MachineRoster, { access, platform }: MembershipDeps): Promise<Set<string>> {
-  const healthyMembers = membersUp(await queryMembers(roster, access, platform));
+  const healthy = membersUp(await queryMembers(roster, access, platform));
   for (const machine of roster.machines.filter(({ state }) => state === "joining")) {
-    const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => healthyMembers.has(id));
+    const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => healthy.has(id));
     if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) {
-      ids.forEach((id) => healthyMembers.delete(id));
+      ids.forEach((id) => healthy.delete(id));
     }
   }
-  return healthyMembers;
+  return healthy;
 }
 
 async function perform(step: Step, stored: StoredRoster, store: Store, deps: MembershipDeps): Promise<void> {
@@ -100,9 +100,9 @@ async function deleteNodesOf(machine: RosterMachine, client: RestClient): Promis
   for (const { metadata } of (await client.list<Node>(nodes)).items) {
     const name = metadata?.name ?? "";
     const address = metadata?.annotations?.[machineAnnotation];
-    const isOwn = machine.isFirst
+    const isOnMachine = machine.isFirst
       ? address === undefined && (metadata?.labels?.[diskLabel] === "" || /^(worker|hollow)-\d+$/.test(name))
       : address === machine.address && name === machine.name;
-    if (isOwn) await client.delete(nodes, name).catch((error) => isNotFound(error) || Promise.reject(error));
+    if (isOnMachine) await client.delete(nodes, name).catch((error) => isNotFound(error) || Promise.reject(error));
   }
 }

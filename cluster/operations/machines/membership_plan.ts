@@ -81,23 +81,19 @@ function machineSteps(
   const write = (reason: string, fields: Partial<RosterMachine>): Step[] => [
     { action: "write", roster: withMachine(roster, machine.id, fields), reason: `${machine.name} ${reason}` },
   ];
-  const machineMembers = listed.filter((each) => each.machine === machine);
+  const onMachine = listed.filter((each) => each.machine === machine);
   const isPastDeadline = now >= (machine.deadline ?? 0);
   if (machine.state === "joining" && isPastDeadline) return write("has not finished its join", { state: "leaving" });
   if (
-    machine.state === "joining" && !machine.isReachable && machineMembers.every(({ isUp, learns }) => isUp && learns)
+    machine.state === "joining" && !machine.isReachable && onMachine.every(({ isUp, learns }) => isUp && learns)
   ) {
     return write("is reachable", { isReachable: true });
   }
-  const members = machineMembers.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) =>
-    member
-  );
-  if (members.length < machineMembers.length) {
+  const members = onMachine.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) => member);
+  if (members.length < onMachine.length) {
     return write("has one member less", { members, deadline: now + kubeletsStopMs });
   }
-  return machine.state === "leaving" && machineMembers.length === 0 && isPastDeadline
-    ? [{ action: "forget", machine }]
-    : [];
+  return machine.state === "leaving" && onMachine.length === 0 && isPastDeadline ? [{ action: "forget", machine }] : [];
 }
 
 function dueToVote(staying: readonly RosterEntry[]): RosterEntry[] {

@@ -15,8 +15,8 @@ type Nodes = readonly Readonly<Node>[];
 function kubeletOrigin(node: Readonly<Node>, owners: ReturnType<typeof rangeOwners>, podPrefix: string): string | null {
   const podCidr = node.spec?.podCIDR ?? "";
   const [, prefix, number] = /^(\d+\.\d+)\.(\d+)\.0\/24$/.exec(podCidr) ?? [];
-  const isOwn = prefix === podPrefix && owners.get(podCidr) === node.metadata?.name;
-  return isOwn ? `https://${prefix}.${number}.1:${kubeletPort}` : null;
+  const ownsPodCidr = prefix === podPrefix && owners.get(podCidr) === node.metadata?.name;
+  return ownsPodCidr ? `https://${prefix}.${number}.1:${kubeletPort}` : null;
 }
 
 /** Returns the origin that serves a node's volumes. @throws Error if the Node impersonates another machine */

@@ -78,22 +78,22 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   if (own === undefined) return await deregisterWorker(spec, control);
   const others = otherMachines(spec).filter(({ state }) => state === "ready");
   if (spec.isRemoved || others.length === 0) return null;
-  const notNotifiedMessage =
+  const notNotified =
     `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name}`;
   // Damaged files must not keep `down` from removing them.
   if (!await Promise.try(() => identityOf(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
-    return notNotifiedMessage;
+    return notNotified;
   }
   if (own.state === "joining") {
     using client = clientOf(spec, others.map(serverOf), control);
     const published = await withdrawFromRoster(client, own.id).catch(() => null);
-    if (published === null) return notNotifiedMessage;
+    if (published === null) return notNotified;
     if (ownMachine({ ...spec, roster: published.roster })?.state !== "ready") return null;
   }
   await refreshRoster(control);
   if ((await control.readSpec()).isRemoved) return null;
   if ((await readOverview(control)).leader === null) {
-    return `${notNotifiedMessage}, or recover if the store has no quorum`;
+    return `${notNotified}, or recover if the store has no quorum`;
   }
   await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch((cause) => {
     if (!(cause instanceof CliError)) throw cause;

@@ -7,7 +7,7 @@ import { applySpecChange, requireReshapable, type ReshapeContext } from "./resha
 
 /** Scales a running cluster's store members, apiservers, schedulers and controller managers. */
 export async function scaleControlPlanes(reshaping: ReshapeContext, controlPlanes: number): Promise<void> {
-  const { spec, waitMs, tell } = reshaping;
+  const { spec, waitMs, report } = reshaping;
   requireOneMachine(spec);
   checkCounts({ ...spec, controlPlanes });
   if (spec.allInOne === true) {
@@ -23,19 +23,19 @@ export async function scaleControlPlanes(reshaping: ReshapeContext, controlPlane
   const balancer = (await reshaping.status()).components.find(({ kind }) => kind === "balancer");
   if (controlPlanes > spec.controlPlanes && balancer?.inherited) {
     await replaceComponent(reshaping, "balancer", waitMs);
-    tell("replaced the balancer, which was from before the last upgrade and might not have found new apiservers");
+    report("replaced the balancer, which was from before the last upgrade and might not have found new apiservers");
   }
-  tell(`apiservers, schedulers and controller managers: ${controlPlanes} of each`);
+  report(`apiservers, schedulers and controller managers: ${controlPlanes} of each`);
 }
 
 /** Adds or removes members one at a time, so that the quorum is never lost. */
 async function scaleMembers(reshaping: ReshapeContext, wanted: number): Promise<void> {
-  const { waitMs, tell } = reshaping;
+  const { waitMs, report } = reshaping;
   for (;;) {
     const voters = await settleMembers(reshaping);
     if (voters.length === wanted) return;
     if (voters.length < wanted) {
-      tell(`added ${(await addMember(reshaping, { learner: false, waitMs })).name}`);
+      report(`added ${(await addMember(reshaping, { learner: false, waitMs })).name}`);
       continue;
     }
     // Remove an unready member first, or else the newest, because every client knows the oldest ones.
@@ -44,6 +44,6 @@ async function scaleMembers(reshaping: ReshapeContext, wanted: number): Promise<
     const [leaving = ""] = voters
       .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || numberInName(b) - numberInName(a));
     await removeMember(reshaping, leaving);
-    tell(`removed ${leaving}`);
+    report(`removed ${leaving}`);
   }
 }

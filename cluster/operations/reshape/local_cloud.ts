@@ -52,7 +52,7 @@ export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvide
 function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps): Omit<Pool, "min" | "max"> {
   const { readSpec, client, platform } = deps;
   const { name } = readSpec();
-  const options = { waitMs, client, platform, tell: (line: string) => platform.log.info(line) };
+  const options = { waitMs, client, platform, report: (line: string) => platform.log.info(line) };
   return {
     list(nodes) {
       const spec = readSpec();

@@ -49,7 +49,7 @@ export async function addWorkers(reshaping: ReshapeContext, added: readonly numb
   await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
   const names = added.map((number) => workerName(spec, number));
   await waitForNodesReady(reshaping, names);
-  reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
+  reshaping.report(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
 }
 
 /** Drains workers, then removes their Nodes, processes, networks and files. Persistent volumes are kept. */
@@ -59,7 +59,7 @@ export async function removeWorkers(
   drainOptions: DrainOptions,
 ): Promise<void> {
   requireFirstMachine(reshaping);
-  const { spec, platform: { disk }, tell } = reshaping;
+  const { spec, platform: { disk }, report } = reshaping;
   const present = workerNumbers(spec);
   const workerNames = present.map((number) => workerName(spec, number));
   const unknownName = names.find((name) => !workerNames.includes(name));
@@ -80,7 +80,7 @@ export async function removeWorkers(
       reshaping.platform.random.uuid().slice(0, 8)
     }`;
     await disk.rename(manifests, savedManifestsPath);
-    tell(`the files of ${name}'s static pods are kept in ${savedManifestsPath}`);
+    report(`the files of ${name}'s static pods are kept in ${savedManifestsPath}`);
   }
   await waitFor(reshaping, async () => {
     await deleteNodes(reshaping, names);
@@ -92,7 +92,7 @@ export async function removeWorkers(
   });
   const remainingWorkers = present.filter((number) => !names.includes(workerName(spec, number)));
   await applySpecChange(reshaping, { workers: remainingWorkers.length, workerNumbers: remainingWorkers });
-  tell(`removed ${names.join(", ")}`);
+  report(`removed ${names.join(", ")}`);
 }
 
 export async function scaleHollowNodes(
@@ -101,7 +101,7 @@ export async function scaleHollowNodes(
   drainOptions: DrainOptions,
 ): Promise<void> {
   requireFirstMachine(reshaping);
-  const { spec, tell } = reshaping;
+  const { spec, report } = reshaping;
   checkCounts({ ...spec, hollowNodes });
   await requireReshapable(reshaping);
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
@@ -109,7 +109,7 @@ export async function scaleHollowNodes(
   await deleteNodes(reshaping, names.slice(hollowNodes));
   await applySpecChange(reshaping, { hollowNodes });
   await waitForNodesReady(reshaping, names.slice(spec.hollowNodes));
-  tell(`simulated nodes: ${hollowNodes}`);
+  report(`simulated nodes: ${hollowNodes}`);
 }
 
 /** Drains any nodes of the cluster, not only this machine's. */
@@ -125,7 +125,7 @@ export async function drainNodes(
     });
   }
   await drain(reshaping, names, drainOptions);
-  reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
+  reshaping.report(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
 }
 
 /** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */

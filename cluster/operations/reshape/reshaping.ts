@@ -12,7 +12,7 @@ export interface ReshapeContext extends ClusterControl {
   readonly spec: ClusterSpec;
   readonly client: RestClient;
   readonly waitMs: number;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 }
 
 const pollMs = 100;
@@ -20,7 +20,7 @@ const pollMs = 100;
 /** Runs `change` under the reshape lock. @throws CliError if the cluster is not running */
 export async function reshape<T>(
   name: string,
-  options: Pick<ReshapeContext, "waitMs" | "tell"> & Partial<Pick<ReshapeContext, "client" | "platform">>,
+  options: Pick<ReshapeContext, "waitMs" | "report"> & Partial<Pick<ReshapeContext, "client" | "platform">>,
   change: (reshaping: ReshapeContext) => Promise<T>,
 ): Promise<T> {
   const control = liveControl(name, options.platform);

@@ -8,13 +8,13 @@ export async function configureSchedulers(
   reshaping: ReshapeContext,
   schedulerProfiles: readonly ProfileSettings[],
 ): Promise<void> {
-  const { spec, waitMs, tell } = reshaping;
+  const { spec, waitMs, report } = reshaping;
   await requireReshapable(reshaping);
   await applySpecChange(reshaping, { schedulerProfiles });
   for (const { name, kind } of processesOf(spec)) {
     if (kind === "scheduler") await replaceComponent(reshaping, name, waitMs);
   }
-  tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
+  report(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
   const others = otherMachines(spec).map(({ name }) => name);
-  if (others.length > 0) tell(`only on this machine: run the same command on ${others.join(", ")}`);
+  if (others.length > 0) report(`only on this machine: run the same command on ${others.join(", ")}`);
 }

@@ -41,7 +41,7 @@ const restartOrder: readonly ComponentKind[] = [
  * control plane restarts one process at a time, and pods keep running. Idempotent. @throws CliError
  */
 export async function openToControlPlanes(reshaping: ReshapeContext, machineName: string): Promise<void> {
-  const { spec, client, waitMs, tell } = reshaping;
+  const { spec, client, waitMs, report } = reshaping;
   if (spec.roster === undefined) {
     await requireExtensible(reshaping);
     await delayVolumeBinding(client);
@@ -59,7 +59,7 @@ export async function openToControlPlanes(reshaping: ReshapeContext, machineName
       await markStale(reshaping, stale.slice(i + 1).map(({ name }) => name));
     }
     await applySpec(reshaping, waitMs);
-    tell("restarted the control plane, whose store now listens for other machines");
+    report("restarted the control plane, whose store now listens for other machines");
   }
   const current = await reshaping.readSpec();
   await waitFor(reshaping, () => publishedRoster(client, current).then(() => null, String));
@@ -80,12 +80,12 @@ async function requireExtensible(reshaping: ReshapeContext): Promise<void> {
   if (unreadyComponent !== undefined) throw refuse(`${unreadyComponent.name} is not ready`, "deno task cluster status");
   const localMembers = storeMembers(spec).map(storeName);
   const members = await listMembers(reshaping);
-  const unexpectedMember = members.find(({ id, isLearner }) => isLearner || !localMembers.includes(id))?.id ??
+  const unexpected = members.find(({ id, isLearner }) => isLearner || !localMembers.includes(id))?.id ??
     localMembers.find((name) => !members.some(({ id }) => id === name));
-  if (unexpectedMember !== undefined) {
+  if (unexpected !== undefined) {
     throw refuse(
-      `${unexpectedMember} is no voter that runs here`,
-      `deno task cluster member remove ${unexpectedMember}`,
+      `${unexpected} is no voter that runs here`,
+      `deno task cluster member remove ${unexpected}`,
     );
   }
 }

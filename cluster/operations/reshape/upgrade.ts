@@ -28,18 +28,18 @@ const exitTimeoutMs = 5_000;
  * @param options.all also restarts the balancer and port forwarder, which drops all client connections
  */
 export async function upgrade(reshaping: ReshapeContext, { all }: { readonly all: boolean }): Promise<void> {
-  const { spec, platform, tell } = reshaping;
+  const { spec, platform, report } = reshaping;
   const { name } = spec;
   await prepare(reshaping);
   await using _lock = await lockRestarts(reshaping, reshaping.waitMs);
   const components = await replaceSupervisor(reshaping);
-  tell("supervisor");
+  report("supervisor");
   await replaceComponents(reshaping, components, all);
   if (!isWorkerOnly(spec)) await rollAddOns(reshaping);
   if (all && isRootless(spec)) {
     await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
     await launchPortForwarder(spec, platform);
-    tell("gate");
+    report("gate");
   }
 }
 
@@ -49,7 +49,7 @@ export async function replaceComponents(
   components: readonly ComponentStatus[],
   all: boolean,
 ): Promise<void> {
-  const { client, platform, waitMs, tell } = reshaping;
+  const { client, platform, waitMs, report } = reshaping;
   await using _maintenance = await announceMaintenance(reshaping);
   for (const component of inUpgradeOrder(components)) {
     const definition = definitionOf(component);
@@ -61,7 +61,7 @@ export async function replaceComponents(
       () => replaceComponent(reshaping, component.name, waitMs),
     );
     if (definition.isRaftMember) await waitForCatchUp(reshaping, component, waitMs);
-    tell(component.name);
+    report(component.name);
   }
 }
 
@@ -117,7 +117,7 @@ async function replaceSupervisor({ spec, platform, directory }: ReshapeContext):
 }
 
 /** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
-async function rollAddOns({ client, platform, tell }: ReshapeContext): Promise<void> {
+async function rollAddOns({ client, platform, report }: ReshapeContext): Promise<void> {
   const namespace = "kube-system";
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
   for (const info of [deployments, daemonSets]) {
@@ -125,7 +125,7 @@ async function rollAddOns({ client, platform, tell }: ReshapeContext): Promise<v
       const name = metadata?.name ?? "";
       if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
       await client.patch(info, { name, namespace }, "merge", { spec: { template: { metadata: { annotations } } } });
-      tell(`${info.kind.toLowerCase()}/${name} rolls out`);
+      report(`${info.kind.toLowerCase()}/${name} rolls out`);
     }
   }
 }

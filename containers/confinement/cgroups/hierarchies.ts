@@ -79,21 +79,21 @@ function noHierarchies(...notes: string[]): Hierarchies {
 
 async function findV1(disk: Disk, mounts: readonly CgroupMount[], name: string): Promise<Hierarchies> {
   const hierarchies: Hierarchy[] = [];
-  const unwritableMounts: string[] = [];
+  const unwritable: string[] = [];
   const others: string[] = [];
   for (const { version, at, options } of mounts) {
     const controllers = version === 2 ? [] : version1Controllers.filter((each) => options.includes(each));
     if (controllers.length === 0) others.push(at);
     else if (await canCreate(disk, `${at}/${name}`)) hierarchies.push({ controllers, base: at });
-    else unwritableMounts.push(at);
+    else unwritable.push(at);
   }
-  if (hierarchies.length === 0 && unwritableMounts.length === 0) {
+  if (hierarchies.length === 0 && unwritable.length === 0) {
     return noHierarchies("No cgroups are mounted at /sys/fs/cgroup: pods run without limits of CPU and memory");
   }
   if (hierarchies.length === 0) {
-    return noHierarchies(`No cgroup can be made in ${unwritableMounts.join(", ")}: ${limitsNeedRights}`);
+    return noHierarchies(`No cgroup can be made in ${unwritable.join(", ")}: ${limitsNeedRights}`);
   }
-  const notes = unwritableMounts.map((at) =>
+  const notes = unwritable.map((at) =>
     `No cgroup can be made in ${at}: the limits of its controllers are not enforced`
   );
   notes.push(...missingControllers(hierarchies.flatMap((each) => each.controllers)));

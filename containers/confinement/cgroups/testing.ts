@@ -147,12 +147,12 @@ export class FakeCgroups {
     const isRoot = directory === "/sys/fs/cgroup" && this.#machine.topIsTrue !== false;
     const busy = (this.#machine.processes?.get(directory) ?? []).length > 0;
     if (busy && !isRoot) throw failure("io", `${path}: Device or resource busy`);
-    const requestedControllers = text.split(" ").map((each) => each.slice(1));
+    const requested = text.split(" ").map((each) => each.slice(1));
     const availableControllers = (this.files.get(`${directory}/cgroup.controllers`) ?? "").trim().split(" ");
-    if (requestedControllers.some((each) => !availableControllers.includes(each))) throw failure("notFound", path);
-    this.files.set(path, requestedControllers.join(" "));
+    if (requested.some((each) => !availableControllers.includes(each))) throw failure("notFound", path);
+    this.files.set(path, requested.join(" "));
     for (const each of this.directories) {
-      if (parentOf(each) === directory) this.#setControllers(each, requestedControllers);
+      if (parentOf(each) === directory) this.#setControllers(each, requested);
     }
   }
 

@@ -144,12 +144,12 @@ function withUnreadExports(
 /** Plans an import's removal. Only objects with this hub's label are removed, since other hubs have other exports. */
 function removals(importer: Importer, now: number): Write[] {
   const { namespace, serviceImport, derived, slices, hubId } = importer;
-  const isOwn = (object: Readonly<KubeObject> | undefined) => object !== undefined && hubOf(object) === hubId;
+  const isFromHub = (object: Readonly<KubeObject> | undefined) => object !== undefined && hubOf(object) === hubId;
   const ready = { type: "Ready", status: "False", reason: "Pending", message: "No cluster exports this Service" };
   return [
-    ...isOwn(derived) && isManaged(derived, hubId) ? remove("Service", derived) : [],
-    ...sliceWrites(namespace, slices.filter(isOwn), []),
-    ...!isOwn(serviceImport)
+    ...isFromHub(derived) && isManaged(derived, hubId) ? remove("Service", derived) : [],
+    ...sliceWrites(namespace, slices.filter(isFromHub), []),
+    ...!isFromHub(serviceImport)
       ? []
       : isManaged(serviceImport, hubId)
       ? remove("ServiceImport", serviceImport)

@@ -29,7 +29,7 @@ export interface Election {
 }
 
 /** Injects faults into a live Sauropod cluster and tracks them so that they can be healed. */
-export class Breaker {
+export class FaultInjector {
   readonly #spec: ClusterSpec;
   readonly #platform: Platform;
   /** Identifies this run in the fault table, so that healing does not remove other runs' faults. */

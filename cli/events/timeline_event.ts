@@ -16,32 +16,35 @@ type Fields = Readonly<Record<string, unknown>>;
 interface EventFormat {
   readonly kind: TimelineEventKind;
   /** Returns the text to display, or null to omit the event. */
-  readonly tell: (fields: Fields) => string | null;
+  readonly describe: (fields: Fields) => string | null;
 }
 
 /** The log messages that get their own kind and text. Other messages appear only if they are warnings or errors. */
 const formatsByMessage: Readonly<Record<string, EventFormat>> = {
   "component ended, restarting": {
     kind: "restart",
-    tell: ({ signal, code, ranMs }) => `ended by ${signal ?? `exit code ${code}`} after ${Number(ranMs) / 1000} s`,
+    describe: ({ signal, code, ranMs }) => `ended by ${signal ?? `exit code ${code}`} after ${Number(ranMs) / 1000} s`,
   },
-  "component is ready": { kind: "change", tell: () => "is ready" },
+  "component is ready": { kind: "change", describe: () => "is ready" },
   "faults changed": {
     kind: "fault",
-    tell: ({ faults }) =>
+    describe: ({ faults }) =>
       Array.isArray(faults) && faults.length > 0 ? `broken on purpose: ${faults.join("; ")}` : "all faults healed",
   },
   // Every member logs a leader change, so only the leader's own line is shown.
   "role changed": {
     kind: "election",
-    tell: ({ role, term }) => role === "leader" ? `leads the store in term ${term}` : null,
+    describe: ({ role, term }) => role === "leader" ? `leads the store in term ${term}` : null,
   },
-  "became leader": { kind: "election", tell: ({ lease }) => `leads by the Lease ${lease}` },
-  "stopped leading": { kind: "election", tell: ({ lease }) => `no longer leads by the Lease ${lease}` },
-  "members changed": { kind: "change", tell: ({ voters }) => `the store's members are ${voters}` },
-  "apiserver is healthy": { kind: "change", tell: ({ address }) => `the apiserver at ${address} is healthy` },
-  "apiserver is not healthy": { kind: "warning", tell: ({ address }) => `the apiserver at ${address} is not healthy` },
-  "certificates renewed": { kind: "change", tell: ({ count }) => `${count} certificates renewed` },
+  "became leader": { kind: "election", describe: ({ lease }) => `leads by the Lease ${lease}` },
+  "stopped leading": { kind: "election", describe: ({ lease }) => `no longer leads by the Lease ${lease}` },
+  "members changed": { kind: "change", describe: ({ voters }) => `the store's members are ${voters}` },
+  "apiserver is healthy": { kind: "change", describe: ({ address }) => `the apiserver at ${address} is healthy` },
+  "apiserver is not healthy": {
+    kind: "warning",
+    describe: ({ address }) => `the apiserver at ${address} is not healthy`,
+  },
+  "certificates renewed": { kind: "change", describe: ({ count }) => `${count} certificates renewed` },
 };
 
 /** Converts a component's log line to a timeline event. Returns null if it is irrelevant or not JSON. */
@@ -55,7 +58,7 @@ export function readLogLine(line: string): TimelineEvent | null {
   const { time, level: _, component, msg, repeats, ...rest } = fields;
   const at = Date.parse(String(time));
   if (Number.isNaN(at)) return null;
-  const description = format === undefined ? `${msg}${formatFields(rest)}` : format.tell(fields);
+  const description = format === undefined ? `${msg}${formatFields(rest)}` : format.describe(fields);
   if (description === null) return null;
   const times = repeats === undefined ? "" : ` (repeats: ${repeats})`;
   return { at, kind: format?.kind ?? "warning", source: String(component), says: description + times };
