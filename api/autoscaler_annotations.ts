@@ -23,7 +23,6 @@ type MutableJson = Record<string, unknown>;
 
 const zero = "0";
 
-/** Applies `make` if `value` is an object, and returns any other value unchanged. */
 function mapRecord(value: unknown, make: (value: Json) => MutableJson): unknown {
   return isRecord(value) ? make(value) : value;
 }

@@ -79,7 +79,6 @@ export function tooMany(field: string, actual: number, max: number): FieldError 
   return { reason: "FieldValueTooMany", field, message: `Too many: ${actual}: must have at most ${max} items` };
 }
 
-/** `path: body`, as in the text of an Invalid status. */
 export function fieldErrorText(error: FieldError): string {
   return `${error.field}: ${error.message}`;
 }

@@ -11,7 +11,6 @@ export interface FieldRequirement {
 /** Requirements that must all be met. An empty list matches everything. */
 export type FieldSelector = readonly FieldRequirement[];
 
-/** A URL's selector has at most this many terms. */
 const termsMax = 256;
 
 /** Reads `spec.nodeName=n1,status.phase!=Failed`. @throws SelectorError */

@@ -10,7 +10,6 @@ const iscsi = "targetPortal iqn lun iscsiInterface fsType readOnly portals chapA
   "chapAuthSession:SessionCHAPAuth secretRef initiatorName";
 const rbd = "monitors:CephMonitors image:RBDImage fsType pool:RBDPool user:RadosUser keyring secretRef readOnly";
 
-/** The fields of a PersistentVolumeSpec that form a separate internal type. */
 export const persistentSourceFields =
   "gcePersistentDisk awsElasticBlockStore hostPath glusterfs nfs rbd quobyte iscsi " +
   "flexVolume cinder cephfs:CephFS fc flocker azureFile vsphereVolume azureDisk photonPersistentDisk portworxVolume " +

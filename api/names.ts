@@ -194,7 +194,6 @@ export function httpHeaderName(value: string): string[] {
   return [patternText(text, headerPattern, "X-Header-Name")];
 }
 
-/** Validates a wildcard name such as `*.example.com`. */
 export function wildcardSubdomain(value: string): string[] {
   if (byteLength(value) > 253) return [maxLengthText(253)];
   if (value.startsWith("*.") && subdomainRegExp.test(value.slice(2))) return [];

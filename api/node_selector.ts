@@ -1,7 +1,6 @@
 import { isVacuous, matchesSelector, type Requirement, selectorOperators } from "./labels.ts";
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from "./gen/types.ts";
 
-/** A compiled node selector term. A node matches if it meets all the requirements. */
 interface Term {
   readonly labels: readonly Requirement[];
   readonly fields: readonly Requirement[];

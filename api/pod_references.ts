@@ -3,7 +3,6 @@ import type { KubeObject } from "./meta.ts";
 
 type ReferencedResource = "configmaps" | "secrets" | "persistentvolumeclaims" | "resourceclaims";
 
-/** For each resource, a function that lists the objects which a pod names in its own namespace. */
 export const podReferences: Readonly<Record<ReferencedResource, (pod: KubeObject) => string[]>> = {
   configmaps: (pod) => [
     ...volumesOf(pod).map((volume) => text(dig(volume, "configMap", "name"))),

@@ -96,7 +96,6 @@ function isPodLevelResource(name: string): boolean {
   return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 }
 
-/** An init container that keeps running beside the containers. */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === "Always";
 }

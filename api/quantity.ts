@@ -10,7 +10,6 @@ export interface Quantity {
   readonly text?: string;
 }
 
-/** Thrown for an invalid quantity, with upstream's message. */
 export class QuantityError extends Error {
   override readonly name = "QuantityError";
 }
@@ -184,7 +183,6 @@ export function quantityFromMilli(milli: number | bigint, format: QuantityFormat
   return { nanos: BigInt(milli) * 1_000_000n, format };
 }
 
-/** Returns -1, 0 or 1 if `a` is less than, equal to or greater than `b`. */
 export function compareQuantities(a: Quantity, b: Quantity): -1 | 0 | 1 {
   return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
 }

@@ -106,7 +106,6 @@ export function typeAt(type: string, ...path: readonly string[]): TypeSchema | u
   return schema;
 }
 
-/** Returns the innermost element type of nested lists and maps. */
 export function elementType(type: FieldType): FieldType {
   let inner = type;
   while (inner.kind === "list" || inner.kind === "map") inner = inner.of;

@@ -5,7 +5,6 @@ import type { KubeObject } from "./meta.ts";
 const managedBy = "ipaddress.kubernetes.io/managed-by";
 const allocator = "ipallocator.k8s.io";
 
-/** Returns the cluster IPs allocated to a Service. */
 export function addressesOf(service: KubeObject | null): string[] {
   const spec = record(dig(service, "spec"));
   if (spec["type"] === "ExternalName") return [];

@@ -158,7 +158,6 @@ export function generateNameConflict(of: GroupResource, name: string, retryAfter
   );
 }
 
-/** The message for an update with a stale resourceVersion. */
 export const staleObjectText =
   "the object has been modified; please apply your changes to the latest version and try again";
 
@@ -211,7 +210,6 @@ export function methodNotAllowed(of: GroupResource, action: string): ApiError {
   return new ApiError(failure("MethodNotAllowed", message, detailsOf(of.group, of.resource, "")));
 }
 
-/** Builds a 405 error for a method that the path does not support. */
 export function methodNotServed(): ApiError {
   return new ApiError(
     failure("MethodNotAllowed", "the server does not allow this method on the requested resource", {}),

@@ -58,7 +58,6 @@ export class Catalog {
     return this.#builtinByName.get(name) ?? this.#dynamic.get(name)?.info;
   }
 
-  /** The group versions that other servers serve. */
   get remotes(): readonly RemoteVersion[] {
     return [...this.#remotes.values()];
   }
@@ -92,7 +91,6 @@ export class Catalog {
     return this.#strategies.get(info);
   }
 
-  /** Returns whether the group version has resources that come from CRDs. */
   isDynamic(group: string, version: string): boolean {
     return this.#dynamicVersions.has(`${group}/${version}`);
   }

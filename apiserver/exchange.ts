@@ -40,7 +40,6 @@ export function isReadOnly(method: string): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
 }
 
-/** The audit data of one request, filled in by the filters. */
 export interface AuditRecord {
   readonly verdict: AuditDecision;
   /** Milliseconds since 1970. */

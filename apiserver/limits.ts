@@ -11,7 +11,6 @@ export const limits = {
   drainMs: 10_000,
   /** How long a request may wait for a seat at its priority level. */
   queueWaitMs: 15_000,
-  /** The maximum number of cached request metric series. */
   requestSeries: 4096,
   /** The maximum number of users in the FlowSchema cache, which is cleared when full. */
   flowUsers: 4096,
@@ -46,7 +45,6 @@ export const limits = {
   watchFlushMsLoaded: 50,
   /** The flush intervals available to clients that specify a tolerable delay, in ascending order. */
   watchGatherMs: [10, 25, 50, 100, 250, 500],
-  /** The chunk size of list and watch response bodies. */
   chunkBytes: 64 * 1024,
   /** Larger responses are gzipped if the client accepts it; upstream's defaultGzipThresholdBytes. */
   gzipBytes: 128 * 1024,
@@ -54,7 +52,6 @@ export const limits = {
   listJoinBytes: 2 * 1024 * 1024,
   /** The number of recent events per resource whose encoded frames are cached for later watchers. */
   ringFrames: 64,
-  /** The maximum number of parsed Accept headers to cache. */
   knownAcceptHeaders: 32,
   /** The maximum concurrent watches that start before the ring buffer and read from the store. */
   historicWatches: 256,
@@ -71,7 +68,6 @@ export const limits = {
   updateAttempts: 32,
   /** Update attempts on a contended object. Each failure means that a competing write succeeded. */
   contendedAttempts: 1000,
-  /** The number of concurrent deletes in a deletecollection request. */
   collectionDeletes: 64,
   /** How long a write waits for the preceding write to the same object. */
   turnWaitMs: 1000,
@@ -91,7 +87,6 @@ export const limits = {
   podSecurityPods: 3000,
   /** Eviction attempts when the pod or its disruption budget is modified concurrently. */
   evictionAttempts: 20,
-  /** The maximum pending evictions in a disruption budget's `disruptedPods`. */
   disruptedPods: 2000,
 
   /** Default roles and bindings written per transaction; the store allows 128 operations. */
@@ -137,7 +132,6 @@ export const limits = {
   /** If a response's warnings exceed this total length, each is truncated and the last ones are dropped. */
   warningsLength: 4096,
   truncatedWarningLength: 256,
-  /** The timeout for an extension apiserver's response to an upgrade request. */
   upgradeDialMs: 30_000,
   /** The timeout, attempt count and interval of availability checks on an extension apiserver. */
   remoteCallMs: 5000,

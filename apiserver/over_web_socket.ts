@@ -61,7 +61,6 @@ async function pipeToSocket(
   await clientClosed.catch(() => {});
 }
 
-/** Splits a stream of byte chunks into lines. */
 class LineSplitter {
   #partialLine: Uint8Array[] = [];
 

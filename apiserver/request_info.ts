@@ -13,7 +13,6 @@ export type ResourceVerb =
   | "delete"
   | "deletecollection";
 
-/** A request for a resource, as parsed from its method, path and query. */
 export interface ResourceRequest {
   readonly kind: "resource";
   readonly method: string;
@@ -68,7 +67,6 @@ export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | Unser
 
 export const whyPath = /^\/apis\/sauropod\.dev\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/why$/;
 
-/** Classifies a request by its method and URL, given the currently served resources. */
 export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "find" | "remote">): RequestInfo {
   const common = { method, path: url.pathname, query: url.searchParams };
   // The path after `/proxy` is passed to the backend without parsing.

@@ -202,7 +202,6 @@ export class TestWatch {
     }
   }
 
-  /** Returns the next `count` events, each formatted as `TYPE name`. */
   async names(count: number): Promise<string[]> {
     const names: string[] = [];
     for (let i = 0; i < count; i++) {

@@ -4,7 +4,6 @@ import scoreModule from "./score_module.js";
 
 export * from "./layout.ts";
 
-/** The functions of asm/assembly/score.ts; all addresses in bytes. */
 interface ScoreExports {
   readonly memory: WebAssembly.Memory;
   derive(base: number, capacity: number, index: number): void;
@@ -90,7 +89,6 @@ export interface ScoreEngine {
   firstAbove(count: number, from: number, bar: number): number;
 }
 
-/** Byte offsets of one engine's arrays in its memory. */
 function memoryLayout(capacity: number, slots: number): {
   base: number;
   slot: number;

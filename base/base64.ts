@@ -14,7 +14,6 @@ export function encodeBase64(bytes: Uint8Array): string {
   return text;
 }
 
-/** Decodes standard, padded base64. Returns undefined if `text` is not valid. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return undefined;
   const bytes = new Uint8Array(base64Length(text));

@@ -13,7 +13,6 @@ export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** Truncates `text` at a character boundary to at most `bytesMax` bytes of UTF-8. */
 export function clipUtf8(text: string, bytesMax: number): string {
   if (text.length * 3 <= bytesMax) return text;
   return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);

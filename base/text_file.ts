@@ -60,7 +60,6 @@ function decodeUtf8(bytes: Uint8Array): string {
   }
 }
 
-/** Returns the offset of the first byte that is not valid UTF-8. */
 function firstInvalidByte(bytes: Uint8Array): number {
   const text = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true }).decode(bytes);
   let [from, offset] = [0, 0];

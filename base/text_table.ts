@@ -1,4 +1,3 @@
-/** Pads each cell to its column's width, and returns one line for each row. */
 export function alignColumns(
   rows: readonly (readonly string[])[],
   { gap = "   ", isRightAligned = (_column: number): boolean => false } = {},

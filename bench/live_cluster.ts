@@ -28,7 +28,6 @@ export interface LiveCluster extends AsyncDisposable {
   readonly balanced: ClosableTransport;
   pids(): Promise<ReadonlyMap<string, number>>;
   isReady(component: string): Promise<boolean>;
-  /** CPU seconds so far, by component. */
   cpu(): Promise<ReadonlyMap<string, number>>;
   /** Sends a GET to a component's socket. Returns null if there is no response. */
   ask(component: string, path: string): Promise<string | null>;

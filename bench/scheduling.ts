@@ -68,7 +68,6 @@ export interface SchedulingRun {
   readonly latencies: Readonly<Record<string, Latency>>;
 }
 
-/** Starts a cluster, measures scheduling and removes the cluster. */
 export async function benchScheduling(options: SchedulingOptions): Promise<SchedulingRun> {
   const total = options.pods + options.initPods;
   if (!options.withKubelets) requireCapacity(total, options.nodes);

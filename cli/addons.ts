@@ -112,7 +112,6 @@ function nullIfNotFound(error: unknown): null {
   throw error;
 }
 
-/** Returns the reason why an add-on is not ready, or null if it is ready. */
 async function firstUnreadyReason(objects: readonly Manifest[], client: RestClient): Promise<string | null> {
   for (const wanted of objects) {
     const reason = unreadyReason(await find(wanted, client));

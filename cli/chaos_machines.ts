@@ -54,7 +54,6 @@ async function claimDirectory(): Promise<{ directory: string; lock: Deno.FsFile 
   return { directory, lock };
 }
 
-/** Runs `body` with a network for machines, and removes them afterwards. */
 export async function withNetwork<T>(signal: AbortSignal, body: (network: Network) => Promise<T>): Promise<T> {
   const { directory, lock } = await claimDirectory();
   using _lock = lock;

@@ -50,7 +50,6 @@ export const forceFlag = {
   help: "also delete pods that have no controller, or that a PodDisruptionBudget protects",
 } as const satisfies Flag;
 
-/** The etcd-compatible flags that configure a new cluster's store. */
 export const storeFlags = {
   autoCompactionMode: {
     value: "<mode>",

@@ -57,7 +57,6 @@ export async function snapshotStatus(file: string, output: Output): Promise<void
   ].join("\n"));
 }
 
-/** Creates and starts a new cluster of any size from a snapshot. */
 export async function snapshotRestore(file: string, options: UpOptions): Promise<void> {
   const platform = toolPlatform();
   const path = absolute(file);

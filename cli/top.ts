@@ -48,7 +48,6 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
   const key = sort === "cpu" ? "cpuMillis" : "memoryBytes";
   const pathOf = (resource: string, namespace = "") => `${api}${namespace && `/namespaces/${namespace}`}/${resource}`;
 
-  /** Returns the parsed response, or undefined on 404. */
   async function read(path: string): Promise<unknown> {
     const response = await client.raw(path);
     const body = await response.text();

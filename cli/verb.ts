@@ -7,7 +7,6 @@ import { nameFlag } from "./flags.ts";
 /** `frame.ts` derives parsing, help and completion from this. Verbs import their code lazily, for a fast start. */
 export interface Verb {
   readonly name: string;
-  /** A short phrase that describes the verb in help output. */
   readonly summary: string;
   readonly flags: Flags;
   /** Positional arguments, in order. */
@@ -53,7 +52,6 @@ type FlagValue<F> = F extends { value: string }
 type ArgumentValue<A> = A extends { many: true } ? readonly string[]
   : Parsed<A> | (A extends { optional: true } ? undefined : never);
 
-/** The action's parameter: a value for each flag and argument. */
 export type ParsedInput<F, A> =
   & { readonly [Name in keyof F]: FlagValue<F[Name]> }
   & { readonly [Name in keyof A]: ArgumentValue<A[Name]> };

@@ -11,13 +11,11 @@ import { statusTable } from "./status.ts";
 const answerTimeoutMs = 2_000;
 const periodMs = 500;
 
-/** The ready and total counts of nodes and pods. */
 export interface Counts {
   readonly nodes: readonly [ready: number, all: number];
   readonly pods: readonly [ready: number, all: number];
 }
 
-/** The status that a store member reports, or null if it does not respond. */
 export type MemberView = Pick<StoreStatus, "memberId" | "leaderId" | "term" | "commitIndex" | "appliedIndex"> | null;
 
 /** Redraws the status until Ctrl-C: members, leader, term, commit lag, nodes, pods and processes. */

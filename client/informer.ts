@@ -69,7 +69,6 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   /** Changes since `#countedSince`, for `busyGatherMs`. */
   #changes = 0;
   #countedSince = -Infinity;
-  /** Aborted to make the current watch reconnect. */
   #reopen = new AbortController();
   readonly #versionWaiters = new Set<{ readonly version: string; readonly resolve: () => void }>();
 

@@ -146,7 +146,6 @@ class EndpointPool {
     }
   }
 
-  /** Tries the endpoints in order and returns the first response. */
   async #requestWithFailover(path: string, init: RequestOptions): Promise<Response> {
     const isIdempotent = init.method === "GET" || init.method === "HEAD";
     let failure: unknown;

@@ -23,7 +23,6 @@ import type { Controller, ReconcileContext } from "./runner.ts";
 
 export interface Signing {
   readonly certificates: Certificates;
-  /** The cluster's CA certificate and key, PEM-encoded. */
   readonly authority: { readonly cert: string; readonly key: string };
 }
 

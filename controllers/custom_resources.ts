@@ -7,7 +7,6 @@ import type { Watched } from "./look_up.ts";
 
 export interface CustomInformers {
   watched(): readonly Watched[];
-  /** Calls `listener` for each current and future informer. */
   onWatched(listener: (watched: Watched) => void): void;
   /** Calls `listener` when an informer stops because its CRD, and thus all its objects, were deleted. */
   onUndefined(listener: (watched: Watched) => void): void;

@@ -210,7 +210,6 @@ function emitEvent(deps: ExecuteDeps, event: PendingEvent, values: { name?: stri
   (own ?? deps.recorder).event(referenceTo(event.info, event.about), event.type, event.reason, message);
 }
 
-/** Returns whether a create failed because the namespace is terminating, which is not treated as an error. */
 function isNamespaceTerminating(error: unknown): boolean {
   return error instanceof ApiError && error.hasCause("NamespaceTerminating");
 }

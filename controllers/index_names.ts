@@ -18,7 +18,6 @@ export const index = {
   pendingClass: "pendingClass",
   namedVolume: "namedVolume",
   clusterAddress: "clusterAddress",
-  /** Addresses of a Service's load balancer. */
   ingressAddress: "ingressAddress",
   /** The `loadBalancerIP` of a Service that is waiting for an address, or "" if it accepts any. */
   awaitedAddress: "awaitedAddress",

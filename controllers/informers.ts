@@ -162,7 +162,6 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
 
 type Inform = <T extends KubeObject>(info: ResourceInfo, options?: InformerOptions<T>) => Informer<T>;
 
-/** Creates the informers that the controllers read. Feature-gated ones are undefined if their gate is off. */
 function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
   return {
     certificateSigningRequests: inform<CertificateSigningRequest>(resources.certificateSigningRequests),

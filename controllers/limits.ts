@@ -50,16 +50,13 @@ export const unknownResourceLookMs = 2_000;
 export const forceDetachMs = 6 * 60_000;
 /** The maximum back-off before a failed storage driver call is retried. */
 export const driverRetryMaxMs = 30_000;
-/** The poll intervals for snapshot readiness and for storage capacity. */
 export const snapshotPollMs = 5_000;
 export const capacityPollMs = 60_000;
-/** This much of tar's error output is kept for an event. */
 export const tarErrorChars = 500;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long the garbage collector waits for kinds that cannot be listed (upstream's initial sync timeout). */
 export const unlistedKindMs = 30_000;
-/** The size of the garbage collector's cache of absent owners. */
 export const maxAbsentOwners = 500;
 /** The delay before recounting a quota after admission charged it, so that the informers have seen the new object. */
 export const quotaRecountMs = 5_000;

@@ -8,7 +8,6 @@ export interface LocalVolumes {
   make(name: string): Promise<string>;
   /** Deletes a volume recursively. It takes a name, not a path, so that no API object can direct it elsewhere. */
   remove(name: string): Promise<void>;
-  /** Snapshot and clone support, if available. */
   readonly copies?: LocalCopies;
 }
 

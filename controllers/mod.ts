@@ -56,7 +56,6 @@ export interface ControllerManagerTimers {
   readonly renewDeadlineMs: number;
   readonly retryPeriodMs: number;
   readonly alignsRenewals?: boolean;
-  /** How often node health is checked. */
   readonly nodeMonitorPeriodMs: number;
   /** A node without a heartbeat for longer than this is marked Unknown. */
   readonly nodeMonitorGraceMs: number;

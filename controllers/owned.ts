@@ -58,7 +58,6 @@ export function onAnyChange<T extends KubeObject>(informer: Informer<T>, changed
   informer.subscribe({ added: changed, updated: (old, next) => [old, next].forEach(changed), deleted: changed });
 }
 
-/** Calls `changed` with the new state of each added or updated object, and `deleted` with each deleted one. */
 export function onLatest<T extends KubeObject>(
   informer: Pick<Informer<T>, "subscribe">,
   changed: (object: Readonly<T>) => void,

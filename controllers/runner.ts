@@ -23,7 +23,6 @@ import { type Rebase } from "../api/time.ts";
 
 export type Enqueue = (key: string, afterMs?: number) => void;
 
-/** The context that a controller may use while it reconciles one key. */
 export interface ReconcileContext {
   /** Aborts when leadership is lost, after which no write is allowed. */
   readonly signal: AbortSignal;

@@ -16,7 +16,6 @@ import { onAnyChange, onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import type { Drivers } from "./storage/drivers.ts";
 
-/** Binds each claim to a volume, or requests one from its class's provisioner. */
 export function claimController(informers: Informers, drivers: Pick<Drivers, "serves">): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, nodes, pods } = informers;
 

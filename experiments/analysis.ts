@@ -45,7 +45,6 @@ export interface RunTimeline {
 }
 
 export interface Recording {
-  /** The system that the faults were injected into. */
   readonly subject: string;
   readonly scenario: Scenario;
   readonly seed: number;

@@ -14,7 +14,6 @@ export interface QueryOptions {
   readonly checkingDisabled: boolean;
 }
 
-/** Forwards queries to the upstream servers of one `forward` directive. */
 export class Forwarder {
   readonly #settings: ForwardSettings;
   readonly #servers: readonly DnsServer[];

@@ -18,7 +18,6 @@ export interface ListenerDeps extends Pick<Platform, "clock" | "timers" | "log">
 }
 
 export interface DnsListener {
-  /** Stops listening and closes open connections. */
   close(): Promise<void>;
 }
 

@@ -19,7 +19,6 @@ import * as limits from "./limits.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import type { ClusterView } from "./types.ts";
 
-/** A server block with its loaded hosts table and forwarders. */
 export interface ResolverBlock extends ServerBlock {
   readonly table: HostsTable | null;
   readonly forwarders: readonly Forwarder[];

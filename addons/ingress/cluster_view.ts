@@ -32,7 +32,6 @@ export interface ViewListeners {
   /** Called when an input of the routing plan changes. */
   changed(): void;
   endpointsChanged(service: string): void;
-  /** Called when the status of an Ingress or Gateway API object changes. */
   statusChanged(uid: string): void;
 }
 

@@ -8,7 +8,6 @@ export const logsPath = `/apis/${logsApi.group}/${logsApi.version}/${logsApi.res
 
 export const logStore = {
   name: "log-store",
-  /** The Secret with the store's certificate, which must be valid for `host`. */
   secret: "log-store-tls",
   host: `log-store.${namespace}.svc`,
   port: 9200,

@@ -18,7 +18,6 @@ export interface FieldManager {
   readonly operation: "Apply" | "Update";
   readonly apiVersion: string;
   readonly subresource: string;
-  /** An RFC 3339 timestamp, or undefined if the entry has none. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
 }

@@ -33,7 +33,6 @@ export interface ListKey {
 const scalar: ApplyType = { kind: "scalar" };
 export const untyped: ApplyType = { kind: "untyped" };
 
-/** Caches the types built from the generated schema tables. */
 const typeCache = new Map<string, ApplyType>();
 
 /** Returns the apply type for a fully qualified type name, or `untyped` if the name is unknown. */

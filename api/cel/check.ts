@@ -39,7 +39,6 @@ export interface Issue {
   readonly message: string;
 }
 
-/** A call or operator, with the overloads that match its arguments. */
 export interface ResolvedCall {
   readonly name: string;
   /** For a method call, the receiver comes first. */
@@ -49,7 +48,6 @@ export interface ResolvedCall {
 
 export interface CheckResult {
   readonly issues: readonly Issue[];
-  /** The environment's variables that the expression refers to. */
   readonly used: ReadonlySet<string>;
   /** Select nodes that are really qualified names, such as `net.IP`. */
   readonly dottedNames: ReadonlySet<Node>;

@@ -13,7 +13,6 @@ export interface Compilation {
   /** The error if the expression is well-typed but has an invalid constant. */
   readonly constantProblem?: string | undefined;
   readonly type: Type;
-  /** The variables of the CEL environment that the expression refers to. */
   readonly used: ReadonlySet<string>;
   /** The estimated worst-case cost, or 0 if the environment has no `sizeAt`. */
   readonly cost: number;

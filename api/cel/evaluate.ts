@@ -28,7 +28,6 @@ import {
   type Value,
 } from "./values.ts";
 
-/** Resolves the names of variables to their values. */
 export interface Scope {
   get(name: string): Value | undefined;
 }

@@ -163,7 +163,6 @@ export type Value =
   | readonly Value[]
   | CelMap;
 
-/** The failure of an expression, with cel-go's message. */
 export class CelError extends Error {
   override readonly name = "CelError";
 }
@@ -323,7 +322,6 @@ export function unsigned(value: bigint): Uint {
   return new Uint(value);
 }
 
-/** Unwraps the optionals that have a value and drops the empty ones. */
 export function presentValues(optionals: readonly Value[]): Value[] {
   return optionals.flatMap((each): Value[] => {
     if (!(each instanceof Optional)) throw new CelError("no such overload");

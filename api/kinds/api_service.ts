@@ -11,7 +11,6 @@ import { columns } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
 
-/** The Available condition of an APIService that the apiserver serves itself. */
 export const localApiServiceCondition = {
   type: "Available",
   status: "True",

@@ -12,7 +12,6 @@ import { defineKind } from "./kind.ts";
 const metaRule = { namespaced: false, name: nameRules.label } as const;
 const nameLabel = "kubernetes.io/metadata.name";
 const base = metadataRules(metaRule);
-/** The finalizer that keeps a namespace until its contents are gone. */
 const namespaceFinalizer = "kubernetes";
 
 export const namespace = defineKind<Namespace>(namespaces, {

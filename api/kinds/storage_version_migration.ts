@@ -8,7 +8,6 @@ import { nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
-/** Returns the types of the migration's conditions whose status is True. */
 function statesOf(migration: unknown): string[] {
   return items(dig(migration, "status", "conditions")).flatMap((it) =>
     dig(it, "status") === "True" ? text(dig(it, "type")) : []

@@ -155,7 +155,6 @@ export function validateReference(given: Reference, path: string, check: Version
   return problem === null ? errors : [...errors, invalid(`${path}.apiVersion`, apiVersion, problem)];
 }
 
-/** Validates a required name that is used as a URL path segment. */
 function segmentAt(value: string | undefined, path: string, missing = ""): FieldError[] {
   return unset(value) ? [required(path, missing)] : each(pathSegmentName(value), path, value);
 }

@@ -10,7 +10,6 @@ import { TypeWalk } from "./type_walk.ts";
 const core = "io.k8s.api.core.v1";
 const meta = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
-/** Validates a value whose type the codec has already checked. */
 type Check = (value: unknown, path: string) => FieldError[];
 
 const checks: ReadonlyMap<string, Check> = new Map<string, Check>([

@@ -114,7 +114,6 @@ export function checkRequestSpec({ spec }: CertificateSigningRequest): FieldErro
   return errors;
 }
 
-/** Validates a signer name such as `example.com/signer-name`. */
 export function checkSignerName(name: string, path: string): FieldError[] {
   const segments = name.split("/");
   const [domain = "", rest = ""] = segments;

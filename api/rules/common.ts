@@ -68,7 +68,6 @@ export function countOrPercentage(value: IntOrString | undefined, path: string):
   return isTooMuch ? [invalid(path, value, "must not be greater than 100%")] : nonNegativeOrPercent(value, path);
 }
 
-/** Applies `check` to each item of a list, and reports its errors under the item's index. */
 export function eachItem<T>(
   list: readonly T[] | undefined,
   path: string,

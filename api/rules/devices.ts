@@ -43,7 +43,6 @@ export function poolNameAt(name: string, path: string): FieldError[] {
   ]);
 }
 
-/** Validates a name of the form `domain/identifier` or `identifier`. */
 export function attributeNameAt(name: string, path: string): FieldError[] {
   if (name === "") return [required(path, "name required")];
   const [id = "", domain, ...more] = name.split("/").reverse();

@@ -73,7 +73,6 @@ export function validateWindowsOptions(options: WindowsSecurityContextOptions | 
 const netBiosName = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const dnsName = /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
-/** Validates a Windows user name of the form `USER` or `DOMAIN\USER`. */
 function userNameProblems(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
   if (/\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];

@@ -36,7 +36,6 @@ function isNative(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
 
-/** Returns whether the name is an extended resource, such as `example.com/gpu`. */
 export function isExtendedResource(name: string): boolean {
   return !isNative(name) && !name.startsWith("requests.") && qualifiedName(`requests.${name}`).length === 0;
 }
@@ -49,7 +48,6 @@ export function mayOvercommit(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }
 
-/** Rounds each quantity up to milli precision, in place. */
 export function roundToMilli(list: Record<string, string> | undefined): void {
   for (const name in list) {
     const text = list[name] ?? "";
@@ -77,7 +75,6 @@ export function validateQuantity(name: string, text: string, path: string): Fiel
   return errors;
 }
 
-/** Validates that a resource name is either standard or domain-qualified. */
 export function validateResourceName(name: string, path: string): FieldError[] {
   const errors = each(qualifiedName(name), path, name);
   if (errors.length > 0 || name.includes("/") || name === "storage" || isQuotaResource(name)) return errors;

@@ -8,7 +8,6 @@ export interface RuleContext {
   readonly allowLoopbackEndpoints: boolean;
 }
 
-/** Rules of an update through a sub-resource. */
 export interface ViewRules {
   /** Reverts changes outside this subresource and updates the generation. */
   prepare(next: KubeObject, old: KubeObject): void;
@@ -28,7 +27,6 @@ export interface Rules<T extends KubeObject = KubeObject> {
   setDefaults(object: T): void;
   /** Sets server-controlled fields: the initial status, and generation 1 if the kind has generations. */
   prepareForCreate(object: T, context: RuleContext): void;
-  /** Reverts changes to the status and updates the generation. */
   prepareForUpdate(next: T, old: T, context: RuleContext): void;
   /** Reverts all changes except to the status and permitted metadata. */
   prepareForStatusUpdate(next: T, old: T, context: RuleContext): void;

@@ -65,7 +65,6 @@ export function templateContainers(object: Json): { names: string; images: strin
   };
 }
 
-/** The `-o wide` columns of kinds with a pod template. */
 export const templateColumns = ["Containers*", "Images*", "Selector*"] as const;
 
 export function templateCells(object: Json): string[] {

@@ -49,7 +49,6 @@ export function nodeSelectorWarnings(selector: NodeSelector | undefined, path: s
   );
 }
 
-/** Warns about deprecated node labels in a LabelSelector that selects nodes. */
 export function nodeLabelSelectorWarnings(selector: LabelSelector | undefined, path: string): string[] {
   return [
     ...(selector?.matchExpressions ?? []).flatMap(({ key }, i) =>

@@ -83,7 +83,6 @@ export class ApiServices implements Subscriber {
 
   bookmark(): void {}
 
-  /** Resubscribes when the cache is reset. */
   end(): void {
     if (this.#shutdown.signal.aborted) return;
     this.#cache.subscribe(this);

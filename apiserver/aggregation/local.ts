@@ -13,7 +13,6 @@ export const managedLabel = "kube-aggregator.kubernetes.io/automanaged";
 export interface LocalVersion {
   readonly group: string;
   readonly version: string;
-  /** Whether the group version comes from a CRD. */
   readonly dynamic: boolean;
 }
 

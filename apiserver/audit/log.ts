@@ -10,7 +10,6 @@ export interface AuditLog {
   write(event: Json): void;
 }
 
-/** An audit log file with one JSON event per line. */
 export interface AuditFile extends AuditLog {
   /** Resolves when all accepted events have been written. */
   flush(): Promise<void>;

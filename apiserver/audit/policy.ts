@@ -30,7 +30,6 @@ export interface AuditPolicy {
   readonly rules: readonly Rule[];
 }
 
-/** The audit policy's decision on how much of one request is logged. */
 export interface AuditDecision {
   readonly level: Exclude<Level, "None">;
   readonly omitStages: ReadonlySet<Stage>;

@@ -71,7 +71,6 @@ function referenceOf(info: Extract<Exchange["info"], { kind: "resource" }>, obje
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""));
 }
 
-/** Decodes the request body. Returns undefined if it is empty or invalid. */
 function requestObjectOf({ body, exchange }: AuditRecord): unknown {
   if (body === undefined || body.length === 0 || exchange.info.kind !== "resource") return undefined;
   return objectOf(body, exchange.request.headers.get("content-type") ?? "", exchange.info.info);

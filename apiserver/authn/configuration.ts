@@ -5,7 +5,6 @@ export type Mapping =
   | { readonly claim: string; readonly prefix: string }
   | { readonly expression: string };
 
-/** One trusted issuer of JSON Web Tokens. */
 export interface JwtIssuer {
   readonly url: string;
   /** Overrides the discovery document's URL, which is otherwise derived from `url`. */
@@ -29,7 +28,6 @@ export interface Rule {
   readonly message: string;
 }
 
-/** The settings for requests without a credential. */
 export interface Anonymous {
   readonly enabled: boolean;
   /** The paths that allow anonymous access. An empty list allows all. */

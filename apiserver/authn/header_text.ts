@@ -8,7 +8,6 @@ import { fromLatin1, toLatin1, utf8 } from "../../base/bytes.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Decodes a header value as UTF-8. Returns null if it is invalid. */
 export function textOfHeader(value: string): string | null {
   try {
     return decoder.decode(fromLatin1(value));

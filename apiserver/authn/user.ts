@@ -6,7 +6,6 @@ export interface User {
   readonly groups: readonly string[];
   /** Further attributes from the credential, by key. */
   readonly extra?: Readonly<Record<string, readonly string[]>>;
-  /** The pod that a service account token is bound to. */
   readonly pod?: { readonly namespace: string; readonly name: string; readonly uid: string };
 }
 
@@ -27,11 +26,9 @@ export function userOfCertificate(peer: PeerIdentity): User | null {
   return { ...user, extra: { [`${extraPrefix}credential-id`]: [`X509SHA256=${peer.fingerprint}`] } };
 }
 
-/** The objects that a ServiceAccount's token is bound to. */
 export interface TokenBinding {
   readonly pod?: { readonly name: string; readonly uid: string };
   readonly node?: { readonly name: string; readonly uid: string };
-  /** The `jti` claim, or "" if there is none. */
   readonly id: string;
 }
 

@@ -59,5 +59,4 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
   return { podNode: (namespace, name) => pods.get(namespace, name)?.nodeName, nodeUses };
 }
 
-/** The resources that a pod names directly, in its own namespace. */
 type PodReference = Exclude<NodeResource, "persistentvolumes" | "resourceslices" | "volumeattachments">;

@@ -113,7 +113,6 @@ export function rulesFor(policy: Policy, user: User, namespace: string): Resolve
   return { rules: found, error: missing.length === 0 ? "" : aggregate(missing) };
 }
 
-/** Returns the rules of the role that `ref` names, or null if the role does not exist. */
 export function rulesOfRef(policy: Policy, ref: RoleRef, namespace: string): readonly PolicyRule[] | null {
   const rules = ref.kind === "Role" ? policy.roles.get(`${namespace}/${ref.name}`) : policy.clusterRoles.get(ref.name);
   return rules ?? null;
@@ -163,7 +162,6 @@ function describe({ binding, subject }: Grant): string {
   return `${bindingText} of ${kind} ${quote(name)} to ${subject.kind} ${quote(subjectText)}`;
 }
 
-/** Orders bindings for evaluation, by namespace and then by name. */
 export function byNamespaceAndName(a: Binding, b: Binding): number {
   return compareStrings(a.namespace, b.namespace) || compareStrings(a.name, b.name);
 }

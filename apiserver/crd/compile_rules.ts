@@ -17,7 +17,6 @@ export interface CompiledRule {
   readonly messageCost: number;
 }
 
-/** The lazily compiled CEL rules of one CRD version's schema. */
 export class Rules {
   readonly engine: ExpressionEngine;
   readonly #root: Schema;

@@ -94,7 +94,6 @@ export class Definitions implements Subscriber {
 
   bookmark(): void {}
 
-  /** Resubscribes when the cache is reset. */
   end(): void {
     if (this.#stopped) return;
     this.#cache.subscribe(this);

@@ -17,7 +17,6 @@ export interface Schema {
   readonly items: Schema | null;
   readonly listType: "atomic" | "set" | "map";
   readonly listKeys: readonly string[];
-  /** The default value, or undefined if there is none. */
   readonly fallback: unknown;
   /** Whether this node or a descendant has a default. Defaulting skips subtrees without one. */
   readonly hasDefaults: boolean;

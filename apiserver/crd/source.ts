@@ -60,7 +60,6 @@ export class DefinitionSource {
     this.#outline = withoutSchemas(definition);
   }
 
-  /** Returns the version's compiled schema, or undefined if the version does not exist. */
   find(version: string): CompiledVersion | undefined {
     return this.#compiled.get().get(version);
   }

@@ -53,7 +53,6 @@ export function keywordErrors(props: Props, path: string): FieldError[] {
   );
 }
 
-/** Returns a Required error if the value is missing, or else an Invalid error. */
 function wrongValue(path: string, value: string | undefined, text: string): FieldError {
   return value === undefined ? required(path, text) : invalid(path, value, text);
 }

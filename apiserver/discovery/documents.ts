@@ -32,7 +32,6 @@ export function apiGroupList(served: ServedApis): Json {
   return { kind: "APIGroupList", apiVersion: "v1", groups };
 }
 
-/** Builds the response to GET /apis/GROUP, or returns null if the group does not exist. */
 export function apiGroup(served: ServedApis, group: string): Json | null {
   const found = groupsOf(served).find(({ name }) => name === group && name !== "");
   return found === undefined ? null : { kind: "APIGroup", apiVersion: "v1", ...groupOf(found) };
@@ -81,7 +80,6 @@ function groupOf({ name, versions }: Group): Json {
   return { name, versions: all, preferredVersion: all[0] };
 }
 
-/** Builds the response to GET /api/v1 or /apis/GROUP/VERSION, or returns null if it is not served. */
 export function apiResourceList(served: ServedApis, group: string, version: string): Json | null {
   const found = groupVersions(served.resources).find((it) => it.group === group && it.version === version);
   if (found === undefined) return null;

@@ -20,7 +20,6 @@ export interface Document {
   readonly protobuf: () => Bytes;
 }
 
-/** Maps type names to functions that build their schemas on demand. */
 type Schemas = ReadonlyMap<string, () => Json>;
 
 /** Returns the group version's path in the OpenAPI index, such as `api/v1` or `apis/apps/v1`. */

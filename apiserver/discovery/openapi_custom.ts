@@ -36,7 +36,6 @@ export function inDialect(schema: Json, dialect: Dialect): Json {
   return { type: "object", "x-kubernetes-group-version-kind": schema["x-kubernetes-group-version-kind"] };
 }
 
-/** Keywords that OpenAPI v2 does not have. */
 const unknownToV2: ReadonlySet<string> = new Set(["oneOf", "anyOf", "not", "nullable"]);
 
 /** Converts a v3 schema to v2. OpenAPI v2 has no nullable or union types, so those lose their `type`. */

@@ -8,7 +8,6 @@ export type Provider =
   | { readonly kind: "identity" }
   | { readonly kind: KeyKind; readonly name: string; readonly key: Uint8Array };
 
-/** A rule names resources, and the providers that encrypt them. */
 export interface EncryptionRule {
   /** Resource patterns, such as `secrets`, `deployments.apps`, `*.`, `*.apps` or `*.*`. */
   readonly resources: readonly string[];

@@ -3,7 +3,6 @@ import { invariant } from "../../base/assert.ts";
 import type { Ciphers, Random } from "../../platform/mod.ts";
 import type { KeyKind, Provider } from "./configuration.ts";
 
-/** Encrypts and decrypts stored values for one rule. */
 export interface Transformer {
   /** Encrypts a value. @param key the storage key, which aesgcm authenticates with the value */
   seal(plain: Uint8Array, key: Uint8Array): Uint8Array;

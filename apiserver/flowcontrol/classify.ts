@@ -10,7 +10,6 @@ export interface Flow {
   readonly spec: FlowSchemaSpec;
 }
 
-/** Sorts FlowSchemas in matching order: by precedence, then by name. */
 export function sortByPrecedence(flows: readonly Flow[]): Flow[] {
   const precedence = ({ spec }: Flow) => spec.matchingPrecedence ?? 1000;
   return [...flows].sort((a, b) => precedence(a) - precedence(b) || (a.name < b.name ? -1 : 1));
@@ -18,7 +17,6 @@ export function sortByPrecedence(flows: readonly Flow[]): Flow[] {
 
 type Rules = NonNullable<FlowSchemaSpec["rules"]>[number];
 
-/** Returns the FlowSchema's rules whose subjects match the user. */
 export function rulesForUser({ spec }: Flow, user: User): Rules[] {
   return (spec.rules ?? []).filter(({ subjects = [] }) => subjects.some((subject) => matchesSubject(subject, user)));
 }

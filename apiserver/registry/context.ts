@@ -41,7 +41,6 @@ export interface WriteResult {
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-/** A reserved slot for a long-running request. */
 export interface WatchSlot {
   /** Idempotent. */
   release(): void;

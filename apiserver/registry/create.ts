@@ -141,7 +141,6 @@ async function insert(
   throw serverTimeout(info, "create", 1);
 }
 
-/** Defaults the object's namespace to the URL's, and rejects a mismatch. */
 export function checkNamespace(strategy: Strategy, object: KubeObject, namespace: string): void {
   const meta = object.metadata ??= {};
   if (!strategy.info.namespaced) {

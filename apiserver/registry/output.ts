@@ -101,7 +101,6 @@ function encodeValue(value: unknown, negotiated: Negotiated): Bytes {
   }
 }
 
-/** Encodes an object of any built-in kind as protobuf. */
 function protobufOf(value: unknown): Bytes {
   const object = record(value);
   const kind = text(object["kind"]);

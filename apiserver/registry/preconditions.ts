@@ -18,7 +18,6 @@ interface Mismatch {
   readonly actual: string;
 }
 
-/** Returns the first precondition that `object` does not meet. */
 export function unmetPrecondition(wanted: Preconditions, object: KubeObject): Mismatch | undefined {
   const { uid = "", resourceVersion = "" } = object.metadata ?? {};
   if (wanted.uid !== undefined && wanted.uid !== uid) return { field: "UID", wanted: wanted.uid, actual: uid };

@@ -7,10 +7,8 @@ import { limits } from "../limits.ts";
 import { hasProtobuf } from "../protobuf/types.ts";
 import type { CachedObject, StoredResource } from "../watchcache/cached.ts";
 
-/** The label and field selectors of one request. */
 export interface Selection {
   readonly everything: boolean;
-  /** The name that the field selector requires, if any. */
   readonly name: string | undefined;
   /** Tests an object against the selectors. It does not check the request's namespace. */
   readonly matches: (object: CachedObject) => boolean;

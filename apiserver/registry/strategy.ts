@@ -12,7 +12,6 @@ import type { ResourceCache } from "../watchcache/resource_cache.ts";
 /** Receives a validation error that ratcheting downgraded to a warning because the field is unchanged. */
 export type Warn = (warning: string) => void;
 
-/** Decodes a kind's objects from request bodies. */
 export interface ObjectCodec {
   /** @throws ApiError 400, 415 */
   decode(body: Uint8Array, contentType: string, validation: FieldValidation): Decoded<KubeObject>;
@@ -30,7 +29,6 @@ export interface Strategy {
   readonly printer: Printer;
   /** The merge topology for server-side apply. Defaults to that of the built-in schema. */
   readonly applyType?: ApplyType;
-  /** Whether a PUT creates the object if it does not exist. */
   readonly createsOnUpdate: boolean;
   /** Whether a PUT without a resourceVersion is allowed. */
   readonly updatesUnconditionally: boolean;

@@ -44,7 +44,6 @@ export interface SubresourceView {
   take(object: KubeObject, shown: KubeObject): void;
 }
 
-/** Handles a PUT. `object` is the decoded body. */
 export async function update(
   registry: ApplyDeps,
   context: WriteContext,
@@ -177,7 +176,6 @@ function admissionOf(target: UpdateTarget, object: KubeObject, old: KubeObject):
   return { ...write, subresource: face.subresource, kind, reader, object: face.show(object), old: face.show(old) };
 }
 
-/** Restores the fields that a client cannot change by an update. */
 function keepServerFields(object: KubeObject, old: KubeObject): void {
   const meta = object.metadata ??= {};
   const before: ObjectMeta = old.metadata ?? {};

@@ -13,14 +13,12 @@ type Deps = { readonly authorizer: Authorizer };
 
 const group = "authorization.k8s.io";
 
-/** Evaluates a SelfSubjectAccessReview for the requesting user. */
 export async function reviewOwnAccess(registry: Deps, user: User, review: KubeObject): Promise<Json> {
   const problems = [...attributeProblems(review), ...metadataProblems(review, [], "must be empty")];
   if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
   return await decisionStatus(registry, user, review);
 }
 
-/** Evaluates a SubjectAccessReview for the user in its spec. */
 export async function reviewAccess(registry: Deps, review: KubeObject): Promise<Json> {
   const problems = [
     ...attributeProblems(review),

@@ -56,7 +56,6 @@ export function storedBytes(resource: Pick<StoredResource, "info" | "form">, obj
   return encodeAtRest(form?.info ?? info, form?.write?.(object) ?? object);
 }
 
-/** Converts stored bytes to the served JSON, including the resourceVersion. */
 function servedBytes(
   resource: Omit<StoredResource, "fields" | "prefix">,
   stored: Uint8Array,
@@ -84,7 +83,6 @@ export function convertedBytes(
 /** One object at one revision: its bytes, and the few fields that selectors need. Immutable. */
 export interface CachedObject {
   readonly key: string;
-  /** Empty for cluster-scoped objects. */
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;

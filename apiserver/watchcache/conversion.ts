@@ -60,7 +60,6 @@ export class LazyConversion implements Conversion {
   }
 }
 
-/** Returns cached objects in the served version, synchronously if the resource has no conversion. */
 export function convertedAll(
   resource: StoredResource,
   objects: readonly CachedObject[],

@@ -13,7 +13,6 @@ export interface WatcherOptions {
   readonly sharedAs: string | undefined;
   /** Sent as ADDED before any change. */
   readonly initial: readonly CachedObject[];
-  /** Sent between `initial` and the first change. */
   readonly afterInitial: Uint8Array<ArrayBuffer> | null;
   /** The revision that the client has already seen. Changes up to it are skipped. */
   readonly after: number;
@@ -137,7 +136,6 @@ export class Watcher implements Subscriber {
     return this.#queue.length === 0 && this.#afterInitialSent && this.#initial.length === 0;
   }
 
-  /** Dequeues the frames for the next chunk. */
   #take(): Uint8Array<ArrayBuffer>[] {
     const { encode, afterInitial } = this.#options;
     const parts: Uint8Array<ArrayBuffer>[] = [];

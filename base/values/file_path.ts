@@ -2,7 +2,6 @@ import { percentDecoded } from "../percent_encoding.ts";
 import { unwrapped } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
-/** The home directory and the variables with which a path is expanded. */
 export interface PathContext {
   /** The directory that `~` expands to. */
   readonly home: string | undefined;

@@ -7,7 +7,6 @@ export function nameList(text: string): string[] {
   return normalizeToAscii(text).split(/[\s,;]+/).map(normalizeToAscii).filter((name) => name !== "");
 }
 
-/** Parses the name of a pod, a namespace or a similar object. */
 export function objectName(text: string): string {
   const name = normalizeToAscii(text);
   if (/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name)) return name;

@@ -40,7 +40,6 @@ interface Client extends AsyncDisposable {
   lists(): number;
   reset(): void;
   longestGapMs(): number;
-  /** Creates an object and waits until the informer shows it. */
   sees(name: string): Promise<void>;
 }
 

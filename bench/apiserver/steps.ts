@@ -9,7 +9,6 @@ export interface ApiTarget {
   readonly namespace?: string;
   /** Opens a watch. By default watches use the first transport. */
   readonly openWatch?: OpenWatch;
-  /** Returns the CPU seconds used so far by all apiservers and by the first one. */
   cpu(): Promise<{ readonly all: number; readonly first: number }>;
 }
 
@@ -62,7 +61,6 @@ export async function send(
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
 }
 
-/** Creates `count` pods named after `prefix`, with `clients` concurrent loops. */
 export async function createPods(
   target: ApiTarget,
   { count, clients, prefix }: { readonly count: number; readonly clients: number; readonly prefix: string },

@@ -10,7 +10,6 @@ import { startUpstream } from "../../tests/long/upstream.ts";
 import type { OpenWatch } from "../apiserver/steps.ts";
 import { bareWatches } from "./bare_watches.ts";
 
-/** A running cluster of any implementation, measured from outside. */
 export interface RunningCluster extends AsyncDisposable {
   readonly transport: ClosableTransport;
   readonly client: RestClient;

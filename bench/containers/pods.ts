@@ -12,7 +12,6 @@ export interface PodLoad {
   inTurn(count: number): Promise<number[]>;
   /** Starts all pods concurrently. Returns each pod's milliseconds from the first POST to Running, ascending. */
   atOnce(count: number): Promise<number[]>;
-  /** Resolves when no pod is left. */
   removeAll(): Promise<void>;
   stop(): void;
 }

@@ -1,6 +1,5 @@
 import { cpuSeconds } from "../machine.ts";
 
-/** The perf tracepoints behind each system call counter. */
 const tracepoints = {
   systemCalls: ["raw_syscalls:sys_enter"],
   sends: ["write", "writev", "sendto"].map((name) => `syscalls:sys_enter_${name}`),

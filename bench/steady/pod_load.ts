@@ -54,7 +54,6 @@ export async function createNodes(cluster: Target, count: number, width: number)
 export interface BoundWatch {
   /** Maps a pod's name to the `performance.now()` at which the watch showed it bound. */
   readonly boundAt: Map<string, number>;
-  /** Resolves when `count` pods are bound in total. */
   reached(count: number): Promise<void>;
   stop(): void;
 }
@@ -95,7 +94,6 @@ interface LoadRun {
   readonly lastBoundAt: number;
 }
 
-/** Creates the pods and waits until the watch has shown all of them bound. */
 export async function loadPods(
   cluster: Target,
   watch: BoundWatch,

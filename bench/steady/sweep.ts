@@ -40,7 +40,6 @@ export interface SweepResult {
   readonly benchmark: "scheduling";
   readonly input: Omit<SweepOptions, "log">;
   readonly machine: Machine;
-  /** In the order in which they were measured. */
   readonly points: readonly Point[];
   /** Rates at which a create request got no response. They have no figures. */
   readonly overloaded: readonly Pick<Point, "subject" | "rate">[];

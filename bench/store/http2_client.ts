@@ -18,7 +18,6 @@ const maxFrameBytes = 16_384;
 const windowReturnBytes = 1 << 24;
 
 interface Stream {
-  /** Called with the bytes of each gRPC message. */
   readonly onMessage: (message: Uint8Array) => void;
   readonly onEnd: (error: Error | null) => void;
   pending: Uint8Array;
@@ -63,7 +62,6 @@ export class Http2Client {
     return !this.#closed;
   }
 
-  /** A unary call: one gRPC message each way. */
   unary(path: string, message: Uint8Array): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       let answer: Uint8Array | null = null;

@@ -6,7 +6,6 @@ interface Row {
   readonly what: string;
   readonly step: StoreStep;
   readonly unit: string;
-  /** Computes the row's value from the samples of one run, or of all runs together. */
   readonly of: (runs: readonly Run[]) => number | null;
   readonly goal: string;
   /** Whether higher values are better. */

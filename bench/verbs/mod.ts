@@ -15,7 +15,6 @@ import { restore } from "./restore.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
 
-/** The benchmarks of `deno task bench`, in the order of its help. */
 export const benchmarks: readonly Verb[] = [
   scheduling,
   account,

@@ -15,7 +15,6 @@ export interface WorkloadResult {
 
 const head = ["WORKLOAD", "SCHEDULER", "PODS/S", "RUNS", "OF THE FIRST", "P50 MS", "P99 MS"];
 
-/** Returns one row per workload and scheduler, with the means of its runs. */
 function rowsOf(all: readonly WorkloadResult[]): string[][] {
   const mean = (runs: readonly WorkloadResult[], of: (run: WorkloadResult) => number) =>
     runs.reduce((sum, run) => sum + of(run), 0) / runs.length;

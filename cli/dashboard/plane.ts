@@ -92,7 +92,6 @@ export class LocalPlane implements Plane, AsyncDisposable {
     note(`${JSON.stringify(user)}: ${action} ${action === "heal" ? "all" : target}`);
   }
 
-  /** Undoes the faults that were injected from the dashboard. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const injector of this.#faultInjectors) await injector.healAll();
     await this.#trial?.stop();

@@ -57,7 +57,6 @@ export const layout = {
   state: "run/state.json",
   /** The running processes that one supervisor hands over to the next. */
   handover: "run/handover.json",
-  /** Locked while the cluster is being scaled or upgraded. */
   reshapeLock: "run/reshape.lock",
   /** The components that must be replaced for a changed spec to take effect; absent once they are. */
   staleComponents: "run/stale-components.json",
@@ -92,7 +91,6 @@ export const layout = {
   registrySocket: "run/registry.sock",
   pulls: "run/pulls.sock",
   egress: "run/egress.sock",
-  /** The working directory of the egress relay inside a rootless cluster. */
   relay: "run/relay",
   relayPid: "run/relay.pid",
   /** The socket on which the egress relay passes pod connections to the port forwarder. */
@@ -102,7 +100,6 @@ export const layout = {
 /** The free space needed to start a cluster, which writes sockets, logs and process state. */
 const minFreeBytes = 1024 * 1024;
 
-/** Creates the home directory if needed and returns it. Throws if it is not writable. */
 export async function ensureHome(): Promise<string> {
   const home = homeDirectory();
   await requireWritable(home);

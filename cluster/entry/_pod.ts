@@ -43,7 +43,6 @@ export const outsideFlags = { kubeconfig: String, "bind-address": String };
 /** The flags of add-ons that serve an API. `cert-dir` must contain `tls.crt` and `tls.key`. */
 export const extensionFlags = { ...outsideFlags, "secure-port": portNumber, "cert-dir": String };
 
-/** Runs an add-on until SIGTERM or SIGINT. */
 export async function runInPod(
   name: string,
   start: (pod: PodContext) => Component | Promise<Component>,

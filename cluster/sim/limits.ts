@@ -1,6 +1,5 @@
 /** The default timeout of a call to a simulated cluster, in virtual milliseconds. */
 export const callLimitMs = 60_000;
-/** The timeout for the cluster to become ready at startup. */
 export const startLimitMs = 60_000;
 /** How long a fault that targets the leader waits for one to be elected. */
 export const leaderLimitMs = 30_000;

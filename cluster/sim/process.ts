@@ -25,7 +25,6 @@ export interface ProcessOwner {
   readonly pool: Pick<InstancePool, "report" | "exited">;
 }
 
-/** Simulates one instance's process, across restarts. */
 export class SimProcess implements SimMachine {
   readonly kind: SimKind;
   starts = 0;

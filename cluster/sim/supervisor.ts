@@ -12,7 +12,6 @@ import { apiTransport, type InstanceContext } from "../wiring/mod.ts";
 import { type RunningComponent, type SimSettings, simulatedKinds } from "./components.ts";
 import { SimProcess } from "./process.ts";
 
-/** The state that all machines of a simulated cluster share. */
 export interface SimSite extends SimSettings {
   readonly world: World;
   readonly authority: SimAuthority;

@@ -27,7 +27,6 @@ export function withoutLinks(path: string): string {
     (dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path)));
 }
 
-/** Returns the target of a link below /proc, or "" if it cannot be read. */
 export function procLink(path: string): string {
   return orNull(() => Deno.readLinkSync(`/proc/${path}`)) ?? "";
 }
@@ -67,7 +66,6 @@ export async function writeTextAtomic(path: string, text: string, mode = 0o600):
   }
 }
 
-/** The file's text, or null when it does not exist. */
 export function readTextIfPresent(path: string, disk: Disk = hostPlatform.disk): Promise<string | null> {
   return readText(disk, path).catch((error) => {
     if (error instanceof DiskError && error.kind === "notFound") return null;

@@ -29,7 +29,6 @@ export function hasAddress(address: string): boolean {
   return Deno.networkInterfaces().some((each) => each.address === address);
 }
 
-/** Returns the local address from which this machine reaches `HOST:PORT`. */
 export async function sourceAddressFor(server: string): Promise<string> {
   const [hostname = "", port = ""] = server.split(":");
   using connection = await Deno.connect({ hostname, port: Number(port) });

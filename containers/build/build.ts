@@ -29,7 +29,6 @@ export interface BuildRequest {
   /** The name or index of the stage to build; "" means the last stage. */
   readonly target: string;
   readonly noCache: boolean;
-  /** The secrets for `RUN --mount=type=secret`, by id. */
   readonly secrets?: ReadonlyMap<string, Uint8Array>;
   /** The target platform, such as `linux/amd64`. It must match the host's. */
   readonly platform?: string;
@@ -41,7 +40,6 @@ export interface BuildDeps {
   readonly archives: Archives;
   readonly images: ImageStore & ImageMaker;
   readonly platform: HostPlatform;
-  /** The build's own working directory, beside the images. */
   readonly directory: string;
   /** Null if this host cannot run containers, in which case RUN fails. */
   readonly machine: Omit<BuildHost, "onOutput" | "directory" | "disk"> | null;
@@ -50,7 +48,6 @@ export interface BuildDeps {
 
 export interface BuildReport {
   step(step: { readonly number: number; readonly total: number; readonly text: string }): void;
-  /** Reports how the last step was completed. */
   done(how: "cached" | "made"): void;
   output(bytes: Uint8Array): void;
   note(text: string): void;

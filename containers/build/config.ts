@@ -33,7 +33,6 @@ export function argvOf(config: RunConfig, command: Command): string[] {
   return [...(shell.length === 0 ? defaultShell : shell), command.text];
 }
 
-/** Resolves `path` against the working directory `from`. */
 export function absolutePath(path: string, from: string): string {
   return `/${normalizedParts(path.startsWith("/") ? path : `${from}/${path}`).join("/")}`;
 }

@@ -21,5 +21,4 @@ export const maxCachedSteps = 2_000;
 /** The chunk size for reading, hashing and writing files. */
 export const chunkBytes = 1024 * 1024;
 
-/** The interval at which a RUN command's output is polled. */
 export const outputDelayMs = 40;

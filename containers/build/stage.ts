@@ -21,11 +21,9 @@ export interface BuildContext {
   readonly cache: StepCache;
   readonly noCache: boolean;
   readonly escape: string;
-  /** The `--build-arg` values and the predefined platform arguments. */
   readonly args: ReadonlyMap<string, string>;
   /** The `--secret` values, by id. */
   readonly secrets: ReadonlyMap<string, Uint8Array>;
-  /** The values of the `ARG` instructions before the first `FROM`. */
   readonly globalArgs: ReadonlyMap<string, string>;
   /** The latest modification time of files, in seconds since 1970; null leaves times unchanged. */
   readonly latest: number | null;
@@ -171,7 +169,6 @@ export class StageState {
     this.note(text, false);
   }
 
-  /** Appends an entry to the image's history. */
   note(text: string, isEmpty: boolean): void {
     const history = Array.isArray(this.#document.history) ? this.#document.history : [];
     const created = String(this.#document.created);

@@ -45,7 +45,6 @@ function checkedName(name: string): string {
   throw new RangeError(`There is no capability ${JSON.stringify(name)}: names are like NET_ADMIN, or ALL`);
 }
 
-/** Parses the bounding set from the text of /proc/PID/status. */
 export function boundingCapabilities(status: string): string[] {
   const bits = BigInt(`0x${/^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? "0"}`);
   return capabilityNames.filter((_, number) => (bits >> BigInt(number) & 1n) === 1n);

@@ -12,7 +12,6 @@ export const maxLayers = 127;
 /** The maximum number of concurrent unpacker processes. Each keeps a core busy. */
 export const maxUnpackers = 2;
 
-/** The number of attempts per registry request, with exponential backoff. */
 export const attemptsPerRequest = 4;
 export const maxRetryAfterMs = 30_000;
 export const responseTimeoutMs = 30_000;

@@ -60,7 +60,6 @@ class Pull {
   readonly #deps: PullDeps;
   readonly #name: ImageName;
   readonly #options: PullOptions;
-  /** The servers that have not failed so far. */
   #servers: readonly Repository[] = [];
   #opened: readonly Repository[] = [];
 

@@ -56,7 +56,6 @@ export async function createImageStore(
   const holds = new Holds(disk, parts.archives, `${directory}/holds`);
   await holds.prepare();
   const storage: ImageStorage = { content, catalog, holds, clock, machine };
-  /** The last-used updates in flight, by image ID. */
   const pendingUseUpdates = new Map<string, Promise<void>>();
 
   async function requireImage(name: string): Promise<ImageRecord> {

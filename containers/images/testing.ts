@@ -67,7 +67,6 @@ export const machine = { os: "linux", architecture: Deno.build.arch === "aarch64
 
 type OpenStore = (change?: Pick<ImageStoreOptions, "layers">) => Promise<ImageStore & ImageMaker>;
 
-/** Runs `body` with a store in a temporary directory on the real disk. */
 export async function withStore(
   body: (store: ImageStore & ImageMaker, directory: string, open: OpenStore) => Promise<void>,
   settings: Partial<RegistrySettings> = {},

@@ -22,7 +22,6 @@ export function compressionOf(head: Uint8Array): Compression {
   return isSkippable || head[0] === 0x28 && head[1] === 0xb5 && head[2] === 0x2f && head[3] === 0xfd ? "zstd" : "none";
 }
 
-/** Reads the bytes of a file from `start` up to `end`, in large chunks. */
 export async function* readChunks(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
   const file = await disk.open(path, {});
   try {

@@ -27,7 +27,6 @@ export function seesAllDevices({ privileged }: ContainerSpec, { isHostRoot }: Ho
   return privileged && isHostRoot;
 }
 
-/** Whether device nodes can be created. The kernel refuses mknod in a user namespace. */
 function canCreateNodes({ hasOwnUsers }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
   return isHostRoot && !hasOwnUsers;
 }

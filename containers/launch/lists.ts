@@ -35,7 +35,6 @@ export class SyscallListRunner {
     this.#processor = processor;
   }
 
-  /** Starts a list in `directory`, where it writes its state file. */
   async start(list: readonly Call[], directory: string, options: RunOptions = {}): Promise<ChildProcess> {
     const { disk } = this.#platform;
     const program = await this.#ensureProgram();

@@ -18,7 +18,6 @@ export interface Overlay {
   readonly isWritable: boolean;
   /** The MS_* mount flags. */
   readonly flags: number;
-  /** The name of the mount step in error messages. */
   readonly label: string;
   /** Unless the host's root mounts it, overlayfs must keep its metadata in `user.*` attributes (`userxattr`). */
   readonly isRoot: boolean;

@@ -59,7 +59,6 @@ interface RootfsMounts {
   readonly detached: DetachedMounts;
   /** The rootfs as a detached mount if the shim had to create it for ID mapping, and otherwise null. */
   readonly layers: Call | null;
-  /** The sandbox's /dev/shm as a detached mount. */
   readonly shm: Call;
   /** Connects stdio. It is called once /dev/pts is mounted. */
   readonly connectStreams: () => void;

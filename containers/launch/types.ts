@@ -26,7 +26,6 @@ export type NetworkCall =
   & {
     /** The name of the step in error messages, such as `set eth0 up`. */
     readonly label: string;
-    /** The network namespace in which the socket is opened. */
     readonly side: "host" | "sandbox";
     /** The errors to ignore, such as `EEXIST`. */
     readonly unless?: readonly string[];
@@ -135,7 +134,6 @@ export interface ContainerSpec extends ProgramSpec {
   /** The devices that the cgroup allows besides the standard ones. Mounts with `isDevice` provide their nodes. */
   readonly devices: readonly AllowedDevice[];
   readonly terminal: boolean;
-  /** Whether stdin stays open for clients that attach. */
   readonly stdin: boolean;
   /** The size at which `stdout` and `stderr` stop growing until their reader truncates them. Default: no limit. */
   readonly maxOutputBytes?: number;

@@ -59,7 +59,6 @@ export interface NetworkDeps {
   readonly disk: ProcFiles;
 }
 
-/** The result of setting up the network on this host. */
 export interface NetworkCapabilities {
   /** One sentence for each feature that will not work. */
   readonly lacking: readonly string[];
@@ -298,7 +297,6 @@ function serviceRules(services: Range): Rule[] {
   return rejectRules("input", [...address("to", "in", services), ...isNewConnection(), ...forAnyAddressSocket()]);
 }
 
-/** Returns the calls that delete all links whose names start with `prefix`. */
 export async function linkRemovals(prefix: string, { disk }: Pick<NetworkDeps, "disk">): Promise<NetworkCall[]> {
   return (await readLinkNames(disk)).filter((name) => name.startsWith(prefix)).flatMap((name) => {
     const index = ownLinkIndex(name);

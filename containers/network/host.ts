@@ -95,7 +95,6 @@ export async function isRouter(disk: Pick<Disk, "readFile">): Promise<boolean> {
   return fromUtf8(await disk.readFile(`${ipv4Settings}/ip_forward`)).trim() === "1";
 }
 
-/** Sets forwarding on all existing interfaces, and as the default for new ones. */
 async function setForwarding(disk: ProcFiles, value: "0" | "1"): Promise<void> {
   for (const link of await disk.list(`${ipv4Settings}/conf`)) {
     if (link === "all") continue;

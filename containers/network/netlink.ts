@@ -80,7 +80,6 @@ export function u32(value: number, order: "host" | "network" = "host"): Uint8Arr
   return order === "host" ? bytes : bytes.reverse();
 }
 
-/** A malformed netlink response, or an error reported by the kernel. */
 export class NetlinkError extends Error {
   override readonly name = "NetlinkError";
 }

@@ -30,7 +30,6 @@ export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDe
 }
 
 export interface TunnelEnd {
-  /** The address at which the other hosts reach this host. */
   readonly machine: string;
   /** The address of one of this host's nodes. It is the host's source address, so replies use the tunnel too. */
   readonly nodeAddress: string | undefined;

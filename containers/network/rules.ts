@@ -192,7 +192,6 @@ export function drop(): Attribute[] {
   return verdict(0);
 }
 
-/** Accepts the packet, skipping the rest of the chain. */
 export function accept(): Attribute[] {
   return verdict(1);
 }
@@ -265,7 +264,6 @@ export function translateTo(to: Uint8Array): Attribute[] {
   ];
 }
 
-/** Rewrites the source address to the host's. */
 export function masquerade(): Attribute[] {
   return [expression("masq", [])];
 }

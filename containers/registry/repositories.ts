@@ -39,7 +39,6 @@ export class Repositories {
     return JSON.parse(fromUtf8(await this.#disk.readFile(path))) as Repository; // Written atomically by `update`.
   }
 
-  /** Updates a repository, and deletes it if no manifest remains. */
   async update(name: string, change: (repository: Repository) => Repository): Promise<void> {
     await this.#mutex.run(async () => {
       const after = change(await this.read(name) ?? emptyRepository);

@@ -1,6 +1,5 @@
 /** Kernel constants, grouped by their prefix in the headers. They are identical on x86_64 and aarch64. */
 
-/** The directory descriptor that stands for the working directory. */
 export const AT_FDCWD = -100;
 /** Flags of openat2. NO_SYMLINKS forbids links in the path; BENEATH allows those that stay below its start. */
 export const RESOLVE = { NO_XDEV: 1, NO_MAGICLINKS: 2, NO_SYMLINKS: 4, BENEATH: 8 } as const;

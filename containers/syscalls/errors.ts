@@ -14,7 +14,6 @@ const names = (
   "EKEYREVOKED EKEYREJECTED EOWNERDEAD ENOTRECOVERABLE ERFKILL EHWPOISON"
 ).split(" ");
 
-/** Returns an errno's name, such as `ENOENT` for 2, or the number as a string if it is unknown. */
 export function errorName(errno: number): string {
   return names[errno - 1] ?? String(errno);
 }

@@ -3,7 +3,6 @@ import type { Instance } from "./core/instance.ts";
 
 /** The interface to a cloud. Failed calls are retried. See docs/development/add-a-cloud-provider.md. */
 export interface CloudProvider {
-  /** The URI scheme of the cloud's provider IDs. */
   readonly name: string;
   instance(nodeName: string): Promise<Instance | undefined>;
   /** The autoscaled pool. If it is absent, machines are never added or removed. */

@@ -35,7 +35,6 @@ export interface Refusal extends Problem {
   readonly reason: string;
 }
 
-/** The conditions and events that a round reports. */
 export interface Findings {
   readonly verdicts: readonly NewCondition[];
   readonly events: readonly Pick<PendingEvent, "type" | "reason" | "message">[];

@@ -32,7 +32,6 @@ export interface DaemonSetView {
   readonly pods: readonly Readonly<Pod>[];
   /** The namespace's ControllerRevisions that the DaemonSet controls or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
-  /** Finds a revision in the namespace by name, regardless of its owner. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
   /** The back-off of each node whose pod failed recently. */
   readonly failed: ReadonlyMap<string, FailedPod>;

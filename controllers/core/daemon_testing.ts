@@ -57,7 +57,6 @@ export class DaemonWorld {
     this.edit((spec) => spec.template.spec = { containers: [{ name: "c", image }] });
   }
 
-  /** Runs the reconciler once and applies its actions. */
   reconcile(): DaemonSetDecision {
     const decision = reconcileDaemonSet({
       daemonSet: this.daemonSet,
@@ -172,7 +171,6 @@ export class DaemonWorld {
     return text.sort();
   }
 
-  /** The number of nodes that have an available, non-terminating pod. */
   get available(): number {
     const minReadySeconds = this.daemonSet.spec?.minReadySeconds ?? 0;
     const on = [...this.pods.values()].filter((pod) =>

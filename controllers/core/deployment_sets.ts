@@ -32,7 +32,6 @@ export interface Member {
 
 export interface Sets {
   readonly current: Member | null;
-  /** The other ReplicaSets, oldest first. */
   readonly olds: readonly Member[];
 }
 

@@ -26,7 +26,6 @@ export function disruptedConditions(
   }];
 }
 
-/** Sets the pod's DisruptionTarget condition and then deletes it. */
 export function disrupt(
   pod: Readonly<Pod>,
   why: Cause,

@@ -70,7 +70,6 @@ function isMirrored({ metadata }: Readonly<Endpoints>, service: Readonly<Service
   return metadata?.annotations?.[leaderAnnotation] === undefined;
 }
 
-/** Returns one slice for each combination of port list and address family. */
 function desiredSlices({ subsets = [] }: Readonly<Endpoints>): DesiredSlice[] {
   const found = new Map<string, { readonly wanted: DesiredSlice; readonly seen: Set<string> }>();
   for (const subset of subsets) {

@@ -30,7 +30,6 @@ export interface JobView {
   readonly backoff: BackoffRecord;
   /** The maximum number of pods to create or delete per sync. */
   readonly burst: number;
-  /** The maximum number of pods in `status.uncountedTerminatedPods`. */
   readonly uncountedMax: number;
   readonly rebase?: Rebase;
 }

@@ -14,7 +14,6 @@ export interface PodAccounting {
   readonly uncounted: UncountedTerminatedPods;
   /** The finalizer removals to apply after the status is stored. */
   readonly releases: readonly Action[];
-  /** True if no pod remains to be counted. */
   readonly isSettled: boolean;
 }
 

@@ -4,7 +4,6 @@ import type { Namespace } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
 import { decide, type Decision } from "./action.ts";
 
-/** The result of a live listing of a Terminating namespace. */
 export interface NamespaceView {
   readonly namespace: Readonly<Namespace>;
   /** The number of remaining objects by `resource.group` (`pods.`, `deployments.apps`). Zeros are omitted. */

@@ -32,7 +32,6 @@ export function podsNamedBy({ metadata, status }: Readonly<ResourceV1ResourceCla
   return owner?.kind === "Pod" && owner.apiVersion === "v1" ? [...reserving, owner] : reserving;
 }
 
-/** Returns whether a pod has terminated or was deleted before it was scheduled. */
 export function isDone(pod: Readonly<Pod>): boolean {
   return isPodTerminal(pod) || (pod.metadata?.deletionTimestamp !== undefined && !pod.spec?.nodeName);
 }

@@ -1,7 +1,6 @@
 import type { Deployment } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 
-/** The counts of a ReplicaSet that rollout calculations need. */
 export interface ReplicaCounts {
   readonly name: string;
   /** The position in creation order, oldest first. */

@@ -15,7 +15,6 @@ const deletionGraceMs = 2_000;
 export interface ServiceCidrView {
   readonly serviceCidr: Readonly<ServiceCIDR>;
   readonly all: readonly Readonly<ServiceCIDR>[];
-  /** The cluster IPs that Services use. */
   readonly addresses: readonly string[];
 }
 

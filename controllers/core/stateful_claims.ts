@@ -47,7 +47,6 @@ function retentionPolicyOf(
   return { whenDeleted: policy?.whenDeleted === "Delete", whenScaled: policy?.whenScaled === "Delete" };
 }
 
-/** The possible owners of a claim: the set, and the pod of its ordinal. */
 export interface ClaimOwners {
   readonly set: Readonly<StatefulSet>;
   readonly pod: Readonly<Pod>;

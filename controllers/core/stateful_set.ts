@@ -31,7 +31,6 @@ export interface StatefulSetView {
   /** Finds a revision in the namespace by name, regardless of its owner. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
-  /** The maximum number of pods to create per sync. */
   readonly burst: number;
 }
 

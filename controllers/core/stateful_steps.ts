@@ -16,7 +16,6 @@ import {
   templateOf,
 } from "./stateful_pods.ts";
 
-/** The state of a StatefulSet and its pods during one sync. */
 export interface StatefulState {
   readonly set: Readonly<StatefulSet>;
   /** The set's pods by ordinal, in and outside its range, in ascending order. */
@@ -26,7 +25,6 @@ export interface StatefulState {
   readonly update: Readonly<ControllerRevision>;
   /** The claim of this name in the set's namespace. */
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
-  /** The maximum number of pods to create per sync. */
   readonly burst: number;
   /** The current time in ms since the epoch. */
   readonly now: number;

@@ -67,7 +67,6 @@ export class StatefulWorld {
     }, this.now);
   }
 
-  /** Runs the reconciler once and applies its actions. */
   reconcile(): Decision {
     const decision = this.decide();
     for (const action of decision.actions) this.#apply(action);
@@ -145,7 +144,6 @@ export class StatefulWorld {
     this.pods.set(name, { ...pod, status: { phase, conditions } });
   }
 
-  /** Advances a pod by one lifecycle step, if it has one pending. */
   advance(name: string): void {
     const pod = this.pods.get(name);
     if (pod?.metadata?.deletionTimestamp !== undefined) this.#removePod(name);

@@ -21,7 +21,6 @@ export interface ClaimView {
   readonly storageClass: Readonly<StorageClass> | undefined;
   /** The class for claims that specify none. */
   readonly defaultClass: string | undefined;
-  /** The node that the scheduler selected for a WaitForFirstConsumer claim. */
   readonly selectedNode: Readonly<Node> | undefined;
   /** Names of pods that need the claim and have no node yet. */
   readonly waitingPods: readonly string[];

@@ -14,7 +14,6 @@ export function protectClaim(claim: Readonly<PersistentVolumeClaim>, isUsed: boo
   return protect(persistentVolumeClaims, claim, "kubernetes.io/pvc-protection", isUsed);
 }
 
-/** Blocks the deletion of a volume while it is bound. */
 export function protectVolume(volume: Readonly<PersistentVolume>): Decision {
   return protect(persistentVolumes, volume, "kubernetes.io/pv-protection", volume.status?.phase === "Bound");
 }

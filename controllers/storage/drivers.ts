@@ -6,7 +6,6 @@ import { controllerCapability, type Csi, type CsiConnection, pluginCapability } 
 
 export type ConnectCsi = (socket: string, onLost: () => void) => CsiConnection;
 
-/** The CSI controller service of a driver whose identity has been verified. */
 export interface Driver extends Csi {
   readonly can: (ability: keyof typeof controllerCapability) => boolean;
   readonly hasTopology: boolean;

@@ -204,7 +204,6 @@ function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: Clu
   return found([...records.values()], [...glue.values()]);
 }
 
-/** Returns the Service's ClusterIPs in order, or [] if it has none. */
 export function clusterAddresses({ spec }: Readonly<Service>): readonly string[] {
   const all = spec?.clusterIPs ?? (spec?.clusterIP === undefined ? [] : [spec.clusterIP]);
   return all.filter((address) => address !== "None" && address !== "");

@@ -15,7 +15,6 @@ export interface Block {
   readonly line: number;
 }
 
-/** A Corefile that cannot be served, with the line of the problem. */
 export class CorefileError extends Error {
   override readonly name = "CorefileError";
   constructor(line: number, message: string) {
@@ -48,7 +47,6 @@ export function parseCorefile(text: string): Block[] {
 
 const maxDepth = 3;
 
-/** Parses directives up to the block's closing brace. */
 function readBlock(lines: readonly Line[], from: number, depth: number): { directives: Directive[]; next: number } {
   const directives: Directive[] = [];
   for (let at = from;;) {

@@ -10,7 +10,6 @@ export function nameBytes(name: Name): number {
   return name.reduce((sum, label) => sum + 1 + label.length, 1);
 }
 
-/** Parses a name with or without its last dot, and returns null if the text is no valid name. */
 export function parseName(text: string): Name | null {
   const trimmed = text.endsWith(".") ? text.slice(0, -1) : text;
   if (trimmed === "") return text === "" ? null : [];

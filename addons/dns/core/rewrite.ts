@@ -43,7 +43,6 @@ function requireSafePattern(pattern: string, line: number): void {
   }
 }
 
-/** Applies the rewrite rules to `name`. Returns `name` itself if no rule matches. */
 export function rewriteName(name: Name, rules: readonly Rewrite[]): Name {
   let current = name;
   for (const rule of rules) {

@@ -22,7 +22,6 @@ export interface ResponseHead extends Head {
   readonly status: number;
 }
 
-/** An error that is sent to the client as a response with this status and message. */
 export class HttpError extends Error {
   override readonly name = "HttpError";
   readonly status: number;

@@ -4,7 +4,6 @@ import { changedPath, isAmbiguous, normalizePath } from "./paths.ts";
 import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
 import type { RuleTable } from "./rule_table.ts";
 
-/** The routing configuration of one pod port. */
 export interface Site {
   readonly port: number;
   readonly isTls: boolean;

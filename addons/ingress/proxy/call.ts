@@ -47,7 +47,6 @@ export class Call {
   deadline = Infinity;
   silenceMs = clientIdleMs;
   isOver = false;
-  /** The error that ended the request early, if any. */
   failure: HttpError | undefined;
   readonly #watchdog: Watchdog;
   readonly #listeners: (() => void)[] = [];

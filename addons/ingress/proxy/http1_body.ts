@@ -8,7 +8,6 @@ import type { BufferedConnection } from "./wire.ts";
 export class Http1Body implements BodyStream {
   trailers: readonly Field[] = [];
   isComplete = false;
-  /** Called before the first read. */
   onStart: (() => Promise<void>) | null = null;
   /** Called as soon as the last byte has been read from the connection. */
   onComplete: () => void = () => {};

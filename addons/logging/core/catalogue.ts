@@ -19,7 +19,6 @@ export interface Index {
   readonly isImplicit: boolean;
 }
 
-/** The kinds of settings are named after their paths in the API. */
 export type SettingsKind = "_index_template" | "_template" | "_ilm/policy";
 
 export interface Catalogue {

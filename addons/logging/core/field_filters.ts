@@ -12,7 +12,6 @@ import { tokenOf, unescaped, wildcard, wordsOf } from "./words.ts";
 export interface Scope {
   readonly fields: Fields;
   readonly nowMs: number;
-  /** Counts clauses against the query's limit. */
   spend(clauses: number): void;
 }
 

@@ -4,7 +4,6 @@ import { ElasticsearchError, illegalArgument, listOf, parseObject, textOf } from
 import { searchesMax } from "../limits.ts";
 import { bodyOf, indicesOf, type Route, route, type RouteContext } from "./route.ts";
 
-/** Elasticsearch's API for writing and finding documents. */
 export const documentRoutes: readonly Route[] = [
   route("POST PUT", "/INDEX?/_bulk", "write", bulk),
   route("POST PUT", "/INDEX/_(doc|create)/NAME?", "write", writeOne),

@@ -28,7 +28,6 @@ export function amountAt(text: string, nowMs: number): number | undefined {
   return steps.find(({ untilMs }) => nowMs % periodMs < untilMs)?.amount;
 }
 
-/** Returns an error message for the first invalid usage annotation, if any. */
 export function usageAnnotationError({ metadata }: Readonly<Pod>): string | undefined {
   const keys = Object.values(usagePrefixes).flatMap((prefix) => [`${prefix}cpu`, `${prefix}memory`]);
   const invalidKey = keys.find((key) => amountAt(metadata?.annotations?.[key] ?? "0", 0) === undefined);

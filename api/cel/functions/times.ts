@@ -35,7 +35,6 @@ function part(ofDate: (at: Date) => number, unit?: bigint): CelFunction {
   };
 }
 
-/** Accessor methods for timestamps and durations. */
 export const times: Functions = {
   "_.getFullYear": part((at) => at.getUTCFullYear()),
   "_.getMonth": part((at) => at.getUTCMonth()),

@@ -8,7 +8,6 @@ export type CelFunction = (args: readonly Value[], budget: Budget, engine: Engin
 /** Functions by name. A method's name begins with `_.`, and its receiver is the first argument. */
 export type Functions = Readonly<Record<string, CelFunction>>;
 
-/** The state that functions use besides their arguments. */
 export interface Engine {
   readonly patterns: Patterns;
 }

@@ -25,7 +25,6 @@ export function adminTls(spec: ClusterSpec): TlsIdentity {
   return identityOf(spec, isWorkerOnly(spec) ? spec.joined?.node ?? "" : "admin");
 }
 
-/** Reads a certificate, its key and the CA certificate from the cluster's `pki/`. */
 export function identityOf({ name }: ClusterSpec, who: string, authority = "ca"): TlsIdentity {
   const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(name)}/${layout.pki}/${file}`);
   return { ca: read(`${authority}.crt`), cert: read(`${who}.crt`), key: read(`${who}.key`) };

@@ -154,7 +154,6 @@ function checked(what: string, check: () => unknown): void {
   }
 }
 
-/** Returns the files that these options need, relative to the cluster's directory. */
 export function configPaths(options: ApiServerOptions): string[] {
   return Object.entries(files).filter(([option]) => option in options).map(([, file]) => `${layout.config}/${file}`);
 }

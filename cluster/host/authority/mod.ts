@@ -3,7 +3,6 @@ import * as x509 from "@peculiar/x509";
 import { readPem, writePem } from "../../../base/pem.ts";
 import { caValidityDays, type CertificateDefinition, leafValidityDays } from "../../model/mod.ts";
 
-/** A PEM certificate and its PKCS#8 key. */
 export interface KeyPair {
   readonly cert: string;
   readonly key: string;

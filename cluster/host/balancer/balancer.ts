@@ -22,7 +22,6 @@ export interface BalancerConfig {
   readonly backends: readonly { readonly address: string; readonly url: string; readonly isRemote?: boolean }[];
   /** Returns the current backends after every health check. If omitted, the backends never change. */
   readonly currentBackends?: () => BalancerConfig["backends"];
-  /** The PEM certificate of the CA that signed the apiservers' certificates. */
   readonly ca: string;
   readonly timers: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
 }

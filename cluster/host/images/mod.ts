@@ -11,7 +11,6 @@ import { exists } from "../../system/mod.ts";
 import { hasManyIds, inUserNamespace } from "../rootless/mod.ts";
 import { denoRun, homeDirectory, imageDirectory, ownProgram } from "../../directory/mod.ts";
 
-/** The paths of the system CA bundle on common Linux distributions. */
 const caBundlePaths = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
 
 export async function openImageStore(
@@ -44,7 +43,6 @@ export function unpackerProgram(): UnpackerProgram {
   };
 }
 
-/** Returns those of the named environment variables that are set. */
 function pickEnv(...names: readonly string[]): Record<string, string> {
   return Object.fromEntries(names.flatMap((name) => {
     const value = Deno.env.get(name);

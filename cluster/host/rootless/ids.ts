@@ -13,7 +13,6 @@ export interface IdMappings {
 export interface IdsHost {
   readonly uid: number;
   readonly gid: number;
-  /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
   has(program: string): Promise<boolean>;
 }

@@ -23,7 +23,6 @@ export function portForwardsOf(
   ];
 }
 
-/** Connections beyond this limit are closed immediately. */
 const connectionsMax = 4_096;
 
 /** Forwards connections from one address to another. Several targets are tried round-robin until one accepts. */

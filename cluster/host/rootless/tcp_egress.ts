@@ -7,7 +7,6 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
  * host.
  */
 
-/** Connections beyond this limit are closed immediately. */
 const connectionsMax = 4_096;
 export const bytesOfAddress = 16;
 

@@ -1,7 +1,6 @@
 import { readUserFile, usageError } from "../../system/mod.ts";
 import type { ExternalStore } from "../../model/mod.ts";
 
-/** The value of `--store etcd://host:port,...` and its TLS flags. */
 export interface ExternalStoreRequest {
   readonly url: string;
   /** Paths of PEM files. With only `caFile`, TLS is used without a client certificate. */

@@ -15,7 +15,6 @@ export function problemPath(root: string, member: string): string {
   return `${root}/${layout.run}/${member}.problem`;
 }
 
-/** Returns the problems recorded by each member's last start attempt. */
 export async function memberProblems(spec: ClusterSpec): Promise<MemberProblem[]> {
   const found: { name: string; message: string }[] = [];
   for (const name of storeMembers(spec).map(storeName)) {

@@ -9,7 +9,6 @@ import {
   type TlsIdentity,
 } from "../../../platform/mod.ts";
 
-/** The options of the HTTP server of a component other than the apiserver. */
 export interface ComponentServerOptions {
   /** The URL to listen on, such as `https://127.64.0.10:10259/metrics`. */
   readonly url: string;

@@ -30,7 +30,6 @@ export interface ComponentStatus {
   readonly memoryGrowth?: MemoryGrowth;
 }
 
-/** A request on the supervisor's socket. Requests travel as JSON frames. */
 export type ControlRequest =
   /** `whileReady` long-polls briefly while that many components are ready. Older supervisors respond at once. */
   | { readonly op: "status"; readonly whileReady?: number }
@@ -67,7 +66,6 @@ export type ControlResponse =
     /** The roster format that the supervisor supports. Absent if it supports none. */
     readonly rosterFormat?: number;
     readonly components: readonly ComponentStatus[];
-    /** The most recent jump of this machine's clock. */
     readonly clockStep?: ClockStep | null;
   }
   /** `silent` lists the running components that have not acknowledged the table. */

@@ -9,7 +9,6 @@ const responseMs = 5_000;
 
 export interface MemoryWatchConfig {
   readonly dataDirectory: string;
-  /** Returns the metrics URLs of this machine's store members. */
   readonly storeMetricsUrls: () => readonly string[];
 }
 

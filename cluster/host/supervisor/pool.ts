@@ -35,7 +35,6 @@ export interface Host {
   onChange?(): void;
   /** Called when a store member exits because it was removed from the store. It is not restarted. */
   onMemberRemoved?(instance: Instance): void;
-  /** Called when an instance exits unexpectedly. */
   onEnded?(instance: Instance): void;
 }
 

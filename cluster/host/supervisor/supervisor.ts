@@ -25,7 +25,6 @@ export interface SupervisorConfig extends ProcessHostConfig {
   readonly defersStandbys?: boolean;
   /** Cleans up after instances that are no longer wanted. */
   readonly cleanUp?: () => Promise<void>;
-  /** Updates the links to other clusters' pods. */
   readonly relink?: () => Promise<void>;
 }
 

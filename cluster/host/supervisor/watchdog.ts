@@ -31,7 +31,6 @@ export type Health =
 
 const responsive: Health = { kind: "responsive" };
 
-/** Watches the successive processes of one component. */
 export class Watchdog {
   #health = responsive;
   #factor = 1;

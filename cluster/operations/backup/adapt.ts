@@ -29,9 +29,7 @@ import { backupDirectory, scheduledBackups } from "../control/mod.ts";
 
 export interface Destination {
   readonly name: string;
-  /** The existing cluster that the restore replaces, if any. */
   readonly present: ClusterSpec | null;
-  /** Overrides the backup's listen address for other machines. */
   readonly listen: string | undefined;
   readonly report: (line: string) => void;
 }

@@ -78,7 +78,6 @@ function trailerFor(digest: string): Uint8Array {
   return concatBytes([wholeEntry(entryNames.digest, `${digest}\n`), tarEnd]);
 }
 
-/** Appends the digest and the tar trailer, and syncs the file. */
 export async function appendDigest(disk: Disk, path: string): Promise<void> {
   const hash = createHash("sha256");
   for await (const chunk of chunksOf(disk, path)) hash.update(chunk);

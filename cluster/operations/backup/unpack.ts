@@ -99,7 +99,6 @@ export class TreeWriter implements TarSink {
     return losses.length === 0 ? null : `Only root can restore all of this backup. Left out: ${losses.join("; ")}`;
   }
 
-  /** Closes the file that is being written. */
   abandon(): void {
     this.#current?.file.close();
     this.#current = null;

@@ -12,7 +12,6 @@ export interface Fix {
 }
 
 export interface FixMachine {
-  /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
   list(directory: string): Promise<string[]>;
   has(program: string): Promise<boolean>;

@@ -49,7 +49,6 @@ async function filesAt(path: string): Promise<string[]> {
   return names?.filter((name) => /\.(ya?ml|json)$/.test(name)).sort().map((name) => `${path}/${name}`) ?? [path];
 }
 
-/** Labels and taints the existing nodes, then applies the manifests. */
 export async function applyBootstrap(
   spec: ClusterSpec,
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },

@@ -57,7 +57,6 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly hollowNodes: number;
   readonly timers: TimerProfile;
   readonly port: number | undefined;
-  /** An external etcd to use instead of the built-in store. */
   readonly store?: ExternalStoreRequest;
   /** For benchmarks: disables node health checks, because the caller creates Nodes that have no kubelet. */
   readonly bareNodes?: boolean;

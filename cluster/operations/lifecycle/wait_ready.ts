@@ -11,7 +11,6 @@ import { failureDetails, queryStatus } from "../control/mod.ts";
 import { memberProblems } from "../../host/store/mod.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
-/** An event of the start-up, for a progress display. */
 export type Progress =
   | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
   | { readonly kind: "notReady"; readonly name: string; readonly detail: string }

@@ -14,7 +14,6 @@ import { algorithm, importKey, type KeyPair, newKey } from "../../host/authority
 const pollIntervalMs = 100;
 const issuedWithinMs = 30_000;
 
-/** The two certificates that a kubelet requests, with their signers. */
 const purposes = {
   client: { signerName: "kubernetes.io/kube-apiserver-client-kubelet", usage: "client auth" },
   server: { signerName: "kubernetes.io/kubelet-serving", usage: "server auth" },

@@ -21,7 +21,6 @@ export interface Neighbour {
 }
 
 export interface MachinePlan {
-  /** The pod CIDRs to assign to Nodes that have none. */
   readonly assignments: readonly { readonly node: string; readonly podCidr: string }[];
   readonly leaving: readonly string[];
   readonly neighbours: readonly Neighbour[];

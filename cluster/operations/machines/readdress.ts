@@ -25,7 +25,6 @@ import { machineAnnotation } from "../../../api/volume_binding.ts";
 /** The ID used in an address change for a worker, which has no roster entry. */
 const workerId = "";
 
-/** The address at which other machines know this one, if any do. */
 export function ownAddressOf({ listen, joined }: ClusterSpec): string | undefined {
   return listen ?? joined?.address;
 }

@@ -4,7 +4,6 @@ import { ApiError, isNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { type ReshapeContext, waitFor } from "./reshaping.ts";
 
-/** The maximum number of pods named in a message. */
 const listedPodsMax = 5;
 
 /**

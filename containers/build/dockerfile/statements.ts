@@ -14,7 +14,6 @@ export interface Heredoc {
   readonly expand: boolean;
 }
 
-/** One instruction, with its continuation lines joined. */
 export interface Statement {
   /** The 1-based number of its first line. */
   readonly line: number;

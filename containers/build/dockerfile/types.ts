@@ -6,7 +6,6 @@ export interface Dockerfile {
   /** The `ARG` instructions before the first `FROM`. */
   readonly args: readonly Argument[];
   readonly stages: readonly Stage[];
-  /** Warnings about probable mistakes. */
   readonly notes: readonly string[];
 }
 
@@ -35,7 +34,6 @@ export type Command = { readonly kind: "exec"; readonly argv: readonly string[] 
 
 export type Pair = readonly [name: string, value: string];
 
-/** A mount that exists during one RUN, and never in the image. */
 export interface RunMount {
   readonly kind: "bind" | "cache" | "secret" | "tmpfs";
   /** The options under their canonical names: `target`, `source`, `ro`. */

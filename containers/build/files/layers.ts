@@ -52,7 +52,6 @@ export class LayeredFiles implements SourceFiles {
     return null;
   }
 
-  /** Returns the layers that contribute entries to a directory; empty if `path` is not a directory. */
   #layersOfDirectory(path: string): readonly FileTree[] {
     if (path === "") return this.#layers;
     const known = this.#layersByDirectory.get(path);

@@ -74,7 +74,6 @@ export async function* extractArchive(
 ): AsyncGenerator<Uint8Array> {
   let pieces: Uint8Array[] = [];
   let [written, entry]: [number, TarEntry | null] = [0, null];
-  /** Fills the holes of a sparse file with zeros. */
   const fill = (to: number) => {
     for (; written < to; written += Math.min(chunkBytes, to - written)) {
       pieces.push(new Uint8Array(Math.min(chunkBytes, to - written)));

@@ -11,7 +11,6 @@ export interface Setting {
   readonly tolerate?: "missing" | "refused";
 }
 
-/** The file names and formats of one cgroup version. */
 export interface Dialect {
   /**
    * Returns the writes that apply `resources` (OCI `linux.resources`), in order.
@@ -20,7 +19,6 @@ export interface Dialect {
    */
   settings(resources: CgroupResources, isNew: boolean, pageSizes: readonly string[]): Setting[];
   readonly memoryUsage: string;
-  /** The file that has the `oom_kill` counter. */
   readonly memoryEvents: string;
   /** Reads the statistics. @param read returns a file's text, or null if it does not exist */
   stats(read: (controller: Controller, file: string) => Promise<string | null>): Promise<CgroupStats>;

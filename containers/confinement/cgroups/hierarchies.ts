@@ -10,7 +10,6 @@ export type Controller = typeof version1Controllers[number];
 /** One cgroup hierarchy. Cgroup v1 has one per controller or group of co-mounted controllers. */
 export interface Hierarchy {
   readonly controllers: readonly Controller[];
-  /** The directory below which this process may create cgroups. */
   readonly base: string;
 }
 
@@ -37,7 +36,6 @@ interface CgroupMount {
   readonly options: readonly string[];
 }
 
-/** Parses the cgroup mounts from the text of /proc/PID/mountinfo, and returns each hierarchy once. */
 export function cgroupMounts(mountinfo: string): CgroupMount[] {
   const mounts: CgroupMount[] = [];
   const seen = new Set<string>();

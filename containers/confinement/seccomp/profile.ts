@@ -41,7 +41,6 @@ export interface SeccompRule {
   readonly action: number;
   /** The conditions on the arguments, all of which must hold. */
   readonly conditions: readonly SeccompCondition[];
-  /** The rule applies only if all of this scope matches. */
   readonly includes?: SeccompScope;
   /** The rule does not apply if any of this scope matches. */
   readonly excludes?: SeccompScope;

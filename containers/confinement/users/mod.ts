@@ -6,12 +6,10 @@ import { type LayerFiles, readInLayers } from "./layers.ts";
 export { parseGroups, parsePasswd } from "./accounts.ts";
 export { type LayerFiles, readInLayers } from "./layers.ts";
 
-/** The user and groups that a pod's security context requests. */
 export interface UserRequest {
   /** `runAsUser`. It defaults to the image's user. */
   readonly uid?: number;
   readonly gid?: number;
-  /** The supplementary groups, which are added to any others. */
   readonly groups: readonly number[];
   /** `supplementalGroupsPolicy`. `Merge` adds the groups that list the user in the image's /etc/group. */
   readonly groupsPolicy: "Merge" | "Strict";

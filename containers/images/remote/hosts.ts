@@ -11,7 +11,6 @@ export interface Endpoint {
   readonly isMirror: boolean;
   /** Whether it may resolve tags. Otherwise it is only queried by digest. */
   readonly resolves: boolean;
-  /** Additional CA certificates to trust, as PEM. */
   readonly ca: string;
 }
 

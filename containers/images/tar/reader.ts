@@ -51,7 +51,6 @@ export class TarReader {
   readonly #block = new Uint8Array(blockBytes);
   #blockFilled = 0;
   #state: State = { at: "header" };
-  /** The bytes that the current state still has to read. */
   #remainingBytes = 0;
   #padding = 0;
   #offset = 0;

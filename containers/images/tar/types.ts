@@ -10,7 +10,6 @@ export interface TarEntry extends FileAttributes {
   readonly link: string;
   readonly major: number;
   readonly minor: number;
-  /** Extended attributes, such as `security.capability`. */
   readonly extended: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -20,7 +19,6 @@ export class TarError extends Error {
 
 export const blockBytes = 512;
 
-/** Returns the number of padding bytes up to the next block boundary. */
 export function paddingOf(sizeBytes: number): number {
   return (blockBytes - sizeBytes % blockBytes) % blockBytes;
 }

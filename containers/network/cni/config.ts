@@ -7,14 +7,12 @@ export type PluginConfig = Readonly<Record<string, unknown>> & { readonly type: 
 
 export interface NetworkConfig {
   readonly name: string;
-  /** The version of the CNI protocol that is spoken to the plug-ins. */
   readonly version: string;
   /** The plug-ins, in the order in which ADD calls them. */
   readonly plugins: readonly PluginConfig[];
   readonly canCheck: boolean;
 }
 
-/** A problem with a configuration file or a plug-in. */
 export class CniError extends Error {
   override readonly name = "CniError";
 }
@@ -88,7 +86,6 @@ export function requestOf({ name, version }: NetworkConfig, plugin: PluginConfig
   return JSON.stringify({ ...plugin, ...listFields, ...(previous === null ? {} : { prevResult: previous }) });
 }
 
-/** Returns the pod's IPv4 address from a CNI result, or null if it has none. */
 export function addressIn(result: unknown): string | null {
   if (!isRecord(result) || !Array.isArray(result.ips)) return null;
   const interfaces = Array.isArray(result.interfaces) ? result.interfaces : [];

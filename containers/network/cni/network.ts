@@ -7,7 +7,6 @@ import { type Attachment, callPlugin, type Command, findPlugin, type PluginDeps 
 export interface CniConfig {
   /** The configuration directory, such as `/etc/cni/net.d`. It is reread for each pod. */
   readonly configDirectory: string;
-  /** The directories searched for plug-in executables, in order. */
   readonly pluginDirectories: readonly string[];
 }
 
@@ -20,7 +19,6 @@ export interface ConnectedSandbox {
   readonly pid: number;
   /** The sandbox's absolute directory, in which the state needed for CNI DEL is stored. */
   readonly directory: string;
-  /** The CNI_ARGS, such as `K8S_POD_NAME`. */
   readonly args: Readonly<Record<string, string>>;
 }
 

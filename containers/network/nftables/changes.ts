@@ -74,7 +74,6 @@ function newSet(table: string, name: string, { key, value }: SetShape, id: numbe
 export interface Element {
   readonly set: string;
   readonly key: string;
-  /** Present only for map elements. */
   readonly value?: string;
 }
 

@@ -101,7 +101,6 @@ export class ClusterSnapshot {
     return this.#simulator.filterRunner(pod)(name);
   }
 
-  /** Places the pod on a node where it fits. Returns the node's name, or undefined if there is none. */
   settle(pod: Readonly<Pod>): string | undefined {
     const filterFailures = this.#simulator.filterRunner(pod);
     for (let i = 0; i < this.#names.length; i++) {

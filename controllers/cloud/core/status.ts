@@ -24,7 +24,6 @@ export function writeStatus(present: Readonly<ConfigMap> | undefined, pool: Pool
   return [{ kind: "patch", info: configMaps, object: present, patch: { data } }];
 }
 
-/** Reads the stored node template. Returns undefined if the ConfigMap is missing or corrupt. */
 export function savedTemplate(status: Readonly<ConfigMap> | undefined): NodeTemplate | undefined {
   const allocatable = fromLines(status?.data?.["allocatable"]);
   const isComplete = "pods" in allocatable && Object.values(allocatable).every(tryParseQuantity);

@@ -45,7 +45,6 @@ export interface DataSource {
   readonly key: string;
 }
 
-/** Returns the claim's data source. Sources in other namespaces are never read. */
 export function dataSourceOf({ metadata, spec }: Readonly<PersistentVolumeClaim>): DataSource | undefined {
   const source = spec?.dataSourceRef ?? spec?.dataSource;
   if (source === undefined) return undefined;

@@ -15,7 +15,6 @@ export interface Scope {
   readonly namespace: string;
   /** The store revision being shown, or null for the live state. */
   readonly at: number | null;
-  /** Shows a confirmation message to the user. */
   say(text: string): void;
 }
 

@@ -5,7 +5,6 @@ import { type ConditionFailure, conditionOf, type ConditionValue } from "./condi
 import { type GatewayLookup, resolveReference } from "./grants.ts";
 import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
 
-/** A Gateway's listener, with the routes attached to it so far. */
 export interface ListenerState {
   readonly spec: Listener;
   readonly gateway: Source;
