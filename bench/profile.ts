@@ -1,7 +1,6 @@
 import { realTime } from "./workers.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { LiveCluster } from "./live_cluster.ts";
-import { stageOf } from "./stages.ts";
 
 /** The fields of a V8 `.cpuprofile` node that this module reads. */
 interface ProfileNode {
@@ -26,6 +25,26 @@ export interface HotFrame {
 }
 
 const writeWaitMs = 30_000;
+
+/** The stages of a write, with patterns for `function file:line`. A sample counts for its innermost matching frame. */
+const stages: readonly (readonly [string, RegExp])[] = [
+  ["collector", /^\(garbage collector\)/],
+  ["decode", /^decodeBody /],
+  ["default", /^(setDefaults|prepareForCreate) /],
+  ["admit", / admission\/admit\.ts/],
+  ["validate", /^(validateCreate|validateUpdate|validateStatusUpdate|warnings) /],
+  ["managed fields", / registry\/managed_fields\.ts/],
+  ["encode", /^(bytesToStore|convertedBytes|respondObject) /],
+  ["filters and routing", / (chain\/\w+|registry\/(create|write|update)|apiserver\/(server|resource_handler))\.ts/],
+  ["watchers", / (watchcache\/(watcher|pacer)|watch\/hub)\.ts/],
+  ["watch caches", / watchcache\/feed\.ts/],
+  ["WAL and snapshots", / wal\/(wal|snapshot_files)\.ts/],
+  ["apply", / replica\/applier\.ts/],
+  ["Raft", / (replica\/\w+|peer\/transport)\.ts/],
+  ["store's protocol", / (store\/(link|remote|serve|front)|apiserver\/store_access)\.ts/],
+  ["informers", / client\/(informer|rest)\.ts/],
+  ["sockets, TLS, HTTP/2", / (http2\/\w+|deno\/(wire|http2_requests|frame_connection)|internal_binding\/tls_wrap)\.ts/],
+];
 
 /** Starts CPU profiling in the components. The returned function stops it and waits for the profile files. */
 export async function profileCluster(
@@ -124,4 +143,13 @@ if (import.meta.main) {
   const [path = "", count = "40"] = Deno.args;
   if (Deno.statSync(path).isDirectory) printStages(path);
   else printFrames(path, count);
+}
+
+/** @param stack frame names, innermost first */
+function stageOf(stack: readonly string[]): string {
+  for (const frame of stack) {
+    const found = stages.find(([, begins]) => begins.test(frame));
+    if (found !== undefined) return found[0];
+  }
+  return "other";
 }

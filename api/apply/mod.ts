@@ -9,15 +9,7 @@ export {
   isReset,
   sameManagers,
 } from "./managers.ts";
-export {
-  applyConfig,
-  type ApplyOptions,
-  type ApplyResult,
-  ownableFields,
-  trackNew,
-  trackUpdate,
-  type Writer,
-} from "./track.ts";
+export * from "./track.ts";
 export { atomicPaths, mergeValues } from "./merge.ts";
 export { compareValues, fieldSetOf } from "./walk.ts";
 export { difference, type FieldSet, isEmpty, printedPaths, union } from "./field_set.ts";

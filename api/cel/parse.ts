@@ -1,5 +1,5 @@
-import { optionalMark, rewriteLiterals } from "./literals.ts";
-import { messageCall, rewriteMessages } from "./messages.ts";
+import { utf8 } from "../../base/bytes.ts";
+import { messageCall, rewriteMessages, token } from "./messages.ts";
 import { syntaxErrorOf } from "./syntax_error.ts";
 import { CelError } from "./values.ts";
 
@@ -27,6 +27,11 @@ type Shape =
 export type Call = Node & { readonly op: "call" };
 
 export type Parser = (text: string) => Node;
+
+/** Rewrites literals that the third-party parser rejects or misparses into forms that it supports. */
+
+/** A placeholder item or key that marks the next one as optional: `[?a]` becomes `[__optional__,a]`. */
+const optionalMark = "__optional__";
 
 const parserLimits = {
   maxAstNodes: 10_000,
@@ -189,4 +194,30 @@ export function childrenOf(node: Node): readonly Node[] {
     default:
       return node.args;
   }
+}
+
+function rewriteLiterals(text: string): string {
+  /** For each open bracket, the text that replaces a `?` at the beginning of an item. */
+  const marks: string[] = [];
+  let before = "";
+  return text.replace(token, (piece) => {
+    if (/^\s|^\/\//.test(piece)) return piece;
+    const previous = before;
+    before = piece;
+    const followsValue = previous !== "in" && /[\w)\]}'"`]/.test(previous.slice(-1));
+    if (piece === "[") marks.push(followsValue ? "?" : `${optionalMark},`);
+    else if (piece === "{") marks.push(`${optionalMark}:0,`);
+    else if (piece === "(") marks.push("?");
+    else if (")]}".includes(piece)) marks.pop();
+    else if (piece === "?" && /^[[{,]$/.test(previous)) return marks.at(-1) ?? piece;
+    return /^br?['"]/i.test(piece) ? escapedBytes(piece) : piece;
+  });
+}
+
+/** Hex-escapes a bytes literal, since the parser truncates non-ASCII characters and has no raw bytes literals. */
+function escapedBytes(literal: string): string {
+  const escape = (text: string) => utf8(text).toHex().replace(/../g, "\\x$&");
+  return /^br/i.test(literal)
+    ? `b${literal.slice(2).replace(/[\\\P{ASCII}]+/gu, escape)}`
+    : literal.replace(/\P{ASCII}+/gu, escape);
 }

@@ -1,7 +1,11 @@
 import { must } from "../../base/assert.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { ApplyType } from "../../api/apply/mod.ts";
-import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
+import type {
+  CustomResourceDefinition,
+  CustomResourceDefinitionVersion,
+  JSONSchemaProps,
+} from "../../api/gen/types.ts";
 import { equalJson, type Json } from "../../api/json_value.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { ExpressionEngine, Expressions } from "../../api/cel/expressions.ts";
@@ -9,7 +13,6 @@ import { contentHash } from "../discovery/etag.ts";
 import type { IdleCache, Lazy } from "../idle_cache.ts";
 import { type CachedObject, parseCached } from "../watchcache/cached.ts";
 import { applyTypeOfSchema } from "./apply_type.ts";
-import { openApiOf } from "./openapi.ts";
 import { Rules } from "./compile_rules.ts";
 import { compileSchema, type Matchers, type Schema } from "./schema.ts";
 
@@ -21,6 +24,11 @@ export interface CompiledVersion {
   /** Whether the schema has any regular expression or CEL rule. */
   readonly hasExpressions: boolean;
 }
+
+const apiVersionText =
+  "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized " +
+  "schemas to the latest internal value, and may reject unrecognized values.";
+const kindText = "Kind is a string value representing the REST resource this object represents.";
 
 /** The schema for a version that has none. It accepts any object. */
 const permissiveSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
@@ -147,4 +155,34 @@ function withoutSchemas(definition: CustomResourceDefinition): CustomResourceDef
     delete metadata.annotations;
   }
   return definition;
+}
+
+/** Returns a CRD version's published OpenAPI schema, with apiVersion, kind and metadata added. */
+function openApiOf(info: ResourceInfo, version: CustomResourceDefinitionVersion): Json {
+  const { group, kind } = info;
+  const gvk = { "x-kubernetes-group-version-kind": [{ group, version: info.version, kind }] };
+  const schema = version.schema?.openAPIV3Schema;
+  if (schema === undefined) return { type: "object", ...gvk };
+  const own: JSONSchemaProps = { ...schema };
+  if (own["x-kubernetes-preserve-unknown-fields"] === true && own.properties === undefined) {
+    // Upstream publishes such a schema without properties, so that clients skip field validation.
+    return { ...own, ...gvk };
+  }
+  const meta = { $ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" };
+  return {
+    ...own,
+    type: "object",
+    properties: {
+      apiVersion: { type: "string", description: apiVersionText },
+      kind: { type: "string", description: kindText },
+      metadata: { description: "Standard object's metadata.", allOf: [meta] },
+      ...withoutMeta(own.properties),
+    },
+    ...gvk,
+  };
+}
+
+function withoutMeta(properties: JSONSchemaProps["properties"]): Json {
+  const { apiVersion: _apiVersion, kind: _kind, metadata: _metadata, ...own } = properties ?? {};
+  return own;
 }

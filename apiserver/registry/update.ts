@@ -5,13 +5,12 @@ import type { GroupVersionKind } from "../../api/schema.ts";
 import { invalid, notFound } from "../../api/status.ts";
 import { copyField } from "../../base/objects.ts";
 import type { Admission } from "../admission/plugin.ts";
-import { clone, dig } from "../../api/json_value.ts";
+import { clone, dig, equalJson } from "../../api/json_value.ts";
 import { attributesOn } from "../authz/attributes.ts";
 import { decideWhenLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
 import type { WriteContext, WriteResult } from "./context.ts";
 import { checkNamespace, create, dedupeOwners } from "./create.ts";
-import { keepTimesIfUnchanged } from "./apply_times.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
 import { checkName, checkStored, checkVersion, revisionOf } from "./preconditions.ts";
@@ -212,4 +211,18 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, war
   if (problems.length > 0) {
     throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));
   }
+}
+
+/** Restores managedFields if only their times changed, so that a no-op apply such as `data: {}` causes no write. */
+function keepTimesIfUnchanged(object: KubeObject, old: KubeObject): void {
+  const managedFields = old.metadata?.managedFields;
+  if (managedFields === undefined || !equalJson(withoutTimes(object), withoutTimes(old))) return;
+  object.metadata = { ...object.metadata, managedFields };
+}
+
+function withoutTimes(object: KubeObject): unknown {
+  const entries = (object.metadata?.managedFields ?? []).map((
+    { time: _, ...entry },
+  ) => [JSON.stringify([entry.manager, entry.operation, entry.apiVersion, entry.subresource]), entry]);
+  return { ...object, metadata: { ...object.metadata, managedFields: Object.fromEntries(entries) } };
 }

@@ -14,17 +14,19 @@ import {
   tokenReviews,
 } from "../../api/resources.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import type { Json } from "../../api/json_value.ts";
+import { dig, type Json, text, texts } from "../../api/json_value.ts";
+import { badRequest } from "../../api/status.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Exchange } from "../exchange.ts";
 import type { ServiceAccountTokens } from "../authn/service_account_tokens.ts";
 import type { TokenAuthenticator } from "../authn/token_authenticator.ts";
+import { type User, userInfo } from "../authn/user.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { respondValue } from "../registry/output.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { reviewAccess, reviewLocalAccess, reviewOwnAccess } from "./access.ts";
-import { reviewSelf, reviewToken } from "./identity.ts";
 import { reviewRules } from "./rules.ts";
 
 export type ReviewDeps = {
@@ -33,6 +35,8 @@ export type ReviewDeps = {
   readonly authenticateToken: TokenAuthenticator;
   readonly tokens: ServiceAccountTokens;
 };
+
+type Deps = { readonly authenticateToken: TokenAuthenticator; readonly tokens: ServiceAccountTokens };
 
 /** Handles a review of authentication.k8s.io or authorization.k8s.io, returning the result in `status`. */
 export async function handleReview(
@@ -90,4 +94,24 @@ function reviewStatus(
       return reviewLocalAccess(registry, namespace, object);
   }
   invariant(false, `${info.resource} is listed as a review and not answered`);
+}
+
+/** Returns the status of a SelfSubjectReview (`kubectl auth whoami`). */
+function reviewSelf(user: User): Json {
+  return { userInfo: userInfo(user) };
+}
+
+async function reviewToken(registry: Deps, review: KubeObject): Promise<Json> {
+  const token = text(dig(review, "spec", "token"));
+  if (token === "") throw badRequest("token is required for TokenReview in authentication");
+  const requestedAudiences = texts(dig(review, "spec", "audiences"));
+  const audiences = requestedAudiences.length > 0 ? requestedAudiences : [registry.tokens.issuer];
+  let authResult;
+  try {
+    authResult = await registry.authenticateToken(token, audiences);
+  } catch (error) {
+    return { user: {}, error: errorMessage(error) };
+  }
+  if (authResult === null) return { user: {}, error: "invalid bearer token" };
+  return { authenticated: true, user: userInfo(authResult.user), audiences: [...authResult.audiences] };
 }

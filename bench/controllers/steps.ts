@@ -5,10 +5,10 @@ import type { Deployment, Lease } from "../../api/gen/types.ts";
 import { configMaps, deployments, leases, namespaces } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import type { Informer } from "../../client/mod.ts";
+import { CronWorld } from "../../controllers/core/cron_testing.ts";
 import { controllerManagerLease } from "../../controllers/mod.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
-import { cronMinutes } from "./cron.ts";
 import { controllerSteps } from "./names.ts";
 
 const writers = 32;
@@ -136,4 +136,17 @@ function write(count: number, one: (name: string) => Promise<unknown>): Promise<
 async function waitFor({ cluster, namespace }: StepContext, holds: () => boolean | Promise<boolean>): Promise<number> {
   await pollUntil(cluster.platform, { timeoutMs: 300_000, intervalMs: 20, description: `${namespace} to end` }, holds);
   return performance.now();
+}
+
+/** Runs an every-minute CronJob's decision logic on a virtual clock, without an API. Returns the real ms taken. */
+function cronMinutes(minutes: number): number {
+  const began = performance.now();
+  const world = new CronWorld({ successfulJobsHistoryLimit: 3 });
+  for (let minute = 1; minute <= minutes; minute++) {
+    world.now += world.rest() ?? 0;
+    world.rest();
+    world.finish();
+    if (world.started.length !== minute) throw new Error(`${world.started.length} Jobs in ${minute} minutes`);
+  }
+  return performance.now() - began;
 }

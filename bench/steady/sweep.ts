@@ -1,11 +1,13 @@
+import { serviceAccounts } from "../../api/resources.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { TransportError } from "../../client/mod.ts";
-import { upstreamMissing } from "../../tests/long/upstream.ts";
+import { createRestClient, createTransport, TransportError } from "../../client/mod.ts";
+import { readKubeconfig } from "../../client/read_kubeconfig.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { Summary } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
-import { describeMachine, type Machine } from "../machine.ts";
+import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
 import { cpuPerPod, round } from "./figures.ts";
-import { startKubernetes } from "./kubernetes.ts";
 import { createNodes, loadPods, podsPerNode, requireCapacity, type Target, watchBound } from "./pod_load.ts";
 import { drainTimings, emptyLatencies } from "./stage_times.ts";
 
@@ -127,4 +129,28 @@ async function* measureRates(
     };
     if (isSaturated && rates === "sweep") return;
   }
+}
+
+/** Starts one etcd, kube-apiserver and kube-scheduler, accessed with the same client as Sauropod. */
+async function startKubernetes(): Promise<Target & Pick<LiveCluster, "cpu"> & AsyncDisposable> {
+  await using stack = new AsyncDisposableStack();
+  const upstream = stack.use(
+    await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] }),
+  );
+  await upstream.startScheduler();
+  // There is no controller manager to create the default service account.
+  await upstream.client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
+  const platform = toolPlatform();
+  const options = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
+  const transport = createTransport({ ...options, http2: "only" }, platform);
+  stack.defer(transport.close);
+  const running = stack.move();
+  const kinds = ["store", "apiserver", "scheduler"];
+  return {
+    platform,
+    transports: [transport],
+    direct: createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
+    cpu: () => Promise.resolve(new Map(upstream.pids.map((pid, i) => [kinds[i] ?? "other", cpuSeconds(pid)]))),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }

@@ -1,31 +1,9 @@
 /** The layout and state of a cluster's directory, its spec file, and the program that its processes run. */
 export { EntryFiles, holdEnvtestBundle, makeBundle } from "./bundle.ts";
-export {
-  belongsTo,
-  clusterNameOf,
-  defaultHub,
-  federationCommand,
-  hubContext,
-  hubNames,
-  lastSpecOf,
-  maxOwnMembers,
-  memberNames,
-  memberSpecOf,
-  requireHub,
-  zoneOf,
-} from "./federation_names.ts";
+export * from "./federation_names.ts";
 export { dataDirectory, ensureHome, homeDirectory, imageDirectory, layout, requireWritable } from "./home.ts";
 export { ownBundle } from "./own_bundle.ts";
-export {
-  buildFile,
-  copyDirectory,
-  denoRun,
-  installProgram,
-  linkOrCopy,
-  ownProgram,
-  type Program,
-  removeProgram,
-} from "./program.ts";
+export * from "./program.ts";
 export {
   changeSpec,
   checkName,

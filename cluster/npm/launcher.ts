@@ -1,11 +1,11 @@
 #!/usr/bin/env node
 import { spawn } from "node:child_process";
-import { dirname } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { engineFlags } from "../model/mod.ts";
+import { readFileSync, realpathSync } from "node:fs";
 import { findDeno } from "./find_deno.ts";
-import { invocationCommand } from "./started_as.ts";
 
 /** The npm package's `sauropod` executable, which runs the CLI on the Deno that npm installed. */
 
@@ -36,3 +36,37 @@ child.on("error", (error) => {
   process.exit(1);
 });
 child.on("exit", (code) => process.exit(code ?? 1));
+
+/**
+ * Returns the command that the user would type to run this again: `sauropod` if it is on the PATH, or else `npx` with
+ * its original package argument, which may be a file or a repository.
+ * @param directory this package's directory
+ */
+function invocationCommand(directory: string, env: Readonly<Record<string, string | undefined>>): string {
+  if (env["SAUROPOD_COMMAND"]) return env["SAUROPOD_COMMAND"];
+  const [project, inside] = directory.split(/[\\/]node_modules[\\/]/);
+  const asked = project === undefined || inside === undefined ? undefined : npxPackageArgument(project);
+  if (asked !== undefined) return `npx ${/[\s"'$&|;<>()*?#]/.test(asked) ? `'${asked}'` : asked}`;
+  return isOnPath(directory, env["PATH"] ?? "") ? "sauropod" : "npx sauropod";
+}
+
+function npxPackageArgument(project: string): string | undefined {
+  try {
+    const value: unknown = JSON.parse(readFileSync(join(project, "package.json"), "utf8"))._npx?.packages?.[0];
+    return typeof value === "string" ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isOnPath(directory: string, path: string): boolean {
+  return path.split(delimiter).some((each) => {
+    // Directories that npm adds to the PATH of its scripts are not on the user's PATH.
+    if (each === "" || each.includes("node_modules")) return false;
+    try {
+      return realpathSync(join(each, "sauropod")).startsWith(directory);
+    } catch {
+      return false;
+    }
+  });
+}

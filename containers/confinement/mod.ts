@@ -1,9 +1,4 @@
-export {
-  boundingCapabilities,
-  type CapabilityRequest,
-  containerCapabilities,
-  defaultCapabilities,
-} from "./capabilities.ts";
+export * from "./capabilities.ts";
 export * from "./cgroups/mod.ts";
 export * from "./seccomp/mod.ts";
 export * from "./users/mod.ts";

@@ -5,7 +5,6 @@ import type { Platform } from "../../platform/mod.ts";
 import { type Catalog, CatalogFile, type ImageRecord } from "./catalog.ts";
 import { collectImages, sweep } from "./collect.ts";
 import { Content, defaultLayersDirectory } from "./content.ts";
-import { historyOf } from "./history.ts";
 import { Holds } from "./holds.ts";
 import type { HostPlatform } from "./host_platform.ts";
 import { useNoteMs } from "./limits.ts";
@@ -16,8 +15,8 @@ import { pullImage } from "./pull.ts";
 import { pushImage } from "./push.ts";
 import type { RegistrySettings } from "./remote/open.ts";
 import { archiveOf, type SavedImage } from "./save.ts";
-import { findRecord, type ImageStorage, registerImage, storedImage } from "./storage.ts";
-import { ImageError, type ImageStore, type StoredImage } from "./types.ts";
+import { findRecord, type ImageStorage, readImage, registerImage, storedImage } from "./storage.ts";
+import { type HistoryStep, ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
 export interface ImageStoreDeps
@@ -206,4 +205,16 @@ function withoutName(image: ImageRecord, name: string | null): ImageRecord | nul
 function savedImage(record: ImageRecord, name: string | null): SavedImage {
   const tags = record.names.filter((each) => !each.includes("@"));
   return { record, names: name !== null && tags.includes(name) ? [name] : tags };
+}
+
+/** Returns an image's history. Layers are assigned in order to the steps that are not marked as empty. */
+async function historyOf(content: Content, record: ImageRecord): Promise<HistoryStep[]> {
+  const { document } = await readImage(content, record.manifest, record.names[0] ?? record.id);
+  const layers = record.layers.values();
+  return document.history.map(({ created, createdBy, comment, emptyLayer }) => ({
+    createdAtMs: Date.parse(created) || 0,
+    createdBy,
+    comment,
+    sizeBytes: emptyLayer ? 0 : layers.next().value?.blobBytes ?? 0,
+  }));
 }

@@ -10,7 +10,6 @@ import {
 import type { Link, LinkFaults } from "../faults/links.ts";
 import { roundTrip } from "../faults/network.ts";
 import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketChannel } from "../mod.ts";
-import { withProxyBypass } from "./proxies.ts";
 import { webSocketChannel } from "./web_socket.ts";
 
 /** A client that holds one HTTP/2 connection per host, and its number of active requests. */
@@ -18,6 +17,12 @@ interface Slot {
   readonly client: Deno.HttpClient;
   active: number;
 }
+
+/** Matches every IP address. Traffic within a cluster uses IP addresses and must bypass proxies. */
+const allAddresses = "0.0.0.0/0,::/0";
+/** Loopback hosts. As in Go, they bypass proxies regardless of NO_PROXY. */
+const loopbackHosts = "localhost,127.0.0.0/8,::1";
+const noProxyVariables = ["NO_PROXY", "no_proxy"] as const;
 
 /** Returns the message of the error's cause, which is the only place where Deno reports how far a request got. */
 function causeMessage(error: unknown): string {
@@ -269,4 +274,23 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       void customClient?.then((client) => client.close());
     },
   };
+}
+
+/**
+ * Calls `make` with NO_PROXY extended to loopback hosts or, with `direct`, to all IP addresses. Deno reads proxy
+ * settings from the environment when a Deno.HttpClient is created, and has no option to override them.
+ */
+function withProxyBypass<T>(direct: boolean, make: () => T): T {
+  const before = noProxyVariables.map((name) => [name, Deno.env.get(name)] as const);
+  const named = before.flatMap(([, value]) => value === undefined || value === "" ? [] : [value]);
+  const all = [...named, loopbackHosts, ...(direct ? [allAddresses] : [])].join(",");
+  for (const name of noProxyVariables) Deno.env.set(name, all);
+  try {
+    return make();
+  } finally {
+    for (const [name, value] of before) {
+      if (value === undefined) Deno.env.delete(name);
+      else Deno.env.set(name, value);
+    }
+  }
 }

@@ -4,7 +4,6 @@ import { errorCode, type Field, type Http2Connection, type Http2Stream } from ".
 import { type Address, NetworkError, type Timer, type Timers, type TlsIdentity } from "../mod.ts";
 import { frameMessage, MessageReader } from "./framing.ts";
 import { grpcLimits } from "./limits.ts";
-import { codeOfReset } from "./reset.ts";
 import { decodeGrpcMessage, grpcCode, GrpcError } from "./status.ts";
 
 /** Opens an HTTP/2 connection. @throws NetworkError */
@@ -194,5 +193,21 @@ class ClientCall implements GrpcClientCall {
     this.#finished = true;
     if (!this.#stream.localEnded || error !== null) this.#stream.reset(errorCode.cancel);
     this.#handlers.onEnd(error);
+  }
+}
+
+/** Maps an HTTP/2 RST_STREAM error code to a gRPC status code, as the gRPC protocol specifies. */
+function codeOfReset(code: number): number {
+  switch (code) {
+    case errorCode.refusedStream:
+      return grpcCode.unavailable;
+    case errorCode.cancel:
+      return grpcCode.cancelled;
+    case errorCode.enhanceYourCalm:
+      return grpcCode.resourceExhausted;
+    case errorCode.inadequateSecurity:
+      return grpcCode.permissionDenied;
+    default:
+      return grpcCode.internal;
   }
 }

@@ -1,11 +1,5 @@
 /** A gRPC client and server on our own HTTP/2 (../http2). Messages are opaque bytes at this level. */
-export {
-  type DialHttp2,
-  GrpcClient,
-  type GrpcClientCall,
-  type GrpcClientOptions,
-  type GrpcResponseHandlers,
-} from "./client.ts";
+export * from "./client.ts";
 export { grpcLimits } from "./limits.ts";
 export {
   type GrpcContext,

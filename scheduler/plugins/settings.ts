@@ -1,14 +1,30 @@
 import type { NodeAffinity, TopologySpreadConstraint } from "../../api/gen/types.ts";
-import type { Plugin } from "../core/plugin.ts";
+import { noReasons, type Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
 import { defaultPreemption, type DefaultPreemptionArgs } from "./default_preemption.ts";
-import { extenders } from "./extenders.ts";
 import { interPodAffinity, type InterPodAffinityArgs } from "./inter_pod_affinity.ts";
 import { plugins } from "./mod.ts";
 import { withAddedAffinity } from "./node_affinity.ts";
 import { nodeResourcesFit } from "./node_resources_fit.ts";
 import { podTopologySpread } from "./pod_topology_spread.ts";
 import { scoreBy, type ScoringStrategy } from "./scoring_strategy.ts";
+
+/** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
+const extenders = {
+  name: "Extenders",
+  filter: {
+    prepare: ({ advice }) =>
+      advice &&
+      (({ name }) =>
+        advice.scores.has(name) ? noReasons : [advice.refused.get(name) ?? "node(s) were not approved by extenders"]),
+  },
+  postFilter: ({ filterRunner: { pod: { advice } } }) =>
+    advice?.preemption ? { kind: "preempt", ...advice.preemption } : null,
+  score: {
+    weight: 1,
+    prepare: ({ advice }) => advice && ((nodes) => nodes.map(({ name }) => advice.scores.get(name) ?? 0)),
+  },
+} satisfies Plugin;
 
 /** The extension points at which a plugin can be disabled. Doing so also disables the matching pre-step. */
 export const extensionPoints = ["preEnqueue", "filter", "postFilter", "score"] as const;

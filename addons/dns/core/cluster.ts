@@ -1,7 +1,7 @@
-import type { Service } from "../../../api/gen/types.ts";
+import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
+import { sourceClusterLabel } from "../../../api/multicluster.ts";
 import type { ClusterView } from "../types.ts";
-import { addressBytes, reverseKey } from "./addresses.ts";
-import { type Endpoint, endpointsOf } from "./endpoints.ts";
+import { addressBytes, addressKey, reverseKey } from "./addresses.ts";
 import { type Question, recordTypes, type ResourceRecord } from "./message.ts";
 import { lowerCase, type Name, parseName } from "./names.ts";
 import {
@@ -42,6 +42,20 @@ export type LookupResult =
 
 /** The version of Kubernetes's DNS specification that this server implements. */
 const schemaVersion = "1.1.0";
+
+interface Endpoint {
+  /** The DNS label that precedes the Service's name. */
+  readonly name: string;
+  /** The cluster that it was imported from, or "". */
+  readonly cluster: string;
+  readonly address: string;
+  /** The canonical form of the address. */
+  readonly key: string;
+  readonly ports: readonly { readonly name?: string; readonly port?: number; readonly protocol?: string }[];
+}
+
+const maxLabel = 63;
+
 const nameError: LookupResult = { kind: "nameError" };
 const noData: LookupResult = { kind: "found", answers: [], additionals: [] };
 
@@ -233,4 +247,21 @@ export function answerReverse(
   if (names.length === 0) return nameError;
   if (question.type !== recordTypes.PTR) return noData;
   return found(names.map((target) => pointerRecord(name, target, options.ttlSeconds)));
+}
+
+/**
+ * Returns the ready endpoints. With `publishNotReadyAddresses`, the controller marks all endpoints as ready.
+ * @param byPodName name endpoints that have no hostname after their pod instead of their address
+ */
+function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {
+  return slices.flatMap(({ metadata, endpoints = [], ports }) =>
+    (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((endpoint) =>
+      (endpoint.addresses ?? []).map((address) => {
+        const pod = byPodName && endpoint.targetRef?.kind === "Pod" ? endpoint.targetRef.name ?? "" : "";
+        const name = endpoint.hostname || (pod.length <= maxLabel && pod) || address.replace(/[.:]/g, "-");
+        const cluster = metadata?.labels?.[sourceClusterLabel]?.toLowerCase() ?? "";
+        return { name: name.toLowerCase(), cluster, address, key: addressKey(address), ports: ports ?? [] };
+      })
+    )
+  );
 }

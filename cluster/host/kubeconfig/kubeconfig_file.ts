@@ -1,4 +1,5 @@
-import { createPrivateKey } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { text } from "../../../base/json.ts";
 import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../../../client/mod.ts";
 import { CliError, failedError, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
@@ -15,9 +16,21 @@ import {
   writeKubeconfigText,
 } from "./files.ts";
 import { withKubeconfigLock } from "./lock.ts";
-import { type EntryOwner, ownerOfEntries } from "./ownership.ts";
 import { readTextMap, YamlTextError } from "./splice.ts";
 import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
+
+/** Determines who owns a kubeconfig's entries. The name is not enough, because the real kind also uses `kind-NAME`. */
+type EntryOwner =
+  | "none"
+  | "this cluster"
+  /** A Sauropod cluster in another home, or one that has been deleted or replaced. */
+  | "another cluster"
+  | "another program"
+  /** The file has the context, but not the cluster and user entries that it refers to. */
+  | "unknown";
+
+/** Matches the CA subject that every Sauropod release has used. */
+const ownIssuer = /^CN=sauropod-.+-ca$/;
 
 export function contextName({ name, kindName }: Pick<ClusterSpec, "name" | "kindName">): string {
   return kindName === undefined ? `sauropod-${name}` : `kind-${kindName}`;
@@ -237,5 +250,29 @@ function change<T>(path: string, body: () => T): T {
   } catch (cause) {
     if (cause instanceof YamlTextError) throw cannotChange(path, cause.message, cause);
     throw cause;
+  }
+}
+
+/** Identifies the owner by certificate. @param ownCa the cluster's CA certificate, if any @throws YamlTextError */
+function ownerOfEntries(kubeconfig: string, name: string, ownCa: string | null): EntryOwner {
+  const { cluster, context, user } = entriesNamed(kubeconfig, name);
+  if (context !== undefined && context["cluster"] !== name) return "another program";
+  if (cluster === undefined && user === undefined) {
+    return context === undefined ? "none" : context["user"] === name ? "unknown" : "another program";
+  }
+  const ca = text(cluster?.["certificate-authority-data"]);
+  if (ownCa !== null && ca === btoa(ownCa)) return "this cluster";
+  // `kubectl config set-cluster --insecure-skip-tls-verify` removes the CA, and leaves the user's certificate.
+  const certificate = parseCertificate(ca || text(user?.["client-certificate-data"]));
+  if (certificate === null || !ownIssuer.test(certificate.issuer)) return "another program";
+  const own = ownCa === null ? null : parseCertificate(btoa(ownCa));
+  return own !== null && certificate.verify(own.publicKey) ? "this cluster" : "another cluster";
+}
+
+function parseCertificate(base64: string): X509Certificate | null {
+  try {
+    return new X509Certificate(atob(base64));
+  } catch {
+    return null;
   }
 }

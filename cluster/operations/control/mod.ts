@@ -2,15 +2,7 @@
 export { backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
 export { claimDirectory, removeTree } from "./claim.ts";
 export { readProcessTable } from "./cleanup.ts";
-export {
-  applySpec,
-  type ClusterControl,
-  componentsReady,
-  markStale,
-  readRecord,
-  replaceComponent,
-  writeRecord,
-} from "./cluster_control.ts";
+export * from "./cluster_control.ts";
 export { fetchDependencies } from "./dependencies.ts";
 export {
   currentDirectoryOf,
@@ -22,19 +14,4 @@ export {
 } from "./displaced.ts";
 export { fallbackNotice, hostWarnings, logoutProblem, requireContainers } from "./host_warnings.ts";
 export { withNodeLeasesRenewed } from "./node_leases.ts";
-export {
-  askSettledStatus,
-  endRecorded,
-  failureDetails,
-  launchPortForwarder,
-  launchSupervisor,
-  liveControl,
-  queryStatus,
-  recordedProcesses,
-  removeData,
-  removeRoutes,
-  requestFaults,
-  requireRunning,
-  stopProcesses,
-  type SupervisorStatus,
-} from "./processes.ts";
+export * from "./processes.ts";

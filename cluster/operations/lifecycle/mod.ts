@@ -1,27 +1,7 @@
 /** Creating, resuming and removing clusters. */
 export { readManifests } from "./bootstrap.ts";
-export {
-  createCluster,
-  type CreateOptions,
-  hasUserContext,
-  joinCluster,
-  removeCluster,
-  removeLocked,
-  requireMembership,
-  resumeCluster,
-  resumeLocked,
-  stopCluster,
-} from "./bring_up.ts";
-export {
-  commitStaging,
-  discardRestore,
-  discardStaging,
-  finishExchange,
-  isRestoreUnfinished,
-  makeStaging,
-  requireExchangeable,
-  revertExchange,
-} from "./exchange.ts";
+export * from "./bring_up.ts";
+export * from "./exchange.ts";
 export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 export { objectsOfText } from "./manifest_text.ts";
 export { checkCounts, checkListen, findCriAddress, type UpRequest } from "./provision.ts";

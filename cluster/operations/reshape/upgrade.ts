@@ -1,5 +1,7 @@
-import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
-import { daemonSets, deployments } from "../../../api/resources.ts";
+import type { DaemonSet, Deployment, Lease } from "../../../api/gen/types.ts";
+import { maintenanceLease } from "../../../api/maintenance.ts";
+import { daemonSets, deployments, leases } from "../../../api/resources.ts";
+import { formatMicroTime } from "../../../api/time.ts";
 import { endProcesses, failedError, findOnPath, identify, killProcessOnly } from "../../system/mod.ts";
 import {
   endRecorded,
@@ -16,11 +18,12 @@ import { type ComponentStatus, writeHandover } from "../../host/supervisor/mod.t
 import { dataDirectory, installProgram, layout, requireWritable } from "../../directory/mod.ts";
 import { lockRestarts } from "../machines/mod.ts";
 import { waitForCatchUp } from "./members.ts";
-import { announceMaintenance } from "./maintenance.ts";
 import type { ReshapeContext } from "./reshaping.ts";
 import { definitionOf, isRootless, isWorkerOnly } from "../../model/mod.ts";
 
 const exitTimeoutMs = 5_000;
+
+const holderIdentity = "upgrade";
 
 /**
  * Upgrades a running cluster to this program, one process at a time (ADR 46). Pods keep running. It stops at the first
@@ -128,4 +131,31 @@ async function rollAddOns({ client, platform, report }: ReshapeContext): Promise
       report(`${info.kind.toLowerCase()}/${name} rolls out`);
     }
   }
+}
+
+/**
+ * Tells a federation's hub not to fail over until the result is disposed, because restarting the only apiserver can
+ * exceed the hub's timeout. Errors are ignored, since the upgrade may be what repairs the API.
+ */
+async function announceMaintenance(
+  { spec, client, platform, waitMs }: ReshapeContext,
+): Promise<AsyncDisposable> {
+  const { namespace, name } = maintenanceLease;
+  const lease: Lease = {
+    metadata: { namespace, name },
+    spec: {
+      holderIdentity,
+      leaseDurationSeconds: Math.ceil(waitMs / 1000),
+      renewTime: formatMicroTime(platform.clock.now()),
+    },
+  };
+  // Leave an administrator's own Lease alone, but take over one left by a killed upgrade.
+  const ownsLease = !isWorkerOnly(spec) && await client.create(leases, lease)
+    .catch(() => client.get<Lease>(leases, name, namespace))
+    .then((stored) => stored.spec?.holderIdentity === holderIdentity, () => false);
+  return {
+    async [Symbol.asyncDispose]() {
+      if (ownsLease) await client.delete(leases, name, namespace).catch(() => {});
+    },
+  };
 }

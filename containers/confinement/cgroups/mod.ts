@@ -1,11 +1,9 @@
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 import { maxCgroupNameBytes } from "../limits.ts";
-import { fillCpuset } from "./cpuset.ts";
 import { version1, version2 } from "./dialects.ts";
 import { applySettings, type CgroupDeps, type GroupContext, openGroup, removeEmpty } from "./group.ts";
-import { findHierarchies, write } from "./hierarchies.ts";
-import { noCgroups } from "./none.ts";
-import { type Cgroup, CgroupError, type CgroupResources, type Cgroups } from "./types.ts";
+import { findHierarchies, textOf, write } from "./hierarchies.ts";
+import { type Cgroup, CgroupError, type CgroupResources, type Cgroups, type CgroupStats } from "./types.ts";
 
 export { cpuPeriodMicros, cpuQuotaMicros, cpuShares, hugePageFileSize } from "./conversions.ts";
 export type { CgroupDeps } from "./group.ts";
@@ -127,4 +125,57 @@ async function pageSizes(disk: Disk): Promise<string[]> {
     if (kibibytes % 1024 ** 2 === 0) return [`${kibibytes / 1024 ** 2}Gi`];
     return [kibibytes % 1024 === 0 ? `${kibibytes / 1024}Mi` : `${kibibytes}Ki`];
   });
+}
+
+/**
+ * Initialises the cpusets along `path`. A new cgroup v1 cpuset has no CPUs or memory nodes and accepts no process, so
+ * each one copies its parent's values and sets `cgroup.clone_children` for later children.
+ */
+async function fillCpuset(disk: Disk, base: string, path: string): Promise<void> {
+  const read = async (directory: string, file: string) => (await textOf(disk, `${directory}/${file}`) ?? "").trim();
+  if (await read(`${base}/${path}`, "cpuset.cpus") !== "") return;
+  let parent = base;
+  for (const name of path.split("/")) {
+    const directory = `${parent}/${name}`;
+    // `cpuset.cpus` is written last, because concurrent callers take it as the sign that the cpuset is ready.
+    for (const file of ["cpuset.mems", "cpuset.cpus"]) {
+      if (await read(directory, file) === "") await write(disk, `${directory}/${file}`, await read(parent, file));
+    }
+    await write(disk, `${directory}/cgroup.clone_children`, "1");
+    parent = directory;
+  }
+}
+
+/** Returns a no-op implementation for hosts without usable cgroups. It enforces no limits and reports no statistics. */
+function noCgroups(notes: readonly string[]): Cgroups {
+  const emptyStats: CgroupStats = {
+    cpuNanoseconds: null,
+    cpuPeriods: null,
+    cpuThrottledPeriods: null,
+    cpuThrottledNanoseconds: null,
+    memoryUsageBytes: null,
+    memoryWorkingSetBytes: null,
+    memoryRssBytes: null,
+    pageFaults: null,
+    majorPageFaults: null,
+    pids: null,
+  };
+  const open = (path: string): Cgroup => ({
+    version: null,
+    path,
+    directories: [],
+    update: () => Promise.resolve(),
+    stats: () => Promise.resolve(emptyStats),
+    oomKills: () => Promise.resolve(0),
+    pids: () => Promise.resolve([]),
+    kill: () => Promise.resolve(),
+    remove: () => Promise.resolve(),
+  });
+  return {
+    version: null,
+    notes,
+    open,
+    create: (path) => Promise.resolve(open(path)),
+    removeTree: () => Promise.resolve(),
+  };
 }

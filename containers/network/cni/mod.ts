@@ -1,9 +1,2 @@
 export { CniError, type NetworkConfig } from "./config.ts";
-export {
-  type CniConfig,
-  type CniDeps,
-  type ConnectedSandbox,
-  createPodPlugins,
-  type PodPlugins,
-  readNetworkConfig,
-} from "./network.ts";
+export * from "./network.ts";
