@@ -18,7 +18,6 @@ export interface ComparisonRow {
   readonly cells: readonly string[];
 }
 
-/** Returns the table's rows, with one cell per subject. */
 export function comparisonRows({ reports }: Comparison): ComparisonRow[] {
   const row = (what: string, cell: (report: Report) => string): ComparisonRow => ({ what, cells: reports.map(cell) });
   const spread = (what: string, of: (report: Report) => Percentiles) =>

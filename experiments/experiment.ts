@@ -17,7 +17,6 @@ export interface ExperimentConfig {
   readonly rate: number;
   readonly seed: number;
   readonly onRun: (run: number, fault: FaultRecord) => void;
-  /** Called when an operation of the load has completed. */
   readonly onRecord?: (record: LoadRecord) => void;
   /** Aborts the experiment. Injected faults are still healed. */
   readonly signal: AbortSignal;

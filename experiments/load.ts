@@ -45,7 +45,6 @@ export interface Load {
   underWay(matches: (key: string) => boolean): number;
   /** Drops the state of matching keys, which must not be used again. */
   forget(matches: (key: string) => boolean): void;
-  /** Stops sending and waits for outstanding responses. */
   stop(): Promise<void>;
 }
 

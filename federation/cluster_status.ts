@@ -79,7 +79,6 @@ function withHealthTaint(taints: readonly Taint[], key: string | undefined, now:
   return all.map((each) => ({ timeAdded: formatTime(now), ...each }));
 }
 
-/** Watches the nodes and pods of a member that is Ready. */
 function observeMember({ rest }: Member, scope: Scope, report: (observed: ClusterStatus) => void): void {
   const nodeInformer = scope.inform<Node>(rest, nodes, {
     transform: ({ metadata = {}, spec = {}, status = {} }) => ({

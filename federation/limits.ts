@@ -1,4 +1,3 @@
-/** The pause between two probes of a member. */
 export const probePeriodMs = 500;
 /** A member that has not passed a probe for this long is not Ready. It is also the time limit of one probe. */
 export const notReadyMs = 3_000;

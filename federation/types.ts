@@ -100,7 +100,6 @@ export interface Failover {
   };
 }
 
-/** The settings that a ResourceBinding copies from its policy. */
 export interface PropagationSettings {
   placement?: Placement;
   propagateDeps?: boolean;

@@ -42,7 +42,6 @@ export interface TreeEntry extends FileAttributes {
   readonly minor: number;
 }
 
-/** A newly created file that is open for writing. */
 export interface TreeFile {
   write(offset: number, bytes: Uint8Array): void;
   /** Sets the file's size, for a file that ends in a hole. */
@@ -69,7 +68,6 @@ export interface FileTree {
   remove(path: string): void;
   /** Sets mode (not on symlinks), time and, where permitted, owner. Changing the owner clears extended attributes. */
   setAttributes(path: string, kind: TreeKind, attributes: FileAttributes): void;
-  /** Sets an extended attribute such as `security.capability`. */
   setExtended(path: string, name: string, value: Uint8Array): void;
   stat(path: string): TreeEntry | null;
   /** Descending one component at a time is safe against concurrently created symlinks. */

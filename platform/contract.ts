@@ -28,7 +28,6 @@ export interface ContractCase {
   readonly run: (world: ContractWorld) => Promise<void>;
 }
 
-/** Waits until `condition` holds. Throws after `limitMs` on the platform's clock. */
 async function until(platform: Platform, condition: () => boolean, what: string, limitMs = 5000): Promise<void> {
   await pollUntil(platform, { description: what, timeoutMs: limitMs, intervalMs: 2 }, condition);
 }

@@ -28,7 +28,6 @@ export const maxUnprocessedRetries = 4;
 /** The timeout for a short body that is buffered before its handler runs; kube-apiserver's --request-timeout. */
 export const gatheredBodyMs = 60_000;
 export const maxUnreadUpgradedBytes = 256 * 1024;
-/** The most certificates examined in a client's chain. */
 export const maxChainLength = 8;
 /** How long a TLS handshake may take before the socket is dropped. */
 export const handshakeTimeoutMs = 10_000;

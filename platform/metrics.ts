@@ -150,7 +150,6 @@ export function createMetrics(): Metrics {
   };
 }
 
-/** Returns `count` histogram bucket bounds, each `factor` times the previous one. */
 export function exponentialBuckets(start: number, factor: number, count: number): number[] {
   return Array.from({ length: count }, (_, i) => start * factor ** i);
 }

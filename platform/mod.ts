@@ -85,7 +85,6 @@ export interface DiskWatch {
   close(): void;
 }
 
-/** The size and free space of a file system. */
 export interface DiskSpace {
   readonly totalBytes: number;
   /** The space available to unprivileged users. */
@@ -214,14 +213,12 @@ export interface Counter {
 }
 export interface Gauge {
   set(value: number, labels?: Readonly<Record<string, string>>): void;
-  /** Binds the labels in advance, for hot paths. */
   with(labels: Readonly<Record<string, string>>): Pick<Gauge, "set">;
   /** Removes all series, including those returned by `with`. Use it when labels name short-lived objects. */
   clear(): void;
 }
 export interface Histogram {
   observe(value: number, labels?: Readonly<Record<string, string>>): void;
-  /** Binds the labels in advance, for hot paths. */
   with(labels: Readonly<Record<string, string>>): Pick<Histogram, "observe">;
 }
 
@@ -253,7 +250,6 @@ export interface Platform {
   readonly metrics: Metrics;
 }
 
-/** A running component, as returned by every component factory. */
 export interface Component {
   /** Resolves when the component serves; rejects when it cannot start. */
   readonly ready: Promise<void>;

@@ -1,6 +1,5 @@
 /** The network as interfaces: frames, HTTP, byte streams and datagrams. */
 
-/** The subject of a verified client certificate. */
 export interface PeerIdentity {
   readonly commonName: string;
   readonly organizations: readonly string[];
@@ -25,7 +24,6 @@ export class NetworkError extends Error {
   override readonly name = "NetworkError";
   /** True when the connection could not be opened: nothing was sent, so even a write may be tried elsewhere. */
   readonly notSent: boolean;
-  /** True if binding failed because the address is already in use. */
   readonly addressInUse: boolean;
   constructor(message?: string, options?: ErrorOptions & { notSent?: boolean; addressInUse?: boolean }) {
     super(message, options);
@@ -57,7 +55,6 @@ export interface FrameConnection {
 
 export interface Listener {
   readonly address: Address;
-  /** Stops listening and closes all accepted connections. */
   close(): Promise<void>;
 }
 
@@ -171,7 +168,6 @@ export interface HttpsCall extends HttpsTarget {
   readonly body: Uint8Array | null;
   /** The caller's certificate and key, in PEM. */
   readonly identity?: { readonly cert: string; readonly key: string };
-  /** Skips verification of the server's certificate. */
   readonly insecure?: boolean;
 }
 
@@ -188,7 +184,6 @@ export type CallHttps = (call: HttpsCall) => Promise<Response>;
 export type PostHttps = (post: HttpsPost) => Promise<Response>;
 
 export interface HttpClientOptions {
-  /** The client certificate, and the CA to trust. */
   readonly tls?: Partial<TlsIdentity>;
   /**
    * Whether to offer HTTP/2 by ALPN (default true). `only` selects a cheaper client, whose requests share dials and

@@ -8,7 +8,6 @@ export const maxConnections = 20_000;
 export const spliceBufferBytes = 64 * 1024;
 /** How long an endpoint may take to accept before another is tried. */
 export const dialTimeoutMs = 2_000;
-/** The maximum number of endpoints tried for one connection. */
 export const maxDialTries = 4;
 export const maxAffinityEntries = 10_000;
 /** EndpointSlice changes within this window are batched into one table update. */
@@ -40,7 +39,6 @@ export const maxDeniedBytes = 512;
 export const policyCoalesceMs = 10;
 /** The interval between checks that the nftables tables still have a writer and their rules. */
 export const kernelCheckMs = 500;
-/** The retry delay after the kernel rejects a table. */
 export const kernelRetryMs = 5_000;
 export const machineCheckMs = 1_000;
 /** The number of empty maps to keep, at one lookup each, since a rolling update alternates between a few sizes. */

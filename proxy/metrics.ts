@@ -44,7 +44,6 @@ export function proxyMetrics(metrics: Metrics, clock: Clock): ProxyMetrics {
   };
 }
 
-/** Registers the total and pending change metrics for one kind of object. */
 function changes(metrics: Metrics, name: string, what: string): { add(): void; taken(): void } {
   const total = metrics.counter(`${name}_total`, `Changes of ${what}.`);
   const pending = metrics.gauge(`${name}_pending`, `Changes of ${what} that the table does not have yet.`);

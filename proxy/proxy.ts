@@ -47,9 +47,7 @@ export type ProxyDeps =
     readonly kernel?: Kernel;
   };
 
-/** The kernel that routes the packets of this machine's pods. */
 export interface Kernel {
-  /** The mechanism that carries connections to Services. */
   readonly mode: "nft" | "userspace";
   readonly ranges: PodRanges;
   readonly open: () => Promise<NetfilterSocket>;

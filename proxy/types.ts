@@ -17,7 +17,6 @@ export interface Machine {
   readonly linkedClusters?: readonly string[];
 }
 
-/** The address ranges of a cluster that has its own pod network. */
 export interface PodRanges {
   /** The range of nodes, pods and load balancers, and usually of Services. */
   readonly clusterCidr: string;
@@ -29,7 +28,6 @@ export interface PodRanges {
 
 export type Protocol = "TCP" | "UDP" | "SCTP";
 
-/** A new connection to check against NetworkPolicies. */
 export interface Connection {
   readonly from: string;
   readonly to: string;

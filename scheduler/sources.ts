@@ -12,7 +12,6 @@ export interface Sources extends Lookups {
   caughtUp(): Promise<void>;
 }
 
-/** Creates the informers without starting them. */
 export function createSources(
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log">,
   wants: LookupOptions = {},

@@ -21,7 +21,6 @@ export interface Simulation {
 }
 
 export interface Simulator extends Component {
-  /** Starts a simulation with no nodes or pods. */
   begin(profiles?: readonly ProfileSettings[]): Simulation;
 }
 

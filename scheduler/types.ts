@@ -8,7 +8,6 @@ import type { LoadedPluginState } from "./extension/loaded_plugin.ts";
 import type { ProfileSettings } from "./plugins/settings.ts";
 
 export interface SchedulerConfig {
-  /** This instance's unique identity for leader election. */
   readonly identity: string;
   /** Only pods with this `spec.schedulerName` are scheduled. */
   readonly schedulerName: string;
@@ -58,7 +57,6 @@ export interface Scheduler extends Component {
   queue(): readonly QueuedPod[];
 }
 
-/** An explanation of why a pod is on its node, or is unscheduled. */
 export interface SchedulingExplanation extends Explanation {
   readonly gate: string | null;
   /** The pod's last decision, if this instance made it and still has the record. */

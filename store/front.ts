@@ -45,7 +45,6 @@ export interface Consensus {
   /** Resolves when this member has applied everything that was committed at the time of the call. */
   readIndex(): Promise<void>;
   leads(): boolean;
-  /** Called when the first watch is opened. */
   watched?(): void;
   /** Takes a snapshot and truncates the log. It is absent if there is no log. */
   snapshot?(): Promise<void>;

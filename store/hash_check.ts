@@ -54,7 +54,6 @@ export class HashCheck {
   #retry: Timer | null = null;
   #round: Round | null = null;
   #number = 0;
-  /** The first key of the next request. */
   #from = "";
   #requestsLeft = 0;
 

@@ -65,7 +65,6 @@ export class Link {
     void this.#dial();
   }
 
-  /** Whether the link is connected and the member has identified itself. */
   get up(): boolean {
     return this.#leaderHint !== null;
   }

@@ -4,7 +4,6 @@ import { storeLimits } from "./limits.ts";
 import type { Revision, Store } from "./types.ts";
 import { decodeCommand, encodeCommand } from "./wire.ts";
 
-/** The parts of the platform that an in-memory store uses. */
 export type LocalStoreDeps = FrontDeps;
 
 export interface LocalStore extends Store {

@@ -10,7 +10,6 @@ const defaultMaxLearners = 1;
 /** A learner can be promoted once it has this fraction of the leader's log (etcd: readyPercent). */
 const readyFraction = 0.9;
 
-/** Returns the membership API of a single-member store, which rejects all changes. */
 export function fixedMembership(memberId: () => string): Membership {
   const list = () => Promise.resolve([{ id: memberId(), peerAddress: "", clientAddress: "", isLearner: false }]);
   const refuse = () =>

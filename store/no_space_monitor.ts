@@ -11,7 +11,6 @@ export interface NoSpaceMonitorDeps {
   readonly raise: (member: string) => void;
   /** Clears a member's alarm. Leader only. */
   readonly end: (member: string) => void;
-  /** Whether the disk has free space and the store is within its quota. */
   readonly hasSpace: () => Promise<boolean>;
   readonly hasMetQuota: () => boolean;
   readonly sendNote: (member: string, note: Uint8Array) => void;

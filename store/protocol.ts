@@ -62,7 +62,6 @@ export interface Method<Args extends readonly unknown[], Result> {
  */
 export type Route = "leader" | "preferLeader" | "any" | "leaderOrAny";
 
-/** Encodes a value as one message field, and decodes it. */
 export interface Codec<T> {
   encode(value: T): unknown;
   /** @param copy whether to copy byte fields, so that the result does not keep the message alive */

@@ -68,7 +68,6 @@ class RemoteStore implements Store {
   readonly #watchRoute: Route;
   readonly #skipsDiscovery: boolean;
   readonly #currentEndpoints: (() => readonly Address[]) | undefined;
-  /** The calls that are waiting for a link or the leader to change. */
   readonly #waiting = new Set<() => void>();
   #leader: LeaderHint | null = null;
   /** The discovery timer, which runs while there is no link to the leader. */

@@ -13,7 +13,6 @@ import { searchOneKey } from "./search.ts";
 export type * from "./history.ts";
 
 export interface CheckOptions {
-  /** The maximum number of search steps over all keys. */
   readonly stepsMax?: number;
   /** The values that a key may hold at first. By default it does not exist. */
   readonly initial?: (key: string) => readonly RegisterValue[];
@@ -25,7 +24,6 @@ export type LinearizabilityResult =
     readonly verdict: "violated";
     readonly steps: number;
     readonly key: string;
-    /** The operations on `key`, sorted by call time. */
     readonly history: readonly RegisterOperation[];
   }
   /** The search reached its step limit, so nothing is proven. */

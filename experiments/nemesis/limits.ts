@@ -5,7 +5,6 @@ export const keysPerWindow = 16;
 export const stepsPerWindow = 5_000_000;
 /** The run ends if more windows than this are waiting for responses. */
 export const openWindowsMax = 12;
-/** Pause between two faults. */
 export const calmMsMin = 500;
 export const calmMsMax = 4_000;
 /** How long a pause, a partition, slow links or a full disk last. */
@@ -24,7 +23,6 @@ export const compactPeriodMs = 20_000;
 export const compactKeep = 5_000;
 /** The time that watches get to catch up after the run has ended and all faults are healed. */
 export const drainMs = 20_000;
-/** The maximum number of violation messages kept. All violations are counted. */
 export const maxViolationMessages = 50;
 /** The slowest watch fails when more events and acknowledged writes than this are waiting for it. */
 export const pendingMax = 500_000;

@@ -1,7 +1,6 @@
 import { pauseMsMax } from "./limits.ts";
 import type { NemesisReport } from "./run.ts";
 
-/** Formats the progress line that is printed during a run. */
 export function progressLine(report: NemesisReport): string {
   const { operations, watches, linearizable } = report;
   const faults = Object.values(report.faults).reduce((a, b) => a + b, 0);

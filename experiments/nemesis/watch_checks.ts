@@ -43,7 +43,6 @@ export class WatchChecker {
   readonly name: string;
   readonly #matches: (key: string) => boolean;
   readonly #onViolation: (violation: WatchViolation) => void;
-  /** Deliveries that were not compared yet. */
   #delivered: DeliveredEvent[] = [];
   /** The revisions at which the watch was opened or reopened, where not yet compared. */
   #openRevisions: number[] = [];

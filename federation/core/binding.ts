@@ -133,7 +133,6 @@ export interface BindingInput {
   readonly previous: Omit<BindingSpec, "resource">;
   /** The policy that selects the template, with its decision. */
   readonly claim: { readonly policy: Readonly<PropagationPolicy>; readonly decision: Decision } | undefined;
-  /** The bindings of the workloads that depend on the template. */
   readonly dependents: readonly Readonly<ResourceBinding>[];
   /** Whether a namespace or CRD contains bound objects. It then needs a binding too, to record its deletion. */
   readonly hasContents: boolean;

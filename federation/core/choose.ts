@@ -45,7 +45,6 @@ export function isDivided({ replicaScheduling }: Placement, replicas: number | u
     replicaScheduling.replicaSchedulingType !== "Duplicated";
 }
 
-/** Whether the division depends on the members' capacity. */
 export function isDynamic({ replicaScheduling }: Placement): boolean {
   return replicaScheduling?.replicaDivisionPreference === "Aggregated" ||
     replicaScheduling?.weightPreference?.dynamicWeight !== undefined;

@@ -8,7 +8,6 @@ import { kindKey } from "./names.ts";
 const hubAnnotations = ["kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision"];
 const jobLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
-/** Returns a copy of the template without hub-specific fields. */
 export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Template>): Template {
   const { name, namespace, labels, annotations } = metadata;
   const object = clone({

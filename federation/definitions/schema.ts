@@ -84,7 +84,6 @@ export const conditions: Schema = listOf(
 export const count: Schema = integer(0);
 export const taintEffect: Schema = oneOf("NoSchedule", "NoExecute");
 
-/** The JSONPath of a column that shows a condition's status. */
 export function conditionColumn(type: string): string {
   return `.status.conditions[?(@.type=="${type}")].status`;
 }

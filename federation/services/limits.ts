@@ -4,5 +4,4 @@
 export const workersPerCluster = 4;
 /** The initial backoff while waiting for CRDs to be served. It doubles on each retry. */
 export const installRetryMs = 50;
-/** The number of consecutive failures after which a warning is logged. */
 export const failuresBeforeWarning = 8;

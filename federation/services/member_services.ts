@@ -12,7 +12,6 @@ export interface ClusterSet extends Pick<CacheEvents, "exportChanged" | "service
   readonly hubId: string;
   sources(key: string): Source[];
   exportedKeys(): string[];
-  /** Called when a member's state changes, which affects every Service. */
   stateChanged(): void;
 }
 
@@ -24,7 +23,6 @@ export class MemberServices {
   readonly #scope: Scope;
   readonly #queue: WorkQueue<string>;
   #state: Source["state"];
-  /** The most recent cache that finished syncing. */
   #cache: MemberCache | null = null;
 
   constructor(member: Member, set: ClusterSet, deps: FederationDeps) {

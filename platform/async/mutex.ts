@@ -19,7 +19,6 @@ export class Mutex {
 export class KeyedMutex<K = string> {
   readonly #tails = new Map<K, Promise<void>>();
 
-  /** The number of keys that have a running or queued task. */
   get size(): number {
     return this.#tails.size;
   }

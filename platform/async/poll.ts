@@ -2,7 +2,6 @@ import type { Platform } from "../mod.ts";
 
 export interface PollOptions {
   readonly timeoutMs: number;
-  /** The pause between two checks. */
   readonly intervalMs: number;
   /** Ends the wait early: the call rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;

@@ -8,7 +8,6 @@ import { zstdFrames } from "./zstd_frames.ts";
 /** Large chunks reduce the per-call overhead of zlib: 275 MB take 0.8 s, half as long as with 16 KB chunks. */
 const chunkSize = 256 * 1024;
 
-/** Pipes `bytes` through a transform. An error of either ends the iteration. */
 function piped(bytes: AsyncIterable<Uint8Array>, through: Transform): AsyncIterable<Uint8Array> {
   pipeline(Readable.from(bytes), through, () => {});
   return through;

@@ -161,7 +161,6 @@ function alternativeNames(request: x509.Pkcs10CertificateRequest): x509.JsonGene
   return new x509.SubjectAlternativeNameExtension(extension.rawData).names.toJSON();
 }
 
-/** Imports a CA's private key and selects the signing algorithm for its type. */
 async function importCaKey(pem: string): Promise<{ key: CryptoKey; algorithm: { name: string; hash: string } }> {
   const der = x509.PemConverter.decodeFirst(pem);
   const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };

@@ -3,7 +3,6 @@ import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
 import { nativeDatagrams } from "./own_datagrams.ts";
 
-/** Returns a Node.js error's code, such as EADDRINUSE. */
 function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }

@@ -242,7 +242,6 @@ function treeFile(libc: Libc, descriptor: number, fail: (doing: string) => never
   };
 }
 
-/** Decodes the kernel's `struct statx`. */
 function entryOf(buffer: Uint8Array<ArrayBuffer>): TreeEntry {
   const view = new DataView(buffer.buffer);
   const mode = view.getUint16(28, true);

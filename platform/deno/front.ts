@@ -8,7 +8,6 @@ import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
 import { type InitialBytes, readInitialBytes } from "./upgraded.ts";
 
-/** The TLS proxy's state for one connection to the backend server. */
 export interface BackendConnection {
   readonly caller: Caller;
   readonly times: RequestTimes;

@@ -41,7 +41,6 @@ export function parseHead(bytes: Uint8Array): HttpHead | null {
   return { first: [a, b, c], headers, lines };
 }
 
-/** Whether a request is a protocol upgrade without a body. */
 export function asksForUpgrade({ first, headers }: HttpHead): boolean {
   const upgrades = (headers.get("connection") ?? "").toLowerCase().split(",").some((it) => it.trim() === "upgrade");
   const empty = (headers.get("content-length") ?? "0") === "0" && !headers.has("transfer-encoding");

@@ -29,7 +29,6 @@ export { collectAtRest, releaseStartupMemory } from "./process_memory.ts";
 export interface DenoPlatformOptions {
   /** Runs cheap file operations synchronously. See {@linkcode directDisk}. */
   readonly isDiskDirect?: boolean;
-  /** The component name to include in every log line. */
   readonly component: string;
   /** Default "info". */
   readonly logLevel?: LogLevel;

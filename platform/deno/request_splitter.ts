@@ -19,7 +19,6 @@ const framing = /\r\n(content-length|transfer-encoding|upgrade):[ \t]*([^\r\n]*)
  * request, it stops parsing at the first unusual framing and forwards everything from there on.
  */
 export class RequestSplitter {
-  /** The number of requests forwarded so far. */
   requests = 0;
   #state: State = "head";
   /** The number of body bytes to skip before parsing resumes. */

@@ -1,7 +1,6 @@
 import { idleConnectionMs, requestHeadMs } from "../limits.ts";
 import type { Clock, Timer, Timers } from "../mod.ts";
 
-/** The clock and timers by which durations are measured. */
 export interface Time {
   readonly clock: Pick<Clock, "monotonic">;
   readonly timers: Pick<Timers, "schedule">;
@@ -45,13 +44,11 @@ export class RequestTimes {
     if (!this.#inHead && this.#activeHandlers === 0) this.#since = this.#time.clock.monotonic();
   }
 
-  /** Called when a handler starts. */
   begun(): void {
     this.#activeHandlers++;
     this.#inHead = false;
   }
 
-  /** Called when a response is complete. */
   ended(): void {
     this.#activeHandlers--;
     this.#since = this.#time.clock.monotonic();

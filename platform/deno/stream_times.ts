@@ -23,7 +23,6 @@ export class StreamTimes {
     this.#timer = this.#schedule();
   }
 
-  /** Called when a request arrives. */
   begun(): void {
     this.#used = true;
   }

@@ -45,7 +45,6 @@ export function faultyStreams(streams: Streams, faults: LinkFaults): Streams {
   };
 }
 
-/** Waits for the round trip that opening a connection takes. */
 export async function roundTrip(link: Link, signal?: AbortSignal | null): Promise<void> {
   if (link.out.condition !== null) await link.out.pass(signal);
   if (link.in.condition !== null) await link.in.pass(signal);

@@ -31,7 +31,6 @@ export interface GrpcClientCall {
   send(message: Uint8Array): void;
   /** Half-closes the call: no more messages will be sent. */
   end(): void;
-  /** Cancels the call without invoking `onEnd`. */
   cancel(): void;
 }
 

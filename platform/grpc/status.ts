@@ -22,7 +22,6 @@ export const grpcCode = {
   unauthenticated: 16,
 } as const;
 
-/** A non-OK gRPC status. */
 export class GrpcError extends Error {
   override readonly name = "GrpcError";
   readonly code: number;

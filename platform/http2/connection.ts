@@ -148,7 +148,6 @@ export class Http2Connection {
     }
   }
 
-  /** Called when the transport closes. */
   ended(error?: Error): void {
     this.#shutDown(error ?? (this.#streams.size > 0 ? new Error("The connection ended") : null));
   }

@@ -8,7 +8,6 @@ import type { Field } from "./hpack_table.ts";
 import type { Http2Stream } from "./stream.ts";
 
 export interface Call {
-  /** The request headers, including pseudo-headers. */
   readonly fields: readonly Field[];
   readonly body: Uint8Array | null;
   readonly signal: AbortSignal | null;
@@ -42,7 +41,6 @@ export class Http2Fetcher {
     throw new NetworkError("The server takes no request", { notSent: true });
   }
 
-  /** Closes all connections, which fails the requests in flight. */
   close(): void {
     this.#closing.abort();
     for (const connection of this.#connections.splice(0)) connection.close();

@@ -55,7 +55,6 @@ export class ConnectionError extends Error {
   }
 }
 
-/** An error that ends only one stream, with RST_STREAM and this code. */
 export class StreamFault extends Error {
   override readonly name = "StreamFault";
   readonly streamId: number;

@@ -3,7 +3,6 @@ import type { Field } from "./hpack_table.ts";
 
 export interface StreamPort {
   writeHeaders(stream: Http2Stream, fields: readonly Field[], end: boolean): void;
-  /** Called when the stream has data to send. */
   ready(stream: Http2Stream): void;
   reset(stream: Http2Stream, code: number): void;
   /** Called when the application has consumed `bytes` of received data. */
@@ -47,7 +46,6 @@ export class Http2Stream {
   /** Once true, nothing more is sent or delivered. */
   closed = false;
 
-  /** The flow control windows, which the connection maintains. */
   sendWindow: number;
   receiveWindow: number;
   /** The bytes received but not yet reported to {@linkcode taken}. */

@@ -19,7 +19,6 @@ export function connectedPair(
   return { server: ends.server, client: ends.client };
 }
 
-/** Lets pending microtasks run. */
 export async function settle(rounds = 50): Promise<void> {
   for (let i = 0; i < rounds; i++) await Promise.resolve();
 }

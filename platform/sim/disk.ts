@@ -25,7 +25,6 @@ export interface DiskFaults {
   /** Share of syncs that take up to `syncSpikeMs`. */
   syncSpikeRate: number;
   syncSpikeMs: number;
-  /** Bytes that all files together may hold. */
   capacityBytes: number;
 }
 
@@ -66,7 +65,6 @@ export class SimDisk {
     this.#root.crash(this.#random, keep ? "kept" : null);
   }
 
-  /** Corrupts a file by flipping bit `bit` of the byte at `offset`. */
   flipBit(path: string, offset: number, bit = 0): void {
     this.#file(path).flipBit(offset, bit);
   }

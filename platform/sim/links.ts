@@ -99,7 +99,6 @@ export class Links {
     return link.delayMs + link.jitterMs * this.#random.next();
   }
 
-  /** Whether the next segment breaks its connection. */
   resets(from: string, to: string): boolean {
     const { resetRate } = this.#of(from, to);
     return resetRate > 0 && this.#random.next() < resetRate;

@@ -10,7 +10,6 @@ interface Segment {
   readonly at: number;
 }
 
-/** The parts of the world that one direction of a connection needs. */
 export interface PipeWorld {
   readonly scheduler: Scheduler;
   readonly links: Links;
@@ -35,7 +34,6 @@ export class Pipe {
   #closed = false;
   #stalledSince: number | null = null;
   #undeliveredBytes = 0;
-  /** Called on the receiving side with each segment. */
   onDeliver: (payload: unknown) => void = () => {};
   /** Called on the sending side after each delivery, when {@linkcode undeliveredBytes} has decreased. */
   onDrained: () => void = () => {};

@@ -102,7 +102,6 @@ export class Scheduler {
     return this.#nowMs;
   }
 
-  /** Tasks run so far. */
   get executed(): number {
     return this.#executed;
   }

@@ -24,7 +24,6 @@ export class SimWebSocket implements WebSocketChannel {
     return this.#endpoint.closed ? 0 : this.#endpoint.undeliveredBytes;
   }
 
-  /** Called when the handshake completes. */
   open(): void {
     const endpoint = this.#endpoint;
     endpoint.onMessage = (payload) => this.#receive(payload as HttpMessage); // Only HttpMessages are sent here.

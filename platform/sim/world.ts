@@ -73,14 +73,12 @@ export interface World {
   readonly seed: number;
   /** Virtual milliseconds. */
   readonly nowMs: number;
-  /** Tasks run so far. */
   readonly executed: number;
   /** Timers of running processes that have neither fired nor been cancelled. */
   readonly pendingTimers: number;
   readonly network: SimNetworkControl;
   /** The test driver's random generator, which is independent of the hosts' generators. */
   readonly random: Prng;
-  /** Returns the named host, creating and starting it on first use. */
   host(name: string): SimHost;
   /** Schedules `fn` in virtual time for the test driver, independently of any host. */
   schedule(delayMs: number, fn: () => void): void;

@@ -12,7 +12,6 @@ export interface SpdyTransport {
   close(): void;
 }
 
-/** Adapts a raw byte connection as a SPDY transport. `readBytes` is the read buffer size. */
 export function byteTransport(connection: ByteConnection, readBytes: number): SpdyTransport {
   const buffer = new Uint8Array(readBytes);
   return {
@@ -81,7 +80,6 @@ export class SpdyStream {
     this.#forgetWhenDone();
   }
 
-  /** The connection calls this with the stream's incoming data. */
   take(bytes: Uint8Array, fin: boolean): void {
     if (this.#ended) return this.#connection.consumed(bytes.length);
     if (bytes.length > 0) this.#chunks.push(bytes);
@@ -90,7 +88,6 @@ export class SpdyStream {
     this.#forgetWhenDone();
   }
 
-  /** The connection calls this when the stream is reset. */
   breakOff(): void {
     this.#reset = true;
     this.#ended = true;
@@ -181,7 +178,6 @@ export class SpdyConnection {
     if (this.#unread <= maxUnreadBytes) this.#resumeReading();
   }
 
-  /** A stream calls this when it has ended. */
   forget(id: number): void {
     this.#streams.delete(id);
   }

@@ -22,7 +22,6 @@ export const frameTypes = {
   windowUpdate: 9,
 } as const;
 
-/** Ends the sender's half of a stream. */
 export const flagFin = 1;
 const version = 3;
 const headLength = 8;

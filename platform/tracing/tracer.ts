@@ -2,7 +2,6 @@ import type { TraceContext } from "../../base/trace_context.ts";
 import type { Clock, Random } from "../mod.ts";
 import { type AttributeValue, nanosOf, otlpAttribute, otlpKinds, type OtlpSpan, type SpanKind } from "./otlp.ts";
 
-/** One timed operation in a trace. It is exported when it ends. */
 export interface Span {
   readonly context: TraceContext;
   child(name: string, kind: SpanKind): Span;

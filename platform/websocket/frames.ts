@@ -30,7 +30,6 @@ export class MessageReader {
   #pending: Uint8Array = new Uint8Array(0);
   #parts: Uint8Array[] = [];
   #size = 0;
-  /** The opcode of the fragmented message; null if none is under way. */
   #opcode: number | null = null;
 
   /** @throws WebSocketError */

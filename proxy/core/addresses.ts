@@ -25,7 +25,6 @@ export function isInSpan(value: number, { first, last }: Ipv4Range): boolean {
   return value >= first && value <= last;
 }
 
-/** Returns a predicate for the addresses in any of these CIDRs. */
 export function inRanges(cidrs: readonly string[]): (address: string) => boolean {
   const spans = cidrs.flatMap((cidr) => spanOf(cidr) ?? []);
   return (address) => spans.some((span) => isInSpan(addressNumber(address), span));

@@ -24,7 +24,6 @@ export class FlowTable<F extends Flow> {
     return this.#flows.size;
   }
 
-  /** Returns the flow and marks it as most recently used. */
   use(key: string, now: number): F | null {
     const known = this.#flows.get(key);
     if (known === undefined) return null;
@@ -45,7 +44,6 @@ export class FlowTable<F extends Flow> {
     return null;
   }
 
-  /** Removes and returns the flows that have been idle for too long. */
   expire(now: number): F[] {
     const expired: F[] = [];
     for (const [key, { flow, usedMs }] of this.#flows) {

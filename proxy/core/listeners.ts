@@ -2,7 +2,6 @@ import { lowPortOffset } from "../limits.ts";
 import type { ConnectionFilter } from "./permits.ts";
 import type { Endpoint, Route, RouteTable } from "./table.ts";
 
-/** An address to listen on, and the route that serves it. */
 export interface Binding {
   readonly ip: string;
   readonly port: number;
@@ -57,7 +56,6 @@ export interface NodeNetwork {
   readonly listenPort: (address: string, port: number) => number | null;
 }
 
-/** The network of a machine whose addresses are all on the loopback interface. */
 export const loopbackNetwork: NodeNetwork = { nodeOf: () => null, listenPort: () => null };
 
 /** Returns the ports to try for a binding, best first. Ports below 1024 get a fallback, as they need privileges. */

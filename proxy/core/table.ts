@@ -37,7 +37,6 @@ export interface Route {
 /** Has an entry for every node in {@linkcode RouteContext.zones}. */
 type ByNode = ReadonlyMap<string, readonly Endpoint[]>;
 
-/** The facts about nodes that routes depend on. */
 export interface RouteContext {
   /** The nodes of this machine, each with its zone or "". */
   readonly zones: ReadonlyMap<string, string>;

@@ -16,7 +16,6 @@ export interface BinderDeps {
   readonly stop: AbortSignal;
   /** Returns the pod's pending status write, if any, which must complete before the bind. */
   readonly settle: (uid: string) => Promise<unknown> | undefined;
-  /** Called when `size` decreases. */
   readonly onSlotFree: () => void;
 }
 

@@ -5,7 +5,6 @@ import type { FilterRunner } from "./filter_runner.ts";
 import type { NodeInfo } from "./node_info.ts";
 import { outsideCode } from "./profile.ts";
 
-/** Why a pod fits nowhere. */
 export interface Diagnosis {
   /** Upstream's message, used in the Event and the pod condition. */
   readonly message: string;

@@ -12,7 +12,6 @@ export type ClusterEvent =
   /** Also sent when a pod's nomination is cleared, which frees the resources reserved for it. */
   | { readonly kind: "AssignedPodDelete"; readonly pod: PodInfo }
   | { readonly kind: "AssignedPodUpdate"; readonly old: PodInfo; readonly pod: PodInfo }
-  /** A PVC, PersistentVolume or StorageClass has changed. */
   | { readonly kind: "StorageChange" }
   /** Devices were added or freed, or a ResourceClaim or DeviceClass has changed. */
   | { readonly kind: "DeviceChange" }

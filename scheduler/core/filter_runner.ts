@@ -3,7 +3,6 @@ import type { Check } from "./plugin.ts";
 import { type ListedFilter, outsideCode, type Preselected, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Why one filter plug-in rejects a node. */
 export interface FilterFailure {
   readonly plugin: string;
   readonly reasons: readonly string[];

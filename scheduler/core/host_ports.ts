@@ -9,7 +9,6 @@ export interface HostPort {
 
 const anyAddress = "0.0.0.0";
 
-/** The host ports that a pod takes: those of its containers and sidecars. */
 export function hostPortsOf(pod: Readonly<Pod>): readonly HostPort[] {
   const ports: HostPort[] = [];
   const spec = pod.spec;

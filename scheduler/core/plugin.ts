@@ -34,7 +34,6 @@ export type Release = (wasBound: boolean) => void;
 export type PreFilterResult = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
 
 export interface Filter {
-  /** Returns why the pod cannot run on the node, or an empty list if it can. */
   reject(pod: PodInfo, node: NodeInfo): readonly string[];
   /** If this returns false, the filter is skipped for the pod. */
   applies?(pod: PodInfo): boolean;
@@ -103,7 +102,6 @@ export interface Score {
   raw(pod: PodInfo, node: NodeInfo): number;
   /** How raw scores map to 0-100: unchanged, scaled by the highest raw score, or scaled and inverted. */
   readonly normalize: "none" | "most" | "least";
-  /** If this returns false, the plugin adds no score for the pod. */
   applies?(pod: PodInfo): boolean;
   /**
    * How scores can be precomputed. If absent, the plugin runs for every pod and feasible node. `taints` and `affinity`
@@ -118,7 +116,6 @@ export type Rank = (nodes: readonly NodeInfo[]) => readonly number[];
 /** A score that needs cluster-wide state. It combines PreScore, Score and NormalizeScore. */
 export interface ClusterScore {
   readonly weight: number;
-  /** Returns the scoring function, or null if the plugin does not apply to the pod. */
   prepare(pod: PodInfo, cluster: Snapshot): Rank | null;
 }
 

@@ -67,7 +67,6 @@ function listedScore(name: string, score: Score | ClusterScore): ListedScore {
 export interface Preselected {
   /** Null: every node. */
   readonly nodes: ReadonlySet<string> | null;
-  /** The reason why all nodes were excluded, or null. */
   readonly reason: string | null;
   /** The plugins that restricted the nodes, sorted. */
   readonly plugins: readonly string[];
@@ -129,7 +128,6 @@ export class Profile {
     return null;
   }
 
-  /** Returns a pod's queue rank. Higher ranks are popped first. */
   rank(pod: PodInfo): number {
     for (const plugin of this.#sorters) {
       const rank = plugin.queueSort?.(pod) ?? null;
@@ -203,7 +201,6 @@ export class Profile {
     return code >= firstBit ? this.#compiled?.by.words(code, pod) ?? null : null;
   }
 
-  /** Returns whether a code has the same messages on every node. */
   isPrecise(code: number, pod: PodInfo): boolean {
     if (code >= firstBit) return this.#compiled?.by.words(code, pod) !== null;
     return code === outsideCode || this.filterOf(code)?.sameWords === true;

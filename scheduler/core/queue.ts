@@ -349,7 +349,6 @@ function backoffEndsFirst(a: Item, b: Item): boolean {
   return a.backoffUntil !== b.backoffUntil ? a.backoffUntil < b.backoffUntil : before(a, b);
 }
 
-/** Returns the heap's first live entry, discarding stale items. */
 function peek(heap: Heap<Item>): Entry | undefined {
   for (let top = heap.peek(); top !== undefined; top = heap.peek()) {
     if (top.ticket === top.entry.ticket) return top.entry;

@@ -8,7 +8,6 @@ import {
   selectorFromObject,
 } from "../../api/labels.ts";
 
-/** One term of a pod's affinity or anti-affinity to other pods. */
 export interface Term {
   /** A key that is equal for equivalent terms. */
   readonly id: string;

@@ -1,9 +1,7 @@
 import { labelOf, type NodeInfo, type PodInfo } from "./node_info.ts";
 import type { Term } from "./terms.ts";
 
-/** A selection of pods to count, and the topology key to count them by. */
 export interface CountQuery {
-  /** A key that is equal for equivalent queries. */
   readonly id: string;
   /** The node label whose values define the topology domains. */
   readonly topologyKey: string;

@@ -24,7 +24,6 @@ export class Blocks {
   readonly #kernel: Kernel;
   readonly #result: Int32Array;
   #blocks: Block[] = [];
-  /** The maximums by which the scores were normalized. */
   #maxTaints = 0;
   #maxAffinity = 0;
 

@@ -10,7 +10,6 @@ import {
 } from "../../asm/mod.ts";
 import { leastRequested } from "../plugins/node_resources_fit.ts";
 
-/** The calls that both the WASM kernel and the scalar one implement. */
 export type Kernel = Pick<ScoreEngine, "filter" | "score" | "pick">;
 
 /**

@@ -71,7 +71,6 @@ export function boltDatabase(buckets: readonly BoltBucket[]): { bytes: number; p
   };
 }
 
-/** One level of a tree: its pages, from left to right. */
 interface Level {
   /** The index of each page's first item (a pair in a leaf, a child page otherwise), followed by the item count. */
   readonly starts: number[];

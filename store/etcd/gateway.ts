@@ -22,7 +22,6 @@ export interface GatewayConfig {
 }
 
 export interface Gateway {
-  /** The stream handler to pass to an HTTP/2 server. */
   readonly handler: StreamHandler;
   close(): void;
 }

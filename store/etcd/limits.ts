@@ -26,7 +26,6 @@ export const etcdLimits = {
   snapshotTurnBytes: 256 * 1024,
   /** A snapshot restarts if its revision is compacted meanwhile, up to this many attempts. */
   snapshotAttempts: 3,
-  /** The most concurrent snapshots per gateway. */
   snapshotsMax: 2,
   /** The pause after every member of a real etcd has been tried. */
   memberRetryMs: 50,

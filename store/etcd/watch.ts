@@ -175,7 +175,6 @@ interface StreamPort {
   sendEvents(events: readonly Input<"Event">[], revision: number): void;
   congested(): boolean;
   progressed(revision: number): void;
-  /** Called after the watch has ended and notified the client. */
   ended(): void;
   /** Called with false when the watch loses its member, and with true when it has one again. */
   served(isServed: boolean): void;
@@ -219,7 +218,6 @@ class StreamWatch implements WatchSink {
     if (this.#wantsProgress) this.#watch.requestProgress();
   }
 
-  /** Restarts a watch that was paused for a slow client. */
   resume(): void {
     if (this.#paused && !this.#closed) this.start();
   }

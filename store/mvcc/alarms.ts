@@ -9,7 +9,6 @@ export class Alarms {
     return false;
   }
 
-  /** Lists the alarms, sorted by member and then by kind. */
   list(): Alarm[] {
     return [...this.#active.keys()].sort().flatMap((name) => this.#active.get(name) ?? []);
   }

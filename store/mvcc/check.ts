@@ -32,7 +32,6 @@ export function isReadOnly(request: TxnRequest): boolean {
   return request.success.every(reads) && request.failure.every(reads);
 }
 
-/** Whether either branch contains a put at any depth. */
 export function hasPut(request: TxnRequest): boolean {
   const puts = (operation: Operation): boolean =>
     operation.kind === "put" || (operation.kind === "txn" && hasPut(operation.request));

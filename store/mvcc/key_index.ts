@@ -54,7 +54,6 @@ export function liveAt(record: KeyRecord, revision: number): KeyValue | undefine
   return kv === undefined || kv.version === 0 ? undefined : kv;
 }
 
-/** The ordered index of every key that has a kept version. */
 export class KeyIndex {
   readonly #tree = new BTree<KeyRecord>();
   #bytes = 0;

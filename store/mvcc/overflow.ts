@@ -61,7 +61,6 @@ export class PlacedVersion implements KeyValue {
     from.release();
   }
 
-  /** Frees the value after its version was compacted. */
   release(): void {
     this.#location.release();
   }

@@ -22,7 +22,6 @@ const countedMagic = 0x31505353;
 const endOfList = 0xffffffff;
 const littleEndian = true;
 
-/** A part is emitted once it reaches this size. */
 const partBytes = 256 * 1024;
 /** Old values may be read from disk one by one, so after this many an empty part lets the consumer yield. */
 const valuesPerPause = 8;
@@ -119,7 +118,6 @@ export class SettledSnapshot {
     this.#writer = writeHeader({ revision, compactRevision: revision, leases: granted, alarms: [] });
   }
 
-  /** Adds a pair. Returns a part if one is full, and otherwise null. */
   add(kv: KeyValue): Uint8Array | null {
     writePair(this.#writer, kv);
     return this.#writer.length < partBytes ? null : takePart(this.#writer);
@@ -161,7 +159,6 @@ function writeHeader({ revision, compactRevision, leases, alarms }: SnapshotHead
   return writer;
 }
 
-/** Encodes a snapshot as a single buffer, for tests and checkers. */
 export function encodeSnapshot(mvcc: Mvcc): Uint8Array {
   const snapshot = new SnapshotOfMvcc(mvcc);
   try {
@@ -204,7 +201,6 @@ function readAlarms(mvcc: Mvcc, reader: ByteReader): void {
   }
 }
 
-/** Returns a copy of what has been written, and empties the writer. */
 function takePart(writer: ByteWriter): Uint8Array {
   const part = writer.finish().slice();
   writer.reset(0);

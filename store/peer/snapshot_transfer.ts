@@ -50,7 +50,6 @@ export class SnapshotSender {
     this.#idleTicks = 0;
   }
 
-  /** Returns the chunks that the window currently allows. */
   next(): PeerFrame[] {
     const frames: PeerFrame[] = [];
     const { point } = this;

@@ -21,18 +21,15 @@ export interface TransportConfig extends MemberIdentity, RouteConfig {
   readonly tickMs: number;
 }
 
-/** The callbacks by which the transport informs its member, synchronously. */
 export interface TransportEvents {
   onMessage(message: Message): void;
   onNote(from: MemberId, note: Uint8Array): void;
   /** Called when the leader goes quiescent. Its next heartbeat is `ticks` ticks away. */
   onRest(from: MemberId, ticks: number): void;
-  /** Called when a peer leaves quiescence. */
   onWake(from: MemberId): void;
   onConnected(member: MemberId): void;
   /** Called when an incoming or outgoing connection with a peer ends. */
   onConnectionLost(member: MemberId): void;
-  /** Called when messages to a peer were dropped. */
   onDropped(member: MemberId): void;
   onSnapshotSent(member: MemberId, delivered: boolean): void;
   /** Called when a peer reports that this member was removed from the cluster. */
@@ -42,7 +39,6 @@ export interface TransportEvents {
   wasRemoved(member: MemberId): boolean;
   /** Returns the configuration stored in a snapshot. @throws RangeError if the snapshot is invalid */
   configurationIn(snapshot: Uint8Array): Configuration;
-  /** Reads a snapshot from disk. Returns null if it no longer exists. */
   loadSnapshot(point: SnapshotPoint): Promise<Uint8Array | null>;
 }
 

@@ -31,7 +31,6 @@ const roundsMax = 1000;
 
 export interface TestClusterOptions {
   readonly members: readonly MemberId[];
-  /** Members that start without a configuration, to be added. */
   readonly joining?: readonly MemberId[];
   readonly electionTicks?: number;
   readonly heartbeatTicks?: number;
@@ -188,7 +187,6 @@ export class TestCluster {
     }
   }
 
-  /** Snapshots the entries that `id` has applied, and compacts its log. */
   compact(id: MemberId, retain: number): void {
     const member = this.member(id);
     const index = member.appliedIndex;

@@ -39,7 +39,6 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   state.soonTicks = state.electionTimer.silentTicks + rank * lostLeaderStaggerTicks;
 }
 
-/** Called when messages to `member` were dropped. */
 export function dropped(state: RaftState, member: MemberId): void {
   state.progress.get(member)?.unreachable();
 }

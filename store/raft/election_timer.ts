@@ -76,7 +76,6 @@ export class ElectionTimer {
     this.#silentTicks = 0;
   }
 
-  /** Starts timing another peer. */
   begin(): void {
     this.#silentTicks = 0;
     this.#unheardTicks = 0;

@@ -5,7 +5,6 @@ import { envelope, type RaftState } from "./state.ts";
 
 /** Leader transfer (thesis §3.10): the target campaigns as soon as it has every entry. */
 
-/** Starts a transfer to `target`. It does nothing unless this member is the leader. */
 export function transferLeadership(state: RaftState, target: MemberId): void {
   const progress = state.progress.get(target);
   if (state.role !== "leader" || progress === undefined || !isVoter(state.configuration, target)) return;
@@ -14,7 +13,6 @@ export function transferLeadership(state: RaftState, target: MemberId): void {
   if (progress.match === state.log.lastIndex) sendTimeoutNow(state, target);
 }
 
-/** Aborts a transfer that has taken too long. */
 export function tickLeaderTransfer(state: RaftState): void {
   if (++state.handoverTicks >= leaderTransferElections * state.config.electionTicks) state.transferTarget = null;
 }

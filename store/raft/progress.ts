@@ -33,7 +33,6 @@ export class Progress {
   owedCommit: LogIndex = 0;
   /** Forces an append, even an empty one, because a heartbeat response suggested that one was lost. */
   nudge = false;
-  /** Entries were sent since the last tick. */
   sentInTick = false;
 
   /** @param next the first entry that the follower may lack @param electionTimer its timer, kept across terms */
@@ -99,7 +98,6 @@ export class Progress {
     this.#probeSent = true;
   }
 
-  /** Pauses sending until the follower responds. */
   pauseProbe(): void {
     this.#probeSent = true;
   }
@@ -112,7 +110,6 @@ export class Progress {
     this.sentCommit = 0;
   }
 
-  /** Records that an append of `count` entries, ending at index `last`, was sent. */
   sent(last: LogIndex, count: number): void {
     this.nudge = false;
     if (this.#state === "probe") this.#probeSent = true;

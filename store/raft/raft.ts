@@ -52,7 +52,6 @@ export class Raft {
     };
   }
 
-  /** Returns an entry's term, or null if it was compacted or is beyond the end. */
   termAt(index: LogIndex): Term | null {
     return this.#state.log.termAt(index);
   }
@@ -119,7 +118,6 @@ export class Raft {
     dropped(this.#state, member);
   }
 
-  /** Called when a snapshot transfer to `member` ends. */
   snapshotSent(member: MemberId, delivered: boolean): void {
     snapshotSent(this.#state, member, delivered);
   }

@@ -23,7 +23,6 @@ export class ReadRounds {
   #sequence = 0;
   #size = 0;
 
-  /** Reads accepted and not yet answered. */
   get size(): number {
     return this.#size;
   }

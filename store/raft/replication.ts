@@ -116,7 +116,6 @@ function stepAccepted(state: RaftState, message: AppendAccepted, progress: Progr
   }
 }
 
-/** Called when a snapshot transfer to `member` ends. */
 export function snapshotSent(state: RaftState, member: MemberId, delivered: boolean): void {
   const progress = state.progress.get(member);
   if (progress?.state !== "snapshot") return;

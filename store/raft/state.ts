@@ -41,7 +41,6 @@ export class RaftState {
   term: Term;
   vote: MemberId | null;
   leader: MemberId | null = null;
-  /** Whether this member needs prompt commit notifications. */
   wantsCommits = true;
   /** Whether ticks are being skipped; see rest.ts. */
   isResting = false;
@@ -55,7 +54,6 @@ export class RaftState {
   soonTicks: number | null = null;
   /** How many more campaigns use the short startup timeout. */
   earlyCampaigns = earlyCampaigns;
-  /** The peers that have been connected since the start. */
   readonly reached = new Set<MemberId>();
   /** The connection to the leader ended, and no leader was heard since. */
   lostLeader = false;
@@ -76,7 +74,6 @@ export class RaftState {
   leaving = false;
   readonly reads = new ReadRounds();
   transferTarget: MemberId | null = null;
-  /** Ticks since the leader transfer began. */
   handoverTicks = 0;
 
   // These fields hold the output; see ready.ts.

@@ -191,7 +191,6 @@ class RunningReplica<R> implements Replica<R> {
     else if (message.from === raft.status().leader) this.#ticker.heardLeader();
   }
 
-  /** Notifies the core of a connection change, which also ends a rest. */
   #connectionChanged(tellCore: () => void): void {
     input(this.#state, () => {
       tellCore();

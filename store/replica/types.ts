@@ -66,7 +66,6 @@ export interface ReplicaConfig extends RouteConfig {
 
 export type ReplicaDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "network" | "log" | "metrics">;
 
-/** The points at which tests can inject a crash. */
 export type FailpointName =
   | "beforePersist"
   | "afterSnapshotFile"

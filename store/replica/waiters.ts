@@ -83,7 +83,6 @@ interface ReadWaiter {
  * Reads that arrive meanwhile share the next one, since an index is only valid for reads that preceded its request.
  */
 export class ReadWaiters {
-  /** Reads for which no index has been requested yet. */
   #queued: ReadWaiter[] = [];
   #requested: { context: number; readonly waiters: ReadWaiter[]; retryTick: number } | null = null;
   /** Reads whose index is known but not yet applied. */

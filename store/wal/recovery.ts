@@ -9,7 +9,6 @@ export class LogReplay {
   hardState: HardState = { term: 0, vote: null, commit: 0 };
   /** The configuration before any entry; null once the segment that recorded it is gone. */
   configuration: Configuration | null = null;
-  /** The positions of all snapshot marks seen so far. */
   readonly marks: SnapshotPoint[] = [];
   /** The newest snapshot mark. */
   mark: SnapshotPoint = { index: 0, term: 0 };

@@ -109,14 +109,12 @@ export class Wal {
     }
   }
 
-  /** Whether the next segment is preallocated, or can be now. */
   async hasSpace(): Promise<boolean> {
     if (this.#closed) return false;
     if (await this.#spare === null) this.#spare = this.#prepareSpare();
     return await this.#spare !== null;
   }
 
-  /** Deletes the recycled segments to free their space. */
   async dropRecycled(): Promise<void> {
     const { disk } = this.#options;
     for (const path of this.#recycled.splice(0)) await disk.remove(path);

@@ -15,7 +15,6 @@ export interface CallOptions {
 }
 
 export interface Events {
-  /** The next event of a watch; null at its end. */
   next(): Promise<Loose>;
   close(): Promise<void>;
 }

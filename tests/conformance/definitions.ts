@@ -84,7 +84,6 @@ export async function undefine(api: Api, { name }: Definition): Promise<void> {
   await eventually(`${name} goes`, async () => (await api.call("GET", `${definitions}/${name}`)).code === 404);
 }
 
-/** `TYPE name` of the next `count` events that are no bookmarks. */
 export async function changes(events: Events, count: number): Promise<string[]> {
   const found: string[] = [];
   while (found.length < count) {

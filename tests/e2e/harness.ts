@@ -106,12 +106,10 @@ export class TestHome {
     return run(program, rest, { ...options, env: { ...this.#env, ...options.env } });
   }
 
-  /** The CLI, expected to succeed; all that it said. */
   async clusterOk(...args: string[]): Promise<string> {
     return succeeded(await this.cluster(args, { timeoutMs: 180_000 }));
   }
 
-  /** The CLI, running beside the test, which ends it. */
   start(args: readonly string[]): Deno.ChildProcess {
     const env = { NO_COLOR: "1", ...this.#env };
     const quiet = { stdin: "null", stdout: "null", stderr: "null" } as const;
@@ -129,7 +127,6 @@ export class TestHome {
     return ran.stdout;
   }
 
-  /** kubectl, expected to succeed; its output. */
   async ok(...args: string[]): Promise<string> {
     const ran = await this.kubectl(args);
     assert.equal(ran.code, 0, `kubectl ${args.join(" ")}: exit ${ran.code}\n${ran.stdout}\n${ran.stderr}`);

@@ -5,7 +5,6 @@ import type { ByteConnection, HttpClientOptions, Listener, Network, TlsIdentity 
 import type { Place } from "./peers.ts";
 
 export interface ConnectionKind {
-  /** Starts the server with which attempts succeed. */
   serve(): Promise<Listener>;
   /** Connects, sends something, waits for the response and closes. */
   attempt(place: Place, signal: AbortSignal): Promise<unknown>;
@@ -24,7 +23,6 @@ function https({ host, port }: Place): string {
   return `https://${host}:${port}/`;
 }
 
-/** Runs `work`, and calls `close` when it ends or the signal aborts. */
 async function closing<T>(signal: AbortSignal, close: () => void, work: () => Promise<T>): Promise<T> {
   signal.addEventListener("abort", close);
   try {

@@ -47,7 +47,6 @@ export interface Repetition {
   readonly attempts: number;
   /** The least growth for each attempt in any round after the first. */
   readonly growth: Usage;
-  /** The resources that grew in every round. */
   readonly leaks: readonly (keyof Usage)[];
 }
 

@@ -254,7 +254,6 @@ export class SimCluster {
     return `${shown.join(", ")}; expected ${this.expected.join(" ")}`;
   }
 
-  /** Notes each member's state hash at its applied index. */
   noteStates(): void {
     for (const member of this.members()) {
       const { memberId, appliedIndex } = member.status();

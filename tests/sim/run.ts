@@ -46,7 +46,6 @@ export interface SimOptions {
 
 /** Virtual time that a healed cluster gets to agree, and clients to finish. */
 const livenessMs = 20_000;
-/** Between two looks at the members' states. */
 const lookMs = 400;
 
 /** Runs one seed: faults and clients, then healing, then the checks. @throws SimFailure */

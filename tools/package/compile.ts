@@ -21,7 +21,6 @@ export function compiled(source: string): string {
     .join("\n");
 }
 
-/** Imports of `./x.ts` become imports of `./x.js`. */
 export function rewritten(code: string): string {
   return code.replaceAll(/\b(from\s*|import\s*\(?\s*)(["'])(\.{1,2}\/[^"'\n]+)\.ts\2/g, "$1$2$3.js$2");
 }

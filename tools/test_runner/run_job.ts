@@ -8,7 +8,6 @@ import { announcementOf, fileStartedBy } from "./report.ts";
 export interface JobOptions {
   /** The directory that the job's files are relative to. */
   readonly root: string;
-  /** How long one file may take. */
   readonly fileTimeoutMs: number;
   readonly signal: AbortSignal;
 }

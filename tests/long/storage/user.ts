@@ -5,7 +5,6 @@ export const image = "shop/tools:1";
 /** Pods are to outlast their kubelet, however long a busy machine takes to start the next. */
 export const patient = { terminationGracePeriodSeconds: 1, tolerations: [{ operator: "Exists" }] };
 
-/** A user who works with storage through kubectl. */
 export class User {
   readonly test: TestHome;
 

@@ -87,7 +87,6 @@ export class Users {
     return must(choices[this.#random.int(choices.length)], "there is a choice");
   }
 
-  /** Creates whatever is missing of the application and its policies. */
   async deploy(): Promise<string> {
     for (const slot of slots) {
       await attempt(this.#hub.create(slot.info, slot.make()));
