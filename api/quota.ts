@@ -47,12 +47,7 @@ function countName({ group, resource }: ResourceInfo): string {
 }
 
 /** Kinds of the core group that are also counted by their bare names. */
-const bareNames: ReadonlySet<string> = new Set([
-  "configmaps",
-  "replicationcontrollers",
-  "resourcequotas",
-  "secrets",
-]);
+const bareNames: ReadonlySet<string> = new Set(["configmaps", "replicationcontrollers", "resourcequotas", "secrets"]);
 
 /** Returns false for pods that are terminal or past their grace period. Those count only toward `count/pods`. */
 function isCharged(pod: Pod, now: number): boolean {

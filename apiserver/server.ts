@@ -194,11 +194,7 @@ async function startRoles(parts: ServerComponents, state: State): Promise<void> 
 }
 
 /** Retries an idempotent startup step while the store is slow or leaderless, since a restart would not help. */
-async function retryStep(
-  { log, timers }: ServerComponents,
-  state: State,
-  step: () => Promise<void>,
-): Promise<void> {
+async function retryStep({ log, timers }: ServerComponents, state: State, step: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
       return await step();

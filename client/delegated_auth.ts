@@ -91,9 +91,7 @@ export function createDelegatedAuth(
 
   return {
     async check({ request, peer }, attributes, what) {
-      if (inFlight >= limits.maxAccessReviews) {
-        return { allowed: false, status: 429, message: "Too many requests" };
-      }
+      if (inFlight >= limits.maxAccessReviews) return { allowed: false, status: 429, message: "Too many requests" };
       inFlight++;
       try {
         const user = await identify(request, peer);

@@ -38,9 +38,7 @@ export function certificateRequestController(
   async function approve(request: Request): Promise<Action | null> {
     const subject = await certificates.readRequest(requestPem(request));
     for (const approval of autoApprovals(request, subject)) {
-      if (await isAllowed(client, request, approval)) {
-        return condition(request, "approval", approved(approval));
-      }
+      if (await isAllowed(client, request, approval)) return condition(request, "approval", approved(approval));
     }
     return null;
   }

@@ -89,9 +89,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
   function onPod(pod: Readonly<Pod>): void {
     podScraper.follow(pod.metadata?.uid ?? "");
     const problem = usageAnnotationError(pod);
-    if (problem !== undefined) {
-      events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", problem);
-    }
+    if (problem !== undefined) events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", problem);
   }
 
   const view: MetricsView = {

@@ -94,9 +94,7 @@ export function applyConfig(
 ): ApplyResult {
   const self = { ...options.writer, operation: "Apply" as const };
   const applied: Json = {};
-  for (const [name, value] of Object.entries(ownableFields(config))) {
-    if (!options.ignored(name)) applied[name] = value;
-  }
+  for (const [name, value] of Object.entries(ownableFields(config))) if (!options.ignored(name)) applied[name] = value;
   const appliedFields = fieldSetOf(applied, type);
   const before = managers.find((it) => isSame(it, self));
   const others = managers.filter((it) => it !== before);

@@ -173,9 +173,7 @@ function checkStatus(
     else if (oldCertificate !== "") {
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
     }
-    if (certificate !== "") {
-      errors.push(...each(pemProblems(certificate), "status.certificate", "<certificate data>"));
-    }
+    if (certificate !== "") errors.push(...each(pemProblems(certificate), "status.certificate", "<certificate data>"));
   }
   return errors;
 }

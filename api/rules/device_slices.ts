@@ -207,11 +207,7 @@ function exceeds(a: string, b: string): boolean {
   return parseQuantity(a).nanos > parseQuantity(b).nanos;
 }
 
-function validatePolicy(
-  { value, requestPolicy }: DeviceCapacity,
-  isShared: boolean,
-  path: string,
-): FieldError[] {
+function validatePolicy({ value, requestPolicy }: DeviceCapacity, isShared: boolean, path: string): FieldError[] {
   if (requestPolicy === undefined) return [];
   if (!isShared) return [forbidden(path, "allowMultipleAllocations must be true")];
   const { default: fallback, validValues, validRange } = requestPolicy;
@@ -237,12 +233,7 @@ function validatePolicy(
     : validateValidRange(validRange, fallback, value, `${path}.validRange`);
 }
 
-function validateValues(
-  values: readonly string[],
-  fallback: string,
-  capacity: string,
-  path: string,
-): FieldError[] {
+function validateValues(values: readonly string[], fallback: string, capacity: string, path: string): FieldError[] {
   const isRepeat = duplicateDetector();
   const whole = (text: string) => String(bigValue(parseQuantity(text)));
   return [

@@ -25,13 +25,7 @@ const envFieldPaths = [
   "status.podIP",
   "status.podIPs",
 ];
-const volumeFields = [
-  "metadata.annotations",
-  "metadata.labels",
-  "metadata.name",
-  "metadata.namespace",
-  "metadata.uid",
-];
+const volumeFields = ["metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"];
 /** All recognized field paths. Environment variables and volumes each allow a subset. */
 const knownFieldPaths = new Set([
   ...envFieldPaths,
@@ -100,11 +94,7 @@ function validateValueFrom(from: EnvVarSource, value: string, path: string): Fie
   return errors;
 }
 
-function validateFileKey(
-  reference: FileKeySelector,
-  volumes: ReadonlyMap<string, Volume>,
-  path: string,
-): FieldError[] {
+function validateFileKey(reference: FileKeySelector, volumes: ReadonlyMap<string, Volume>, path: string): FieldError[] {
   const { key, volumeName } = reference;
   const errors = [
     ...validateRequired(key, `${path}.key`, (name, at) => each(envVarName(name), at, name)),

@@ -101,9 +101,7 @@ export function validateHostProcess(spec: PodSpec, path: string): FieldError[] {
   for (const { container, path } of containers) {
     const ofContainer = container.securityContext?.windowsOptions?.hostProcess;
     if (ofContainer ?? ofPod) count++;
-    if (ofContainer === undefined || ofPod === undefined || ofContainer === ofPod) {
-      continue;
-    }
+    if (ofContainer === undefined || ofPod === undefined || ofContainer === ofPod) continue;
     const text = `pod hostProcess value must be identical if both are specified, was ${ofPod}`;
     errors.push(invalid(`${path}.securityContext.windowsOptions.hostProcess`, ofContainer, text));
   }

@@ -75,11 +75,7 @@ export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
     const policy = specs === "ephemeralContainers" ? "Never" : spec.restartPolicy;
     errors.push(...validateTransitions(statuses, old.status?.[list], containers, policy, `status.${list}`));
     errors.push(
-      ...eachItem(
-        statuses,
-        `status.${list}`,
-        (each, at) => validateStatus(each, containers.get(each.name), spec, at),
-      ),
+      ...eachItem(statuses, `status.${list}`, (each, at) => validateStatus(each, containers.get(each.name), spec, at)),
     );
   }
   return errors;

@@ -43,9 +43,7 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "leases":
       return decideLease(node, it);
     case "csinodes":
-      if (!ownVerbs.includes(it.verb)) {
-        return denyWith("can only get, create, update, patch, or delete a CSINode");
-      }
+      if (!ownVerbs.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a CSINode");
       if (it.verb === "create" || it.name === node) return allow;
       return denyWith("can only access CSINode with the same name as the requesting node");
     case "pods":

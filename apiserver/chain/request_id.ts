@@ -29,11 +29,7 @@ function truncated(warnings: readonly string[]): readonly string[] {
   const { warningsLength: totalMax, truncatedWarningLength: eachMax } = limits;
   if (warnings.reduce((sum, warning) => sum + warning.length, 0) <= totalMax) return warnings;
   const kept: string[] = [];
-  for (
-    let total = 0;
-    total < totalMax && kept.length < warnings.length;
-    total += kept.at(-1)?.length ?? 0
-  ) {
+  for (let total = 0; total < totalMax && kept.length < warnings.length; total += kept.at(-1)?.length ?? 0) {
     kept.push((warnings[kept.length] ?? "").slice(0, eachMax).toWellFormed());
   }
   return kept;

@@ -30,9 +30,7 @@ export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
     const header = request.headers.get("traceparent");
     const remote = header === null ? null : parseTraceparent(header);
     if (remote === null) return isSampled() ? tracer.start(spanName(info), "server") : null;
-    if (isTrusted(user)) {
-      return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
-    }
+    if (isTrusted(user)) return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
     return isSampled() ? tracer.start(spanName(info), "server", { link: remote }) : null;
   }
 

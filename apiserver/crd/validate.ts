@@ -168,9 +168,7 @@ class Validator {
     const keys = Object.keys(value);
     const { maxProperties = Infinity, minProperties = 0 } = schema.props;
     if (keys.length > maxProperties) this.errors.push(tooMany(this.#field(path), keys.length, maxProperties));
-    if (keys.length < minProperties) {
-      this.#invalid(path, keys.length, `have at least ${minProperties} properties`);
-    }
+    if (keys.length < minProperties) this.#invalid(path, keys.length, `have at least ${minProperties} properties`);
     for (const name of schema.required) {
       if (!Object.hasOwn(value, name)) this.errors.push(required(this.#field(childPath(path, name))));
     }

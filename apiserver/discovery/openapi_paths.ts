@@ -98,12 +98,8 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
     if (sub.verbs.includes("create")) {
       operations["post"] = make("post", sub, { parameters: writeParams, body: sub.type });
     }
-    if (sub.verbs.includes("update")) {
-      operations["put"] = make("put", sub, { parameters: writeParams, body: sub.type });
-    }
-    if (sub.verbs.includes("patch")) {
-      operations["patch"] = make("patch", sub, { parameters: writeParams, patch: true });
-    }
+    if (sub.verbs.includes("update")) operations["put"] = make("put", sub, { parameters: writeParams, body: sub.type });
+    if (sub.verbs.includes("patch")) operations["patch"] = make("patch", sub, { parameters: writeParams, patch: true });
     paths[`${collection}/{name}/${name}`] = pathItem(dialect, [...placeholders, "name"], operations);
   }
   return paths;

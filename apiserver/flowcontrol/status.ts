@@ -69,9 +69,7 @@ export class FlowSchemaStatus implements Subscriber {
   #pendingStatus({ spec, status }: Readonly<FlowSchema>): object | null {
     const level = spec?.priorityLevelConfiguration?.name ?? "";
     const desired = danglingCondition(level, this.#levels.get("", level) !== undefined);
-    if (
-      status?.conditions?.some(({ type, message }) => type === desired.type && message === desired.message)
-    ) {
+    if (status?.conditions?.some(({ type, message }) => type === desired.type && message === desired.message)) {
       return null;
     }
     return { conditions: [{ ...desired, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };

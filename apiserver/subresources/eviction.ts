@@ -136,9 +136,7 @@ async function markDisruptionTarget(
       const status = record(dig(object, "status"));
       const before = items(status["conditions"]).map(record);
       const existing = before.find((it) => it["type"] === desired.type);
-      if (existing?.["status"] === "True" && existing["reason"] === desired.reason) {
-        return { kind: "keep" };
-      }
+      if (existing?.["status"] === "True" && existing["reason"] === desired.reason) return { kind: "keep" };
       const lastTransitionTime = formatTime(registry.clock.now());
       const conditions = [...before.filter((it) => it !== existing), {
         ...desired,

@@ -73,9 +73,7 @@ export async function handleScale(
     return respond(parseBytes(await change(registry, context, { ...target, applied: true }, desired)));
   }
   const requested = readRequestedScale(exchange, context, target);
-  return respond(
-    parseBytes(await change(registry, context, target, (old) => withScale(old, requested(old), target))),
-  );
+  return respond(parseBytes(await change(registry, context, target, (old) => withScale(old, requested(old), target))));
 }
 
 function scaleViewOf(strategy: Strategy): SubresourceView {

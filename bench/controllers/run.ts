@@ -51,12 +51,7 @@ export async function benchControllers(options: ControllersOptions): Promise<Con
       if (previous !== undefined) await clear(previous);
       const namespace = `${step}-${run}`;
       await cluster.direct.create(namespaces, { metadata: { name: namespace } });
-      const informer = createInformer<Deployment>(
-        cluster.direct,
-        deployments,
-        { namespace },
-        cluster.platform,
-      );
+      const informer = createInformer<Deployment>(cluster.direct, deployments, { namespace }, cluster.platform);
       previous = { cluster, namespace, watched: informer };
       informer.start();
       const before = await cluster.cpu();

@@ -163,10 +163,7 @@ function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySe
   const { resource: { namespace = "", kind, name }, replicas = null, clusters = [], requiredBy = [] } = spec;
   // A dependency is placed in every cluster that runs a workload requiring it.
   const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
-  const byMember = new Map([
-    ...required,
-    ...clusters.map(({ name, replicas = null }) => [name, replicas] as const),
-  ]);
+  const byMember = new Map([...required, ...clusters.map(({ name, replicas = null }) => [name, replicas] as const)]);
   const members = [...byMember].map(([name, replicas]) => {
     const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name);
     // Jobs and many custom resources lack `readyReplicas`, so their health is used instead.

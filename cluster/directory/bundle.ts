@@ -51,9 +51,7 @@ export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 /** Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if the sources must be run instead. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const isBuilt = await makeNamed(program, "-envtest", [
-    (program, into) => bundle(program, envtestEntries, into),
-  ]);
+  const isBuilt = await makeNamed(program, "-envtest", [(program, into) => bundle(program, envtestEntries, into)]);
   const directory = isBuilt ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
   const handle = lockBundle(directory);
@@ -146,8 +144,6 @@ function removeUnused(parent: string): void {
     if (!name.endsWith(".entry")) continue;
     using directory = Deno.openSync(`${parent}/${name}`);
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
-    if (ageMs > minAgeMs && directory.tryLockSync(true)) {
-      Deno.removeSync(`${parent}/${name}`, { recursive: true });
-    }
+    if (ageMs > minAgeMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });
   }
 }

@@ -23,10 +23,7 @@ export async function collectImages(
   { maxBytes, minAgeMs, inUse }: CollectOptions,
 ): Promise<CollectResult> {
   const now = storage.clock.now();
-  const activeHolds = [
-    ...await catalogHolds(disk, await storage.catalog.read()),
-    ...await storage.holds.living(),
-  ];
+  const activeHolds = [...await catalogHolds(disk, await storage.catalog.read()), ...await storage.holds.living()];
   const heldImages = new Set(activeHolds.map(({ image }) => image));
   const removed: ImageRecord[] = [];
   let freedBytes = 0;

@@ -18,12 +18,7 @@ export interface PullDeps extends Pick<Platform, "disk" | "processes" | "network
   readonly archives: Archives;
 }
 
-const accepted = [
-  mediaTypes.ociIndex,
-  mediaTypes.dockerList,
-  mediaTypes.ociManifest,
-  mediaTypes.dockerManifest,
-].join(
+const accepted = [mediaTypes.ociIndex, mediaTypes.dockerList, mediaTypes.ociManifest, mediaTypes.dockerManifest].join(
   ", ",
 );
 
@@ -135,16 +130,10 @@ class Pull {
   async #resolve(): Promise<Digest> {
     const path = `manifests/${this.#name.tag}`;
     const servers = this.#servers.filter(({ endpoint }) => endpoint.resolves);
-    const response = await this.#requestFromAny(
-      { method: "HEAD", path, headers: { accept: accepted } },
-      servers,
-    );
+    const response = await this.#requestFromAny({ method: "HEAD", path, headers: { accept: accepted } }, servers);
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
-    const getResponse = await this.#requestFromAny(
-      { method: "GET", path, headers: { accept: accepted } },
-      servers,
-    );
+    const getResponse = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } }, servers);
     return await this.#storage.content.putDocument(await readText(getResponse, maxDocumentBytes));
   }
 

@@ -7,9 +7,7 @@ export const layersStep = "mount the layers";
 export const procStep = "mount /proc";
 
 export function launchError(step: string, code: string): LaunchError {
-  if (step.startsWith(execStep)) {
-    return new LaunchError(step, code, execMessage(step.slice(execStep.length), code));
-  }
+  if (step.startsWith(execStep)) return new LaunchError(step, code, execMessage(step.slice(execStep.length), code));
   const hint = hintFor(step, code);
   return hint === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${hint}`);
 }

@@ -85,9 +85,7 @@ export function clusterAutoscaler(
     try {
       await pool.create(added);
     } catch (error) {
-      for (const pod of helped) {
-        podEvent(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
-      }
+      for (const pod of helped) podEvent(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
       throw error;
     }
     addedTotal.add(added.length);

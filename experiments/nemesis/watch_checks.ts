@@ -134,16 +134,10 @@ export class WatchChecker {
     if (before?.revision !== reportedPrev?.revision || before?.value !== reportedPrev?.value) {
       const describe = (it: { revision: number; value: string | null } | null) =>
         it === null ? "none" : `${it.revision}`;
-      this.#report(
-        "PrevKV",
-        `${key} at ${kv.modRevision}: told ${describe(reportedPrev)}, was ${describe(before)}`,
-      );
+      this.#report("PrevKV", `${key} at ${kv.modRevision}: told ${describe(reportedPrev)}, was ${describe(before)}`);
     }
     if (type === "put" && isCreate(kv) !== (before === null)) {
-      this.#report(
-        "IsCreate",
-        `${key} at ${kv.modRevision}, version ${kv.version}: existed ${before !== null}`,
-      );
+      this.#report("IsCreate", `${key} at ${kv.modRevision}, version ${kv.version}: existed ${before !== null}`);
     }
   }
 

@@ -302,9 +302,7 @@ async function requireNoMounts(path: string): Promise<void> {
 
 async function makeAccessible(path: string): Promise<void> {
   await Deno.chmod(path, 0o700);
-  for await (const entry of Deno.readDir(path)) {
-    if (entry.isDirectory) await makeAccessible(`${path}/${entry.name}`);
-  }
+  for await (const entry of Deno.readDir(path)) if (entry.isDirectory) await makeAccessible(`${path}/${entry.name}`);
 }
 
 export function ignoreMissing(error: unknown): void {

@@ -125,11 +125,7 @@ function bufferedBodyReader(
 }
 
 /** Streams a response body with backpressure. Data received before a failure is delivered before the error. */
-function bodyReader(
-  stream: Http2Stream,
-  init: ResponseInit,
-  resolve: (response: Response) => void,
-): BodyReader {
+function bodyReader(stream: Http2Stream, init: ResponseInit, resolve: (response: Response) => void): BodyReader {
   const queue: Uint8Array<ArrayBuffer>[] = [];
   let end: "not yet" | "in order" | { readonly error: unknown } = "not yet";
   let wake = () => {};

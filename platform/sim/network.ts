@@ -279,9 +279,7 @@ function handshake(
   if (client === null) return { refusal: "the server speaks TLS only" };
   const certificate = readSimCertificate(server.cert);
   if (certificate === null) return { refusal: "the server's certificate is not of the simulated world" };
-  if (certificate.ca !== client.ca) {
-    return { refusal: "the server's certificate is signed by an unknown authority" };
-  }
+  if (certificate.ca !== client.ca) return { refusal: "the server's certificate is signed by an unknown authority" };
   const clientCertificate = client.cert === undefined ? null : readSimCertificate(client.cert);
   const peer = server.clientCertificates !== "none" && clientCertificate?.ca === server.ca
     ? clientCertificate.peer

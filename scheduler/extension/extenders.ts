@@ -45,12 +45,7 @@ export class Extenders {
     const remaining = () => nodes.filter(({ name }) => !rejected.has(name));
     for (const extender of this.#extendersFor("filterVerb", pod)) {
       if (remaining().length === 0) break;
-      const answer = await this.#call(
-        extender,
-        "filterVerb",
-        argsOf(extender, pod, remaining()),
-        extender.ignorable,
-      );
+      const answer = await this.#call(extender, "filterVerb", argsOf(extender, pod, remaining()), extender.ignorable);
       if (answer === undefined) continue;
       const listed = items(field(field(answer, "nodes"), "items")).map((node) => dig(node, "metadata", "name"));
       const passedNames = new Set([...items(field(answer, "nodenames")), ...listed]);

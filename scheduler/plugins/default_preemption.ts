@@ -200,13 +200,7 @@ function selectVictims(
   return {
     node,
     victims,
-    harm: [
-      violationCount,
-      topVictim.priority,
-      priorities,
-      victims.length,
-      -topVictim.startedAt,
-    ],
+    harm: [violationCount, topVictim.priority, priorities, victims.length, -topVictim.startedAt],
   };
 }
 

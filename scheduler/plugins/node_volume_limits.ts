@@ -42,9 +42,7 @@ export const nodeVolumeLimits = {
           if (handles(requestedVolumes).isSubsetOf(used)) continue;
           const attached = storage.attachments.byIndex("node", name)
             .flatMap(({ spec }) => attachablesOfVolume(storage.volumes.get(spec.source?.persistentVolumeName ?? "")));
-          if (used.union(handles([...requestedVolumes, ...attached])).size > allocatable.count) {
-            return limitReason;
-          }
+          if (used.union(handles([...requestedVolumes, ...attached])).size > allocatable.count) return limitReason;
         }
         return noReasons;
       };

@@ -49,9 +49,7 @@ async function serveRequest(wire: BufferedConnection, head: Http1Request, servin
   }
   if (body instanceof Http1Body) {
     body.onComplete = watchClient;
-    if (head.expectsContinue) {
-      body.onStart = async () => void (response ?? await wire.connection.write(continue100));
-    }
+    if (head.expectsContinue) body.onStart = async () => void (response ?? await wire.connection.write(continue100));
   } else watchClient();
 
   try {

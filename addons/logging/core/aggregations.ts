@@ -57,10 +57,7 @@ function readAll(given: unknown, context: Context, depth: number): AggregatorFac
   return () => combine(named, context);
 }
 
-function combine(
-  named: readonly { name: string; begin: AggregatorFactory }[],
-  context: Context,
-): Aggregator {
+function combine(named: readonly { name: string; begin: AggregatorFactory }[], context: Context): Aggregator {
   named.forEach(context.hold);
   const all = named.map(({ name, begin }) => ({ name, aggregator: begin() }));
   return {

@@ -68,9 +68,7 @@ export function simulateMeters(
   );
   const amounts = new Map<string, number>();
   const livePods = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  for (
-    const siblings of Map.groupBy(livePods, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()
-  ) {
+  for (const siblings of Map.groupBy(livePods, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()) {
     for (const pod of siblings) {
       const { metadata, spec } = pod;
       const onNode = meters.get(spec?.nodeName ?? "");

@@ -54,9 +54,7 @@ export function addContext(text: string | null, context: KubeContext): { readonl
     : [...lists.flatMap((list) => addItem(map, list, added[list])), ...missingKeys(map, added)];
   const result = applyEdits(text, current === null ? edits : [...edits, current]);
   const after = requireSame(map, result, name);
-  if (currentOf(after.value) !== name || existingContext(after.value, name) === "") {
-    throw new YamlTextError(uneditable);
-  }
+  if (currentOf(after.value) !== name || existingContext(after.value, name) === "") throw new YamlTextError(uneditable);
   const pieceOf = ({ at, remove, insert }: Edit) => ({ now: insert, before: text.slice(at, at + remove) });
   const undo = {
     pieces: edits.map(pieceOf),

@@ -105,11 +105,7 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, report }: Desti
 }
 
 /** Keeps the virtual IP only if it is usable, because a copy must not take it from the original cluster. */
-async function virtualIpFor(
-  spec: ClusterSpec,
-  listen: string | undefined,
-  { present, report }: Destination,
-) {
+async function virtualIpFor(spec: ClusterSpec, listen: string | undefined, { present, report }: Destination) {
   const { virtualIp, port } = spec;
   if (virtualIp === undefined || listen === undefined) return undefined;
   const reason = isRootless(spec)

@@ -158,11 +158,7 @@ export async function verifyBackup(disk: Disk, path: string): Promise<Backup> {
 function requireKnownFormat(path: string, manifest: unknown): void {
   const { format } = record(manifest);
   if (typeof format !== "number" || format <= formatVersion) return;
-  throw unreadable(
-    path,
-    `its format is ${format}, and this version reads ${formatVersion}`,
-    "install a newer version",
-  );
+  throw unreadable(path, `its format is ${format}, and this version reads ${formatVersion}`, "install a newer version");
 }
 
 /** Validates the spec fields that are used in file paths. */

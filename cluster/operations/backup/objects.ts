@@ -96,9 +96,7 @@ export class ObjectRewriter {
     const [resource, { joined }] = [resourceOf(kv), this.#target];
     // The casts are safe, because the apiserver validated the objects.
     if (resource === "pods") return this.#markNotReady(objectOf(kv) as Pod | null) ?? kv.value;
-    if (resource === "persistentvolumes") {
-      return this.#relocate(objectOf(kv) as PersistentVolume | null) ?? kv.value;
-    }
+    if (resource === "persistentvolumes") return this.#relocate(objectOf(kv) as PersistentVolume | null) ?? kv.value;
     return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
   }
 

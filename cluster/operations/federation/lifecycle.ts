@@ -215,10 +215,7 @@ export async function federationDown(
 }
 
 /** Lists the federation's clusters. `spec` is null if an `up` was interrupted before writing it. */
-async function findRemovable(
-  hub: string,
-  platform: Platform,
-): Promise<{ name: string; spec: ClusterSpec | null }[]> {
+async function findRemovable(hub: string, platform: Platform): Promise<{ name: string; spec: ClusterSpec | null }[]> {
   const names = [hub, ...memberNames(maxOwnMembers).map((member) => clusterNameOf(hub, member))];
   const found = [];
   for (const name of (await clusterDirectories(platform.disk)).filter((each) => names.includes(each))) {

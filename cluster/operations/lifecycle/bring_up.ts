@@ -324,11 +324,7 @@ export async function removeLocked(name: string, platform: Platform): Promise<re
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
-async function warnAboutHost(
-  spec: ClusterSpec,
-  { onProgress }: BringUpOptions,
-  platform: Platform,
-): Promise<void> {
+async function warnAboutHost(spec: ClusterSpec, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {
   const supervisorPid = (await queryStatus(spec.name, platform))?.supervisorPid ?? 0;
   for (const line of await hostWarnings(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
 }

@@ -91,9 +91,7 @@ export function startMachineController(
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
     if (peers.join() !== admittedPeers) await routes.admit(peers);
     admittedPeers = peers.join();
-    for (const [key, neighbour] of routed) {
-      if (!desired.has(key)) await collectError(routes.close(neighbour));
-    }
+    for (const [key, neighbour] of routed) if (!desired.has(key)) await collectError(routes.close(neighbour));
     routed = desired;
     const problems: string[] = [];
     const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];

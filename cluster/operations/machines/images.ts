@@ -112,9 +112,6 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
     const parsed = parseImage(reference);
     if (parsed === null || parsed.digest !== "") return Promise.resolve(false);
     const key = `${from} ${fullName(parsed)}`;
-    return copies.getOrInsertComputed(
-      key,
-      () => copy(fullName(parsed), from).finally(() => copies.delete(key)),
-    );
+    return copies.getOrInsertComputed(key, () => copy(fullName(parsed), from).finally(() => copies.delete(key)));
   };
 }

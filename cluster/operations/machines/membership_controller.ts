@@ -67,9 +67,7 @@ async function findHealthyMembers(roster: MachineRoster, { access, platform }: M
   const healthy = membersUp(await queryMembers(roster, access, platform));
   for (const machine of roster.machines.filter(({ state }) => state === "joining")) {
     const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => healthy.has(id));
-    if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) {
-      ids.forEach((id) => healthy.delete(id));
-    }
+    if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) ids.forEach((id) => healthy.delete(id));
   }
   return healthy;
 }

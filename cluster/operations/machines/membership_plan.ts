@@ -84,9 +84,7 @@ function machineSteps(
   const onMachine = listed.filter((each) => each.machine === machine);
   const isPastDeadline = now >= (machine.deadline ?? 0);
   if (machine.state === "joining" && isPastDeadline) return write("has not finished its join", { state: "leaving" });
-  if (
-    machine.state === "joining" && !machine.isReachable && onMachine.every(({ isUp, learns }) => isUp && learns)
-  ) {
+  if (machine.state === "joining" && !machine.isReachable && onMachine.every(({ isUp, learns }) => isUp && learns)) {
     return write("is reachable", { isReachable: true });
   }
   const members = onMachine.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) => member);

@@ -92,9 +92,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   }
   await refreshRoster(control);
   if ((await control.readSpec()).isRemoved) return null;
-  if ((await readOverview(control)).leader === null) {
-    return `${notNotified}, or recover if the store has no quorum`;
-  }
+  if ((await readOverview(control)).leader === null) return `${notNotified}, or recover if the store has no quorum`;
   await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch((cause) => {
     if (!(cause instanceof CliError)) throw cause;
     const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;

@@ -151,9 +151,7 @@ export class FakeCgroups {
     const availableControllers = (this.files.get(`${directory}/cgroup.controllers`) ?? "").trim().split(" ");
     if (requested.some((each) => !availableControllers.includes(each))) throw failure("notFound", path);
     this.files.set(path, requested.join(" "));
-    for (const each of this.directories) {
-      if (parentOf(each) === directory) this.#setControllers(each, requested);
-    }
+    for (const each of this.directories) if (parentOf(each) === directory) this.#setControllers(each, requested);
   }
 
   #join(directory: string, pid: number): void {
