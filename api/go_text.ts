@@ -43,10 +43,19 @@ export function printValue(value: unknown): string {
   return jsonText(value);
 }
 
-/** Serializes JSON for messages. Bigints, on which JSON.stringify would throw, are rounded to doubles. */
-export function jsonText(value: unknown): string {
-  return JSON.stringify(value, (_key, inner: unknown) => typeof inner === "bigint" ? Number(inner) : inner);
+/** Like JSON.stringify, but also supports bigints, which hold the integers that a double cannot. */
+export function jsonText(value: unknown, indent?: number): string {
+  try {
+    // With any replacer, null too, V8 leaves its fast path and takes 2.5 times as long.
+    return JSON.stringify(value, undefined, indent);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return JSON.stringify(value, (_, each) => typeof each === "bigint" ? rawJSON(String(each)) : each, indent);
+  }
 }
+
+/** `JSON.rawJSON` belongs to ECMAScript 2026, which the type library does not know. */
+const { rawJSON } = JSON as typeof JSON & { rawJSON(text: string): unknown };
 
 /**
  * Formats a client-supplied value: strings unquoted, the rest as JSON. `String(value)` is unsafe here, because the

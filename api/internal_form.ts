@@ -52,7 +52,7 @@ export function internalDiff(old: object, next: object, type: string, fields?: s
 }
 
 function goJson(value: unknown, indent = 0): string {
-  return JSON.stringify(JSON.parse(jsonText(value)), null, indent)
+  return jsonText(value, indent)
     .replace(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);
 }
 

@@ -36,6 +36,9 @@ export function clone<T>(value: T): T {
 /** Deep equality of JSON values; key order does not count, and an undefined field is an absent one. */
 export function equalJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
+  // A large float is stored without an exponent, and so is read back as a bigint.
+  if (typeof a === "bigint") return typeof b === "number" && String(a) === String(b);
+  if (typeof b === "bigint") return equalJson(b, a);
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
   }

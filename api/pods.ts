@@ -1,4 +1,5 @@
 /** Pure pod helpers shared by several packages. Quantities in their arguments must be valid. */
+import { jsonText } from "./codec/json.ts";
 import { findCondition } from "./conditions.ts";
 import type {
   Container,
@@ -194,7 +195,7 @@ function fnv1a(seed: number, text: string): number {
 /** JSON with sorted keys: equal values have equal texts. */
 export function sortedJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(sortedJson).join(",")}]`;
-  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (typeof value !== "object" || value === null) return jsonText(value) ?? "null";
   const parts: string[] = [];
   for (const [key, inner] of Object.entries(value).sort(([a], [b]) => a < b ? -1 : a > b ? 1 : 0)) {
     if (inner !== undefined) parts.push(`${JSON.stringify(key)}:${sortedJson(inner)}`);

@@ -56,7 +56,7 @@ function isCharged(pod: Pod, now: number): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata ?? {};
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return true;
   const end = parseTime(deletionTimestamp);
-  return end === undefined || now <= end + deletionGracePeriodSeconds * 1000;
+  return end === undefined || now <= end + Number(deletionGracePeriodSeconds) * 1000;
 }
 
 function addPod(used: Map<string, Quantity>, pod: Pod): void {

@@ -1,3 +1,4 @@
+import { jsonText } from "../api/codec/json.ts";
 import { kubernetesVersion } from "../api/version.ts";
 import { type Bytes, utf8 } from "../base/bytes.ts";
 import { type Clock, metricsContentType } from "../platform/mod.ts";
@@ -160,7 +161,7 @@ function respondNegotiated(exchange: Exchange, document: Json): Response {
 
 /** Responds with JSON and an ETag, or with 304 if If-None-Match matches. */
 function respondWithEtag(exchange: Exchange, value: Json, contentType: string): Response {
-  return respondBytesWithEtag(exchange, utf8(`${JSON.stringify(value)}\n`), contentType);
+  return respondBytesWithEtag(exchange, utf8(`${jsonText(value)}\n`), contentType);
 }
 
 function respondBytesWithEtag(

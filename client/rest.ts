@@ -15,7 +15,7 @@ import type {
   WatchChange,
   WatchOptions,
 } from "./types.ts";
-import { chunksOf, frameSplitter, jsonType, lineSplitter, msgpackType, parseJson } from "./wire.ts";
+import { chunksOf, frameSplitter, jsonType, lineSplitter, msgpackType, parseJson, requestJson } from "./wire.ts";
 
 export interface RestOptions {
   readonly encoding: "json" | "msgpack";
@@ -70,7 +70,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       headers["content-type"] = contentType;
       body = contentType === msgpackType
         ? (await msgpack()).encode(init.body)
-        : shortLivedPool.utf8(JSON.stringify(init.body));
+        : shortLivedPool.utf8(requestJson(init.body));
     }
     const response = await transport(path, {
       method,

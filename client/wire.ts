@@ -9,6 +9,20 @@ export class WireError extends Error {
   override readonly name = "WireError";
 }
 
+/**
+ * Serializes a request body. The limits of int64 are read as ±2^63, which JavaScript prints as a number outside the
+ * range. They are written as the limits again, so that an object that has them can be copied and updated.
+ */
+export function requestJson(body: unknown): string {
+  const text = JSON.stringify(body);
+  if (!text.includes("9223372036854776000")) return text;
+  const exact = new Map([["9223372036854776000", "9223372036854775807"], [
+    "-9223372036854776000",
+    "-9223372036854775808",
+  ]]);
+  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.]+/g, (token) => exact.get(token) ?? token);
+}
+
 /** Splits a byte stream into messages. `push` returns the messages that the chunk completes. */
 export interface Splitter {
   push(chunk: Uint8Array): Uint8Array[];

@@ -1,3 +1,4 @@
+import { jsonText } from "../codec/json.ts";
 import { quote } from "../go_text.ts";
 
 /**
@@ -139,5 +140,5 @@ export function printElement(key: string): string {
 }
 
 function printValue(value: unknown): string {
-  return typeof value === "string" ? quote(value) : JSON.stringify(value);
+  return typeof value === "string" ? quote(value) : jsonText(value);
 }

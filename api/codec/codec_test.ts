@@ -144,7 +144,10 @@ Deno.test("parseJson() bounds depth, keeps large integers exact and leaves proto
   deepEqual(Object.keys(object.data ?? {}), ["__proto__", "constructor"]);
   equal(Object.getPrototypeOf(object.data), Object.prototype);
   equal(JSON.stringify(object.data), '{"__proto__":"x","constructor":"y"}');
-  refused('{"spec":{"terminationGracePeriodSeconds":9007199254740993}}', /cannot unmarshal number 9007199254740993/);
+  refused(
+    '{"spec":{"terminationGracePeriodSeconds":9223372036854775808}}',
+    /cannot unmarshal number 9223372036854775808/,
+  );
 });
 
 function randomJson(random: Prng, depth: number): unknown {
@@ -226,4 +229,30 @@ Deno.test("encode() writes YAML that decode() reads back", () => {
 
 Deno.test("parseYaml() reads a lone dot as text, as a key and as a value", () => {
   deepEqual(parseYaml(".: {}\nworkingDir: .\n").value, { ".": {}, workingDir: "." });
+});
+
+Deno.test("parseYaml() reads a document as large as a request body, and one with thousands of aliases", () => {
+  const value = Array.from({ length: 3_000 }, (_, i) => ({ name: `field-${i}`, description: "word ".repeat(200) + i }));
+  deepEqual(parseYaml(fromUtf8(encode(value, mediaTypes.yaml))).value, value);
+  deepEqual(parseYaml(`[&a {b: 1}, ${"*a, ".repeat(20)}]`).value, Array(21).fill({ b: 1 }));
+  deepEqual(parseYaml(`[&a 1, ${"*a, ".repeat(5_000)}]`).value, Array(5_001).fill(1));
+  throws(() => parseYaml(`[&a ${"x".repeat(1 << 20)}, ${"*a, ".repeat(20)}]`), /excessive aliasing/);
+});
+
+Deno.test("parseYaml() ignores indentation inside brackets and quotes, and nowhere else", () => {
+  const text = 'a:\n  - b: [\n  it\'s, # ]\n"]"\n]\n    c: "x\ny"\nd: |\n  e: [\n  f\ng: h\n  [i\nj: 1\nj: 2\n';
+  deepEqual(parseYaml(text), {
+    value: { a: [{ b: ["it's", "]"], c: "x y" }], d: "e: [\nf\n", g: "h [i", j: 2 },
+    duplicates: ['line 14: key "j" already set in map'],
+  });
+});
+
+Deno.test("parseYaml() reads JSON without indentation inside a block, for 300 seeded documents", () => {
+  for (let seed = 0; seed < 300; seed++) {
+    const random = prng(seed);
+    const value = { outer: randomJson(random, 0), text: 'a: [\n"b\n', list: [randomJson(random, 0)] };
+    const flush = JSON.stringify(value, undefined, 1).replace(/^ +/gm, "");
+    const { value: parsed } = parseYaml(`${fromUtf8(encode(value, mediaTypes.yaml))}flush:\n  - json: ${flush}\n`);
+    deepEqual(parsed, JSON.parse(JSON.stringify({ ...value, flush: [{ json: value }] })), `seed ${seed}`);
+  }
 });

@@ -4,8 +4,10 @@
  */
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { codecLimits } from "./limits.ts";
-import { quote } from "../go_text.ts";
+import { jsonText, quote } from "../go_text.ts";
 import { setOwn } from "../json_value.ts";
+
+export { jsonText };
 
 /** Thrown for invalid JSON. The message matches Go's encoding/json. */
 export class JsonSyntaxError extends Error {
@@ -44,30 +46,27 @@ export function parseJsonBytes(bytes: Uint8Array): ParsedJson {
 
 /** Like JSON.parse, but returns a bigint for 64-bit integers that a double cannot hold exactly. */
 export function parseExact(text: string): unknown {
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  // The first test is the faster one. The second rules out most digits inside strings, such as container IDs.
+  if (!/\d{16}/.test(text) || !/(?:^|[\s:,[-])\d{16}/.test(text)) return JSON.parse(text);
   return JSON.parse(text, (key, value, context?: { source?: string }) => {
     const exact = keepLargeIntegers(key, value, context);
-    return typeof exact === "bigint" && BigInt.asIntN(64, exact) === exact ? exact : value;
+    return isInt64(exact) ? exact : value;
   });
+}
+
+/** Returns whether the value is a bigint that Go's int64 holds. Go reads a larger integer as a float. */
+export function isInt64(value: unknown): value is bigint {
+  return typeof value === "bigint" && BigInt.asIntN(64, value) === value;
+}
+
+/** Returns the integer in the form that parsed values have: a number if that is exact, and otherwise a bigint. */
+export function numberOrBigint(value: bigint): number | bigint {
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 export function encodeJson(value: unknown): Uint8Array {
   return utf8(jsonText(value));
 }
-
-/** Like JSON.stringify, but also supports the bigints that {@linkcode parseJson} returns. */
-export function jsonText(value: unknown, indent?: number): string {
-  try {
-    // With any replacer, null too, V8 leaves its fast path and takes 2.5 times as long.
-    return JSON.stringify(value, undefined, indent);
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    return JSON.stringify(value, (_, each) => typeof each === "bigint" ? rawJSON(String(each)) : each, indent);
-  }
-}
-
-/** `JSON.rawJSON` belongs to ECMAScript 2026, which the type library does not know. */
-const { rawJSON } = JSON as typeof JSON & { rawJSON(text: string): unknown };
 
 /** Counts colons outside strings, enforces the depth limit, and detects numbers too long for a double. */
 function scanText(text: string): Scan {

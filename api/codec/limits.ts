@@ -4,8 +4,6 @@ export const codecLimits = {
   depthMax: 512,
   /** The maximum number of strict decoding errors reported, as upstream. */
   strictErrorsMax: 100,
-  /** Larger YAML is rejected, because the parser takes about 4 s per megabyte. JSON has no such limit here. */
-  yamlBytesMax: 256 * 1024,
-  /** The maximum number of alias expansions in a YAML document. */
-  yamlAliasesMax: 100,
+  /** The most text that aliases, or missing indentation, may add to YAML. It is five times the largest request body. */
+  yamlAddedCharactersMax: 16 * 1024 * 1024,
 } as const;

@@ -1,12 +1,14 @@
 /**
  * Decodes plain values into schema types, as Go's decoder does: removes nulls and empty optional collections,
- * canonicalizes quantities and times, drops and reports unknown fields, and rejects wrong types.
+ * canonicalizes quantities and times, drops and reports unknown fields, and rejects wrong types. An int64 that a double
+ * cannot hold stays a bigint, although the generated types say `number`: convert it with Number() before arithmetic.
  */
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import { type FieldType, findSchema, schemaOf, type TypeSchema } from "../schema.ts";
 import { formatMicroTime, formatTime, parseTimeExact } from "../time.ts";
 import { quote } from "../go_text.ts";
 import { isRecord, setOwn } from "../json_value.ts";
+import { isInt64 } from "./json.ts";
 import { codecLimits } from "./limits.ts";
 
 /** Thrown for a value of the wrong type. The message matches Go's encoding/json. */
@@ -91,9 +93,9 @@ function decodeValue(value: unknown, type: FieldType, walk: DecodeState): unknow
     case "int32":
       return integer(value, 0x7fffffff, type, walk);
     case "int64":
-      return integer(value, Number.MAX_SAFE_INTEGER, type, walk);
+      return isInt64(value) ? value : integer(value, Number.MAX_SAFE_INTEGER, type, walk);
     case "double":
-      if (typeof value === "bigint" && Number.isFinite(Number(value))) return Number(value);
+      if (typeof value === "bigint") return finiteDouble(value, walk);
       if (typeof value !== "number") throw mismatch(walk, value, type);
       return value;
     case "bytes":
@@ -173,11 +175,15 @@ function zeroValue(type: FieldType): unknown {
 
 function integer(value: unknown, max: number, type: FieldType, walk: DecodeState): number {
   if (typeof value !== "number" && typeof value !== "bigint") throw mismatch(walk, value, type);
-  // Reject integers beyond 2^53 - 1 even though Go's int64 holds them, rather than silently rounding them.
   if (typeof value === "bigint" || !Number.isInteger(value) || value > max || value < -max - 1) {
     throw mismatch(walk, value, type, `number ${value}`);
   }
   return value === 0 ? 0 : value;
+}
+
+function finiteDouble(value: bigint, walk: DecodeState): number {
+  if (!Number.isFinite(Number(value))) throw mismatch(walk, value, { kind: "double" }, `number ${value}`);
+  return Number(value);
 }
 
 function base64(value: unknown, type: FieldType, walk: DecodeState): string {
@@ -226,7 +232,7 @@ function quantityText(text: string): string {
 
 /** Deep-copies arbitrary JSON, so that changes to the decoded object do not affect the caller's input. */
 function opaque(value: unknown, walk: DecodeState): unknown {
-  if (typeof value === "bigint") throw mismatch(walk, value, { kind: "int64" }, `number ${value}`);
+  if (typeof value === "bigint") return isInt64(value) ? value : finiteDouble(value, walk);
   if (typeof value !== "object" || value === null) return value;
   if (++walk.depth > codecLimits.depthMax) throw new TypeMismatchError("json: exceeded max depth");
   let copy: unknown;

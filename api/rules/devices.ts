@@ -1,4 +1,5 @@
 /** Rules that DeviceClasses, ResourceClaims and ResourceSlices share. The apiserver compiles their CEL. */
+import { jsonText } from "../codec/json.ts";
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { DeviceClass, DeviceSelector, OpaqueDeviceConfiguration } from "../gen/types.ts";
 import { isRecord } from "../json_value.ts";
@@ -72,7 +73,7 @@ export function validateSelectors(selectors: readonly DeviceSelector[] | undefin
 export function jsonObjectAt(value: unknown, path: string): FieldError[] {
   if (value === undefined) return [required(path)];
   if (!isRecord(value)) return [invalid(path, "<value omitted>", "must be a valid JSON object")];
-  return maxBytes(JSON.stringify(value), textBytesMax, path);
+  return maxBytes(jsonText(value), textBytesMax, path);
 }
 
 export function validateOpaque({ opaque }: { opaque?: OpaqueDeviceConfiguration }, path: string): FieldError[] {

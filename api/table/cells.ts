@@ -49,7 +49,7 @@ export function truncatedList(list: readonly string[], max: number, none = "<uns
 
 /** Formats a number or string, or returns the placeholder `none` if it is empty. */
 export function orElse(value: unknown, none: string): string {
-  return typeof value === "number" ? String(value) : text(value) || none;
+  return typeof value === "number" || typeof value === "bigint" ? String(value) : text(value) || none;
 }
 
 export function isTerminating(object: Json): boolean {

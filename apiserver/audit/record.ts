@@ -1,3 +1,4 @@
+import { parseExact } from "../../api/codec/json.ts";
 import { formatMicroTime } from "../../api/time.ts";
 import { parseYaml } from "../../api/codec/mod.ts";
 import { decodeMsgpack } from "../../api/codec/msgpack.ts";
@@ -82,7 +83,7 @@ export function objectOf(bytes: Uint8Array, contentType: string, { type, kind }:
   try {
     if (media.endsWith("yaml")) return parseYaml(fromUtf8(bytes)).value;
     if (media.endsWith("msgpack")) return decodeMsgpack(bytes);
-    if (!media.endsWith("protobuf")) return JSON.parse(fromUtf8(bytes));
+    if (!media.endsWith("protobuf")) return parseExact(fromUtf8(bytes));
     const decoded = decodeProtobuf(bytes, type);
     return (decoded["kind"] ?? kind) === kind ? decoded : undefined;
   } catch {

@@ -1,4 +1,4 @@
-import { jsonText } from "../../api/codec/json.ts";
+import { isInt64, jsonText } from "../../api/codec/json.ts";
 import {
   type Decoded,
   decodeTyped,
@@ -132,12 +132,16 @@ function readEmbedded(value: Json, info: ResourceInfo, path: string): string[] {
   return readMetadata(value, info, path);
 }
 
-/** Rejects integers beyond 64 bits, which would be rounded, and nesting too deep for later recursion. */
+/** Turns integers beyond 64 bits into floats, as Go does, and rejects nesting too deep for later recursion. */
 function checkBounds(value: unknown, depth = 0): void {
-  if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) {
-    throw badRequest(`json: cannot unmarshal number ${value} into Go value of type int64`);
-  }
   if (typeof value !== "object" || value === null) return;
   if (depth > codecLimits.depthMax) throw badRequest("json: exceeded max depth");
-  for (const inner of Object.values(value)) checkBounds(inner, depth + 1);
+  for (const [key, inner] of Object.entries(value)) {
+    const number = typeof inner === "bigint" && !isInt64(inner) ? Number(inner) : inner;
+    if (typeof number === "number" && !Number.isFinite(number)) {
+      throw badRequest(`json: cannot unmarshal number ${inner} into Go value of type float64`);
+    }
+    if (number !== inner) Reflect.set(value, key, number);
+    checkBounds(inner, depth + 1);
+  }
 }

@@ -98,7 +98,11 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
 /** Copies only the validation keywords, so that large descriptions are not retained. */
 function boundsOf(props: Readonly<JSONSchemaProps>): Bounds {
   if (!bounds.some((name) => props[name] !== undefined)) return noBounds;
-  return Object.fromEntries(bounds.filter((name) => props[name] !== undefined).map((name) => [name, props[name]]));
+  // Limits on lengths may be bigints. No value comes near those, so rounding them changes no result.
+  const rounded = (value: unknown) => typeof value === "bigint" ? Number(value) : value;
+  return Object.fromEntries(
+    bounds.filter((name) => props[name] !== undefined).map((name) => [name, rounded(props[name])]),
+  );
 }
 
 type Compile = (props: Readonly<JSONSchemaProps>) => Schema;

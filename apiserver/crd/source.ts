@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { must } from "../../base/assert.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { ApplyType } from "../../api/apply/mod.ts";
@@ -94,7 +95,7 @@ export class DefinitionSource {
   /** Returns a hash of the version's schema that is identical on every server. */
   openApiHash(version: string): string {
     this.#hashes ??= new Map(
-      this.#versions().map(({ name, schema }) => [name, contentHash(utf8(JSON.stringify(schema ?? null)))]),
+      this.#versions().map(({ name, schema }) => [name, contentHash(utf8(jsonText(schema ?? null)))]),
     );
     return this.#hashes.get(version) ?? "";
   }

@@ -97,7 +97,7 @@ function checkMeta(props: Props, level: Level, path: string, errors: FieldError[
   const at = `${path}.properties[metadata]`;
   if (metadata.type !== "object") errors.push(invalid(`${at}.type`, metadata.type ?? "", "must be object"));
   if (level !== "root") return;
-  const { type: _type, properties: names = {}, default: _default, ...rest } = metadata;
+  const { type: _type, properties: names = {}, default: _default, example: _example, ...rest } = metadata;
   if (Object.keys(rest).length > 0 || Object.keys(names).some((name) => name !== "name" && name !== "generateName")) {
     const text = "must not specify anything other than name and generateName, but metadata is implicitly specified";
     errors.push(forbidden(at, text));

@@ -1,3 +1,4 @@
+import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import { isCreateOnly } from "../unstored_resources.ts";
 import { type Bytes, concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
@@ -151,7 +152,7 @@ function writeDocument(head: Json, path: readonly string[], schemas: Schemas): B
   const open = path.map((name) => `${JSON.stringify(name)}:{`).join("");
   const parts = [utf8(`${JSON.stringify(head).slice(0, -1)},${open}`)];
   for (const [type, schema] of schemas) {
-    parts.push(utf8(`${parts.length > 1 ? "," : ""}${JSON.stringify(type)}:${JSON.stringify(schema())}`));
+    parts.push(utf8(`${parts.length > 1 ? "," : ""}${JSON.stringify(type)}:${jsonText(schema())}`));
   }
   parts.push(utf8("}".repeat(path.length + 1)));
   return concatBytes(parts);
@@ -164,7 +165,7 @@ function withDescriptions(schemas: Schemas, declarationOf: DeclarationOf | undef
 
 /** Reparses a document. The tree is not cached: it is three times the size, and protobuf is rarely requested. */
 function parse(bytes: Uint8Array): Json {
-  const parsed: unknown = JSON.parse(fromUtf8(bytes));
+  const parsed: unknown = parseExact(fromUtf8(bytes));
   return record(parsed);
 }
 

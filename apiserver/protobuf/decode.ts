@@ -1,3 +1,4 @@
+import { numberOrBigint, parseExact } from "../../api/codec/json.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { formatMicroTime, formatTime } from "../../api/time.ts";
@@ -165,7 +166,7 @@ function decodeValue(value: bigint | Uint8Array, type: FieldType, depth: number)
     case "int32":
       return Number(BigInt.asIntN(32, numberOf(value)));
     case "int64":
-      return Number(BigInt.asIntN(64, numberOf(value)));
+      return numberOrBigint(BigInt.asIntN(64, numberOf(value)));
     case "double":
       return doubleOf(bytesOf(value));
     case "bytes":
@@ -247,5 +248,5 @@ function intOrString(bytes: Uint8Array): number | string {
 /** Decodes a FieldsV1 or RawExtension, which holds JSON text in field 1. */
 function anyOf(bytes: Uint8Array): unknown {
   const text = textAt(bytes, 1);
-  return text === "" ? undefined : tryParseJson(text);
+  return text === "" || tryParseJson(text) === undefined ? undefined : parseExact(text);
 }

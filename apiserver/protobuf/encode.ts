@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { invariant } from "../../base/assert.ts";
 import { type Bytes, concatBytes, utf8 } from "../../base/bytes.ts";
 import { decodeBase64 } from "../../base/base64.ts";
@@ -220,7 +221,7 @@ function writeValue(writer: BackwardWriter, number: number, type: FieldType, val
 /** Writes a RawExtension, JSON or FieldsV1, which holds JSON text in field 1. */
 function writeAny(writer: BackwardWriter, number: number, value: unknown): void {
   const mark = writer.length;
-  writer.bytesField(1, utf8(JSON.stringify(value)));
+  writer.bytesField(1, utf8(jsonText(value)));
   writer.message(number, mark);
 }
 

@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { Bytes } from "../../base/bytes.ts";
 import { BackwardWriter } from "../../base/protobuf_writer.ts";
@@ -13,13 +14,14 @@ type Fields = readonly (readonly [name: string, number: number, write: FieldWrit
 
 const text: FieldWriter = (writer, number, value) => writer.textField(number, String(value));
 const flag: FieldWriter = (writer, number, value) => value === true ? writer.varintField(number, 1) : undefined;
-const integer: FieldWriter = (writer, number, value) => writer.varintField(number, Number(value));
+const integer: FieldWriter = (writer, number, value) =>
+  writer.varintField(number, typeof value === "bigint" ? value : Number(value));
 const double: FieldWriter = (writer, number, value) => writer.doubleField(number, Number(value));
 
 /** Writes gnostic's Any, whose field 2 holds YAML. JSON is valid YAML. */
 const any: FieldWriter = (writer, number, value) => {
   const mark = writer.length;
-  writer.textField(2, JSON.stringify(value));
+  writer.textField(2, jsonText(value));
   writer.message(number, mark);
 };
 

@@ -73,7 +73,7 @@ export async function apply(
     }
     revisionOf(object);
     if (!context.dryRun) delete object.metadata?.resourceVersion;
-    return await create(registry, context, target.strategy, target.namespace, object, managedFields);
+    return await create(registry, context, target.strategy, target.namespace, object, managedFields ?? []);
   } catch (error) {
     // The object was created concurrently, so merge into it instead.
     if (!(error instanceof ApiError) || error.status.reason !== "AlreadyExists") throw error;

@@ -51,7 +51,7 @@ export async function create(
   if (strategy.prepare !== undefined) await strategy.prepare();
   strategy.setDefaults(object);
   if (owners === undefined) trackCreate(registry, context, strategy, object, givenManagedFields);
-  else object.metadata = { ...object.metadata, managedFields: [...owners] };
+  else if (owners.length > 0) object.metadata = { ...object.metadata, managedFields: [...owners] };
   await registry.admission.admit(admissionOf(strategy, namespace, object), context);
   const { name: givenName = "", generateName = "" } = object.metadata ?? {};
   const generate = givenName === "" && generateName !== "";

@@ -32,7 +32,9 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
   problems.push(...dryRunProblems(dryRuns));
   if (!isKnown || problems.length > 0) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", problems);
   return {
-    gracePeriodSeconds: typeof seconds === "number" ? seconds : undefined,
+    gracePeriodSeconds: typeof seconds === "number" || typeof seconds === "bigint"
+      ? Math.min(Math.trunc(Number(seconds)), Number.MAX_SAFE_INTEGER)
+      : undefined,
     propagationPolicy: policy ?? (orphan === undefined ? undefined : orphan ? "Orphan" : "Background"),
     uid: precondition(given, "uid"),
     resourceVersion: precondition(given, "resourceVersion"),

@@ -1,6 +1,7 @@
+import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
-import { dig, numberOrZero, text } from "../../api/json_value.ts";
+import { dig, text } from "../../api/json_value.ts";
 
 export interface DeleteOptions {
   /** If undefined, the kind's default applies. */
@@ -37,10 +38,7 @@ export function orphaningPolicy(object: KubeObject, { propagationPolicy }: Delet
 
 /** Returns `grace` or the pod's own, but 0 if it is unscheduled or finished, as upstream's CheckGracefulDelete does. */
 export function podGraceSeconds(pod: KubeObject, grace: number | undefined): number {
-  let seconds = grace ??
-    (dig(pod, "spec", "terminationGracePeriodSeconds") === undefined
-      ? 30
-      : numberOrZero(dig(pod, "spec", "terminationGracePeriodSeconds")));
+  let seconds = grace ?? (pod as Pod).spec?.terminationGracePeriodSeconds ?? 30;
   if (text(dig(pod, "spec", "nodeName")) === "") seconds = 0;
   const phase = dig(pod, "status", "phase");
   if (phase === "Failed" || phase === "Succeeded") seconds = 0;
@@ -64,7 +62,7 @@ export function deletionStep(
   const finalizers = deletionFinalizers(meta.finalizers ?? [], options.propagationPolicy);
   if (meta.deletionTimestamp !== undefined) return repeatedDeleteStep(object, meta, finalizers, options, graceSeconds);
   if (graceSeconds === 0 && finalizers.length === 0) return { kind: "remove" };
-  meta.deletionTimestamp = formatTime(now + graceSeconds * 1000);
+  meta.deletionTimestamp = formatTime(now + durationMs(graceSeconds));
   meta.deletionGracePeriodSeconds = graceSeconds;
   // Deletion changes the desired state, so it increments the generation.
   if (meta.generation !== undefined && meta.generation > 0) meta.generation += 1;
@@ -88,12 +86,17 @@ function repeatedDeleteStep(
   const changed = finalizers.join() !== (meta.finalizers ?? []).join();
   if (!shortensGrace && !changed) return { kind: "pending" };
   if (shortensGrace) {
-    const deadline = Date.parse(meta.deletionTimestamp ?? "") - (before - after) * 1000;
+    const deadline = Date.parse(meta.deletionTimestamp ?? "") - durationMs(before) + durationMs(after);
     meta.deletionTimestamp = formatTime(deadline);
     meta.deletionGracePeriodSeconds = after;
   }
   setFinalizers(meta, finalizers);
   return { kind: "mark", object: { ...object, metadata: meta } };
+}
+
+/** Overflows after 292 years as Go's Duration does, which also keeps the deadline a valid date. */
+function durationMs(seconds: number | bigint): number {
+  return Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);
 }
 
 function setFinalizers(meta: ObjectMeta, finalizers: readonly string[]): void {

@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { needsHealthCheck } from "../../api/rules/service_defaults.ts";
 import { addressesOf, addressRecord } from "../../api/service_addresses.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -180,7 +181,7 @@ function search(start: number, end: number, random: Random, isFree: (n: number) 
 function addressObject(address: string, service: KubeObject, deps: AllocationDeps): Uint8Array {
   const object = addressRecord(address, service);
   object.metadata = { ...object.metadata, uid: deps.uuid(), creationTimestamp: deps.now };
-  return utf8(JSON.stringify(object));
+  return utf8(jsonText(object));
 }
 
 function refuse(name: string, field: string, value: unknown, detail: string): ApiError {

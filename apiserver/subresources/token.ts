@@ -113,11 +113,9 @@ function secondsOf(wanted: KubeObject): number {
     invalid({ group: "authentication.k8s.io", kind: "TokenRequest" }, "", [
       invalidField("spec.expirationSeconds", seconds, detail),
     ]);
-  if (typeof seconds !== "number" || seconds < secondsMin) {
-    throw refuse("may not specify a duration less than 10 minutes");
-  }
-  if (seconds > secondsMax) throw refuse("may not specify a duration larger than 2^32 seconds");
-  return seconds;
+  if (Number(seconds) < secondsMin) throw refuse("may not specify a duration less than 10 minutes");
+  if (Number(seconds) > secondsMax) throw refuse("may not specify a duration larger than 2^32 seconds");
+  return Number(seconds);
 }
 
 async function resolveBoundObject(

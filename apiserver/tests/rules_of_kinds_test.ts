@@ -236,3 +236,11 @@ Deno.test("a new pod's label keys become requirements of its selectors; a bindin
   await server.post(at(r.pods, "x", "binding"), { metadata: { name: "x" }, target: { name: "n" } });
   assert.equal((await server.get(at(r.pods, "x"))).body.status.nominatedNodeName, undefined);
 });
+
+Deno.test("an apply that creates an object without setting a field records no manager", async () => {
+  await using server = await start();
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "a" } };
+  const headers = { "content-type": "application/apply-patch+yaml" };
+  const { code, body } = await server.patch("/api/v1/namespaces/default/secrets/a?fieldManager=m", secret, { headers });
+  assert.deepEqual([code, body.metadata.managedFields], [201, undefined]);
+});

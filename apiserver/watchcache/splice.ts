@@ -72,11 +72,10 @@ const closingBrace = 0x7d;
 
 const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
 
-/** Parses a stored object. Only custom resources are checked for integers that exceed a double's precision. */
+/** Parses a stored object. An integer that a double cannot hold becomes a bigint. */
 export function parseObject(bytes: Uint8Array): unknown {
   const text = fromUtf8(bytes);
   if (isEncrypted(bytes)) throw internal("identity transformer tried to read encrypted data");
-  const object: unknown = JSON.parse(text);
-  if (builtIn.has(dig(object, "apiVersion"))) return withoutNulls(object);
-  return /\d{16}/.test(text) ? parseExact(text) : object;
+  const object = parseExact(text);
+  return builtIn.has(dig(object, "apiVersion")) ? withoutNulls(object) : object;
 }

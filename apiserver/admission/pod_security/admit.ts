@@ -1,3 +1,4 @@
+import { jsonText } from "../../../api/codec/json.ts";
 import type { ObjectMeta, Pod, PodSpec, PodTemplateSpec } from "../../../api/gen/types.ts";
 import { compareStrings } from "../../../api/go_text.ts";
 import type { Labels } from "../../../api/labels.ts";
@@ -151,7 +152,7 @@ function isSignificant(pod: Pod, old: Pod): boolean {
       list.map(({ name, image }) => [name, image])
     );
   };
-  return JSON.stringify(parts(pod)) !== JSON.stringify(parts(old));
+  return jsonText(parts(pod)) !== jsonText(parts(old));
 }
 
 function labelsOf(object: KubeObject): Labels {

@@ -19,6 +19,7 @@ import { lists, watches } from "./reads.ts";
 import { fieldSelectors, labelSelectors } from "./selectors.ts";
 import { subresources } from "./subresources.ts";
 import { writes } from "./writes.ts";
+import { yaml } from "./yaml.ts";
 
 /** Some cases wait for seconds: watches, and reads of a future revision. */
 const concurrency = 32;
@@ -35,6 +36,7 @@ export async function requests(options: SuiteOptions): Promise<Result[]> {
     "label selectors": labelSelectors,
     "field selectors": fieldSelectors,
     writes,
+    yaml,
     patches,
     applies,
     deletes,
