@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { dig, isRecord, record } from "../../api/json_value.ts";
 import type { Category } from "./categories.ts";
 import type { ApiResponse } from "./servers.ts";
@@ -100,7 +101,7 @@ export function compareValues(theirs: unknown, ours: unknown, path = ""): Differ
   if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
     return theirs.flatMap((item, i) => compareValues(item, ours[i], `${path}[${i}]`));
   }
-  const [their, our] = [theirs, ours].map((value) => value === undefined ? "absent" : mask(JSON.stringify(value)));
+  const [their, our] = [theirs, ours].map((value) => value === undefined ? "absent" : mask(jsonText(value)));
   if (their === our || (isAssigned(path, theirs) && isAssigned(path, ours))) return [];
   const short = (text = "") => text.length > 300 ? `${text.slice(0, 300)}...` : text;
   return [{ category: valueCategory(path, theirs, ours), detail: `${path}: ${both(short(their), short(our))}` }];

@@ -1,12 +1,14 @@
 /** `deno task differential`: docs/development/differential.md. Exit code 1 when a difference is unexplained. */
+import { resolve } from "node:path";
 import { Argument, Command } from "commander";
 import { upstreamMissing } from "../long/upstream.ts";
+import { corpusSuite } from "./corpus.ts";
 import { listing, table, unexplained } from "./report.ts";
 import { runSuites, suites } from "./run.ts";
 
 const command = new Command("differential")
   .description("Sends the same requests to Kubernetes and to Sauropod, and compares the responses.")
-  .addArgument(new Argument("[suites...]", "default: all").choices(Object.keys(suites)))
+  .addArgument(new Argument("[suites...]", `${Object.keys(suites).join(", ")} (default: all); or: corpus DIR`))
   .option("--only <pattern>", "the cases whose `group: name` matches this regular expression", "")
   .option("--slice", "the share of the cases that test:long runs", false)
   .option("--cache", "reuse kube-apiserver's responses from earlier runs with --cache", false)
@@ -16,9 +18,14 @@ const { only, slice, cache } = command.opts<{ only: string; slice: boolean; cach
 const missing = upstreamMissing();
 if (missing !== null) command.error(`Cannot compare: ${missing}. Run .ci/install DIR, and put DIR/bin on the PATH.`);
 
-const names = command.args.length > 0 ? command.args : Object.keys(suites);
+const [first, directory, ...surplus] = command.args;
+const isCorpus = first === "corpus";
+if (isCorpus && (directory === undefined || surplus.length > 0)) command.error("Give one directory: corpus DIR");
+const available = isCorpus ? { corpus: async () => corpusSuite(await directoryAt(directory ?? "")) } : suites;
+const names = isCorpus || first === undefined ? Object.keys(available) : command.args;
+for (const name of names) if (!Object.hasOwn(available, name)) command.error(`There is no suite "${name}".`);
 let [cases, failed] = [0, 0];
-for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache })) {
+for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache }, available)) {
   const failures = unexplained(results);
   console.log([`## ${name}`, ...listing(failures), "", table(results), ""].join("\n"));
   cases += results.length;
@@ -26,3 +33,10 @@ for await (const [name, results] of runSuites(names, { only: new RegExp(only), s
 }
 console.log(`${cases - failed} passed, ${failed} failed`);
 Deno.exit(failed === 0 && cases > 0 ? 0 : 1);
+
+/** `deno task` runs in the project's root, so a relative path is resolved against the caller's directory. */
+async function directoryAt(path: string): Promise<string> {
+  const absolute = resolve(Deno.env.get("INIT_CWD") ?? ".", path);
+  const info = await Deno.stat(absolute).catch(() => null);
+  return info?.isDirectory ? absolute : command.error(`${path} is not a directory.`);
+}

@@ -13,6 +13,7 @@ export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
 export async function* runSuites(
   names: readonly string[],
   options: Omit<SuiteOptions, "kubernetes" | "sauropod">,
+  available = suites,
 ): AsyncGenerator<[string, Result[]]> {
   await using stack = new AsyncDisposableStack();
   const lazy = (start: () => Promise<Server>) => {
@@ -21,7 +22,7 @@ export async function* runSuites(
   };
   const servers = { kubernetes: lazy(startKubernetes), sauropod: lazy(startSauropod) };
   for (const name of names) {
-    const suite = await suites[name]?.();
+    const suite = await available[name]?.();
     if (suite === undefined) throw new Error(`There is no suite "${name}"`);
     yield [name, await suite({ ...options, ...servers })];
   }

@@ -1,3 +1,4 @@
+import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { startApiServer } from "../../apiserver/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
@@ -108,7 +109,7 @@ function requestInit({ method, body, headers: given }: ApiRequest): RequestInit 
   for (const [name, value] of Object.entries(given ?? {})) headers.set(name, value);
   if (body === undefined) return { method, headers };
   if (body instanceof Uint8Array) return { method, headers, body: new Uint8Array(body) };
-  return { method, headers, body: typeof body === "string" ? body : JSON.stringify(body) };
+  return { method, headers, body: typeof body === "string" ? body : jsonText(body) };
 }
 
 async function readResponse(response: Response): Promise<ApiResponse> {
@@ -119,7 +120,7 @@ async function readResponse(response: Response): Promise<ApiResponse> {
   if (contentType.includes("protobuf")) return { ...head, body: await response.bytes() };
   const text = await response.text();
   try {
-    return { ...head, body: JSON.parse(text) };
+    return { ...head, body: parseExact(text) };
   } catch {
     return { ...head, body: text };
   }

@@ -50,7 +50,7 @@ export const versionDifferences: readonly VersionDifference[] = [
     source: "apiextensions-apiserver: pkg/apiserver/schema/cel/validation.go",
   },
   {
-    cases: /^(custom resources|ratcheting|schemas|CustomResourceDefinition):/,
+    cases: /^(custom resources|ratcheting|schemas|CustomResourceDefinition):|: CustomResourceDefinition /,
     detail: /Checked value must be of type|^nothing <there \| here> unrecognized format/,
     normalize: (text) =>
       text.replace(/(; )?\S+ Invalid value: "": Checked value [^;]*|unrecognized format .*|^nothing$/g, "").replace(

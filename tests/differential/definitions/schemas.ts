@@ -1,4 +1,5 @@
 /** Every keyword of a schema on every sort of node, and in every sort of place. */
+import { jsonText } from "../../../api/codec/json.ts";
 import type { Json } from "../../../api/json_value.ts";
 import { type Case, listOf, objectOf, schemaCase } from "./case.ts";
 
@@ -51,13 +52,18 @@ const rules: readonly Json[] = [
 const keywords: Readonly<Record<string, readonly unknown[]>> = {
   "type": [undefined, "null", "text", "string", "object", "array"],
   "format": ["date-time", "other"],
-  "default": [null, "", "a/b", 6, false, [], ["a", "a"], {}, { name: "a" }, { name: 1, other: 1 }, { kind: "a b" }],
+  "default": [null, "", "a/b", 6, 2n ** 63n - 1n, false, [], ["a", "a"], {}, { name: "a" }, { name: 1, other: 1 }, {
+    kind: "a b",
+  }],
   "nullable": [true, false],
   "description": ["a"],
   "title": ["a"],
-  "enum": [[1, "a", null]],
+  "enum": [[1, "a", null], [2n ** 63n - 1n]],
+  "example": [2n ** 63n - 1n, 2n ** 64n],
+  "maximum": [2n ** 63n - 1n, 9223372036854775000n],
+  "maxItems": [2n ** 63n - 1n],
   "pattern": ["(", "^a(?=b)"],
-  "maxLength": [-1, "1"],
+  "maxLength": [-1, "1", 2n ** 63n - 1n, 2n ** 63n],
   "multipleOf": [0],
   "uniqueItems": [true],
   "required": [["other"]],
@@ -87,7 +93,7 @@ const selectable = ".spec.name .spec.inner .spec.other .spec .metadata.name .spe
 
 export function schemaCases(): Case[] {
   const changes = Object.entries(keywords).flatMap(([keyword, values]) =>
-    values.map((value) => ({ name: `${keyword} = ${JSON.stringify(value)}`, change: { [keyword]: value } }))
+    values.map((value) => ({ name: `${keyword} = ${jsonText(value)}`, change: { [keyword]: value } }))
   );
   const withMetadata = objectOf({ spec: named, map: nodes.map, metadata: objectOf({ name: text }) });
   const many = [..."abcdefghi"];

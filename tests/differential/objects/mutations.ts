@@ -1,4 +1,5 @@
 /** Changes of one field each, derived from the schema: most make the object invalid, some keep it valid. */
+import { jsonText } from "../../../api/codec/json.ts";
 import { equalJson, isRecord, type Json } from "../../../api/json_value.ts";
 import { type FieldType, findSchema, type ScalarKind } from "../../../api/schema.ts";
 import type { Sample } from "./samples.ts";
@@ -29,7 +30,7 @@ const scalarValues: Readonly<Record<ScalarKind, readonly unknown[]>> = {
   string: ["", "other", "Bad value!", "../a", "/a", "a.b/c", "*", "a".repeat(64), "a".repeat(1100)],
   bool: [false, true],
   int32: [0, -1, 1, 101, 100_001, 2 ** 31 - 1],
-  int64: [0, -1, 1, 601, 2 ** 32 + 1],
+  int64: [0, -1, 1, 601, 2 ** 32 + 1, 2n ** 63n - 1n],
   double: [0, -1.5],
   bytes: ["", "eA=="],
   time: ["2001-02-03T04:05:06Z"],
@@ -66,8 +67,8 @@ export class Mutator {
       const decides = value !== undefined && (typeof value === "boolean" || /\.(type|kind|operator)$/.test(id));
       if (repeats >= (decides ? 4 : 1) * repeatsMax) return [];
       const values = value === undefined ? this.#additions(slot) : this.#changes(slot);
-      const distinct = new Map(values.map((each) => [JSON.stringify(each), each]));
-      distinct.delete(JSON.stringify(value));
+      const distinct = new Map(values.map((each) => [jsonText(each), each]));
+      distinct.delete(jsonText(value));
       return [...distinct.values()].map((each) => ({ path, value: each }));
     });
   }
@@ -96,7 +97,7 @@ function listChanges(list: readonly unknown[], of: FieldType): unknown[] {
   const [first] = list;
   const changes = [[], [...list, first], [...list, zeroOf(of)], list.slice(1), list.toReversed()];
   if (of.kind === "string") changes.push([...list, "*"]);
-  if (JSON.stringify(first).length > 150) return changes;
+  if (jsonText(first).length > 150) return changes;
   const numbered = (i: number) => {
     if (typeof first === "string") return `${first}${i}`;
     return isRecord(first) && typeof first.name === "string" ? { ...first, name: `n${i}${first.name}` } : first;
@@ -157,6 +158,6 @@ export function mutate(object: unknown, { path: [step, ...path], value }: Mutati
 export function describe({ path, value }: Mutation): string {
   const place = path.map((step) => typeof step === "number" ? `[${step}]` : `.${step}`).join("").slice(1);
   if (value === undefined) return `${place} removed`;
-  const json = JSON.stringify(value).replace(/a{64,}/g, (run) => `a*${run.length}`);
+  const json = jsonText(value).replace(/a{64,}/g, (run) => `a*${run.length}`);
   return `${place} = ${json.length > 100 ? `${json.slice(0, 40)}...${json.slice(-50)} (${json.length})` : json}`;
 }
