@@ -1,3 +1,4 @@
+import { ipText, parseIp } from "../base/ip.ts";
 import type { IPAddress } from "./gen/types.ts";
 import { dig, record, text, texts } from "./json_value.ts";
 import type { KubeObject } from "./meta.ts";
@@ -5,12 +6,23 @@ import type { KubeObject } from "./meta.ts";
 const managedBy = "ipaddress.kubernetes.io/managed-by";
 const allocator = "ipallocator.k8s.io";
 
+export type IpFamily = "IPv4" | "IPv6";
+
+/** @param address an IP address or a CIDR */
+export function familyOf(address: string): IpFamily {
+  return address.includes(":") ? "IPv6" : "IPv4";
+}
+
+/** Returns the cluster IPs allocated to a Service, in the canonical form that names their IPAddress objects. */
 export function addressesOf(service: KubeObject | null): string[] {
   const spec = record(dig(service, "spec"));
   if (spec["type"] === "ExternalName") return [];
   const all = texts(spec["clusterIPs"]);
   const list = all.length > 0 ? all : [text(spec["clusterIP"])];
-  return list.filter((it) => it !== "" && it !== "None");
+  return list.filter((it) => it !== "" && it !== "None").map((it) => {
+    const ip = it.includes(":") ? parseIp(it) : undefined;
+    return ip === undefined ? it : ipText(ip);
+  });
 }
 
 /** Builds the IPAddress object that records a cluster IP's allocation (KEP-1880). */
@@ -19,7 +31,10 @@ export function addressRecord(address: string, service: Readonly<KubeObject>): I
   return {
     kind: "IPAddress",
     apiVersion: "networking.k8s.io/v1",
-    metadata: { name: address, labels: { "ipaddress.kubernetes.io/ip-family": "IPv4", [managedBy]: allocator } },
+    metadata: {
+      name: address,
+      labels: { "ipaddress.kubernetes.io/ip-family": familyOf(address), [managedBy]: allocator },
+    },
     spec: { parentRef: { group: "", resource: "services", namespace, name } },
   };
 }

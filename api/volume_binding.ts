@@ -135,3 +135,12 @@ export const defaultClassAnnotations = [
   "storageclass.kubernetes.io/is-default-class",
   "storageclass.beta.kubernetes.io/is-default-class",
 ];
+
+/** The default StorageClass. It binds immediately, because all workers of one machine share a disk. */
+export const defaultStorageClass: StorageClass = {
+  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+  provisioner: localProvisioner,
+  reclaimPolicy: "Delete",
+  volumeBindingMode: "Immediate",
+  allowVolumeExpansion: true,
+};

@@ -47,9 +47,9 @@ export interface ServerConfig {
   /** This apiserver's name, unique in the cluster. */
   readonly name: string;
   readonly serviceAccount: ServiceAccountKeys;
-  /** The CIDR from which ClusterIPs are allocated, e.g. `10.96.0.0/16`. */
+  /** The CIDR from which ClusterIPs are allocated, e.g. `10.96.0.0/16`, or one of each IP family with a comma. */
   readonly serviceCidr: string;
-  /** The CIDR of simulated pods. It is never dialed, because real hosts may own those addresses. */
+  /** The CIDRs of simulated pods, with commas. They are never dialed, because real hosts may own those addresses. */
   readonly simulatedCidr?: string;
   /** Accepts endpoint addresses in 127.0.0.0/8, for clusters that run on loopback. */
   readonly allowLoopbackEndpoints: boolean;

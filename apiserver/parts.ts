@@ -1,7 +1,8 @@
+import { createNamespace } from "./bootstrap/objects.ts";
 import { invariant } from "../base/assert.ts";
 import { flowSchemas, priorityLevelConfigurations, type ResourceInfo } from "../api/resources.ts";
 import { kinds } from "../api/kinds/mod.ts";
-import { startAdmission } from "./admission/admit.ts";
+import { type Admitter, startAdmission } from "./admission/admit.ts";
 import { enabledPlugins } from "./admission/plugins.ts";
 import { bootstrapTokens } from "./authn/bootstrap_tokens.ts";
 import { serviceAccountTokens } from "./authn/review.ts";
@@ -17,7 +18,7 @@ import type { ServerConfig, ServerDeps } from "./config.ts";
 import { encryptStore } from "./encryption/store.ts";
 import { FlowControl } from "./flowcontrol/control.ts";
 import { limits } from "./limits.ts";
-import { parseCidr } from "./registry/cidr.ts";
+import { parseServiceRanges } from "./registry/cidr.ts";
 import { EventLeases } from "./registry/event_leases.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { WriterQueue } from "./registry/turns.ts";
@@ -39,7 +40,7 @@ export type ServerComponents =
   & SubresourceDeps
   & ReviewDeps
   & RemoteCaller
-  & Omit<AdmissionDeps, "podTolerationSeconds">
+  & Omit<AdmissionDeps, "podTolerationSeconds" | "createNamespace">
   & { readonly flowControl: FlowControl };
 
 export function createComponents(
@@ -69,7 +70,7 @@ export function createComponents(
     timers: deps.timers,
     random: deps.random,
     log: deps.log,
-    cidr: parseCidr(config.serviceCidr),
+    cidrs: parseServiceRanges(config.serviceCidr),
     eventLeases: new EventLeases(store, deps.clock, config.timers.eventTtlMs),
     turns: new WriterQueue(deps.timers),
     tokens,
@@ -112,7 +113,12 @@ export function createComponents(
   };
   const podTolerationSeconds = config.timers.podTolerationSeconds ?? 0;
   const plugins = enabledPlugins(config.admissionPlugins ?? {});
-  return { ...parts, admission: startAdmission(plugins, { ...parts, podTolerationSeconds }) };
+  const admission: Admitter = startAdmission(plugins, {
+    ...parts,
+    podTolerationSeconds,
+    createNamespace: (name) => createNamespace({ ...parts, admission }, name),
+  });
+  return { ...parts, admission };
 }
 
 export function withEncryption(

@@ -13,7 +13,7 @@ export interface ServiceLookup extends ObjectDeps {
 
 export function isSimulated({ config: { simulatedCidr } }: ServiceLookup, address: string): boolean {
   const ip = parseIp(address);
-  return simulatedCidr !== undefined && ip !== undefined && isInAnyCidr(ip, simulatedCidr);
+  return simulatedCidr !== undefined && ip !== undefined && isInAnyCidr(ip, ...simulatedCidr.split(","));
 }
 
 export interface ServiceEndpoint {

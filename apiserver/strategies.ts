@@ -1,3 +1,4 @@
+import { familyOf } from "../api/service_addresses.ts";
 import type { Kind } from "../api/kinds/kind.ts";
 import {
   customResourceDefinitions,
@@ -42,7 +43,8 @@ export function strategiesOf(
   kinds: readonly Kind[],
   { clock, config }: { readonly clock: Clock; readonly config: ServerConfig },
 ): Strategy[] {
-  const context = () => ({ now: clock.now(), allowLoopbackEndpoints: config.allowLoopbackEndpoints });
+  const ipFamilies = config.serviceCidr.split(",").map(familyOf);
+  const context = () => ({ now: clock.now(), allowLoopbackEndpoints: config.allowLoopbackEndpoints, ipFamilies });
   const isServed = (info: ResourceInfo) => kinds.some((kind) => kind.info === info);
   return kinds.map((kind) => {
     const { info, prefix, fields, storedAs } = kind;

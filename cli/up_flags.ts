@@ -77,8 +77,7 @@ export const configurable = withVariables({
   },
   enableAdmissionPlugins: {
     value: "<names>",
-    help:
-      "comma-separated admission plug-ins to enable besides the defaults: DenyServiceExternalIPs, OwnerReferencesPermissionEnforcement",
+    help: "comma-separated admission plug-ins to enable besides the defaults, such as AlwaysPullImages",
     parse: names,
   },
   disableAdmissionPlugins: { value: "<names>", help: "comma-separated admission plug-ins to disable", parse: names },

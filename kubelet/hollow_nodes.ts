@@ -36,6 +36,8 @@ export interface HollowNodesConfig {
   readonly labels?: Readonly<Record<string, string>>;
   /** Returns the pod CIDR for a 0-based node index. CIDRs may repeat, because simulated pods are never dialled. */
   readonly podCidrOf: (index: number) => string;
+  /** Gives nodes and pods an IPv6 address beside their IPv4 one. */
+  readonly isDualStack?: boolean;
   readonly startDelayMs?: number;
   readonly allowedPeers?: readonly string[];
 }
@@ -112,6 +114,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             capacity,
             allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
             podCidr,
+            isDualStack: config.isDualStack,
             info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
           },
           statusManager: {

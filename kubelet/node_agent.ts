@@ -100,6 +100,7 @@ export class NodeAgent {
     this.#context = {
       nodeName: node.name,
       hostIP: node.address,
+      isDualStack: node.isDualStack,
       clusterDomain: config.clusterDomain,
       allocatable: node.allocatable,
       runtime,

@@ -17,6 +17,7 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly steps: ClockSteps;
   readonly nodeName: string;
   readonly hostIP: string;
+  readonly isDualStack?: boolean | undefined;
   readonly clusterDomain: string;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly runtime: ContainerRuntime;

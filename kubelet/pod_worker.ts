@@ -198,7 +198,7 @@ export class PodWorker {
   }
 
   #input(): StepInput {
-    const { runtime, hostIP, timings, clock, steps } = this.#node;
+    const { runtime, hostIP, isDualStack, timings, clock, steps } = this.#node;
     const steppedMs = steps.totalMs();
     if (steppedMs !== this.#steppedMs) shiftPodMemory(this.#state, steppedMs - this.#steppedMs);
     this.#steppedMs = steppedMs;
@@ -207,7 +207,7 @@ export class PodWorker {
       gone: this.#isDeleted,
       observed: this.#observed,
       probes: this.#prober.results(),
-      node: { hostIP, runtimeName: runtime.name },
+      node: { hostIP, isDualStack, runtimeName: runtime.name },
       timings,
       refuseResize: () => this.#node.refuseResize(this.#pod),
       now: clock.now(),

@@ -41,11 +41,11 @@ export const serviceRules: Rules<Service> = {
     setServiceDefaults(object.spec ??= {});
     for (const point of object.status?.loadBalancer?.ingress ?? []) if (!unset(point.ip)) point.ipMode ??= "VIP";
   },
-  prepareForCreate(service) {
+  prepareForCreate(service, context) {
     service.status = { loadBalancer: {} };
-    if (service.spec !== undefined) normalizeAddresses(service.spec, undefined);
+    if (service.spec !== undefined) normalizeAddresses(service.spec, undefined, context.ipFamilies);
   },
-  prepareForUpdate(next, old) {
+  prepareForUpdate(next, old, context) {
     keepField(next, old, "status");
     const spec = next.spec;
     const before = old.spec;
@@ -55,17 +55,17 @@ export const serviceRules: Rules<Service> = {
       keepAllocated(spec, before);
       dropTypeDependentFields(spec, before);
     }
-    normalizeAddresses(spec, before);
+    normalizeAddresses(spec, before, context.ipFamilies);
   },
   validateStatusUpdate: (next, old) => [...validateMetaUpdate(next.metadata, old.metadata), ...validateStatus(next)],
   validate(service, context) {
-    const errors = validateAddresses(service.spec ?? {}, undefined);
+    const errors = validateAddresses(service.spec ?? {}, undefined, context.ipFamilies);
     return errors.length > 0
       ? errors
       : [...validateMeta(service.metadata, metaRule), ...validateService(service, context)];
   },
   validateUpdate(next, old, context) {
-    const errors = validateAddresses(next.spec ?? {}, old.spec);
+    const errors = validateAddresses(next.spec ?? {}, old.spec, context.ipFamilies);
     return errors.length > 0 ? errors : [
       ...validateMetaUpdate(next.metadata, old.metadata),
       ...validateMeta(withoutGenerateName(next.metadata), metaRule),

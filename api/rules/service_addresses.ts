@@ -1,22 +1,29 @@
-/** Validates a Service's cluster IPs and IP families. The cluster supports only IPv4. */
+/** Validates a Service's cluster IPs and IP families. */
+import { familyOf } from "../service_addresses.ts";
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { ServiceSpec } from "../gen/types.ts";
 import { duplicateDetector, eachItem, optionalOneOf, unset } from "./common.ts";
 import { repeatsFamily, validateIpField } from "./ip_fields.ts";
-import { hasManualEndpoints, isHeadless, needsAddress } from "./service_defaults.ts";
+import {
+  hasManualEndpoints,
+  isHeadless,
+  keepsPreferredFamilies,
+  needsAddress,
+  shortenedLists,
+} from "./service_defaults.ts";
 
 /** Validates in stages, before any other check, and reports only the first failing stage, as upstream does. */
-export function validateAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): FieldError[] {
-  if (!needsAddress(spec)) return [];
+export function validateAddresses(
+  spec: ServiceSpec,
+  old: ServiceSpec | undefined,
+  configured: readonly string[] = ["IPv4"],
+): FieldError[] {
+  if (!needsAddress(spec) || keepsPreferredFamilies(spec, old)) return [];
   for (const stage of [validateFields, validatePolicy, validateConfigured]) {
-    const errors = stage(spec, old);
+    const errors = stage(spec, old, configured);
     if (errors.length > 0) return errors;
   }
   return [];
-}
-
-function familyOf(address: string): string {
-  return address.includes(":") ? "IPv6" : "IPv4";
 }
 
 function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyPolicy }: ServiceSpec): FieldError[] {
@@ -53,8 +60,10 @@ function validatePolicy(spec: ServiceSpec, old: ServiceSpec | undefined): FieldE
   const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [] } = spec;
   const refuse = (detail: string) => [invalid("spec.ipFamilyPolicy", policy, detail)];
   if (policy !== "SingleStack") {
-    const isReduced = ipFamilies.length === 1 && old?.ipFamilies?.length === 2;
-    return isReduced ? refuse("must be 'SingleStack' to release the secondary IP family") : [];
+    const nouns = { clusterIPs: "cluster IP", ipFamilies: "IP family" };
+    return shortenedLists(spec, old).flatMap((field) =>
+      refuse(`must be 'SingleStack' to release the secondary ${nouns[field]}`)
+    );
   }
   const dualStack = "must be 'RequireDualStack' or 'PreferDualStack' when multiple";
   return [
@@ -63,27 +72,29 @@ function validatePolicy(spec: ServiceSpec, old: ServiceSpec | undefined): FieldE
   ];
 }
 
-function validateConfigured(spec: ServiceSpec): FieldError[] {
+function validateConfigured(spec: ServiceSpec, _old: unknown, configured: readonly string[]): FieldError[] {
   const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [] } = spec;
   if (hasManualEndpoints(spec)) return [];
-  const inferred = clusterIPs.findIndex((address, i) => i >= ipFamilies.length && familyOf(address) === "IPv6");
+  const inferred = clusterIPs.findIndex((address, i) =>
+    i >= ipFamilies.length && address !== "None" && !configured.includes(familyOf(address))
+  );
   if (inferred >= 0) {
     return [
       invalid(
         `spec.clusterIPs[${inferred}]`,
         clusterIPs,
-        "may not use IPv6 on a cluster which is not configured for it",
+        `may not use ${familyOf(clusterIPs[inferred] ?? "")} on a cluster which is not configured for it`,
       ),
     ];
   }
   return [
-    ...policy === "RequireDualStack"
+    ...policy === "RequireDualStack" && configured.length < 2
       ? [invalid("spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")]
       : [],
     ...eachItem(
       ipFamilies,
       "spec.ipFamilies",
-      (family, at) => family === "IPv6" ? [invalid(at, family, "not configured on this cluster")] : [],
+      (family, at) => !configured.includes(family) ? [invalid(at, family, "not configured on this cluster")] : [],
     ),
   ];
 }
@@ -94,6 +105,12 @@ export function validateAddressChange(next: ServiceSpec, old: ServiceSpec): Fiel
   const immutableFields = isHeadless(next) || isHeadless(old)
     ? ["clusterIPs"] as const
     : ["clusterIPs", "ipFamilies"] as const;
-  return immutableFields.filter((field) => old[field] !== undefined && next[field]?.[0] !== old[field][0])
-    .map((field) => invalid(`spec.${field}[0]`, next[field], "may not change once set"));
+  return immutableFields.flatMap((field) => {
+    // The second item may be added or removed, but not replaced.
+    const changed = (old[field] ?? []).flatMap((item, i) => {
+      const now = next[field]?.[i];
+      return now === item || (i > 0 && now === undefined) ? [] : [i];
+    });
+    return changed.map((i) => invalid(`spec.${field}[${i}]`, next[field], "may not change once set"));
+  });
 }

@@ -1,4 +1,5 @@
 /** This module sets a Service's defaults, and decides which fields an update keeps or drops. */
+import { familyOf } from "../service_addresses.ts";
 import type { ServiceSpec } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { unset } from "./common.ts";
@@ -64,24 +65,51 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
 }
 
 /** Keeps clusterIP and clusterIPs in sync, and defaults the IP families. */
-export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
+export function normalizeAddresses(
+  spec: ServiceSpec,
+  old: ServiceSpec | undefined,
+  configured: readonly string[] = ["IPv4"],
+): void {
   const isNew = spec.clusterIP !== old?.clusterIP && equalJson(spec.clusterIPs, old?.clusterIPs);
   if (!unset(spec.clusterIP) && (isNew || spec.clusterIPs === undefined)) spec.clusterIPs = [spec.clusterIP];
-  if (!needsAddress(spec)) return;
+  if (!needsAddress(spec)) {
+    if (spec.internalTrafficPolicy === "Cluster" || spec.internalTrafficPolicy === "Local") {
+      delete spec.internalTrafficPolicy;
+    }
+    return;
+  }
   const isManual = hasManualEndpoints(spec);
   spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isManual ? "RequireDualStack" : "SingleStack");
   const isSingle = spec.ipFamilyPolicy === "SingleStack";
-  // Switching to SingleStack without editing `ipFamilies` drops the second family.
-  if (isSingle && spec.ipFamilies !== undefined && equalJson(spec.ipFamilies, old?.ipFamilies)) {
-    spec.ipFamilies = spec.ipFamilies.slice(0, 1);
+  if (keepsPreferredFamilies(spec, old)) return;
+  // Switching to SingleStack without editing a list drops its second item.
+  for (const field of ["clusterIPs", "ipFamilies"] as const) {
+    if (isSingle && spec[field] !== undefined && equalJson(spec[field], old?.[field])) {
+      spec[field] = spec[field].slice(0, 1);
+    }
   }
-  const isReduced = spec.ipFamilies?.length === 1 && old?.ipFamilies?.length === 2;
-  // Do not default the family for an IPv6 address, which validation rejects.
-  if (spec.ipFamilies === undefined && spec.clusterIP?.includes(":")) return;
-  const [first, second] = spec.ipFamilies ??= ["IPv4"];
-  if (isManual && !isSingle && !isReduced && second === undefined) {
-    spec.ipFamilies = [first ?? "", first === "IPv4" ? "IPv6" : "IPv4"];
-  }
+  // Validation refuses what is left incomplete here: a list that was shortened, and a family without a range.
+  if (!isSingle && shortenedLists(spec, old).length > 0) return;
+  const families = [...spec.ipFamilies ?? []];
+  const inferred = isHeadless(spec) ? [] : (spec.clusterIPs ?? []).slice(families.length, 2).map(familyOf);
+  if (isSingle && families.length + inferred.length > 1) return;
+  if (!inferred.every((family) => configured.includes(family))) return;
+  const [first = configured[0] ?? "", ...rest] = [...families, ...inferred];
+  const addsSecond = !isSingle && rest.length === 0 && (isManual || configured.length === 2);
+  spec.ipFamilies = [first, ...addsSecond ? [first === "IPv4" ? "IPv6" : "IPv4"] : rest];
+}
+
+/** An update that leaves a PreferDualStack Service's addresses alone never adds or removes a family. */
+export function keepsPreferredFamilies(spec: ServiceSpec, old: ServiceSpec | undefined): boolean {
+  return spec.ipFamilyPolicy === "PreferDualStack" && old?.ipFamilyPolicy === "PreferDualStack" &&
+    spec.type === old.type && equalJson(spec.clusterIPs, old.clusterIPs) && equalJson(spec.ipFamilies, old.ipFamilies);
+}
+
+/** Returns the lists from which an update removes the second IP family. */
+export function shortenedLists(spec: ServiceSpec, old: ServiceSpec | undefined): ("clusterIPs" | "ipFamilies")[] {
+  return (["clusterIPs", "ipFamilies"] as const).filter((field) =>
+    spec[field]?.length === 1 && old?.[field]?.length === 2
+  );
 }
 
 /** Returns whether the Service is headless without a selector, so its user-managed endpoints may be of any family. */

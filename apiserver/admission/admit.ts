@@ -3,6 +3,8 @@ import type { WriteContext } from "../registry/context.ts";
 
 /** The admission chain, which the registry calls for every write. All functions throw ApiError 403, 404 or 422. */
 export interface Admitter {
+  /** Whether NamespaceLifecycle is enabled, so that a create is also conditional on its namespace in the store. */
+  readonly requiresNamespace: boolean;
   /** Runs mutating admission: plug-ins change `write.object` or reject the write. */
   admit(write: Admission, context: WriteContext): Promise<void>;
   /** Runs validating admission on an object that has passed its kind's validation. */
@@ -16,6 +18,7 @@ export function startAdmission(definitions: readonly AdmissionPluginDefinition[]
   const plugins = definitions.map(({ make }) => make(needs));
   const [early, late] = [stepsOf(plugins, "mutate"), stepsOf(plugins, "validate")];
   return {
+    requiresNamespace: definitions.some(({ name }) => name === "NamespaceLifecycle"),
     admit: (write, context) => runSteps(early, write, context),
     review: (write, context) => runSteps(late, write, context),
     through: (overrides) => startAdmission(definitions, { ...needs, ...overrides }),

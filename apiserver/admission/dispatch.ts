@@ -43,6 +43,18 @@ const dynamicKinds = [
   validatingWebhookConfigurations,
 ];
 
+/** Upstream's four plug-ins that {@linkcode policiesAndWebhooks} runs together, because they share reinvocation. */
+export const dynamicPlugins = [
+  "MutatingAdmissionPolicy",
+  "MutatingAdmissionWebhook",
+  "ValidatingAdmissionPolicy",
+  "ValidatingAdmissionWebhook",
+] as const;
+
+function isEnabled({ config }: AdmissionDeps, name: typeof dynamicPlugins[number]): boolean {
+  return config.admissionPlugins?.disable?.includes(name) !== true;
+}
+
 /** Returns whether any webhook configuration or policy binding exists. If none does, dispatch is skipped. */
 function hasDynamicAdmission({ strategy }: ObjectDeps): boolean {
   return dynamicKinds.some((info) => strategy(info).cache.size > 0);
@@ -80,7 +92,8 @@ async function hooksFor(
   context: WriteContext,
 ): Promise<Hook[]> {
   const { cache } = needs.strategy(info);
-  if (cache.size === 0 || isExempt(it.info)) return [];
+  const plugin = info === mutatingWebhookConfigurations ? "MutatingAdmissionWebhook" : "ValidatingAdmissionWebhook";
+  if (cache.size === 0 || isExempt(it.info) || !isEnabled(needs, plugin)) return [];
   const labelsOf = (name: string) => needs.strategy(namespaces).cache.get("", name)?.labels ?? {};
   const matched: Hook[] = [];
   for (const cached of cache.list("")) {
@@ -170,7 +183,7 @@ async function mutate(
   const strategy = it.reader ?? needs.strategy(it.info);
   const reinvocation = new ReinvocationTracker();
   do {
-    await mutateByPolicies(needs, context, strategy, it, reinvocation);
+    if (isEnabled(needs, "MutatingAdmissionPolicy")) await mutateByPolicies(needs, context, strategy, it, reinvocation);
     for (const { hook, key, it: first } of await hooksFor(needs, mutatingWebhookConfigurations, it, context)) {
       if (!reinvocation.isDue(key, hook.reinvocationPolicy)) continue;
       const shown = first.info === it.info ? it : await convertRequest(needs, it, first.info);
@@ -206,7 +219,7 @@ function applyWebhookPatch(
 
 /** Checks policies, then calls validating webhooks concurrently. Throws the first rejection in webhook order. */
 async function runValidators(needs: AdmissionDeps, context: WriteContext, it: Admission): Promise<void> {
-  await checkPolicies(needs, context, it);
+  if (isEnabled(needs, "ValidatingAdmissionPolicy")) await checkPolicies(needs, context, it);
   const hooks = await hooksFor(needs, validatingWebhookConfigurations, it, context);
   if (hooks.length === 0) return;
   const results = await Promise.allSettled(hooks.map(({ hook, it }) => invokeWebhook(needs, hook, it, context)));

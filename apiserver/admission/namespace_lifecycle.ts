@@ -1,17 +1,16 @@
-import { fromUtf8 } from "../../base/bytes.ts";
 import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden, notFound } from "../../api/status.ts";
 import { dig } from "../../api/json_value.ts";
 import type { ObjectDeps } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
-import { namespaceKey } from "../registry/write.ts";
+import { findObject } from "../registry/write.ts";
 
 const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 
 /** Rejects creation in a missing or terminating namespace, and deletion of the system namespaces. */
 export const namespaceLifecycle: AdmissionPluginDefinition = {
   name: "NamespaceLifecycle",
-  takesPart: "always",
+  takesPart: "by default",
   make: (objects) => ({
     mutate({ operation, info, namespace, name }) {
       if (operation === "DELETE" && info === namespaces && undeletableNamespaces.has(name)) {
@@ -23,6 +22,29 @@ export const namespaceLifecycle: AdmissionPluginDefinition = {
   }),
 };
 
+/** Creates the namespace of a new object if it is missing. */
+export const namespaceAutoProvision: AdmissionPluginDefinition = {
+  name: "NamespaceAutoProvision",
+  takesPart: "when enabled",
+  make: ({ createNamespace }) => ({
+    async mutate({ operation, info, namespace }, { dryRun }) {
+      if (operation === "CREATE" && info.namespaced && !dryRun) await createNamespace(namespace);
+    },
+  }),
+};
+
+/** Refuses every write in a missing namespace. */
+export const namespaceExists: AdmissionPluginDefinition = {
+  name: "NamespaceExists",
+  takesPart: "when enabled",
+  make: (objects) => ({
+    async mutate({ operation, info, namespace }) {
+      if (operation === "CONNECT" || !info.namespaced) return;
+      if (await findObject(objects, namespaces, "", namespace) === null) throw notFound(namespaces, namespace);
+    },
+  }),
+};
+
 /** Throws if the namespace does not exist (404) or is terminating (403). */
 export async function admitToNamespace(
   objects: ObjectDeps,
@@ -30,9 +52,7 @@ export async function admitToNamespace(
   namespace: string,
   name: string,
 ): Promise<void> {
-  const cached = objects.strategy(namespaces).cache.get("", namespace);
-  // On a cache miss, read the store: the namespace may have just been created.
-  const object = cached === undefined ? await readNamespace(objects, namespace) : cached.parsed;
+  const object = await findObject(objects, namespaces, "", namespace);
   if (object === null) throw notFound(namespaces, namespace);
   if (dig(object, "status", "phase") !== "Terminating" && dig(object, "metadata", "deletionTimestamp") === undefined) {
     return;
@@ -44,9 +64,4 @@ export async function admitToNamespace(
     `unable to create new content in namespace ${namespace} because it is being terminated`,
     [{ reason: "NamespaceTerminating", message, field: "metadata.namespace" }],
   );
-}
-
-async function readNamespace({ store }: ObjectDeps, namespace: string): Promise<unknown> {
-  const kv = await store.get(namespaceKey(namespace));
-  return kv === null ? null : JSON.parse(fromUtf8(kv.value));
 }

@@ -55,7 +55,9 @@ export interface AdmissionDeps extends ModifyDeps, Pick<Platform, "clock" | "log
   readonly catalog: Catalog;
   /** Parses certificate requests. If undefined, they are stored without verification. */
   readonly certificates: Certificates | undefined;
-  readonly config: Pick<ServerConfig, "simulatedCidr" | "isHub">;
+  readonly config: Pick<ServerConfig, "admissionPlugins" | "simulatedCidr" | "isHub">;
+  /** Creates a namespace as the apiserver itself, unless it exists. */
+  createNamespace(name: string): Promise<void>;
   /** The cache of parsed expressions of policies and match conditions. */
   readonly expressions: Expressions;
   /** The HTTPS client for webhooks. If undefined, webhook calls fail. */

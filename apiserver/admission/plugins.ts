@@ -7,8 +7,10 @@ import { roleEscalation } from "./escalation.ts";
 import { denyExternalIps } from "./external_ips.ts";
 import { federationEscalation } from "./federation_escalation.ts";
 import { limitRanger } from "./limit_ranger.ts";
-import { namespaceLifecycle } from "./namespace_lifecycle.ts";
+import { namespaceAutoProvision, namespaceExists, namespaceLifecycle } from "./namespace_lifecycle.ts";
+import { podNodeSelector, podTolerationRestriction } from "./namespace_placement.ts";
 import { nodeRestriction } from "./node_restriction.ts";
+import { alwaysPullImages, extendedResourceToleration, limitAntiAffinityTopology } from "./optional_pod_rules.ts";
 import { ownerReferencesPermission } from "./owner_references.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { podCertificates, trustBundleAttest } from "./pod_certificates.ts";
@@ -20,7 +22,7 @@ import { runtimeClass } from "./runtime_class.ts";
 import { serviceAccount } from "./service_account.ts";
 import { storageProtection } from "./storage_protection.ts";
 import { taintNodes } from "./taint_nodes.ts";
-import { policiesAndWebhooks } from "./dispatch.ts";
+import { dynamicPlugins, policiesAndWebhooks } from "./dispatch.ts";
 
 /**
  * All admission plug-ins in execution order. Every `mutate` step runs before any `validate` step.
@@ -28,7 +30,11 @@ import { policiesAndWebhooks } from "./dispatch.ts";
  * @see kubernetes pkg/kubeapiserver/options/plugins.go AllOrderedPlugins
  */
 export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
+  nameOnly("AlwaysAdmit", "when enabled"),
+  namespaceAutoProvision,
   namespaceLifecycle,
+  namespaceExists,
+  limitAntiAffinityTopology,
   signingRequests,
   roleEscalation,
   federationEscalation,
@@ -36,10 +42,14 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   serviceAccount,
   nodeRestriction,
   taintNodes,
+  alwaysPullImages,
   podSecurity,
+  podNodeSelector,
   denyExternalIps,
   priority,
   defaultTolerations,
+  podTolerationRestriction,
+  extendedResourceToleration,
   defaultStorageClass,
   storageProtection,
   claimResize,
@@ -53,10 +63,16 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   podCertificates,
   defaultIngressClass,
   podTopologyLabels,
+  ...dynamicPlugins.map((name) => nameOnly(name, "by default")),
   policiesAndWebhooks,
   // Quota runs last so that a write rejected by another plug-in is not charged.
   resourceQuota,
 ];
+
+/** Defines a plug-in that the flags accept and that has no step of its own. */
+function nameOnly(name: string, takesPart: AdmissionPluginDefinition["takesPart"]): AdmissionPluginDefinition {
+  return { name, takesPart, make: () => ({}) };
+}
 
 export class AdmissionPluginError extends Error {
   override readonly name = "AdmissionPluginError";

@@ -14,10 +14,8 @@ const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-le
 
 /** Creates the system namespaces and other initial objects. Idempotent, so it runs at every start. */
 export async function createBootstrapObjects(registry: Deps): Promise<void> {
-  for (const name of systemNamespaces) {
-    await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
-  }
-  const range = { metadata: { name: "kubernetes" }, spec: { cidrs: [registry.cidr.text] } };
+  for (const name of systemNamespaces) await createNamespace(registry, name);
+  const range = { metadata: { name: "kubernetes" }, spec: { cidrs: registry.cidrs.map(({ text }) => text) } };
   // Records when legacy token usage tracking began, for the unused token cleaner (KEP-2799).
   const tracking = {
     metadata: { name: "kube-apiserver-legacy-service-account-token-tracking" },
@@ -30,9 +28,13 @@ export async function createBootstrapObjects(registry: Deps): Promise<void> {
   ]);
 }
 
+export async function createNamespace(registry: Deps, name: string): Promise<void> {
+  await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
+}
+
 /** Builds the selectorless `kubernetes` Service, which has the first address of the service CIDR. */
 function kubernetesService(registry: Deps): KubeObject {
-  const address = addressAt(registry.cidr, 1);
+  const address = addressAt(registry.cidrs[0], 1);
   const service = {
     apiVersion: "v1",
     kind: "Service",

@@ -1,11 +1,10 @@
 import { dig, texts } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { isIpv4 } from "../../api/names.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import type { SideWrite } from "../store_access.ts";
 import { parseCached } from "../watchcache/cached.ts";
-import { type Cidr, parseCidr } from "./cidr.ts";
+import { type Cidr, serviceRange } from "./cidr.ts";
 import { allocate, nodePortsOf, releaseWritesOf } from "./service_allocation.ts";
 import type { Strategy } from "./strategy.ts";
 import type { WriteDeps } from "./writing.ts";
@@ -20,7 +19,7 @@ const noAllocation: Allocation = { side: [], onTaken: () => {} };
 
 /** Returns the IP and node port allocations and releases for a Service write. Other kinds have none. */
 export function sideWritesFor(
-  registry: Pick<WriteDeps, "cidr" | "clock" | "random" | "strategy">,
+  registry: Pick<WriteDeps, "cidrs" | "clock" | "random" | "strategy">,
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
@@ -29,8 +28,7 @@ export function sideWritesFor(
   // Computed lazily, because most Services need no node port.
   let ports: Set<number> | undefined;
   const allocation = allocate(object, old, {
-    cidr: registry.cidr,
-    moreCidrs: openRanges(registry.strategy(serviceCidrs)),
+    cidrs: [...registry.cidrs, ...openRanges(registry.strategy(serviceCidrs))],
     random: registry.random,
     addressTaken: (address) => registry.strategy(ipAddresses).cache.get("", address) !== undefined,
     portTaken: (port) =>
@@ -54,9 +52,9 @@ export function sideWritesForRemoval(strategy: Strategy, old: KubeObject): reado
   return strategy.info === services ? releaseWritesOf(old, null) : [];
 }
 
-/** Returns the IPv4 ranges (/8 to /30) of all ServiceCIDRs that are not terminating. */
+/** Returns the usable ranges of all ServiceCIDRs that are not terminating. */
 function openRanges({ cache }: Strategy): Cidr[] {
   return cache.list("").filter(({ parsed }) => parsed.metadata?.deletionTimestamp === undefined)
     .flatMap(({ parsed }) => texts(dig(parsed, "spec", "cidrs")))
-    .filter((text) => isIpv4(/^(.*)\/(?:[89]|[12]\d|30)$/.exec(text)?.[1] ?? "")).map(parseCidr);
+    .flatMap((text) => serviceRange(text) ?? []);
 }

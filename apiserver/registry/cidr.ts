@@ -1,29 +1,50 @@
 import { invariant } from "../../base/assert.ts";
-import { formatIpv4, parseIpv4Range, parseIpv4Sloppy } from "../../base/ip.ts";
+import {
+  type CidrValue,
+  formatIpv4,
+  ipText,
+  IpValue,
+  isHostOf,
+  masked,
+  parseCidr,
+  parseIpv4Sloppy,
+} from "../../base/ip.ts";
+import { familyOf, type IpFamily } from "../../api/service_addresses.ts";
 
-/** An IPv4 range. Addresses are unsigned 32-bit numbers. */
+/** A range of cluster IPs. */
 export interface Cidr {
   readonly text: string;
-  readonly first: number;
+  readonly family: IpFamily;
+  readonly network: CidrValue;
+  /** The number of addresses that are allocated automatically, which in a large IPv6 range are its first 2^24. */
   readonly size: number;
 }
 
-export function parseCidr(text: string): Cidr {
-  const { first, last } = parseIpv4Range(text) ?? { first: 0, last: 0 };
-  const size = last - first + 1;
-  invariant(size >= 4 && size <= 2 ** 24, `not an IPv4 range: ${text}`);
-  return { text, first, size };
+/** Returns undefined for invalid text, for fewer than four addresses, and for an IPv4 range larger than /8. */
+export function serviceRange(text: string): Cidr | undefined {
+  const network = parseCidr(text);
+  const [family, bits] = [familyOf(text), (network?.address.width ?? 0) - (network?.prefix ?? 0)];
+  if (network === undefined || bits < 2 || (family === "IPv4" && bits > 24)) return undefined;
+  return { text, family, network: masked(network), size: 2 ** Math.min(bits, 24) };
+}
+
+/** Parses one range, or one of each family with a comma between them. The first is of the default family. */
+export function parseServiceRanges(text: string): readonly [Cidr, ...Cidr[]] {
+  const [first, ...rest] = text.split(",").map(serviceRange);
+  const [second] = rest;
+  const isValid = rest.length === 0 || (rest.length === 1 && second !== undefined && second.family !== first?.family);
+  invariant(first !== undefined && isValid, `not a Service range, or one of each IP family: ${text}`);
+  return second === undefined ? [first] : [first, second];
 }
 
 /** Returns the n-th address of the range. Index 0 is the network address, which is never allocated. */
-export function addressAt(cidr: Cidr, n: number): string {
-  return formatIpv4(cidr.first + n);
+export function addressAt({ network: { address } }: Cidr, n: number): string {
+  return ipText(new IpValue(address.bits + BigInt(n), address.width));
 }
 
 export function contains(cidr: Cidr, address: string): boolean {
-  const value = parseIpv4Sloppy(address);
-  // Exclude the network and broadcast addresses.
-  return value !== undefined && value > cidr.first && value < cidr.first + cidr.size - 1;
+  const ipv4 = parseIpv4Sloppy(address);
+  return isHostOf(cidr.network, ipv4 === undefined ? address : formatIpv4(ipv4));
 }
 
 /** The lowest min(max(16, size/16), 256) addresses are left for explicit requests (KEP-3070). */

@@ -125,7 +125,7 @@ async function insert(
       expected: 0,
       value: stored,
       side: allocation.side,
-      ...(info.namespaced ? { parent: namespaceKey(namespace) } : {}),
+      ...(info.namespaced && registry.admission.requiresNamespace ? { parent: namespaceKey(namespace) } : {}),
     });
     switch (outcome.kind) {
       case "written":

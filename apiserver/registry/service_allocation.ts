@@ -6,16 +6,15 @@ import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { ApiError, internal, invalid } from "../../api/status.ts";
 import type { Random } from "../../platform/mod.ts";
-import { dig, items, type Json, numberOrZero, record, text } from "../../api/json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text, texts } from "../../api/json_value.ts";
 import type { SideWrite } from "../store_access.ts";
 import { addressAt, type Cidr, contains, dynamicStart } from "./cidr.ts";
 
 const nodePortRange = { first: 30000, last: 32767 } as const;
 
 export interface AllocationDeps {
-  readonly cidr: Cidr;
-  /** Additional ServiceCIDR ranges, used for explicitly requested addresses and when `cidr` is full. */
-  readonly moreCidrs: readonly Cidr[];
+  /** The configured ranges, then those of ServiceCIDR objects. An address is picked from the first that has one free. */
+  readonly cidrs: readonly Cidr[];
   readonly random: Random;
   /** Returns whether the cache shows the address as allocated. The transaction makes the final check. */
   readonly addressTaken: (address: string) => boolean;
@@ -70,20 +69,19 @@ export function allocate(service: KubeObject, old: KubeObject | null, deps: Allo
   const refusals: (ApiError | null)[] = [];
   const currentAddresses = new Set(addressesOf(old));
   const requestedAddresses = addressesOf(service);
-  if (wantsAddress(spec) && requestedAddresses.length === 0) {
-    const address = freeAddress(deps);
-    spec["clusterIP"] = address;
-    spec["clusterIPs"] = [address];
-    reserve(addressKey(address), addressObject(address, service, deps), null);
-  } else {
-    for (const address of requestedAddresses) {
-      if (currentAddresses.has(address)) continue;
-      if (![deps.cidr, ...deps.moreCidrs].some((cidr) => contains(cidr, address))) {
-        throw notInRange(name, address, deps.cidr);
-      }
-      reserve(addressKey(address), addressObject(address, service, deps), addressRefused(name, address));
+  for (const address of requestedAddresses.filter((each) => !currentAddresses.has(each))) {
+    if (!deps.cidrs.some((cidr) => contains(cidr, address))) {
+      throw addressRefused(service, address, "the provided network does not match the current range");
     }
-    if (requestedAddresses.length > 0) spec["clusterIPs"] = requestedAddresses;
+    const refusal = addressRefused(service, address, "provided IP is already allocated");
+    reserve(addressKey(address), addressObject(address, service, deps), refusal);
+  }
+  const families = texts(spec["ipFamilies"] ?? ["IPv4"]);
+  for (const family of wantsAddress(spec) ? families.slice(requestedAddresses.length) : []) {
+    const address = freeAddress(deps, family);
+    spec["clusterIP"] ||= address;
+    spec["clusterIPs"] = [...texts(spec["clusterIPs"]), address];
+    reserve(addressKey(address), addressObject(address, service, deps), null);
   }
   allocatePorts(spec, name, new Set(nodePortsOf(old)), deps, (port, refusal) => {
     reserve(portKey(port), utf8(JSON.stringify({ namespace: service.metadata?.namespace, name })), refusal);
@@ -149,8 +147,8 @@ function allocatePorts(
   for (const port of ports) port["nodePort"] ||= pick();
 }
 
-function freeAddress(deps: AllocationDeps): string {
-  for (const cidr of [deps.cidr, ...deps.moreCidrs]) {
+function freeAddress(deps: AllocationDeps, family: string): string {
+  for (const cidr of deps.cidrs.filter((each) => each.family === family)) {
     const start = dynamicStart(cidr);
     const isFree = (n: number) => !deps.addressTaken(addressAt(cidr, n));
     const found = search(start, cidr.size - 1, deps.random, isFree) ?? search(1, start, deps.random, isFree);
@@ -188,17 +186,9 @@ function refuse(name: string, field: string, value: unknown, detail: string): Ap
   return invalid({ group: "", kind: "Service" }, name, [invalidField(field, value, detail)]);
 }
 
-function notInRange(name: string, address: string, cidr: Cidr): ApiError {
-  const detail = `failed to allocate IP ${address}: the provided IP (${address}) is not in the valid range. ` +
-    `The range of valid IPs is ${cidr.text}`;
-  return refuse(name, "spec.clusterIPs", [address], detail);
-}
-
-function addressRefused(name: string, address: string): ApiError {
-  return refuse(
-    name,
-    "spec.clusterIPs",
-    [address],
-    `failed to allocate IP ${address}: provided IP is already allocated`,
-  );
+function addressRefused(service: KubeObject, address: string, why: string): ApiError {
+  // Upstream has already added an empty item for each family that is still to be allocated.
+  const given = texts(dig(service, "spec", "clusterIPs"));
+  const addresses = [...given, ...items(dig(service, "spec", "ipFamilies")).slice(given.length).map(() => "")];
+  return refuse(text(service.metadata?.name), "spec.clusterIPs", addresses, `failed to allocate IP ${address}: ${why}`);
 }

@@ -7,7 +7,7 @@ import type { ModifyDeps } from "./context.ts";
 export interface WriteDeps extends ModifyDeps {
   readonly admission: Admitter;
   /** The range from which Cluster IPs are allocated. */
-  readonly cidr: Cidr;
+  readonly cidrs: readonly [Cidr, ...Cidr[]];
   readonly clock: Clock;
   readonly random: Random;
 }

@@ -60,7 +60,7 @@ Deno.test("an address asked for is given if it is free and in the range, else 42
   assert.equal(
     outside.body.message,
     'Service "t" is invalid: spec.clusterIPs: Invalid value: ["10.97.0.7"]: failed to allocate IP 10.97.0.7: ' +
-      "the provided IP (10.97.0.7) is not in the valid range. The range of valid IPs is 10.96.0.0/24",
+      "the provided network does not match the current range",
   );
   const headless = await server.post(services, service("h", { clusterIP: "None" }));
   assert.equal(headless.body.spec.clusterIP, "None");

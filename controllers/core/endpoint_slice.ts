@@ -1,3 +1,4 @@
+import { familyOf } from "../../api/service_addresses.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Node, Pod, Service } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
@@ -35,16 +36,31 @@ interface Group {
  * limited in size, and a Service without endpoints keeps one empty slice.
  */
 export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
-  const { service, pods, slices, zones } = view;
-  const selector = service.spec?.selector ?? {};
-  if (Object.keys(selector).length === 0 || service.spec?.type === "ExternalName") return decide([]);
+  const { selector = {}, type, ipFamilies: [first = "IPv4", second] = [] } = view.service.spec ?? {};
+  if (Object.keys(selector).length === 0 || type === "ExternalName") return decide([]);
+  // Slices of a family that the Service no longer has go with the first family's, which deletes them.
+  const slicesOf = (isSecond: boolean) =>
+    view.slices.filter(({ addressType }) => (addressType === second) === isSecond);
+  return decide([
+    ...syncFamily({ ...view, slices: slicesOf(false), family: first }),
+    ...second === undefined ? [] : syncFamily({ ...view, slices: slicesOf(true), family: second }),
+  ]);
+}
+
+interface FamilyView extends EndpointSliceView {
+  readonly family: string;
+}
+
+function syncFamily(view: FamilyView): Action[] {
+  const { service, pods, slices, zones, family } = view;
   const groups = new Map<string, Group>();
   for (const pod of [...pods].sort(byCreation)) {
-    if (isPodTerminal(pod) || addressOf(pod) === undefined) continue;
+    const address = addressOf(pod, family);
+    if (isPodTerminal(pod) || address === undefined) continue;
     const ports = portsOf(service, pod);
     const key = JSON.stringify(ports);
     const group = groups.get(key) ?? { ports, endpoints: new Map<string, Endpoint>() };
-    group.endpoints.set(pod.metadata?.uid ?? "", endpointOf(service, pod, zones));
+    group.endpoints.set(pod.metadata?.uid ?? "", endpointOf(service, pod, address, zones));
     groups.set(key, group);
   }
   const noHintsReason = addHints(
@@ -58,7 +74,7 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   for (const slice of [...slices].sort(byCreation)) {
     if (slice.metadata?.deletionTimestamp !== undefined) continue;
     const key = JSON.stringify((slice.ports ?? []).map(orderedPort));
-    if (slice.addressType === addressTypeOf(service) && groups.has(key)) {
+    if (slice.addressType === family && groups.has(key)) {
       byPorts.set(key, [...byPorts.get(key) ?? [], slice]);
     } else unused.push(slice);
   }
@@ -67,19 +83,19 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   if (contents.length === 0) contents.push({ ports: [], endpoints: [] });
   for (const content of contents) {
     // Reuse a slice that would be deleted. That saves a write and leaves no gap in the endpoints.
-    const slice = content.slice ?? takeUnusedSlice(unused, addressTypeOf(service));
+    const slice = content.slice ?? takeUnusedSlice(unused, family);
     if (slice !== undefined) actions.push(...update(view, slice, content));
     // Create no slice for a Service that is being deleted, because the garbage collector would remove it.
     else if (service.metadata?.deletionTimestamp === undefined) actions.push(create(view, content));
   }
   if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
   if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintEvents(view, noHintsReason));
-  return decide(actions);
+  return actions;
 }
 
-function hintEvents({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
+function hintEvents({ service, slices, family }: FamilyView, unhinted: string | undefined): Action[] {
   const makeEvent = eventsFor(services, service);
-  const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${addressTypeOf(service)}`;
+  const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${family}`;
   if (unhinted !== undefined) {
     return [{ kind: "announce", event: makeEvent("Warning", "TopologyAwareHintsDisabled", message) }];
   }
@@ -151,7 +167,7 @@ function update(
   return [{ kind: "patch", info: endpointSlices, object: slice, patch }];
 }
 
-function create({ service, triggerTime }: EndpointSliceView, { ports, endpoints }: Content): Action {
+function create({ service, triggerTime, family }: FamilyView, { ports, endpoints }: Content): Action {
   const object: EndpointSlice = {
     metadata: {
       generateName: `${service.metadata?.name ?? ""}-`,
@@ -160,7 +176,7 @@ function create({ service, triggerTime }: EndpointSliceView, { ports, endpoints 
       ...(triggerTime === undefined ? {} : { annotations: { [triggerTimeAnnotation]: triggerTime } }),
       ownerReferences: [controllerReference(services, service)],
     },
-    addressType: addressTypeOf(service),
+    addressType: family,
     endpoints,
     ports,
   };
@@ -177,22 +193,22 @@ function labelsOf(service: Readonly<Service>): Record<string, string> {
   };
 }
 
-function addressTypeOf(service: Readonly<Service>): string {
-  return service.spec?.ipFamilies?.[0] ?? "IPv4";
+export function addressOf({ status }: Readonly<Pod>, family: string): string | undefined {
+  return [status?.podIP, ...(status?.podIPs ?? []).map(({ ip }) => ip)].find((ip) => ip && familyOf(ip) === family);
 }
 
-export function addressOf(pod: Readonly<Pod>): string | undefined {
-  const address = pod.status?.podIP ?? pod.status?.podIPs?.[0]?.ip;
-  return address === "" ? undefined : address;
-}
-
-function endpointOf(service: Readonly<Service>, pod: Readonly<Pod>, zones: ReadonlyMap<string, string>): Endpoint {
+function endpointOf(
+  service: Readonly<Service>,
+  pod: Readonly<Pod>,
+  address: string,
+  zones: ReadonlyMap<string, string>,
+): Endpoint {
   const serving = isPodReady(pod);
   const terminating = pod.metadata?.deletionTimestamp !== undefined;
   const nodeName = pod.spec?.nodeName;
   const zone = nodeName === undefined ? undefined : zones.get(nodeName);
   return {
-    addresses: [addressOf(pod) ?? ""],
+    addresses: [address],
     conditions: {
       ready: service.spec?.publishNotReadyAddresses === true || (serving && !terminating),
       serving,

@@ -96,7 +96,7 @@ function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): 
   const publishesNotReady = service.spec?.publishNotReadyAddresses === true;
   const byPort = new Map<string, { readonly ports: CoreV1EndpointPort[]; readonly members: Member[] }>();
   for (const pod of pods) {
-    const ip = addressOf(pod);
+    const ip = addressOf(pod, service.spec?.ipFamilies?.[0] ?? "IPv4");
     if (ip === undefined || isPodTerminal(pod)) continue;
     if (pod.metadata?.deletionTimestamp !== undefined && !publishesNotReady) continue;
     const member = { address: { ip, ...podFields(service, pod) }, isReady: publishesNotReady || isPodReady(pod) };

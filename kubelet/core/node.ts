@@ -1,3 +1,4 @@
+import { inEachFamily } from "../../api/simulated.ts";
 import { transitionTime } from "../../api/conditions.ts";
 import type { ContainerImage, Node, NodeCondition, NodeStatus, NodeSystemInfo, Taint } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
@@ -15,6 +16,8 @@ export interface NodeDescription {
   readonly allocatable: Readonly<Record<string, string>>;
   readonly info: NodeSystemInfo;
   readonly podCidr: string;
+  /** Gives a simulated node and its pods IPv6 addresses too. */
+  readonly isDualStack?: boolean | undefined;
   /** The taints set at registration. The kubelet does not manage them afterwards. */
   readonly taints?: readonly Taint[];
 }
@@ -30,7 +33,7 @@ export function nodeObject(node: NodeDescription, now: number): Node {
       ...node.annotations && { annotations: { ...node.annotations } },
     },
     spec: {
-      ...(node.podCidr === "" ? {} : { podCIDR: node.podCidr, podCIDRs: [node.podCidr] }),
+      ...(node.podCidr === "" ? {} : { podCIDR: node.podCidr, podCIDRs: inEachFamily(node.podCidr, node) }),
       ...(node.taints === undefined || node.taints.length === 0 ? {} : { taints: [...node.taints] }),
     },
     status: nodeStatus(node, undefined, emptyStatusInput, now),
@@ -113,7 +116,10 @@ export function nodeStatus(
   const others = Object.entries(before?.capacity ?? {})
     .filter(([name]) => name.includes("/") && node.capacity[name] === undefined);
   return {
-    addresses: [{ type: "InternalIP", address: node.address }, { type: "Hostname", address: node.name }],
+    addresses: [...inEachFamily(node.address, node).map((address) => ({ type: "InternalIP", address })), {
+      type: "Hostname",
+      address: node.name,
+    }],
     capacity: { ...Object.fromEntries(others), ...node.capacity },
     allocatable: { ...Object.fromEntries(others), ...node.allocatable },
     conditions: conditions(before?.conditions ?? [], pressures, now),

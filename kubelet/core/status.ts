@@ -1,3 +1,4 @@
+import { inEachFamily } from "../../api/simulated.ts";
 import { findCondition, transitionTime } from "../../api/conditions.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type {
@@ -331,8 +332,8 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
     ...(generation === undefined ? {} : { observedGeneration: generation }),
     ...(failure === null ? preservedReason(pod) : { reason: failure.reason, message: failure.message }),
     hostIP: input.node.hostIP,
-    hostIPs: [{ ip: input.node.hostIP }],
-    ...(ip === "" ? {} : { podIP: ip, podIPs: [{ ip }] }),
+    hostIPs: inEachFamily(input.node.hostIP, input.node).map((ip) => ({ ip })),
+    ...(ip === "" ? {} : { podIP: ip, podIPs: inEachFamily(ip, input.node).map((ip) => ({ ip })) }),
     startTime: pod.status?.startTime ?? formatTime(memory.startTimeMs),
     qosClass: pod.status?.qosClass ?? podQosClass(pod),
   };

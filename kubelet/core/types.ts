@@ -125,7 +125,7 @@ export interface StepInput {
   readonly gone: boolean;
   readonly observed: ObservedPod;
   readonly probes: ProbeResults;
-  readonly node: { readonly hostIP: string; readonly runtimeName: string };
+  readonly node: { readonly hostIP: string; readonly runtimeName: string; readonly isDualStack?: boolean | undefined };
   readonly timings: LifecycleTimings;
   /** Returns why the node cannot grant the spec's resources, or null. It is called only when they have changed. */
   readonly refuseResize: () => ResizeRejection | null;

@@ -1,6 +1,8 @@
+import { createInitialObjects } from "./initial_objects.ts";
+import { simulatedBalancerCidr } from "../../../api/simulated.ts";
 import type { FeatureGate } from "../../../api/feature_gates.ts";
 import { createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
-import { startControllerManager } from "../../../controllers/mod.ts";
+import { type LocalVolumes, startControllerManager } from "../../../controllers/mod.ts";
 import type {
   Component,
   HttpClient,
@@ -15,6 +17,7 @@ export interface ControlPlaneOptions {
   readonly mode: keyof typeof controllersOfMode;
   readonly tls: TlsIdentity;
   readonly featureGates: readonly FeatureGate[];
+  readonly isDualStack: boolean;
   readonly clientOf: (user: string) => HttpClient;
   /** Receives the simulated kubelets' HTTP handler, which is called in-process. */
   readonly serveKubelet: (handler: HttpHandler) => void;
@@ -22,12 +25,16 @@ export interface ControlPlaneOptions {
 
 const simulatedNodes = 3;
 
+/** Simulated pods mount nothing, so their volumes need no directories. */
+const simulatedVolumes: LocalVolumes = { make: async (name) => `/simulated/${name}`, remove: async () => {} };
+
 /** Starts the mode's controllers and, in `full` mode, the scheduler and simulated nodes. */
 export async function startControlPlane(options: ControlPlaneOptions, platform: Platform): Promise<Component> {
-  const { mode, tls, featureGates } = options;
+  const { mode, tls, featureGates, isDualStack } = options;
   // There is no failover here, and slow timers tolerate a busy machine or a debugger.
   const { leaderElection, node } = timersOf("upstream");
   const components: Component[] = [];
+  const stopping = new AbortController();
   const transports: { close(): void }[] = [];
   function restClient(user: string): RestClient {
     const network = { http: { client: () => options.clientOf(`system:${user}`) } };
@@ -46,6 +53,7 @@ export async function startControlPlane(options: ControlPlaneOptions, platform: 
     },
     clusterCaPem: tls.cert,
     featureGates,
+    ...mode === "full" && { localVolumes: simulatedVolumes, loadBalancerCidr: simulatedBalancerCidr },
   }, { client: restClient("kube-controller-manager"), platform }));
   if (mode === "full") {
     const [{ startScheduler }, { startHollowNodes }] = await Promise.all([
@@ -64,14 +72,17 @@ export async function startControlPlane(options: ControlPlaneOptions, platform: 
         { ...platform, client: restClient("kube-scheduler") },
       ),
       startHollowNodes(
-        { ...nodes, tls, podCidrOf: hollowPodCidr, timers: node },
+        { ...nodes, tls, isDualStack, podCidrOf: hollowPodCidr, timers: node },
         { ...platform, network, client: restClient("hollow-nodes") },
       ),
     );
   }
   return {
-    ready: Promise.all(components.map(({ ready }) => ready)).then(() => {}),
+    ready: Promise.all(components.map(({ ready }) => ready)).then(async () => {
+      if (mode === "full") await createInitialObjects(restClient("envtest"), platform, stopping.signal);
+    }),
     async stop() {
+      stopping.abort();
       await Promise.all(components.map((each) => each.stop()));
       for (const transport of transports) transport.close();
     },

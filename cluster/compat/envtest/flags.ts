@@ -36,15 +36,7 @@ const restrictingFlags =
   /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
 const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
 /** Upstream admission plugins that reject requests, are off by default, and are not implemented here. */
-const restrictingPlugins = [
-  "AlwaysDeny",
-  "AlwaysPullImages",
-  "EventRateLimit",
-  "ImagePolicyWebhook",
-  "LimitPodHardAntiAffinityTopology",
-  "PodNodeSelector",
-  "PodTolerationRestriction",
-];
+const restrictingPlugins = ["AlwaysDeny", "EventRateLimit", "ImagePolicyWebhook"];
 
 export type FlagName = typeof supportedFlags[number];
 

@@ -44,7 +44,7 @@ Deno.test("readApiServerFlags() refuses a restriction that would not be enforced
       "--allow-privileged=false",
       "--runtime-config=api/alpha=true,batch/v1=false",
       "--admission-control-config-file=/a.yaml",
-      "--enable-admission-plugins=NodeRestriction,PodNodeSelector",
+      "--enable-admission-plugins=NodeRestriction,EventRateLimit",
     ]
   ) assert.match(refusals(flag).join(), /cannot be enforced here/, flag);
   assert.deepEqual(refusals("--authorization-mode=Node,RBAC", "--allow-privileged=true", "--event-ttl=1h"), []);

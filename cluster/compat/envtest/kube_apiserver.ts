@@ -108,7 +108,7 @@ function configOf(
       publicKeyPem: String(createPublicKey(privateKeyPem).export({ type: "spki", format: "pem" })),
       issuer: flags.list("service-account-issuer")[0] ?? "https://kubernetes.default.svc",
     },
-    serviceCidr: flags.list("service-cluster-ip-range").find((range) => range.includes(".")) ?? "10.0.0.0/24",
+    serviceCidr: flags.last("service-cluster-ip-range")?.replaceAll(" ", "") || "10.0.0.0/24",
     allowsEverything,
     authentication: {
       // Upstream turns anonymous requests off when it authorizes everything.

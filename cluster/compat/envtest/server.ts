@@ -1,3 +1,4 @@
+import { simulatedBalancerCidr, simulatedIpv6Cidr } from "../../../api/simulated.ts";
 import type { FeatureGate } from "../../../api/feature_gates.ts";
 import { kindsWith } from "../../../api/kinds/gated.ts";
 import { createApiServer, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
@@ -54,7 +55,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
     name: "envtest",
     kinds: kindsWith(featureGates),
     serviceCidr: "10.0.0.0/24",
-    ...mode === "full" && { simulatedCidr: "100.64.0.0/10" },
+    ...mode === "full" && { simulatedCidr: `100.64.0.0/10,${simulatedIpv6Cidr},${simulatedBalancerCidr}` },
     allowLoopbackEndpoints: false,
     advertise: { address: "127.0.0.1", port: Number(new URL(listener.url).port || 443) },
     timers: { podTolerationSeconds: 300 },
@@ -74,7 +75,11 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
     if (mode !== "api") {
       const { startControlPlane } = await import("./control_plane.ts");
       const serveKubelet = (handler: HttpHandler) => void (kubelet = handler);
-      controlPlane = await startControlPlane({ mode, tls, featureGates, clientOf, serveKubelet }, platform);
+      const isDualStack = config.serviceCidr?.includes(":") === true;
+      controlPlane = await startControlPlane(
+        { mode, tls, featureGates, isDualStack, clientOf, serveKubelet },
+        platform,
+      );
       await controlPlane.ready;
     }
     started.resolve(server.handle);

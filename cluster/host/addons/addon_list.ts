@@ -1,7 +1,6 @@
 import type { Manifest } from "../../../addons/common/mod.ts";
-import type { StorageClass } from "../../../api/gen/types.ts";
 import { storageClasses } from "../../../api/resources.ts";
-import { localProvisioner } from "../../../api/volume_binding.ts";
+import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import type { KeyPair } from "../../../platform/mod.ts";
 import {
   type AddOn,
@@ -34,15 +33,6 @@ export interface AddOnDefinition {
 
 export type CertificateProvider = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
 
-/** The default StorageClass. It binds immediately, because all workers of one machine share a disk. */
-export const defaultClass: StorageClass = {
-  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
-  provisioner: localProvisioner,
-  reclaimPolicy: "Delete",
-  volumeBindingMode: "Immediate",
-  allowVolumeExpansion: true,
-};
-
 const withRealPods = runtimesWhere(({ images }) => images !== "none");
 const withPodNetwork = runtimesWhere(({ podNetwork }) => podNetwork !== "loopback");
 
@@ -70,7 +60,9 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     objects: async ({ roster }) => [
       [
         storageClasses,
-        roster === undefined ? defaultClass : { ...defaultClass, volumeBindingMode: "WaitForFirstConsumer" },
+        roster === undefined
+          ? defaultStorageClass
+          : { ...defaultStorageClass, volumeBindingMode: "WaitForFirstConsumer" },
       ],
     ],
   },

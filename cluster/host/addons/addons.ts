@@ -1,6 +1,6 @@
 import type { ConfigMap, StorageClass } from "../../../api/gen/types.ts";
 import { configMaps, storageClasses } from "../../../api/resources.ts";
-import { localProvisioner, waitsForConsumer } from "../../../api/volume_binding.ts";
+import { defaultStorageClass, localProvisioner, waitsForConsumer } from "../../../api/volume_binding.ts";
 import type { Manifest } from "../../../addons/common/mod.ts";
 import type { Secret } from "../../../api/gen/types.ts";
 import { secrets } from "../../../api/resources.ts";
@@ -8,7 +8,7 @@ import { isAlreadyExists, isNotFound, nullIfNotFound } from "../../../client/mod
 import type { RestClient } from "../../../client/types.ts";
 import type { Program } from "../../../kubelet/mod.ts";
 import { selfSigned } from "../../../platform/deno/mod.ts";
-import { addOnList, defaultClass } from "./addon_list.ts";
+import { addOnList } from "./addon_list.ts";
 import { usageError } from "../../system/mod.ts";
 import { type AddOn, addOns, caValidityDays, type ClusterSpec, type WorkerRuntime } from "../../model/mod.ts";
 import { ownBundle, ownProgram } from "../../directory/mod.ts";
@@ -82,7 +82,7 @@ const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
  * field is immutable, so the class is saved and recreated. The next call finishes an interrupted one.
  */
 export async function delayVolumeBinding(client: RestClient): Promise<void> {
-  const name = defaultClass.metadata?.name ?? "";
+  const name = defaultStorageClass.metadata?.name ?? "";
   const old = await client.get<StorageClass>(storageClasses, name).catch(nullIfNotFound);
   if (old?.provisioner === localProvisioner && !waitsForConsumer(old)) {
     const { labels = {}, annotations = {} } = old.metadata ?? {};

@@ -4,8 +4,8 @@ import { jsonText } from "../../api/codec/json.ts";
 import { dig } from "../../api/json_value.ts";
 import { pods } from "../../api/resources.ts";
 import { requestJson } from "../../client/wire.ts";
-import { decodeProtobuf } from "../protobuf/decode.ts";
-import { start, type TestServer, until } from "../testing.ts";
+import { decodeProtobuf } from "../../apiserver/protobuf/decode.ts";
+import { start, type TestServer, until } from "../../apiserver/testing.ts";
 
 const int64Max = 2n ** 63n - 1n;
 const path = "/api/v1/namespaces/default/pods";
