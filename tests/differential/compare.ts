@@ -82,6 +82,7 @@ export function mask(text: string): string {
       (time) => Date.parse(time) > Date.UTC(2025, 0) && Date.parse(time) <= Date.now() ? "NOW" : time,
     )
     .replace(/\b10\.96\.(0\.0\b|[1-9]\d*\.\d+)/g, "CLUSTER-IP")
+    .replace(/\bfd00:96::[0-9a-f]{3,4}\b/g, "CLUSTER-IPV6")
     .replace(/:3[0-2]\d{3}\//g, ":NODE-PORT/")
     .replace(/selfType\d+/g, "selfType")
     .replace(/X509SHA256=[0-9a-f]{64}/g, "FINGERPRINT")

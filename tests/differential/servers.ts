@@ -1,5 +1,5 @@
 import { jsonText, parseExact } from "../../api/codec/json.ts";
-import { startApiServer } from "../../apiserver/mod.ts";
+import { type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
@@ -45,7 +45,7 @@ export async function startKubernetes(flags: readonly string[] = []): Promise<Se
 }
 
 /** In this process, over TLS, on a store in memory. */
-export async function startSauropod(): Promise<Server> {
+export async function startSauropod(config: Partial<ServerConfig> = {}): Promise<Server> {
   await using stack = new AsyncDisposableStack();
   const directory = stack.adopt(
     await Deno.makeTempDir({ prefix: "differential-" }),
@@ -72,6 +72,7 @@ export async function startSauropod(): Promise<Server> {
       serviceCidr,
       allowLoopbackEndpoints: false,
       timers: { podTolerationSeconds: 300 },
+      ...config,
     },
     platform,
     store,
