@@ -1,3 +1,4 @@
+import { ignoredText } from "../experiments/explore/state.ts";
 import { items, record } from "../api/json_value.ts";
 import { errorMessage } from "../base/errors.ts";
 import type { EnvtestMode } from "../cluster/model/mod.ts";
@@ -21,6 +22,8 @@ import { note, ok, print, printFailure, progress, progressLine } from "./output.
 
 interface ExploreRequest {
   readonly setup: string;
+  readonly crds: string | undefined;
+  readonly showIgnored: boolean;
   readonly runs: number;
   readonly seed: number;
   readonly jobs: number;
@@ -43,7 +46,7 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
   for (const flag of ["jobs", "rest", "settle", "wait"] as const) {
     if (request[flag] <= 0) throw usageError(`--${flag} must be above 0`);
   }
-  const scenario = await readScenario(request.setup);
+  const scenario = await readScenario(request.setup, request.crds);
   const replay = request.replay === undefined ? null : await readFailure(request.replay, scenario.steps.length);
   if (junit !== undefined) await requireWritableFile(junit);
   const interrupted = new AbortController();
@@ -75,8 +78,11 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
     await Deno.remove(directory, { recursive: true });
   }
   const { finding, masked, records } = report;
-  if (masked.length > 0) {
-    const more = masked.length > maskedShownMax ? ` and ${masked.length - maskedShownMax} more` : "";
+  if (request.showIgnored) print(ignoredText(scenario.ignore, masked));
+  else if (masked.length > 0) {
+    const more = masked.length > maskedShownMax
+      ? ` and ${masked.length - maskedShownMax} more (see --show-ignored)`
+      : "";
     note(`Not compared, because they differ without faults too: ${masked.slice(0, maskedShownMax).join(", ")}${more}`);
   }
   const runSummary = `${records.length} runs, ${Math.round((performance.now() - startedMs) / 1000)} s`;

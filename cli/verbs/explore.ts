@@ -8,10 +8,11 @@ export const explore = verb({
   flags: {
     setup: {
       value: "<file>",
-      help: "the scenario, or a manifest whose objects are applied and deleted",
+      help: "the scenario, or a manifest or a directory of them, whose objects are applied and deleted",
       parse: path,
       required: true,
     },
+    crds: { value: "<path>", help: "a file or directory of CRDs to install before the scenario", parse: path },
     runs: { value: "<n>", help: "number of runs with seeded faults", parse: wholeNumber, default: 50, max: 100_000 },
     seed: { value: "<n>", help: "seed of the faults", parse: wholeNumber, default: 1 },
     jobs: {
@@ -49,6 +50,7 @@ export const explore = verb({
       defaultText: "30s",
     },
     allowCrashes: { help: "restart an operator that exits under a fault, and do not count that as a bug" },
+    showIgnored: { help: "list every kind, field and value that is not compared" },
     save: { value: "<file>", help: "where to write a failure's faults", parse: path, default: "explore-failure.json" },
     replay: { value: "<file>", help: "run only the faults of a saved failure", parse: path },
     junit: { value: "<file>", help: "write a JUnit XML report", parse: path },

@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { dirname, resolve } from "node:path";
 import { parseYaml } from "../../api/codec/yaml.ts";
 import { isRecord, type Json } from "../../api/json_value.ts";
@@ -23,15 +24,24 @@ export interface Scenario {
 
 const setupKinds = ["CustomResourceDefinition", "Namespace"];
 
-/** Reads a scenario (docs/explore.md), or a plain manifest, each of whose objects becomes a step. @throws CliError */
-export async function readScenario(file: string): Promise<Scenario> {
-  const content = await readUserFile(file);
+/**
+ * Reads a scenario (docs/explore.md), or a plain manifest or a directory of them, each of whose objects becomes a step.
+ * @param crds a manifest or a directory of them, which is applied before the rest of the set-up
+ * @throws CliError
+ */
+export async function readScenario(file: string, crds?: string): Promise<Scenario> {
   try {
+    const content = await isDirectory(file) ? "" : await readUserFile(file);
     const scenario = /^["']?(steps|setup)["']?\s*:|^\s*\{\s*"(steps|setup|ignore)"/m.test(content)
       ? await scenarioOf(parseYaml(content).value, dirname(file))
-      : scenarioOfManifest(objectsOfText(content));
+      : scenarioOfManifest(content === "" ? await objectsOf(file, ".") : objectsOfText(content));
     if (scenario.steps.length === 0) throw new Error("it has no steps");
-    return scenario;
+    if (crds === undefined) return scenario;
+    const definitions = (await objectsOf(crds, ".")).map(named);
+    if (!definitions.some(({ kind }) => kind === "CustomResourceDefinition")) {
+      throw usageError(`There is no CRD in ${crds}`);
+    }
+    return { ...scenario, setup: [...definitions, ...scenario.setup] };
   } catch (cause) {
     if (cause instanceof CliError) throw cause;
     throw usageError(`Cannot use the scenario ${file}: ${errorMessage(cause)}`, { cause });
@@ -99,10 +109,9 @@ function named(object: KubeObject): KubeObject {
 
 /** `source` is an object, or the path of a manifest or of a directory of them. */
 async function objectsOf(source: unknown, directory: string): Promise<KubeObject[]> {
-  if (typeof source !== "string") return objectsOfText(JSON.stringify(source));
+  if (typeof source !== "string") return objectsOfText(jsonText(source));
   const path = resolve(directory, source);
-  const isDirectory = await Deno.stat(path).then((info) => info.isDirectory, () => false);
-  const files = !isDirectory ? [path] : [...Deno.readDirSync(path)].map(({ name }) => name)
+  const files = !await isDirectory(path) ? [path] : [...Deno.readDirSync(path)].map(({ name }) => name)
     .filter((name) => /\.(ya?ml|json)$/.test(name) && !name.startsWith("kustomiz")).sort().map((name) =>
       `${path}/${name}`
     );
@@ -114,6 +123,10 @@ async function objectsOf(source: unknown, directory: string): Promise<KubeObject
       throw new Error(`${file}: ${errorMessage(cause)}`, { cause });
     }
   }))).flat();
+}
+
+function isDirectory(path: string): Promise<boolean> {
+  return Deno.stat(path).then((info) => info.isDirectory, () => false);
 }
 
 export function stepText(step: Step): string {

@@ -42,7 +42,7 @@ const nondeterministicValues: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uid>"],
   [/\b7310\d{5}\b/g, "<resourceVersion>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g, "<time>"],
-  [/\b(10\.0\.0|100\.64\.\d+)\.\d+\b/g, "<address>"],
+  [/\b(10\.0\.0|100\.64\.\d+|198\.18\.\d+)\.\d+\b/g, "<address>"],
 ];
 
 /** The API groups of the kinds above. A CRD may have a kind of the same name. */
@@ -140,4 +140,22 @@ export function differences(expected: State, actual: State, masked: ReadonlySet<
         !masked.has(maskOf({ ...each, actual: undefined }))
       );
   });
+}
+
+/** Lists all that is not compared. @param masked the fields that differed between two runs without faults */
+export function ignoredText(ignored: readonly IgnoreRule[], masked: readonly string[]): string {
+  const ruleText = ({ kind = "any kind", field }: IgnoreRule) => field === undefined ? kind : `${kind} ${field}`;
+  const placeholders = [...nondeterministicValues.map(([, name]) => name), "<nodePort>"].join(", ");
+  const sections: Record<string, readonly string[]> = {
+    "Never compared": [
+      ...alwaysIgnored.map(ruleText),
+      "a Deployment's ReplicaSets without replicas",
+      "the order of conditions and finalizers, and the random end of a generated name",
+      `in any field, the values that reports show as ${placeholders}`,
+    ],
+    "Not compared, by the scenario's `ignore`": ignored.map(ruleText),
+    "Not compared, because they differ without faults too": masked,
+  };
+  return Object.entries(sections).filter(([, lines]) => lines.length > 0)
+    .map(([title, lines]) => [`${title}:`, ...lines].join("\n  ")).join("\n");
 }
