@@ -135,3 +135,24 @@ Deno.test("runHook() is content with any answer over HTTP, and ends when its con
   abort.abort(new Error("it ended"));
   assert.deepEqual(await endless, { ok: false, output: "it ended" });
 });
+
+Deno.test("an HTTP probe accepts the malformed responses that Go's client accepts, and no others", async () => {
+  const head = "HTTP/1.1 200 OK\r\n";
+  const accepted = [
+    "HTTP/1.1 200 OK\nContent-Length: 2\n\nok",
+    "HTTP/1.1  200\r\n\r\n",
+    ...["A: b\r\n c", "A : b", "Content-Length: 0\r\nContent-Length: 0", `A: ${"x".repeat(100_000)}`]
+      .map((lines) => `${head}${lines}\r\n\r\n`),
+  ];
+  for (const response of [...accepted, "ok\n", `${head}no colon\r\n\r\n`, "HTTP/1.1 500 No\nA : b\n\n"]) {
+    using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    const served = listener.accept().then(async (connection) => {
+      await connection.read(new Uint8Array(4096));
+      await new Blob([response]).stream().pipeTo(connection.writable);
+    });
+    const target = { containerId: "c", spec: { name: "c" }, podIP: "127.0.0.1" };
+    const { ok } = await runProbe({ httpGet: { port: listener.addr.port } }, target, 30_000, deps);
+    await served;
+    assert.equal(ok, accepted.includes(response), response.slice(0, 60));
+  }
+});

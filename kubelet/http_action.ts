@@ -36,6 +36,7 @@ export async function sendGet(
       headers: [...hostHeaders, ...headers],
       body: null,
       insecure: true,
+      lenient: true,
       signal,
     };
     const response = await call(request).catch((error) => {

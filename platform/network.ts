@@ -169,6 +169,8 @@ export interface HttpsCall extends HttpsTarget {
   /** The caller's certificate and key, in PEM. */
   readonly identity?: { readonly cert: string; readonly key: string };
   readonly insecure?: boolean;
+  /** Accepts the malformed responses that Go's client accepts. A proxy must not, because it passes them on. */
+  readonly lenient?: boolean;
 }
 
 /** A protocol upgrade request to an extension apiserver. Its headers must include `upgrade`. */

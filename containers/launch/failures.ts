@@ -3,11 +3,16 @@ import { LaunchError } from "./types.ts";
 
 /** The label of the execve step. The program's name follows it. */
 export const execStep = "exec ";
+/** The label of the step that fails if a program exists and its interpreter or loader does not. The path follows it. */
+export const interpreterStep = "load the interpreter of ";
 export const layersStep = "mount the layers";
 export const procStep = "mount /proc";
 
 export function launchError(step: string, code: string): LaunchError {
   if (step.startsWith(execStep)) return new LaunchError(step, code, execMessage(step.slice(execStep.length), code));
+  if (step.startsWith(interpreterStep) && code === "ENOENT") {
+    return new LaunchError(step, code, `exec ${step.slice(interpreterStep.length)}: no such file or directory`);
+  }
   const hint = hintFor(step, code);
   return hint === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${hint}`);
 }

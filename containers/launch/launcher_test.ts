@@ -50,6 +50,17 @@ containerTest("Launcher.start says of a program that cannot be started what runc
   equal((await world.run(["true"])).exitCode, 0);
 });
 
+containerTest("Launcher.start does not call a script missing whose interpreter is", async (world) => {
+  const source = `${world.directory}/script`;
+  await Deno.writeTextFile(source, "#!/bin/absent\n", { mode: 0o755 });
+  const mounts: MountSpec[] = [
+    { source, target: "/bin/script", isFile: true, readOnly: true, recursiveReadOnly: false, propagation: "private" },
+  ];
+  for (const program of ["/bin/script", "script"]) {
+    await rejects(world.run([program], { mounts }), { message: "exec /bin/script: no such file or directory" });
+  }
+});
+
 containerTest("a container outlives its launcher; the next one writes to it, and knows how it ended", async (world) => {
   const module = new URL("test_killed.ts", import.meta.url).pathname;
   const args = ["run", "--allow-all", "--no-check", "--quiet", module, world.directory, String(world.sandboxPid)];

@@ -12,7 +12,7 @@ import {
 } from "../syscalls/constants.ts";
 import { words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import { execStep } from "./failures.ts";
+import { execStep, interpreterStep } from "./failures.ts";
 import { makeDirectories, openHow } from "./files.ts";
 import type { HostInfo } from "./host.ts";
 import { emulateMultipleIds } from "./single_id.ts";
@@ -103,10 +103,18 @@ function exec(steps: Steps, { argv, env }: ProgramSpec): void {
     : (env.PATH ?? defaultPath).split(":").map((directory) => `${directory || "."}/${program}`);
   const args = words(...argv, 0);
   const environment = words(...Object.entries(env).map(([name, value]) => `${name}=${value}`), 0);
-  for (const [index, candidate] of candidates.entries()) {
+  for (const candidate of candidates) {
     steps.must(`${execStep}${program}`, "execve", candidate, args, environment);
-    if (index < candidates.length - 1) steps.unless("ENOENT", "ENOTDIR", "EACCES");
+    steps.unless("ENOENT", "ENOTDIR", "EACCES");
   }
+  // Every attempt has failed, and the rest finds out why. ENOENT for a file that exists means that its interpreter does not.
+  for (const candidate of candidates) {
+    const access = steps.may("faccessat", AT_FDCWD, candidate, 0);
+    steps.must(`${interpreterStep}${candidate}`, "execve", candidate, args, environment);
+    steps.unless("EACCES");
+    access.next.failed = steps.may("getpid");
+  }
+  steps.must(`${execStep}${program}`, "execve", candidates.at(-1) ?? program, args, environment);
 }
 
 /** Encodes 32-bit integers in host byte order, for kernel structures. */

@@ -1,8 +1,12 @@
+import { toLatin1 } from "../../base/bytes.ts";
 import type { TLSSocket } from "node:tls";
 import type { HttpsCall } from "../mod.ts";
 
 /** Statuses for which a Response must not have a body. */
 const bodiless: ReadonlySet<number> = new Set([101, 204, 205, 304]);
+
+/** Matches heads that Go accepts and even Node's lenient parser does not: with stray spaces, or a repeated length. */
+const sloppyHead = /^HTTP\/\d\.\d +([2-5]\d\d)(?: [^\n]*|\r)?\n(?:[^\s:][^\n:]*:[^\n]*\n)*\r?\n/;
 
 /**
  * Sends one HTTPS request with the caller's CA and client certificate. It connects to `via` but verifies the server
@@ -30,6 +34,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
       ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
       path: `${url.pathname}${url.search}`,
       agent: false,
+      ...call.lenient && { insecureHTTPParser: true, maxHeaderSize: 10 << 20 },
       signal: call.signal,
       headers: {
         host: url.host,
@@ -54,7 +59,11 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
       const stream = Readable.toWeb(answer) as unknown as ReadableStream<Uint8Array<ArrayBuffer>>;
       resolve(new Response(stream, { status, headers }));
     });
-    outgoing.on("error", reject);
+    outgoing.on("error", (error: Error & { rawPacket?: Uint8Array }) => {
+      const status = call.lenient && error.rawPacket && sloppyHead.exec(toLatin1(error.rawPacket))?.[1];
+      if (status) resolve(new Response(null, { status: Number(status) }));
+      else reject(error);
+    });
     // Deno 2.9.6 encodes vectored writes as UTF-8, which corrupts non-ASCII header bytes, so disable them.
     if (call.headers.some(([, value]) => /[^\0-\x7f]/.test(value))) {
       outgoing.once("socket", (socket) => void Reflect.set(socket, "_writev", null));
