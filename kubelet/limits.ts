@@ -144,3 +144,6 @@ export const serverClockStepMs = 20_000;
 export const maxResolvConfBytes = 16_384;
 /** How often the host's resolv.conf is read. */
 export const hostDnsCheckMs = 10_000;
+
+/** For this long after its start, the first attach to a `stdinOnce` container also gets its earlier output. */
+export const attachReplayMs = 60_000;

@@ -209,7 +209,7 @@ export async function serveExec(
 export async function serveAttach(
   link: StreamLink,
   id: string,
-  options: StreamOptions,
+  options: StreamOptions & { readonly fromStart: boolean },
   deps: StreamDeps,
 ): Promise<void> {
   const { runtime, timers } = deps;
@@ -217,7 +217,7 @@ export async function serveAttach(
   const abort = new AbortController();
   void peer.closed.then(() => abort.abort(new Error("the client has gone")));
   try {
-    const from = await logEnd(runtime, id);
+    const from = options.fromStart ? null : await logEnd(runtime, id);
     peer.connectStdin(options.stdin ? runtime.attachStdin(id) : null);
     if (options.tty) {
       const resize = async (size: TerminalSize) => await runtime.resizeTerminal?.(id, size);

@@ -51,7 +51,7 @@ const subresourceByPath: Readonly<Record<string, "metrics" | "stats">> = {
  * `nodes/stats`. Everything else is restricted to the API server, which authorizes its own clients.
  */
 export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
-  const sessions = { open: 0 };
+  const sessions: Sessions = { open: 0, seen: new Map() };
   const isAllowedPeer = ({ peer }: RequestContext) => peer !== null && deps.allowedPeers.includes(peer.commonName);
   return async (request, context) => {
     const url = new URL(request.url);
@@ -113,6 +113,31 @@ function textResponse(status: number, text: string): Response {
   return new Response(text, { status, headers: { "content-type": "text/plain; charset=utf-8" } });
 }
 
+interface Sessions {
+  open: number;
+  /** The start times of the young `stdinOnce` containers whose output a client has already asked for, by their IDs. */
+  readonly seen: Map<string, number>;
+}
+
+/**
+ * Records a request for the output of a `stdinOnce` container that has just started, and returns whether it is the first. Such an
+ * attach begins at the start of the log, because `kubectl run -i` would otherwise lose what was written before it. A
+ * newer kubectl reads the log first, and must not get it twice.
+ */
+function claimFirstOutput(
+  { pod, container }: Target,
+  instance: RuntimeContainer,
+  { seen }: Sessions,
+  now: number,
+): boolean {
+  const isYoung = (startedAtMs: number) => now - startedAtMs < limits.attachReplayMs;
+  for (const [id, startedAtMs] of seen) if (!isYoung(startedAtMs)) seen.delete(id);
+  const { stdinOnce } = allContainers(pod.spec).find(({ name }) => name === container) ?? {};
+  if (stdinOnce !== true || !isYoung(instance.startedAtMs) || seen.has(instance.id)) return false;
+  seen.set(instance.id, instance.startedAtMs);
+  return true;
+}
+
 interface Target {
   readonly pod: Readonly<Pod>;
   readonly runtime: ContainerRuntime;
@@ -136,7 +161,7 @@ async function containerLogs(
   url: URL,
   path: readonly string[],
   deps: KubeletServerDeps,
-  sessions: { open: number },
+  sessions: Sessions,
 ): Promise<Response> {
   const options = parseLogOptions(url.searchParams, deps.clock.now());
   if (options === null) return textResponse(400, "invalid log options");
@@ -161,6 +186,7 @@ async function containerLogs(
   }
   if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   sessions.open++;
+  if (!options.follow) claimFirstOutput(target, instance, sessions, deps.clock.now());
   const body = logBody(target.runtime, instance.id, options, {
     timers: deps.timers,
     onEnd: () => void sessions.open--,
@@ -191,7 +217,7 @@ async function stream(
   url: URL,
   path: readonly string[],
   deps: KubeletServerDeps,
-  sessions: { open: number },
+  sessions: Sessions,
 ): Promise<Response> {
   const target = await findTarget(path, deps.view);
   if (target instanceof Response) return target;
@@ -213,7 +239,10 @@ async function stream(
   const served = opened.link.then(async (link) => {
     if (link === null) return;
     if (verb === "exec") await serveExec(link, running.id, query.getAll("command"), options, streamDeps);
-    else await serveAttach(link, running.id, options, streamDeps);
+    else {
+      const fromStart = claimFirstOutput(target, running, sessions, deps.clock.now());
+      await serveAttach(link, running.id, { ...options, fromStart }, streamDeps);
+    }
   });
   void served.finally(() => sessions.open--);
   return opened.response;
@@ -224,7 +253,7 @@ async function portForward(
   context: RequestContext,
   path: readonly string[],
   deps: KubeletServerDeps,
-  sessions: { open: number },
+  sessions: Sessions,
 ): Promise<Response> {
   const [namespace = "", name = ""] = path;
   const found = deps.view.find(namespace, name);

@@ -62,7 +62,12 @@ interface Setup {
   readonly setStatus: (status: Pod["status"]) => void;
 }
 
-async function withPod(command: string[], body: (setup: Setup) => Promise<void>, stdin = false): Promise<void> {
+async function withPod(
+  command: string[],
+  body: (setup: Setup) => Promise<void>,
+  stdin = false,
+  stdinOnce = false,
+): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-server-" });
   const runtime = createProcessRuntime({
     dataDirectory: directory,
@@ -78,7 +83,7 @@ async function withPod(command: string[], body: (setup: Setup) => Promise<void>,
   await runtime.startContainer(id);
   let pod: Pod = {
     metadata: { name: "web", namespace: "default", uid: sandbox.podUid },
-    spec: { containers: [{ name: "main" }, { name: "absent" }] },
+    spec: { containers: [{ name: "main", stdinOnce }, { name: "absent" }] },
   };
   const asked: string[] = [];
   const handler = createKubeletHandler({
@@ -296,3 +301,25 @@ Deno.test("attach shows what a container says from now on, and gives it what the
     assert.equal(client.text(1), "got one\n");
     assert.equal(JSON.parse(client.text(3)).status, "Success");
   }, true));
+
+for (const readsLogFirst of [false, true]) {
+  Deno.test(`a stdinOnce container's early output arrives once, ${readsLogFirst ? "with" : "without"} a read of its log`, () =>
+    withPod(
+      ["sh", "-c", "echo before; cat"],
+      async ({ ask, open, runtime, id }) => {
+        await until(async () => {
+          await runtime.flushLog(id);
+          return fromUtf8((await runtime.readLog(id, null)).bytes).includes("before");
+        });
+        const log = readsLogFirst ? await (await ask("/containerLogs/default/web/main")).text() : "";
+        const client = await open("/attach/default/web/main?stdin=true&stdout=true&stderr=true");
+        client.send(0, "after\n");
+        await client.until(1, /after\n/);
+        client.send(255, Uint8Array.of(0));
+        await client.closed.promise;
+        assert.equal(log + client.text(1), "before\nafter\n");
+      },
+      true,
+      true,
+    ));
+}
