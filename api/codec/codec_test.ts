@@ -256,3 +256,11 @@ Deno.test("parseYaml() reads JSON without indentation inside a block, for 300 se
     deepEqual(parsed, JSON.parse(JSON.stringify({ ...value, flush: [{ json: value }] })), `seed ${seed}`);
   }
 });
+
+Deno.test("decode() takes a MicroTime only with exactly six decimals", () => {
+  const lease = (time: string) => `{"spec":{"renewTime":"2020-01-01T00:00:00${time}"}}`;
+  const type = "io.k8s.api.coordination.v1.Lease";
+  ok(read(lease(".123456+01:00"), type));
+  refused(lease("Z"), /cannot parse "Z" as "\.000000"/, type);
+  refused(lease(".123456789Z"), /cannot parse "789Z" as "Z07:00"/, type);
+});

@@ -199,13 +199,15 @@ function base64(value: unknown, type: FieldType, walk: DecodeState): string {
 function time(value: unknown, kind: "time" | "microtime", walk: DecodeState): string {
   if (typeof value !== "string") throw mismatch(walk, value, { kind: "string" });
   const parsed = parseTimeExact(value);
-  if (parsed === undefined) {
-    const layout = kind === "time" ? "2006-01-02T15:04:05Z07:00" : "2006-01-02T15:04:05.000000Z07:00";
-    throw new TypeMismatchError(
-      `parsing time ${quote(value)} as ${quote(layout)}: cannot parse ${quote(value)} as "2006"`,
-    );
-  }
-  return kind === "time" ? formatTime(parsed.unixMs) : formatMicroTime(parsed.unixMs, parsed.micros);
+  const layout = kind === "time" ? "2006-01-02T15:04:05Z07:00" : "2006-01-02T15:04:05.000000Z07:00";
+  const failure = (rest: string, part: string) =>
+    new TypeMismatchError(`parsing time ${quote(value)} as ${quote(layout)}: cannot parse ${quote(rest)} as "${part}"`);
+  if (parsed === undefined) throw failure(value, "2006");
+  if (kind === "time") return formatTime(parsed.unixMs);
+  // A MicroTime has exactly six decimals.
+  if (!/^[.,]\d{6}/.test(value.slice(19))) throw failure(value.slice(19), ".000000");
+  if (/\d/.test(value[26] ?? "")) throw failure(value.slice(26), "Z07:00");
+  return formatMicroTime(parsed.unixMs, parsed.micros);
 }
 
 function quantity(value: unknown, walk: DecodeState): string {

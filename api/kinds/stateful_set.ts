@@ -137,14 +137,15 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   },
 });
 
-/** Returns the pod template plus a volume for each claim template, so that mounts of them pass validation. */
+/** Returns the template to validate: with a volume for each claim, and without the names that the controller replaces. */
 function withClaims(spec: StatefulSetSpec | undefined): PodTemplateSpec | undefined {
   const { template, volumeClaimTemplates: claims = [] }: Partial<StatefulSetSpec> = spec ?? {};
-  if (template?.spec === undefined || claims.length === 0) return template;
+  if (template?.spec === undefined) return template;
+  const { hostname: _hostname, subdomain: _subdomain, ...podSpec } = template.spec;
   const names = new Set(claims.map(({ metadata }) => metadata?.name ?? ""));
   const others = (template.spec.volumes ?? []).filter(({ name }) => !names.has(name));
   const volumes = [...names].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  return { ...template, spec: { ...template.spec, volumes: [...volumes, ...others] } };
+  return { ...template, spec: { ...podSpec, volumes: [...volumes, ...others] } };
 }
 
 function validateStatefulStrategy(strategy: StatefulSetUpdateStrategy, path: string): FieldError[] {

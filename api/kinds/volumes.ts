@@ -1,4 +1,5 @@
 /** Defines PersistentVolumes and their claims. @see kubernetes pkg/apis/core/v1/defaults.go and validation */
+import { classOf } from "../volume_binding.ts";
 import type { PersistentVolume, PersistentVolumeClaim } from "../gen/types.ts";
 import { dig, record, text, texts } from "../json_value.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../resources.ts";
@@ -75,7 +76,7 @@ export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, 
         text(spec["persistentVolumeReclaimPolicy"]),
         isTerminating(it) ? "Terminating" : text(dig(it, "status", "phase")),
         spec["claimRef"] === undefined ? "" : `${text(claim["namespace"])}/${text(claim["name"])}`,
-        text(spec["storageClassName"]),
+        classOf(it) ?? "",
         orElse(spec["volumeAttributesClassName"], "<unset>"),
         text(dig(it, "status", "reason")),
         age(it, now),
@@ -138,7 +139,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
         volume,
         volume === "" ? "" : orElse(dig(it, "status", "capacity", "storage"), "0"),
         volume === "" ? "" : formatAccessModes(dig(it, "status", "accessModes")),
-        text(spec["storageClassName"]),
+        classOf(it) ?? "",
         orElse(spec["volumeAttributesClassName"], "<unset>"),
         age(it, now),
         orElse(spec["volumeMode"], "<unset>"),

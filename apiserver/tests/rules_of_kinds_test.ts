@@ -244,3 +244,18 @@ Deno.test("an apply that creates an object without setting a field records no ma
   const { code, body } = await server.patch("/api/v1/namespaces/default/secrets/a?fieldManager=m", secret, { headers });
   assert.deepEqual([code, body.metadata.managedFields], [201, undefined]);
 });
+
+Deno.test("a StatefulSet's template may have any hostname, and a claim's Table shows the beta class annotation", async () => {
+  await using server = await start();
+  const labels = { a: "b" };
+  const template = { metadata: { labels }, spec: { hostname: "A_b", containers: [{ name: "c", image: "i" }] } };
+  const set = { metadata: { name: "a" }, spec: { selector: { matchLabels: labels }, template } };
+  assert.equal((await server.post("/apis/apps/v1/namespaces/default/statefulsets", set)).code, 201);
+  const claim = {
+    metadata: { name: "a", annotations: { "volume.beta.kubernetes.io/storage-class": "old" } },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  };
+  const headers = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
+  const { body } = await server.post("/api/v1/namespaces/default/persistentvolumeclaims", claim, { headers });
+  assert.equal(body.rows[0].cells[5], "old");
+});

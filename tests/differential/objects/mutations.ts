@@ -34,7 +34,7 @@ const scalarValues: Readonly<Record<ScalarKind, readonly unknown[]>> = {
   double: [0, -1.5],
   bytes: ["", "eA=="],
   time: ["2001-02-03T04:05:06Z"],
-  microtime: ["2001-02-03T04:05:06.000007Z"],
+  microtime: ["2001-02-03T04:05:06.000007Z", "2001-02-03T04:05:06Z", "2001-02-03T04:05:06.123456789Z"],
   quantity: ["0", "-1", "100u", "1500m", "1000Gi"],
   "int-or-string": [0, -1, 70_000, "", "0%", "50%", "150%", "x", "Bad value!"],
   any: [{}, "x"],
