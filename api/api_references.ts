@@ -35,11 +35,7 @@ const resourcesByVolumeType: Readonly<Record<string, string>> = {
   ephemeral: "persistentvolumeclaims (via ephemeral volumes)",
 };
 
-/**
- * Returns the kind of API object that a pod refers to, worded as upstream does, or null. Static pods must not refer to
- * any.
- * @see HasAPIObjectReference of kubernetes/pkg/api/pod
- */
+/** Names the kind that a static pod must not refer to, in the words of upstream's HasAPIObjectReference, or null. */
 export function apiObjectReference({ spec }: Readonly<Pod>): string | null {
   if (spec === undefined) return null;
   if ((spec.serviceAccountName ?? "") !== "") return "serviceaccounts";

@@ -27,10 +27,7 @@ export interface VolumeCapability {
 
 const accessMode = { oneNode: 1, manyReaders: 3, manyWriters: 5, oneWriter: 6, writersOnOneNode: 7 } as const;
 
-/**
- * Builds a volume's CSI VolumeCapability. Of several access modes, the one that allows the most writers is used.
- * @param options.countsWriters whether the driver distinguishes ReadWriteOnce from ReadWriteOncePod
- */
+/** Uses the access mode with the most writers. @param options.countsWriters if the driver knows ReadWriteOncePod */
 export function volumeCapability(
   { accessModes = [], volumeMode, mountOptions = [], csi }: Readonly<PersistentVolumeSpec>,
   options: { readonly countsWriters: boolean; readonly group?: number | undefined },

@@ -51,10 +51,7 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
   return total;
 }
 
-/**
- * Returns a pod's effective limits, summed like {@linkcode podRequests}. If a container has no limit for a resource,
- * the sum is not a real bound, but quota and LimitRange use it anyway.
- */
+/** Sums like {@linkcode podRequests}. It is no bound if a container lacks a limit, but quota and LimitRange use it. */
 export function podLimits(pod: Pod): Map<string, Quantity> {
   const limitsAsRequests = (containers: readonly Container[] | undefined) =>
     (containers ?? []).map((it) => ({ ...it, resources: { requests: it.resources?.limits ?? {} } }));
@@ -172,10 +169,7 @@ export function podTemplateHash(template: PodTemplateSpec, collisionCount = 0): 
   return nameHash(template, collisionCount);
 }
 
-/**
- * Returns an FNV-1a hash of a value's JSON in name-safe characters. It does not depend on key order.
- * @param collisionCount the number of earlier name collisions, which changes the hash
- */
+/** Returns a name-safe FNV-1a hash of JSON, whatever its key order. Each name collision changes the hash. */
 export function nameHash(value: unknown, collisionCount = 0): string {
   let hash = fnv1a(0x811c9dc5, sortedJson(value));
   if (collisionCount > 0) hash = fnv1a(hash, `#${collisionCount}`);

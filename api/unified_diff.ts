@@ -1,7 +1,4 @@
-/**
- * Computes a unified diff with the Ratcliff/Obershelp algorithm: find the longest common run of lines, then recurse on
- * both sides. Kubernetes's messages use it, and Myers's algorithm would produce different hunks.
- */
+/** A unified diff by Ratcliff/Obershelp, as in Kubernetes's messages. Myers's algorithm would give different hunks. */
 
 const contextLines = 3;
 

@@ -31,10 +31,7 @@ export class UnreachableError extends Error {
   override readonly name = "UnreachableError";
 }
 
-/**
- * POSTs a review to a webhook and parses the JSON response. A Service is dialed at one of its endpoints, with the
- * Service's DNS name as TLS server name. @throws UnreachableError
- */
+/** A Service is dialed at an endpoint, with its DNS name as TLS server name. @throws UnreachableError */
 export async function postToWebhook(
   caller: WebhookCaller,
   place: WebhookTarget,

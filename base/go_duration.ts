@@ -8,10 +8,7 @@ const unitMs: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/**
- * Converts a Go duration (`1h30m`, `500ms`, `1.5s`) to fractional milliseconds. A sign and any other unrecognized text
- * are ignored, so callers must validate the syntax themselves.
- */
+/** Converts `1h30m` or `1.5s`. A sign and unrecognized text are ignored, so callers must validate the syntax. */
 export function goDurationMs(text: string): number {
   let sum = 0;
   for (const [, number = "", unit = ""] of text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g)) {

@@ -1,9 +1,6 @@
 import { utf8 } from "./bytes.ts";
 
-/**
- * Writes a protobuf message back to front, so that each length is known when its prefix is written and nothing is
- * measured twice or moved. Callers must write fields and list items in reverse order.
- */
+/** Writes back to front, so each length is known before its prefix. Callers write fields and items in reverse order. */
 export class BackwardWriter {
   #bytes: Uint8Array<ArrayBuffer>;
   /** The offset of the first written byte. It decreases with each write. */

@@ -14,10 +14,7 @@ interface MethodSeries {
   readonly codes: Map<number | null, Pick<Counter, "add">>;
 }
 
-/**
- * Creates rest_client_requests_total and rest_client_request_duration_seconds for one host, with upstream's labels.
- * Series are cached by method and status code, both of which are bounded.
- */
+/** The rest_client_* series have upstream's labels, and are cached by method and status code, which are bounded. */
 export function hostMetrics(metrics: Metrics, host: string): HostMetrics {
   const total = metrics.counter("rest_client_requests_total", "HTTP requests, by status code, method and host.");
   const seconds = metrics.histogram(

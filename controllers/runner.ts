@@ -139,10 +139,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
   };
 }
 
-/**
- * Rounds a delay up to whole milliseconds, since a fraction would not advance a virtual clock. A past or NaN deadline
- * gets a fixed delay, because an immediate sync would only repeat the same decision.
- */
+/** A fraction would not advance a virtual clock. A past or NaN deadline waits, or the same decision would repeat. */
 function wakeDelay(requeueAfterMs: number): number {
   return requeueAfterMs > 0 ? Math.min(Math.ceil(requeueAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;
 }

@@ -139,10 +139,7 @@ export function watchEtcd(urls: readonly string[], prefix: string): OpenWatch {
   };
 }
 
-/**
- * Yields the body's lines, and cancels the body when `signal` aborts. fetch() holds its signal weakly and can miss an
- * abort after a garbage collection, which would leave the watch open.
- */
+/** fetch() holds its signal weakly and can miss an abort after a GC, so `signal` cancels the body here. */
 async function* linesOf(body: ReadableStream<Uint8Array> | null, signal: AbortSignal): AsyncGenerator<string> {
   if (body === null) return;
   const reader = body.getReader();

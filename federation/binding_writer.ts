@@ -31,10 +31,7 @@ export class BindingWriter {
     this.#writes = writes;
   }
 
-  /**
-   * Resolves with the existing binding itself if it needs no change, and with undefined if it cannot be written yet.
-   * @param isDispatched whether a member may have the object already
-   */
+  /** Resolves with the unchanged binding, or undefined if it must wait. @param isDispatched if a member may have it */
   async write(
     bound: BindingContext,
     wanted: DesiredBinding,

@@ -19,10 +19,7 @@ export async function wholeBody(response: Response): Promise<Uint8Array<ArrayBuf
   return response instanceof BytesResponse ? response.whole : new Uint8Array(await response.arrayBuffer());
 }
 
-/**
- * A buffered response whose body stays in separate parts, so that a large list is never concatenated. When read as an
- * ordinary Response, it streams in chunks of about `chunkBytes`.
- */
+/** Keeps a body in parts, so that a large list is never concatenated. As a Response, it streams about `chunkBytes`. */
 export class PartsResponse extends Response {
   readonly parts: readonly Uint8Array[];
   readonly length: number;

@@ -43,10 +43,7 @@ export const maxStreamsPerConnection = 100;
 export const maxConnectionsPerClient = 256;
 /** The most origins for which a client caches the fault-injection link. */
 export const maxKnownOrigins = 1024;
-/**
- * How long the TLS proxy avoids reusing a closed backend connection's source address. Otherwise a request left in the
- * server's buffer could be attributed to the new connection's client.
- */
+/** A source address rests this long, or a request left in the server's buffer could be attributed to a new client. */
 export const sourceQuarantineMs = 5000;
 /** The most attempts to open a backend connection from a source address that is not quarantined. */
 export const maxBackDials = 64;

@@ -34,10 +34,7 @@ function line(record: Readonly<Record<string, unknown>>): string {
   }
 }
 
-/**
- * Creates a log that writes one JSON object per line: time (RFC 3339), level, component, msg and fields. Above the
- * `debug` level, repeated lines are suppressed and counted ({@linkcode LogRepeats}).
- */
+/** Writes JSON lines: time (RFC 3339), level, component, msg, fields. Above `debug`, {@linkcode LogRepeats} applies. */
 export function createLog(options: LogOptions): Log {
   const { component, now, monotonic = now, sink } = options;
   const threshold = order.indexOf(options.level);

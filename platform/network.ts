@@ -233,10 +233,7 @@ export interface StreamListener extends Listener {
 export interface Streams {
   /** @param options.from the local IP address of a TCP connection. The simulator's hosts have only one. */
   dial(address: Address, options?: { signal?: AbortSignal; from?: string }): Promise<ByteConnection>;
-  /**
-   * Listens on `address`. Rejects with a `NetworkError` with `addressInUse` if it is taken.
-   * @param options.reusePort sets SO_REUSEPORT, so that processes that all set it can share the address
-   */
+  /** Rejects with `addressInUse` if it is taken. @param options.reusePort shares it among processes (SO_REUSEPORT) */
   listen(
     address: Address,
     options: { reusePort?: boolean },

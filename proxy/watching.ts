@@ -6,10 +6,7 @@ export type ViewDeps = Pick<Platform, "clock" | "timers" | "random" | "log" | "m
   readonly client: RestClient;
 };
 
-/**
- * Calls `changed` with each added or deleted object, and with both versions of an updated one.
- * @param matters selects the relevant fields; updates that leave them unchanged are ignored
- */
+/** Reports added and deleted objects, and both versions of one whose fields selected by `matters` changed. */
 export function onChange<T extends KubeObject>(
   informer: Informer<T>,
   changed: (object: Readonly<T>) => void,

@@ -16,10 +16,7 @@ import { needsWholeObjects } from "./plugins/settings.ts";
 import { createSources, type Sources } from "./sources.ts";
 import type { Scheduler, SchedulerConfig, SchedulerDeps, SchedulingExplanation } from "./types.ts";
 
-/**
- * Starts a scheduler. Its informers run even on standby, so that it can schedule as soon as it is elected. `ready`
- * resolves when they have synced, whether or not it is the leader.
- */
+/** Informers run on standby too, for a quick takeover. `ready` resolves when they have synced, leader or not. */
 export function startScheduler(config: SchedulerConfig, deps: SchedulerDeps): Scheduler {
   return new SchedulerProcess(config, deps);
 }

@@ -1,10 +1,7 @@
 import type { MemberId, ReadState, Ready } from "./raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "./raft/mod.ts";
 
-/**
- * Deliberate Raft bugs, each of which breaks one safety rule. Simulations and live experiments use them to prove that
- * the checkers detect violations. A cluster must be created with them enabled.
- */
+/** Each of these deliberate bugs breaks one Raft safety rule, to test the checkers. They are set at creation. */
 export type CoreBug = "ack-before-quorum" | "lease-read-no-check";
 
 export function createWrongRaft(bug: CoreBug, config: RaftConfig): RaftCore {
@@ -64,10 +61,7 @@ function withUnconfirmedReads(core: RaftCore): RaftCore {
   };
 }
 
-/**
- * Fakes heartbeat responses on every tick, so that check-quorum (thesis §6.2) never makes the leader step down. It then
- * keeps serving reads after the others have elected a new leader.
- */
+/** Defeats check-quorum (thesis §6.2), so that a leader keeps serving reads after the others have elected a new one. */
 function withFakeHeartbeats(core: RaftCore, self: MemberId): RaftCore {
   return {
     ...delegateTo(core),

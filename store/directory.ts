@@ -16,10 +16,7 @@ export interface MemberAddresses {
   readonly clientAddress: Address;
 }
 
-/**
- * The payload that accompanies a `config` entry. It lists every member's addresses as the leader knows them, because
- * the initial members' addresses appear in no earlier entry.
- */
+/** A `config` entry's payload lists all addresses, because those of the initial members are in no earlier entry. */
 export interface DirectoryChange {
   readonly members: readonly (MemberAddresses & { readonly id: string })[];
   /** The member whose addresses changed, which overrides startup flags. Null for other changes. */

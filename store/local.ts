@@ -26,10 +26,7 @@ export interface LocalStoreOptions {
   readonly revision?: number | undefined;
 }
 
-/**
- * Creates a non-durable, in-memory store with a member's state machine, watches and leases, but no log. It holds timers
- * only while there are leases or lagging watches, and `close` cancels them.
- */
+/** A member's state machine, watches and leases, without a log. `close` cancels its lease and catch-up timers. */
 export function createLocalStore(
   deps: LocalStoreDeps,
   options: LocalStoreOptions = {},

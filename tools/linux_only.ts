@@ -8,10 +8,7 @@ export const needsLinux =
 const portableEntries =
   /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 
-/**
- * Returns the shortest static import chain from each portable entry point to Linux-only code. Dynamic imports are
- * ignored, because they load that code only for clusters with isolated containers.
- */
+/** Returns each portable entry's shortest static chain to Linux-only code. Dynamic imports load only when needed. */
 export function linuxOnly(edges: readonly Edge[]): string[][] {
   const staticEdges = edges.filter(({ typeOnly, dynamic }) => typeOnly !== true && dynamic !== true);
   const imports = Map.groupBy(staticEdges, ({ from }) => from);

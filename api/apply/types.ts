@@ -1,9 +1,6 @@
 import { type FieldSchema, type FieldType, findSchema, schemaOf } from "../schema.ts";
 
-/**
- * Describes which parts of a value server-side apply treats as atomic or granular (KEP-555). It is derived from the
- * schema tables for built-in kinds, and from the CRD's schema for custom resources.
- */
+/** Says what server-side apply treats as atomic or granular (KEP-555), from the schema tables or a CRD's schema. */
 export type ApplyType =
   /** A scalar. `of` is absent if any type is allowed, as for a quantity. */
   | { readonly kind: "scalar"; readonly of?: "string" | "number" | "boolean" | "any" }

@@ -1,7 +1,4 @@
-/**
- * Estimates the worst-case cost of a well-typed expression. The estimate decides which rules are accepted, so it
- * matches cel-go 0.26 even where that is not a true upper bound.
- */
+/** The worst-case cost decides which rules are accepted, so it matches cel-go 0.26 even where that is no true bound. */
 import { type Argument, callCost, saturatingMultiply, sortCost, unbounded } from "./call_costs.ts";
 import type { CheckResult, ResolvedCall } from "./check.ts";
 import { type Loop, loopOf } from "./loops.ts";

@@ -6,10 +6,7 @@ export interface ExpressionEngine extends Engine {
   readonly parse: Parser;
 }
 
-/**
- * Provides engines with a parse cache for each owner object, so that expressions are not reparsed on every write. An
- * updated object has a new identity and therefore a new cache.
- */
+/** Caches parsed expressions for each owner object. An updated object has a new identity, and so a new cache. */
 export class Expressions {
   #loading: Promise<ExpressionEngine> | null = null;
   readonly #enginesByOwner = new WeakMap<object, ExpressionEngine>();

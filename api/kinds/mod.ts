@@ -43,10 +43,7 @@ import { persistentVolume, persistentVolumeClaim } from "./volumes.ts";
 
 export type { Kind } from "./kind.ts";
 
-/**
- * All stored kinds in discovery order, with each resource's storage version first. Storage, tables, discovery, field
- * selectors and tests all use this list. See docs/development/add-an-api-kind.md.
- */
+/** All stored kinds in discovery order, each storage version first. See docs/development/add-an-api-kind.md. */
 export const kinds: readonly Kind[] = [
   configMap,
   endpointsKind,

@@ -1,7 +1,4 @@
-/**
- * The sub-resources that change one part of a running pod: `resize` and `ephemeralcontainers`.
- * @see KEP-1287 (in-place update), KEP-277 (ephemeral containers); kubernetes pkg/registry/core/pod/strategy.go
- */
+/** A running pod's `resize` (KEP-1287) and `ephemeralcontainers` (KEP-277), as in upstream's pod/strategy.go. */
 import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../gen/types.ts";
 import { clone, equalJson } from "../json_value.ts";

@@ -38,11 +38,7 @@ export interface RemoteCall extends RemoteUpgrade {
   readonly unverified?: boolean;
 }
 
-/**
- * Sends a request to an endpoint of the APIService's Service, with the front proxy's client certificate and the
- * Service's DNS name as TLS server name.
- * @throws NoEndpointError, or a network error
- */
+/** Calls an endpoint as the front proxy, verifying the Service's DNS name. @throws NoEndpointError, network errors */
 export async function callRemote(registry: RemoteCaller, spec: RemoteSpec, call: RemoteCall): Promise<Response> {
   const { callHttps } = registry;
   if (callHttps === undefined) throw new NoEndpointError("this server reaches no other");

@@ -15,11 +15,7 @@ export interface AuditDeps {
   readonly clock: Clock;
 }
 
-/**
- * Writes audit events for authenticated requests according to the policy. Later filters add the impersonated user, the
- * body and the authorization reason to `exchange.audit`.
- * @see kubernetes docs "Auditing"
- */
+/** Later filters add the impersonated user, the body and the authorization reason to `exchange.audit`. */
 export function audit({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
     const decision = evaluatePolicy(policy, exchange.user, attributesOf(exchange.info));

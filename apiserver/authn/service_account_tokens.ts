@@ -82,11 +82,7 @@ export class ServiceAccountTokens {
     return this.#publicJwk ??= publicJwk(this.#keys.publicKeyPem);
   }
 
-  /**
-   * Returns the token's claims, or null unless it is a valid token of this cluster.
-   * @param now wall-clock time in ms
-   * @param audiences the token must have one of these; defaults to this API's audience
-   */
+  /** Returns the claims of a valid token for one of `audiences` (default: this API's), or null. `now` is epoch ms. */
   async verify(token: string, now: number, audiences = [this.#keys.issuer]): Promise<TokenClaims | null> {
     this.#verifyingKey ??= importWith(importSPKI, this.#keys.publicKeyPem);
     const { key, algorithm } = await this.#verifyingKey;

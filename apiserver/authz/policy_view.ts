@@ -13,10 +13,7 @@ import {
 } from "./rbac.ts";
 import type { RuleTable } from "./rbac.ts";
 
-/**
- * Indexes the cached roles and bindings for authorization. Each index is rebuilt when its objects change, reparsing
- * only the changed ones. While the cache reloads, the previous policy stays in effect.
- */
+/** An index is rebuilt when its objects change, reparsing only those. During a reload the previous policy holds. */
 export class PolicyView {
   readonly #synced: () => boolean;
   readonly #roles: DerivedView<readonly PolicyRule[], RuleTable>;

@@ -14,10 +14,7 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import type { Filter } from "../exchange.ts";
 import { decideWhenLoaded, denied } from "../authz/loaded.ts";
 
-/**
- * Implements impersonation (`kubectl --as`). The user, UID, groups and extras are each authorized separately.
- * @see kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/filters/impersonation
- */
+/** Authorizes the user, UID, groups and extras separately, as upstream's endpoints/filters/impersonation does. */
 export function impersonate(authorizer: Authorizer): Filter {
   return async (exchange, next) => {
     const impersonated = requestedIdentity(exchange.request.headers);

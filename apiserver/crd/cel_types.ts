@@ -24,10 +24,7 @@ const resourceFields = compileSchema({
   },
 }, null).properties;
 
-/**
- * Returns the schema's CEL type, or undefined if it has none, which hides the field from expressions.
- * @param isResource adds apiVersion, kind, metadata.name and metadata.generateName
- */
+/** Undefined hides the field from CEL. @param isResource adds apiVersion, kind, metadata.name and .generateName */
 export function schemaType(schema: Schema, name: string, isResource = schema.embedded): cel.Type | undefined {
   const { maxItems, maxProperties } = schema.props;
   if (schema.intOrString) return { ...cel.dyn, sizeMax: textBytesMax(schema) };
@@ -91,10 +88,7 @@ function textBytesMax({ props: { maxLength } }: Schema): number {
   return maxLength === undefined ? requestBytesMax - 2 : 4 * Math.max(0, maxLength);
 }
 
-/**
- * Returns the declared item limit, or else the number of items that fit in a request.
- * @param overhead the bytes around each item: a comma, plus the shortest key for a map entry
- */
+/** Returns the declared limit, or what fits in a request. @param overhead a comma, plus a map's shortest key */
 function countMax(declared: number | undefined, item: Schema, overhead: number): number {
   return Math.max(0, declared ?? Math.floor((requestBytesMax - 2) / (jsonBytesMin(item) + overhead)));
 }

@@ -4,10 +4,7 @@ import { isRecord, type Json, record } from "../../api/json_value.ts";
 /** Returns a class's TypeScript declaration from the types package, or undefined if it is not installed. */
 export type DeclarationOf = (className: string) => string | undefined;
 
-/**
- * Adds type and field descriptions to `schema` in place, and returns it. They are read on demand from the pinned types
- * package, because this repository does not include upstream's text.
- */
+/** Adds descriptions in place from the pinned types package, because this repository has none of upstream's text. */
 export function describeSchema(type: string, schema: Json, declarationOf: DeclarationOf): Json {
   const className = findSchema(type)?.className;
   const declaration = className === undefined ? undefined : declarationOf(className);

@@ -28,10 +28,7 @@ function pathName(it: GroupVersion): string {
   return it.group === "" ? `api/${it.version}` : `apis/${apiVersionOf(it)}`;
 }
 
-/**
- * Builds OpenAPI documents on demand. Hashes are cached (for custom resources, until the catalog changes). The
- * documents take tens of megabytes, so they are evicted when idle.
- */
+/** Documents take tens of megabytes, so idle ones are evicted. Hashes are kept until the catalog changes. */
 export class OpenApiDocuments {
   readonly #version: string;
   readonly #v3 = new Map<string, CachedDocument>();

@@ -32,11 +32,7 @@ function list(write: FieldWriter): FieldWriter {
   };
 }
 
-/**
- * Returns a writer for a message's fields.
- * @param fields called lazily, because schemas are recursive
- * @param extensions the number of the repeated NamedAny field that holds `x-...` keys
- */
+/** @param fields lazy, because schemas are recursive @param extensions the NamedAny field that holds `x-...` keys */
 function body(fields: () => Fields, extensions?: number): (writer: BackwardWriter, value: Json) => void {
   let table: Fields | undefined;
   return (writer, value) => {

@@ -40,10 +40,7 @@ export interface ApplyRequest {
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
-/**
- * Handles server-side apply (KEP-555): creates the object, or merges into it and tracks field ownership.
- * @throws ApiError 400, 404 for a subresource of a missing object, or 409 for field ownership conflicts
- */
+/** Server-side apply (KEP-555). @throws ApiError 400, 404 for a missing object's subresource, 409 for conflicts */
 export async function apply(
   registry: ApplyDeps,
   context: WriteContext,

@@ -8,10 +8,7 @@ import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { modify } from "./write.ts";
 
-/**
- * Updates a cluster-scoped object's status with a forced server-side apply by the apiserver.
- * @param statusOf returns the fields to set given the current object, or null to skip the write
- */
+/** Force-applies a cluster-scoped object's status. @param statusOf returns the fields to set, or null to skip */
 export async function applyStatus(
   registry: ModifyDeps & { readonly clock: Clock },
   { strategy, name, manager }: { readonly strategy: Strategy; readonly name: string; readonly manager: string },

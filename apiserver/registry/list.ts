@@ -19,10 +19,7 @@ export interface Page {
   readonly remaining: number | undefined;
 }
 
-/**
- * Lists objects at the requested revision, from the cache if it has that state, or else from the store's history.
- * @see COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
- */
+/** Lists from the cache if it has the revision, or else from the store's history (KEP-2340, api-concepts). */
 export async function list(
   deps: ReadDeps,
   cache: ResourceCache,

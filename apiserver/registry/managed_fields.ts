@@ -40,10 +40,7 @@ export function writerOf(
   };
 }
 
-/**
- * Records the field owners of a new object. As upstream, this runs before admission, so fields added by plug-ins have
- * no owner. @param given the managedFields in the request body
- */
+/** As upstream, this runs before admission, so plug-ins' fields have no owner. @param given the body's managedFields */
 export function trackCreate(
   registry: { readonly clock: Clock },
   context: WriteContext,
@@ -85,10 +82,7 @@ function blankOf(type: string): Json {
   return blank;
 }
 
-/**
- * Updates `object`'s managedFields in place for an update. Valid entries from the client replace the stored ones. An
- * object without managedFields stays untracked until its first apply.
- */
+/** Valid entries from the client replace the stored ones. An object without any stays untracked until an apply. */
 export function trackChange(
   registry: { readonly clock: Clock },
   context: WriteContext,

@@ -2,10 +2,7 @@ import { type FieldError, fieldErrorText } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Strategy } from "./strategy.ts";
 
-/**
- * Adds validation ratcheting: an update fails only for errors that the stored object does not already have. Invalid
- * objects stored by earlier releases can therefore still be updated and finalized.
- */
+/** An update fails only for new errors, so invalid objects of earlier releases can still be updated and finalized. */
 export function ratcheted(strategy: Strategy): Strategy {
   const { views = {} } = strategy;
   return {

@@ -96,10 +96,7 @@ export function bytesToStore(resource: StoredResource, object: KubeObject): Uint
   return resource.form?.conversion?.atRest(resource, object) ?? storedBytes(resource, object);
 }
 
-/**
- * Runs an optimistic read-modify-write with retries, like upstream's GuaranteedUpdate. The first attempt uses the
- * cached object; if it fails, the failure is rechecked against the store.
- */
+/** Retries like upstream's GuaranteedUpdate. A failure on the cached object is rechecked against the store. */
 export async function modify(registry: ModifyDeps, context: WriteContext, it: Modification): Promise<WriteResult> {
   let endTurn: (() => void) | undefined;
   const takeTurn = async (key: string) => void (endTurn ??= await registry.turns.take(key));

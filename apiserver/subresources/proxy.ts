@@ -16,10 +16,7 @@ const strippedHeaders = new Set([
   ...["upgrade", "host", "content-length", "authorization", "accept-encoding"],
 ]);
 
-/**
- * Proxies a request for the `/proxy` subresource of a pod, service or node, including protocol upgrades.
- * @see kubernetes staging/src/k8s.io/apimachinery/pkg/util/proxy/upgradeaware.go
- */
+/** Proxies `/proxy` of a pod, service or node, with upgrades. @see apimachinery pkg/util/proxy/upgradeaware.go */
 export async function handleProxy(
   registry: ServiceLookup & LongRunning,
   deps: ServerDeps,

@@ -21,10 +21,7 @@ interface Waiter {
   readonly timer: Timer;
 }
 
-/**
- * Loads `/registry/` at one revision, then feeds all caches from a single store watch. If a store member fails, the
- * watch resumes at the next revision without affecting clients.
- */
+/** Loads `/registry/`, then feeds all caches from one store watch, which resumes unnoticed if a member fails. */
 export class StoreFeed {
   readonly #store: Store;
   readonly #timers: Timers;

@@ -19,10 +19,7 @@ export interface Subscriber {
   end(): void;
 }
 
-/**
- * The current objects of one resource and a ring buffer of recent changes, fed in order by {@linkcode StoreFeed}.
- * Invariant: the ring holds every change with a revision in (ringFrom, the feed's revision].
- */
+/** Holds one resource's objects and recent changes. Invariant: the ring has all of (ringFrom, the feed's revision]. */
 export class ResourceCache {
   readonly resource: StoredResource;
   readonly #objects = new SortedMap<CachedObject>();

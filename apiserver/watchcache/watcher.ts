@@ -22,10 +22,7 @@ export interface WatcherOptions {
   readonly onEnd: (reason: "client" | "server" | "stalled") => void;
 }
 
-/**
- * One client's watch stream. Events are queued until the client reads, then sent as one chunk. If the queue exceeds its
- * limit, the watch ends and the client resumes from its last revision.
- */
+/** Queued events go out as one chunk. If the queue exceeds its limit, the watch ends and the client resumes. */
 export class Watcher implements Subscriber {
   readonly trigger: string | null;
   readonly body: ReadableStream<Uint8Array<ArrayBuffer>>;

@@ -21,10 +21,7 @@ export interface DefinitionFigures {
   readonly idle: number;
 }
 
-/**
- * Measures one apiserver's heap and buffer bytes per CRD after a full garbage collection. The store runs in this
- * process too, but is not counted because it outlives the server.
- */
+/** Measures an apiserver's heap and buffers per CRD after a full GC. The store outlives it, and so is not counted. */
 export async function definitionBytes(count: number, seed: number): Promise<DefinitionFigures> {
   const baselineBytes = await retainedBytes(async () => {});
   const definitions = (): Iterable<CustomResourceDefinition> => syntheticDefinitions(count, seed);

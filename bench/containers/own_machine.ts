@@ -1,9 +1,6 @@
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 
-/**
- * Pods get IP addresses, and containerd leaks mounts and processes. The benchmark therefore runs in its own Linux
- * namespaces, which isolate everything it creates and disappear when it exits.
- */
+/** Pods get IP addresses and containerd leaks mounts and processes, so the benchmark has namespaces of its own. */
 
 const reexecVariable = "SAUROPOD_BENCH_MACHINE";
 const flags = ["--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"];

@@ -74,10 +74,7 @@ export interface CollectResult {
   readonly freedBytes: number;
 }
 
-/**
- * One user's images, shared by all processes that open the same directory. Concurrent calls are safe and never see a
- * partial image. All methods reject with {@linkcode ImageError}.
- */
+/** One user's images. Calls are safe across processes, see no partial image, and reject with {@linkcode ImageError}. */
 export interface ImageStore {
   /** Finds an image by name, by ID, or by the first digits of an ID. Returns null if there is none. */
   find(name: string): Promise<StoredImage | null>;

@@ -118,10 +118,7 @@ export function sysBindMounts({ keepsNetwork = false }: ContainerSpec, { isHostR
   }];
 }
 
-/**
- * Returns the bind mount for a volume. It is `nodev` unless it is a device or the container is privileged: CAP_MKNOD is
- * a default capability, and a node created in the volume could open the host's disk.
- */
+/** It is `nodev` unless a device or privileged: CAP_MKNOD is a default, and a new node could open the host's disk. */
 export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostRoot }: HostInfo): BindMount {
   const { source, target, isFile, readOnly, recursiveReadOnly, propagation, withoutLinks = false, layers } = mount;
   // A device remains writable through a read-only mount, but the host's node cannot be modified.

@@ -19,10 +19,7 @@ export const standardDevices = {
   zero: [1, 5],
 } as const;
 
-/**
- * Whether the container sees all of the host's /dev. A rootless one does not, even if privileged: it could not open the
- * other devices, and may not bind-mount a directory without its submounts.
- */
+/** A rootless container never does: it could not open the devices, nor bind-mount /dev without its submounts. */
 export function seesAllDevices({ privileged }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
   return privileged && isHostRoot;
 }

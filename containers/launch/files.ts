@@ -25,10 +25,7 @@ export function socketPair(steps: Steps): [here: Argument, there: Argument] {
   return [valueAt(ends, 0), valueAt(ends, 4)];
 }
 
-/**
- * Closes every descriptor from `lowest` up. This must precede entering the working directory, which could be given as
- * /proc/self/fd/9 and must not lead to the host (CVE-2024-21626).
- */
+/** This must precede entering the working directory, which could be /proc/self/fd/9 on the host (CVE-2024-21626). */
 export function closeFrom(steps: Steps, lowest: number): void {
   steps.must("close inherited file descriptors", "close_range", lowest, 0xffff_ffff, 0);
 }

@@ -1,7 +1,4 @@
-/**
- * Builds a rootfs that contains the host's installed programs and none of its other files. It is a skeleton directory
- * with read-only bind mounts of the directories that packages install to.
- */
+/** Builds a rootfs of the host's programs alone: a skeleton with read-only bind mounts of package directories. */
 import { type Disk, DiskError } from "../../platform/mod.ts";
 import type { MountSpec, RootSpec } from "./types.ts";
 

@@ -21,10 +21,7 @@ export interface Overlay {
   readonly label: string;
   /** Unless the host's root mounts it, overlayfs must keep its metadata in `user.*` attributes (`userxattr`). */
   readonly isRoot: boolean;
-  /**
-   * Whether the layers are accessed through an ID-mapped mount, which only root of the host can create. A sandbox with
-   * its own user namespace needs that, because the layers' files are owned by host IDs.
-   */
+  /** A sandbox's own user namespace needs an ID-mapped mount of the host-owned layers. Only the host's root can map. */
   readonly isMapped: boolean;
 }
 

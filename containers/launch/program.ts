@@ -78,10 +78,7 @@ function loadFilter(steps: Steps, filter: Uint8Array | null): void {
   );
 }
 
-/**
- * Sets the effective and permitted capabilities. The inheritable set stays empty, so that a non-root process cannot
- * gain capabilities from a file's inheritable set (CVE-2022-24769).
- */
+/** The inheritable set stays empty, so that a non-root process gains nothing from a file's (CVE-2022-24769). */
 export function setCapabilities(steps: Steps, kept: ReadonlySet<number>): void {
   let mask = 0n;
   for (const number of kept) mask |= 1n << BigInt(number);

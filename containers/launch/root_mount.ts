@@ -52,10 +52,7 @@ export function deviceFlag(privileged: boolean): number {
   return privileged ? 0 : MS.NODEV;
 }
 
-/**
- * Makes the working directory the root with `pivot_root(".", ".")`. The old root stays mounted on top of the new one,
- * where absolute paths do not reach it, until `detachOldRoot` is called.
- */
+/** After `pivot_root(".", ".")` the old root stays on top, out of reach of absolute paths, until `detachOldRoot`. */
 export function enterRoot(steps: Steps, host: HostInfo): { detachOldRoot: () => void } {
   if (host.rootIsRamfs) {
     // pivot_root does not work on an initramfs. The new root is moved over the old one, which no path then reaches.

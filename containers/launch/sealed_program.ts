@@ -1,7 +1,4 @@
-/**
- * Executes a program from a sealed memfd. A container can reach the executable of a process that enters it through
- * /proc/self/exe, so that executable must not be a file on the host (CVE-2019-5736).
- */
+/** A container can reach an entering process's /proc/self/exe, so that must be a sealed memfd (CVE-2019-5736). */
 import { AT_EMPTY_PATH, F, PR } from "../syscalls/constants.ts";
 import { bootProgram } from "../syscalls/executable.ts";
 import type { Processor } from "../syscalls/numbers.ts";

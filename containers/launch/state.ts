@@ -1,7 +1,4 @@
-/**
- * The `state` file, which every list writes in its working directory. It records PIDs, the wait status and the first
- * failure, and can be read after the launcher has restarted.
- */
+/** Each list's `state` file records PIDs, the wait status and the first failure, and outlives the launcher. */
 import { fromUtf8 } from "../../base/bytes.ts";
 import { AT_FDCWD, O } from "../syscalls/constants.ts";
 import { errorName } from "../syscalls/errors.ts";

@@ -1,7 +1,4 @@
-/**
- * The specs of sandboxes and containers in the kernel's terms: directories, IDs and limits. They correspond to an OCI
- * config.json. Nothing here knows about pods, images or clusters.
- */
+/** Sandboxes and containers as in an OCI config.json: directories, IDs and limits, but no pods, images or clusters. */
 
 /** A program and its privileges (OCI `process`). */
 export interface ProgramSpec {

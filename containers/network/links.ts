@@ -36,10 +36,7 @@ export interface Link {
   readonly hardwareAddress: Uint8Array;
 }
 
-/**
- * Fails with EEXIST when the bridge exists. Without `exclusive` the kernel would take the message for a rename, which Linux
- * before 6.2 refuses with EBUSY for a link that is up.
- */
+/** Fails with EEXIST. Without `exclusive` it would be a rename, which Linux before 6.2 refuses (EBUSY) if it is up. */
 export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,
@@ -95,10 +92,7 @@ export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: num
   });
 }
 
-/**
- * Adds a permanent neighbour entry. In the `arp` table it maps `address` to the MAC address. In a VXLAN device's `fdb`
- * it sends frames for the MAC address to the host at `address`.
- */
+/** A permanent `arp` entry maps `address` to the MAC. In a VXLAN's `fdb`, it sends the MAC's frames to `address`. */
 export function neighbourEntryMessage(
   table: "arp" | "fdb",
   { index, address, hardwareAddress }: { index: number; address: Uint8Array; hardwareAddress: Uint8Array },

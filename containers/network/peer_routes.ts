@@ -35,10 +35,7 @@ export interface TunnelEnd {
   readonly nodeAddress: string | undefined;
 }
 
-/**
- * Adds a VXLAN route to a host behind a router, which must add the reverse route. It is idempotent.
- * @throws {LaunchError} EOPNOTSUPP if the kernel has no VXLAN, EADDRINUSE if the port is taken
- */
+/** Idempotent; the peer adds the reverse. @throws {LaunchError} EOPNOTSUPP without VXLAN, EADDRINUSE for its port */
 export async function addTunnelRoute(
   peer: PeerRoute,
   own: TunnelEnd,

@@ -13,10 +13,7 @@ const component = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const repositoryPattern = new RegExp(`^${component}(?:/${component})*$`);
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
-/**
- * Creates a handler for the OCI distribution API, usable by Docker, Podman, Skopeo, containerd and Sauropod's nodes. It
- * has no authentication, so serve it only on a trusted address.
- */
+/** Serves the OCI distribution API. It has no authentication, so serve it only on a trusted address. */
 export async function createRegistry(parts: BlobDeps, { directory }: { directory: string }): Promise<HttpHandler> {
   for (const name of ["blobs", "repositories"]) await parts.disk.mkdir(`${directory}/${name}`);
   const registry = new Registry(

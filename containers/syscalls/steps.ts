@@ -17,10 +17,7 @@ interface Step {
   readonly tolerated: string[];
 }
 
-/**
- * Builds a list of system calls from labelled steps. A step that fails writes its errno and label to the descriptor
- * `reportTo`, in the format that `readFailure` decodes, and exits the process.
- */
+/** Builds a list. A failed step writes its errno and label to `reportTo`, for `readFailure`, and exits the process. */
 export class Steps {
   /** Exits the process without reporting a step. */
   readonly abort: Call = new Call("exit_group", failedStepCode);

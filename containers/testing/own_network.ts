@@ -20,10 +20,7 @@ function skipReason(): string | null {
   return success ? null : "this user cannot create user namespaces";
 }
 
-/**
- * Runs the tests that `define` registers in another Deno process, in a new network namespace.
- * @param file the caller's `import.meta.url`; that file must contain no other tests
- */
+/** Runs `define`'s tests in another process. @param file the caller's `import.meta.url`, with no other tests */
 export function inOwnNetwork(file: string, define: () => void): void {
   if (Deno.env.get(ownNetworkVariable) === "own") define();
   else testInChild(file, skipReason());

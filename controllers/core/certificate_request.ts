@@ -122,10 +122,7 @@ export function validity(now: number, expirationSeconds: number | undefined): { 
   };
 }
 
-/**
- * Returns whether the request can be garbage-collected, or else when to check again.
- * @param notAfter the certificate's expiry in ms since the epoch, or null if none was issued
- */
+/** Says whether to collect the request, or when to look again. @param notAfter epoch ms, or null if none was issued */
 export function lifetime(
   request: Readonly<CertificateSigningRequest>,
   notAfter: number | null,

@@ -15,10 +15,7 @@ export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObje
   };
 }
 
-/**
- * Returns a workload's selector, or undefined if it is absent or empty.
- * @throws SelectorError if it does not match the template, because pods would be created and released forever
- */
+/** Undefined if absent or empty. @throws SelectorError if it misses the template, which would create pods for ever */
 export function workloadSelector(
   spec: { readonly selector?: LabelSelector; readonly template?: PodTemplateSpec } | undefined,
 ): Selector | undefined {

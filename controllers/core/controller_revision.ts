@@ -79,11 +79,7 @@ export function claimRevisions(
   return { owned: owned.sort(byRevision), actions };
 }
 
-/**
- * Finds or creates the revision of the owner's current template.
- * @param owned the owner's revisions
- * @param namesake looks up a revision in the owner's namespace, regardless of its owner
- */
+/** Finds or creates the current template's revision. @param namesake looks one up by name, whoever owns it */
 export function historyOf(
   owner: RevisionedOwner,
   owned: readonly Readonly<ControllerRevision>[],

@@ -112,10 +112,7 @@ function hasProgressed(before: DeploymentStatus, after: DeploymentStatus): boole
     number(after, "availableReplicas") > number(before, "availableReplicas");
 }
 
-/**
- * Extends {@linkcode countedStatus} with the Progressing condition and the ReplicaSets' ReplicaFailure condition.
- * `requeueAfterMs` is the time until the progress deadline expires.
- */
+/** Adds Progressing and ReplicaFailure to {@linkcode countedStatus}. `requeueAfterMs` is the progress deadline. */
 export function rolloutStatus(
   deployment: Readonly<Deployment>,
   sets: Sets,

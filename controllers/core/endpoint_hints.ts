@@ -26,10 +26,7 @@ export function trafficWeight({ metadata, status }: Readonly<Node>): number | un
   return ready && !isControlPlane ? parseMilli(status?.allocatable?.["cpu"] ?? "0") : undefined;
 }
 
-/**
- * Adds hints to the ready endpoints. Returns the reason if topology hints were requested but cannot be assigned.
- * @param nodes needed only if {@linkcode wantsTopologyHints} is true
- */
+/** Returns why hints cannot be assigned, if so. @param nodes needed only if {@linkcode wantsTopologyHints} */
 export function addHints(
   service: Readonly<Service>,
   endpoints: readonly Endpoint[],

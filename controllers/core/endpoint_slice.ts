@@ -31,10 +31,7 @@ interface Group {
   readonly endpoints: Map<string, Endpoint>;
 }
 
-/**
- * Syncs a Service's EndpointSlices. Endpoints stay in their slice, so that a pod change rewrites only one. Slices are
- * limited in size, and a Service without endpoints keeps one empty slice.
- */
+/** Endpoints stay in their slice, so a pod change rewrites only one. A Service without any keeps one empty slice. */
 export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   const { selector = {}, type, ipFamilies: [first = "IPv4", second] = [] } = view.service.spec ?? {};
   if (Object.keys(selector).length === 0 || type === "ExternalName") return decide([]);

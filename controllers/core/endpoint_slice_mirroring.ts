@@ -38,10 +38,7 @@ interface DesiredSlice {
   readonly endpoints: Endpoint[];
 }
 
-/**
- * Mirrors the user-managed Endpoints of a selectorless Service to EndpointSlices, because proxies read only slices.
- * @see KEP-752; kubernetes pkg/controller/endpointslicemirroring
- */
+/** Proxies read only slices, so a selectorless Service's own Endpoints are mirrored to them (KEP-752). */
 export function reconcileMirroring({ endpoints, service, slices }: MirroringView): Decision {
   const present = slices.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   if (endpoints === undefined || !isMirrored(endpoints, service)) {

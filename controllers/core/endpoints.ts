@@ -28,10 +28,7 @@ export interface EndpointsView {
   readonly triggerTime?: string | undefined;
 }
 
-/**
- * Syncs a Service's legacy Endpoints object, which lists ready and unready pods separately, and deletes it with the
- * Service. The Endpoints of a Service without a selector are not modified.
- */
+/** The legacy Endpoints object is deleted with its Service. That of a Service without a selector is not modified. */
 export function reconcileEndpoints(view: EndpointsView): Decision {
   const { service, current, triggerTime } = view;
   if (service === undefined) {

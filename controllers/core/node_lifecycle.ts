@@ -55,11 +55,7 @@ export function taintText(taint: Readonly<Taint>): string {
   return `${taint.key}=${taint.value ?? ""}:${taint.effect}`;
 }
 
-/**
- * Plans one step for a node: its conditions, then its taints, then its pods. The informers see each change before the
- * next is planned.
- * @param now ms since the epoch, used only for timestamps
- */
+/** Plans conditions, then taints, then pods, each after the informers see the last. `now` is only for timestamps. */
 export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): Decision {
   const { node, silentForMs } = view;
   if (node.metadata?.deletionTimestamp !== undefined) return decide([]);

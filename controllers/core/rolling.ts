@@ -33,11 +33,7 @@ export function fencepostsOf(deployment: Readonly<Deployment>): Fenceposts {
   return { surge, unavailable: Math.min(unavailable, replicas) };
 }
 
-/**
- * Returns the allowed size of the new ReplicaSet. Unlike upstream, it also counts pods that are yet to be deleted, so
- * that maxSurge bounds actual pods.
- * @param all all ReplicaSets, including the new one
- */
+/** Unlike upstream, it counts pods yet to be deleted, so maxSurge bounds real pods. `all` includes the new set. */
 export function newShareSize(
   newShare: ReplicaCounts,
   all: readonly ReplicaCounts[],
@@ -50,10 +46,7 @@ export function newShareSize(
   return newShare.replicas + Math.min(surgeLeft, desired - newShare.replicas);
 }
 
-/**
- * Scales down the old ReplicaSets, unavailable replicas first, while keeping at least `desired - unavailable` available
- * pods. Mutates `olds` and returns whether any was scaled down.
- */
+/** Shrinks `olds` in place, unavailable pods first, keeping `desired - unavailable`. Returns whether any shrank. */
 export function shrinkOld(
   newShare: ReplicaCounts,
   olds: readonly ReplicaCounts[],

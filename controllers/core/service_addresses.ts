@@ -48,11 +48,7 @@ function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): bool
   return ip !== undefined && ranges.some(({ spec }) => isInAnyCidr(ip, ...spec?.cidrs ?? []));
 }
 
-/**
- * Repairs a mismatch between Services and an IPAddress. Only manual edits cause one, because the apiserver writes both
- * in one transaction.
- * @param holders the Services with this cluster IP
- */
+/** Only manual edits part a Service from its IPAddress, as one transaction writes both. `holders` have this IP. */
 export function repairAddress(
   address: string,
   record: Readonly<IPAddress> | undefined,

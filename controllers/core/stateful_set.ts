@@ -34,11 +34,7 @@ export interface StatefulSetView {
   readonly burst: number;
 }
 
-/**
- * Syncs a StatefulSet's pods, claims, revisions and rollout. Pods are created in order and deleted in reverse.
- * @param now ms since the epoch
- * @see kubernetes pkg/controller/statefulset
- */
+/** Pods are created in order and deleted in reverse. `now` is epoch ms. @see kubernetes pkg/controller/statefulset */
 export function reconcileStatefulSet(view: StatefulSetView, now: number): Decision {
   const { statefulSet } = view;
   const { spec, metadata, status } = statefulSet;

@@ -38,10 +38,7 @@ export function stepToward(current: readonly number[], goal: readonly number[]):
   return current.map((each, i) => each + sign * (steps[i] ?? 0));
 }
 
-/**
- * Keeps `current`, and adds replicas in proportion to the room that members have. Null if there is not enough room.
- * @param aggregates use as few members as possible, in their order
- */
+/** Adds to `current` in proportion to room, or returns null. @param aggregates uses the fewest members, in order */
 export function fill(
   total: number,
   current: readonly number[],

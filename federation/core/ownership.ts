@@ -51,10 +51,7 @@ export function otherManagerOf(object: Readonly<KubeObject>, manifest: Readonly<
     : undefined;
 }
 
-/**
- * Returns whether the object should block its namespace's deletion.
- * @param namespacedKinds keyed by `kindKey`. An owner of such a kind is in the same namespace and is checked instead.
- */
+/** @param namespacedKinds by `kindKey`. An owner of such a kind is in the same namespace and is checked instead. */
 export function holdsNamespace(
   object: Readonly<Template>,
   hubId: string,

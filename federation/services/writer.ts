@@ -32,11 +32,7 @@ export interface WriteTarget {
   readonly resources: ServedResources;
 }
 
-/**
- * Performs the writes in order, continuing after a failure such as a quota rejection.
- * @param isCurrent checked before each write, which is skipped if it returns false
- * @throws the first error
- */
+/** Writes in order, also after a failure. @param isCurrent false skips the next write @throws the first error */
 export async function performWrites(
   writes: readonly Write[],
   { rest, resources }: WriteTarget,

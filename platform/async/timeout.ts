@@ -1,9 +1,6 @@
 import type { Timers } from "../mod.ts";
 
-/**
- * Returns a signal that aborts after `delayMs`, unless the result has been disposed of: declare it with `using`.
- * @param reason creates the signal's reason. Default: an AbortError
- */
+/** Disposal cancels the timer, so declare it with `using`. @param reason defaults to an AbortError */
 export function abortAfter(
   timers: Pick<Timers, "schedule">,
   delayMs: number,

@@ -87,10 +87,7 @@ export interface Packed {
   readonly next: number;
 }
 
-/**
- * Coalesces frames and their headers into few writes. Frames over `maxCoalescedBytes` are not copied. The buffer is
- * reused, so each result must be written before the next call to `pack`.
- */
+/** Frames over `maxCoalescedBytes` are not copied. The buffer is reused: write each result before the next `pack`. */
 export class FramePacker {
   readonly #maxCoalescedBytes: number;
   #buffer = new Uint8Array(initialBufferBytes);

@@ -112,10 +112,7 @@ function isStreamed(response: Response): boolean {
   return !response.headers.has("content-length") && response.body !== null;
 }
 
-/**
- * Spreads requests over several HTTP/2 connections. Deno's fetch uses one connection per host, and a request beyond the
- * server's limit of 200 streams per connection hangs without an error.
- */
+/** Deno's fetch uses one connection per host, and a request beyond the server's 200 streams hangs without an error. */
 class Pool {
   readonly #slots: Slot[] = [];
   readonly #open: () => Deno.HttpClient;
@@ -195,10 +192,7 @@ function linksByUrl(faults: LinkFaults | null): (url: string) => Link | null {
   };
 }
 
-/**
- * Creates a client that opens connections on demand. `tls.ca` is trusted in addition to the system roots.
- * @param faults the network faults to inject into requests and responses
- */
+/** `tls.ca` is trusted in addition to the system roots. @param faults injected into requests and responses */
 export function createHttpClient(options: HttpClientOptions, faults: LinkFaults | null = null): HttpClient {
   const linkTo = linksByUrl(faults);
   const http2 = options.http2 ?? true;

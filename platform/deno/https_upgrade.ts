@@ -8,10 +8,7 @@ import type { FlowControl } from "./tls_server.ts";
 import { askForUpgrade } from "./upgrade_client.ts";
 import { socketBytes } from "./upgraded.ts";
 
-/**
- * Like {@linkcode callHttps}, for a protocol upgrade. It uses node:tls, because Deno's TLS can neither trust only one
- * root nor connect to a host other than the one it verifies.
- */
+/** Uses node:tls, because Deno's TLS can neither trust only one root nor dial a host other than the one it verifies. */
 export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   const { signal } = call;
   signal.throwIfAborted();

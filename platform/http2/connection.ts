@@ -159,10 +159,7 @@ export class Http2Connection {
     if (this.#streams.size === 0) this.#finish(null);
   }
 
-  /**
-   * Sends GOAWAY. An idle connection stays open until the caller closes it, so that a peer that is just opening a
-   * stream learns that it was not processed and can retry elsewhere.
-   */
+  /** After GOAWAY an idle connection stays open, so that a peer just opening a stream learns to retry elsewhere. */
   announceEnd(): void {
     if (this.#closed || this.#draining) return;
     this.#draining = true;

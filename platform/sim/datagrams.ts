@@ -26,10 +26,7 @@ function keyOf({ host, port }: DatagramAddress): string {
   return `${host}:${port}`;
 }
 
-/**
- * Simulates UDP. Datagrams take the link's delay plus jitter, so they can be reordered. They are dropped at the link's
- * loss rate, or if the destination is partitioned, down or unbound on arrival.
- */
+/** Datagrams take the link's delay plus jitter, and are lost at its loss rate or if unreachable on arrival. */
 export function createSimDatagrams(life: ProcessLifetime, world: SimDatagramWorld): Datagrams {
   const { sockets, links, scheduler } = world;
 

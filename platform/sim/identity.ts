@@ -1,9 +1,6 @@
 import type { PeerIdentity, TlsIdentity } from "../mod.ts";
 
-/**
- * A simulated CA, whose certificates are plain strings that name the issuer and subject. Real cryptography runs off the
- * main thread and would complete in a nondeterministic order.
- */
+/** Certificates are plain strings, because real cryptography runs off-thread and ends in a nondeterministic order. */
 export interface SimAuthority {
   readonly ca: string;
   issue(commonName: string, organizations?: readonly string[]): TlsIdentity;

@@ -68,10 +68,7 @@ function findRunMicrotasks(): (() => void) | null {
   return typeof found === "function" ? () => void Reflect.apply(found, core, []) : null;
 }
 
-/**
- * The minimum positive delay. A smaller one could vanish in floating-point addition, so that code which sleeps until a
- * deadline would loop forever. No real timer is this precise.
- */
+/** A smaller delay could vanish in floating-point addition, and a sleep until a deadline would then loop forever. */
 const shortestDelayMs = 1e-3;
 /** The tasks to run per event loop turn. Unhandled rejections are only detected between turns. */
 const tasksPerTurn = runMicrotasks === null ? 1 : 256;

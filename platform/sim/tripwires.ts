@@ -23,10 +23,7 @@ function replaceProperty(target: object, key: string, replacement: unknown): () 
   };
 }
 
-/**
- * Returns a Date constructor that throws for `new Date()`, `Date()` and `Date.now()`. It is not a Proxy, because
- * msgpack evaluates `x instanceof Date` for every value that it encodes.
- */
+/** This Date throws when asked the time. It is no Proxy, because msgpack tests `instanceof Date` on every value. */
 function guardedDate(RealDate: DateConstructor): DateConstructor {
   function Guarded(...args: unknown[]): Date {
     if (new.target === undefined) return trip("Date()");

@@ -20,10 +20,7 @@ export interface OwnNode {
   readonly address: string;
 }
 
-/**
- * Returns the addresses to listen on for one protocol, by `ip:port`. Routes without endpoints are skipped, so that
- * connections are refused. If two Services claim an address, the first wins.
- */
+/** Keyed by `ip:port`. Routes without endpoints are skipped, to refuse connections. The first Service to claim wins. */
 export function bindingsOf(
   table: RouteTable,
   own: OwnNode | null,

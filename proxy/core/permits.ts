@@ -5,10 +5,7 @@ import type { Direction, Policies, Ports } from "./policies.ts";
 
 export type ConnectionFilter = (connection: Connection) => boolean;
 
-/**
- * Evaluates NetworkPolicies for traffic through the userspace proxy, which the kernel sees as two separate connections.
- * `kernel/policy_table.ts` implements the same logic as nftables rules.
- */
+/** The kernel sees proxied traffic as two connections, so this repeats the logic of `kernel/policy_table.ts`. */
 export function createConnectionFilter(policies: Policies, machine: Machine, ranges: PodRanges): ConnectionFilter {
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);

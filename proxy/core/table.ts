@@ -89,11 +89,7 @@ function isProxied(service: Readonly<Service>): boolean {
     labels[headlessLabel] === undefined;
 }
 
-/**
- * Builds a Service's routes. Invalid addresses and ports, which earlier releases could store, are skipped so that they
- * cannot collide with other Services.
- * @param slices the Service's EndpointSlices
- */
+/** Invalid addresses and ports, which earlier releases could store, are skipped, so they cannot collide with others. */
 export function routesOf(
   service: Readonly<Service>,
   slices: readonly Readonly<EndpointSlice>[],

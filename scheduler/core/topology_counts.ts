@@ -84,10 +84,7 @@ export function adjust<K>(counts: Map<K, number>, key: K, change: number): numbe
 /** Limits the cached counts, since each pod change updates all of them. Evicted ones are recomputed on demand. */
 const cachedCountsMax = 64;
 
-/**
- * Counts matching pods per topology domain. kube-scheduler recounts all pods for each pod that it places. Here each
- * query is counted once, over groups of equivalent pods, and then updated incrementally.
- */
+/** kube-scheduler recounts all pods for each pod. Here a query is counted once, over groups, and then kept current. */
 export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
   /** Groups of equivalent pods, each with a sample pod and its count per node. */

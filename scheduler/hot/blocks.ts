@@ -16,10 +16,7 @@ interface Block {
   ties: number;
 }
 
-/**
- * Runs the kernel in blocks of nodes and caches each block's result. For consecutive similar pods, such as a
- * controller's replicas, only blocks with a changed node are recomputed.
- */
+/** Caches the kernel's result for each block of nodes, so that similar pods recompute only the changed blocks. */
 export class Blocks {
   readonly #kernel: Kernel;
   readonly #result: Int32Array;

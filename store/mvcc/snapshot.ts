@@ -28,10 +28,7 @@ const valuesPerPause = 8;
 /** The most keys scanned per part. Keys without an old version take time but add no bytes. */
 const keysPerPart = 4_096;
 
-/**
- * A point-in-time snapshot that is encoded incrementally while commands are being applied. This is safe because
- * versions are immutable and none is freed while it is open. Always close it.
- */
+/** It is encoded while commands are applied: versions are immutable, and none is freed until it is closed. Close it. */
 export class SnapshotOfMvcc {
   readonly #mvcc: Mvcc;
   readonly #revision: Revision;

@@ -150,10 +150,7 @@ export class TestCluster {
     this.network.push({ ...message, content: { data: utf8(JSON.stringify(snapshotData)), configuration } });
   }
 
-  /**
-   * Delivers the in-flight messages that match `wanted`. Responses are queued but not delivered.
-   * @param busy selects members that receive their messages but do not process `ready()` yet
-   */
+  /** Delivers those that match `wanted`, and queues responses. @param busy members that do not process `ready()` yet */
   deliver(wanted: (message: Message) => boolean, busy: (id: MemberId) => boolean = () => false): void {
     const batch = this.network.filter(wanted);
     this.network = this.network.filter((message) => !wanted(message));

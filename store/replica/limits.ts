@@ -7,10 +7,7 @@ export const requestTimeoutElections = 10;
 export const minRequestMs = 4_000;
 /** A leader whose save hangs for this many election timeouts stops its heartbeats, so that another is elected. */
 export const stuckDiskElections = 3;
-/**
- * A snapshot is due after this many applied entries, provided that the log is as large as the last snapshot. More
- * frequent snapshots would cost more than the replay they save.
- */
+/** A snapshot also waits until the log is as large as the last one, or it would cost more than the replay it saves. */
 export const defaultSnapshotEntries = 20_000;
 /** The log size in bytes at which a snapshot is due, for large entries. */
 export const snapshotLogBytes = 96 * 1024 * 1024;

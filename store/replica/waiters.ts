@@ -7,10 +7,7 @@ interface Proposal<R> {
   deadlineTick: number;
 }
 
-/**
- * The proposals that wait for their entry to be applied. By Log Matching (paper §5.3), (index, term) identifies an
- * entry uniquely, so another member's entry never resolves one of ours.
- */
+/** By Log Matching (paper §5.3), (index, term) is unique, so another member's entry never resolves one of ours. */
 export class ProposalWaiters<R> {
   readonly #byIndex = new Map<number, Proposal<R>>();
 

@@ -1,10 +1,7 @@
 import type { Configuration, Entry, HardState, LogIndex, SnapshotPoint } from "../raft/messages.ts";
 import type { WalRecord } from "./codec.ts";
 
-/**
- * Rebuilds the log from WAL records, oldest first. Later entries overwrite earlier ones from their index on, and a
- * snapshot mark that does not match the log replaces all of it.
- */
+/** Later entries overwrite earlier ones from their index on. A snapshot mark that does not match replaces the log. */
 export class LogReplay {
   hardState: HardState = { term: 0, vote: null, commit: 0 };
   /** The configuration before any entry; null once the segment that recorded it is gone. */

@@ -67,10 +67,7 @@ export async function runSeed(seed: number, options: SimOptions = {}): Promise<S
   }
 }
 
-/**
- * A world of faults makes errors all the time, mostly of dials that find nobody, and to note where each was made costs
- * more than to make it. Who replays a failing seed sees them.
- */
+/** Faults make errors all the time, and their stack traces cost more than they do. A replayed seed has them. */
 function withoutStackTraces(): Disposable {
   const before = Error.stackTraceLimit;
   Reflect.deleteProperty(Error, "stackTraceLimit"); // 0 would still call what formats it

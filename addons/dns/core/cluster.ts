@@ -249,10 +249,7 @@ export function answerReverse(
   return found(names.map((target) => pointerRecord(name, target, options.ttlSeconds)));
 }
 
-/**
- * Returns the ready endpoints. With `publishNotReadyAddresses`, the controller marks all endpoints as ready.
- * @param byPodName name endpoints that have no hostname after their pod instead of their address
- */
+/** `publishNotReadyAddresses` makes all ready. @param byPodName names those without a hostname after their pod */
 function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {
   return slices.flatMap(({ metadata, endpoints = [], ports }) =>
     (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((endpoint) =>

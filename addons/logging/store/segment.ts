@@ -6,10 +6,7 @@ import { tokenCharacters, tokenOf } from "../core/words.ts";
 import { openSegmentsMax } from "../limits.ts";
 import type { Span } from "../types.ts";
 
-/**
- * An FTS5 rowid is the line's time followed by its slot, which is its sequence number within the segment. FTS5 can thus
- * order and filter matches by time without reading any line.
- */
+/** An FTS5 rowid is a line's time and then its slot in the segment, so FTS5 orders by time without reading lines. */
 const slotBits = 20;
 export const slotsMax = 2 ** slotBits;
 

@@ -30,10 +30,7 @@ export type StoreDeps = Pick<Platform, "clock" | "disk"> & {
   readonly warn: (reason: "DiskFull" | "SizeLimit" | "DamagedFile", message: string) => void;
 };
 
-/**
- * The on-disk store: `catalogue.json` and the segment files. Mutations are serialized. Invariant: the catalogue on disk
- * contains the index and the fields of every stored line.
- */
+/** Mutations are serialized. Invariant: `catalogue.json` has the index and the fields of every stored line. */
 export class LogStore {
   readonly #options: StoreOptions;
   readonly #clockSteps: ClockSteps;

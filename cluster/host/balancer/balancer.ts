@@ -95,10 +95,7 @@ export function startBalancer(
     }
   }
 
-  /**
-   * Returns the backends in dial order: healthy ones round-robin, then the rest as a last resort. Local backends are
-   * preferred, because their connections survive the loss of another machine.
-   */
+  /** Healthy backends come first, round-robin. Local ones are preferred, as they survive another machine's loss. */
   function candidates(isOutside: boolean): Backend[] {
     const roundRobinIndex = next++;
     const rank = ({ healthy, isStale, isGone, isRemote }: Backend) =>

@@ -3,10 +3,7 @@ import type { Listener, Platform } from "../../../platform/mod.ts";
 
 const retryMs = 2_000;
 
-/**
- * Listens on a host address that may be temporarily absent, as on a laptop that changes networks. After a failure it
- * retries in the background, so that the cluster stays usable on loopback.
- */
+/** A laptop that changes networks may lack the address. Retries run in the background, so loopback stays usable. */
 export async function listenWhenPossible(
   listen: () => Promise<Pick<Listener, "close">>,
   { timers, log }: Pick<Platform, "timers" | "log">,

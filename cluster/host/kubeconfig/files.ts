@@ -33,10 +33,7 @@ export async function pathForNew(paths: readonly string[]): Promise<string | und
   return paths.at(-1);
 }
 
-/**
- * Returns the file's text, including any byte-order mark, or null if the file does not exist.
- * @throws CliError if it is unreadable or in an encoding that kubectl does not support
- */
+/** Returns the text with any byte-order mark, or null. @throws CliError if it, or kubectl, cannot read the file */
 export async function readKubeconfig(path: string): Promise<string | null> {
   let bytes: Uint8Array;
   try {

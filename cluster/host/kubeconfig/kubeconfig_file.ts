@@ -125,10 +125,7 @@ export async function requireMergeable(name: string, spec: ClusterSpec | null, k
   }
 }
 
-/**
- * Replaces renewed certificates in the cluster's own kubeconfig and in the files it was merged into. Nothing else
- * changes, including the current context. @param directory the cluster's data directory
- */
+/** Changes only the certificates, in the kubeconfig in the cluster's `directory` and in those it was merged into. */
 export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap<string, string>): Promise<void> {
   const records = await readRecords(directory);
   const renew = (text: string) => {

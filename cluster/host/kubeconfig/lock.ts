@@ -5,10 +5,7 @@ import { cannotChange } from "./files.ts";
 const waitMs = 3_000;
 const pollMs = 30;
 
-/**
- * Runs `body` while holding `NAME.lock`, the exclusive-create lock that kubectl and kind use. If the directory is not
- * writable, it runs without the lock, because no other process can write there either.
- */
+/** Holds `NAME.lock` as kubectl and kind do. In an unwritable directory no one else can write, so it is skipped. */
 export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
   const deadline = performance.now() + scaledTimeout(waitMs);

@@ -75,10 +75,7 @@ export function requireInPlace(name: string): void {
   if (found !== null) throw notReadyError(found.cause, { hint: found.cure });
 }
 
-/**
- * Recreates a deleted directory's spec and CA from the mark, so that `down` can remove it like any other cluster and
- * can be retried. A directory with unrelated files is left unchanged.
- */
+/** Recreates a deleted directory's spec and CA, so that `down` works and can be retried. Unrelated files prevent it. */
 export async function restoreFromMark({ spec, ca }: MarkedCluster, disk: Disk): Promise<void> {
   const directory = dataDirectory(spec.name);
   if (specFieldsIn(directory).clusterId !== undefined || !await holdsOnlyRemains(directory, disk)) return;

@@ -165,10 +165,7 @@ function controlError(name: string, response: ControlResponse | null): CliError 
   return notReadyError(`Cluster "${name}" does not run`, { hint: `deno task cluster start --name ${name}` });
 }
 
-/**
- * Starts the detached supervisor, in new namespaces if the cluster is rootless, and waits until it responds.
- * @param options.beside a running process of the cluster whose namespaces to join instead
- */
+/** Waits until the detached supervisor responds. @param options.beside a process whose rootless namespaces to join */
 export async function launchSupervisor(
   spec: ClusterSpec,
   platform: Platform,
@@ -254,11 +251,7 @@ async function launch(
   return identify(child.pid);
 }
 
-/**
- * Stops all of the cluster's processes, even if its supervisor was killed or its directory was deleted or moved.
- * Idempotent.
- * @param containerGraceMs the containers' grace period before SIGKILL
- */
+/** Works even if the supervisor was killed, or the directory deleted or moved. Idempotent. */
 export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
   const directory = dataDirectory(name);
   const { own, original } = runningClustersOf(name);

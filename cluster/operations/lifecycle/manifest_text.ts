@@ -2,10 +2,7 @@ import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 
-/**
- * Parses a manifest of any number of YAML or JSON documents, flattening lists.
- * @throws TypeError for a non-Kubernetes document, or YamlSyntaxError for invalid YAML, each with the line number
- */
+/** Parses YAML or JSON documents, flattening lists. @throws TypeError or YamlSyntaxError, with the line number */
 export function objectsOfText(text: string): KubeObject[] {
   try {
     return objectsAsWritten(text);

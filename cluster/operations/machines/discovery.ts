@@ -8,10 +8,7 @@ import { authorityHash } from "./authority_hash.ts";
 import type { BootstrapToken } from "./token.ts";
 import { clusterInfoPath } from "./join_objects.ts";
 
-/**
- * Implements kubeadm's token discovery. The unauthenticated cluster-info is trusted only if it is signed with the token
- * and its CA matches the given hash. The token is not sent before then.
- */
+/** As in kubeadm, cluster-info must be signed with the token and match the CA's hash before the token is sent. */
 
 export interface JoinTarget {
   /** The API address, such as `192.168.1.5:6443`. */

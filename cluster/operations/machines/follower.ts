@@ -100,10 +100,7 @@ export async function refreshRoster(control: MachineControl): Promise<boolean> {
   return responses.some((published) => published !== null);
 }
 
-/**
- * Polls every control-plane machine for roster changes until stopped. One is not enough, because after `recover` the
- * abandoned machines may still have a quorum and serve an old roster.
- */
+/** Polls every control plane, because after `recover` abandoned machines may have a quorum and serve an old roster. */
 export async function followRoster(control: MachineControl, stopped: AbortSignal): Promise<void> {
   const { platform } = control;
   const clients = new Map<string, RestClient & Disposable>();

@@ -50,11 +50,7 @@ export function addressProblem(
   };
 }
 
-/**
- * Returns the spec with new machine addresses.
- * @param moves pairs of a machine name, or null for this machine, and an address
- * @throws CliError for an unknown machine or a duplicate address
- */
+/** @param moves a machine name, or null for this one, and its address @throws CliError if unknown or duplicate */
 export function withAddresses(spec: ClusterSpec, moves: readonly (readonly [string | null, string])[]): ClusterSpec {
   const moved = moves.reduce((each, [name, address]) => withAddress(each, name, address), spec);
   const { machines } = topologyOf(moved);

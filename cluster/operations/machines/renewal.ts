@@ -5,11 +5,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { type JoinedMachine, leafValidityDays, renewalFraction } from "../../model/mod.ts";
 import type { RenewalResult } from "../../host/pki/mod.ts";
 
-/**
- * Renews a joined worker's certificates with CSRs for the same keys, because it has no CA key.
- * @param directory the directory of its certificates
- * @param now milliseconds since 1970
- */
+/** A joined worker has no CA key, so it sends CSRs for the same keys. `directory` has them; `now` is epoch ms. */
 export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
   { directory, now }: { readonly directory: string; readonly now: number },

@@ -46,10 +46,7 @@ export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec 
   return (spec) => spec.roster === undefined ? withMembers(spec, change) : spec;
 }
 
-/**
- * Adds a member and starts its process and gateway. It joins as a learner and, unless `learner` is set, is promoted
- * once it has caught up. The next call finishes an interrupted one.
- */
+/** Starts a learner and its gateway, and promotes it unless `learner` is set. The next call finishes a killed one. */
 export async function addMember(
   control: ClusterControl,
   options: JoinOptions,

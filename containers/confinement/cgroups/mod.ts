@@ -13,11 +13,7 @@ export { podCgroup, qosCgroup, qosResources } from "./layout.ts";
 /** The top-level cgroup, which contains all that Sauropod creates. */
 const defaultRoot = "sauropod";
 
-/**
- * Opens the host's cgroups, v1 or v2. If this user cannot create any, the returned cgroups enforce nothing and `notes`
- * says why.
- * @param root the top-level cgroup, below which all paths must lie
- */
+/** If this user cannot create cgroups, they enforce nothing and `notes` says why. All paths must lie below `root`. */
 export async function openCgroups(deps: CgroupDeps, root: string = defaultRoot): Promise<Cgroups> {
   const { version, hierarchies, others, notes } = await findHierarchies(deps.disk, root);
   if (version === null) return noCgroups(notes);

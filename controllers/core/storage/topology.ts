@@ -25,10 +25,7 @@ export function distinct(places: Iterable<StringMap>): StringMap[] {
   return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
 }
 
-/**
- * Returns the topologies allowed for a new volume, preferred first, or an error message.
- * @param spread a number that is stable for the claim, used to spread volumes over topologies
- */
+/** Returns them preferred first, or an error message. @param spread stable for the claim, to spread volumes */
 export function allowedTopologies(
   places: ReadonlyMap<string, StringMap>,
   { allowedTopologies = [] }: Readonly<StorageClass>,

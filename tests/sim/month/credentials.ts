@@ -15,10 +15,7 @@ export interface SigningKeys extends Disposable {
   readonly publicKeyPem: string;
 }
 
-/**
- * A key for tokens. Web Crypto works on other threads while virtual time runs on, so until the result is disposed of, its
- * operations on this key are replaced by ones that finish at once.
- */
+/** Web Crypto takes real time while virtual time runs on, so until disposal this key's operations finish at once. */
 export async function synchronousSigningKeys(): Promise<SigningKeys> {
   const { privateKey: privateKeyPem, publicKey: publicKeyPem } = await createSigningKey();
   const cached = ["importKey", "exportKey", "digest"] as const;
