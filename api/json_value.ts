@@ -1,6 +1,6 @@
 /** Helpers for JSON values with untrusted keys and structure. */
 
-import { isRecord, type Json } from "../base/json.ts";
+import { isRecord, type Json, record } from "../base/json.ts";
 import { compareStrings } from "./go_text.ts";
 
 export { isRecord, items, type Json, numberOrZero, record, text, texts } from "../base/json.ts";
@@ -59,4 +59,14 @@ export function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (!isRecord(value)) return value;
   return Object.fromEntries(Object.keys(value).sort(compareStrings).map((key) => [key, sortKeys(value[key])]));
+}
+
+/** Sets a nested field, creating missing parent objects. */
+export function setPath(object: Json, path: readonly string[], value: unknown): void {
+  let parent = object;
+  for (const field of path.slice(0, -1)) {
+    if (!Object.hasOwn(parent, field) || !isRecord(parent[field])) setOwn(parent, field, {});
+    parent = record(parent[field]);
+  }
+  setOwn(parent, path.at(-1) ?? "", value);
 }

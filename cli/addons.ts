@@ -1,7 +1,7 @@
 import { managedByLabel, type Manifest } from "../addons/common/mod.ts";
 import { dig, items, numberOrZero } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
-import { isNotFound } from "../client/mod.ts";
+import { nullIfNotFound } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import { addOnList, applyAddOns, canRun, objectsOf, requireRunnable } from "../cluster/host/addons/mod.ts";
 import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
@@ -105,11 +105,6 @@ function nameOf([{ kind }, { metadata }]: Manifest): string {
 
 function find([info, { metadata }]: Manifest, client: RestClient): Promise<KubeObject | null> {
   return client.get(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound);
-}
-
-function nullIfNotFound(error: unknown): null {
-  if (isNotFound(error)) return null;
-  throw error;
 }
 
 async function firstUnreadyReason(objects: readonly Manifest[], client: RestClient): Promise<string | null> {

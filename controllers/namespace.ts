@@ -10,7 +10,7 @@ import {
   type ResourceInfo,
 } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
-import { ApiError, isNotFound, keyOf, type RestClient } from "../client/mod.ts";
+import { ApiError, isNotFound, keyOf, nullIfNotFound, type RestClient } from "../client/mod.ts";
 import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { extensionResources } from "./extension_resources.ts";
 import { index, type Informers } from "./informers.ts";
@@ -77,9 +77,9 @@ export function namespaceController(informers: Informers, client: RestClient): C
     }
     const { items } = await client.list<KubeObject>(info, { namespace, limit: limits.namespaceListPage });
     for (const { metadata } of items) {
-      await client.delete(info, metadata?.name ?? "", namespace, { propagationPolicy: "Background" }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client.delete(info, metadata?.name ?? "", namespace, { propagationPolicy: "Background" }).catch(
+        nullIfNotFound,
+      );
     }
   }
 

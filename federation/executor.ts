@@ -1,5 +1,5 @@
 /** Applies each member's Works. Every member has its own queue and informers, so a slow one delays no others. */
-import { clone, equalJson } from "../api/json_value.ts";
+import { clone, equalJson, setPath } from "../api/json_value.ts";
 import { isDeleted } from "../api/meta.ts";
 import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
@@ -17,7 +17,7 @@ import { serverSideApply } from "./apply.ts";
 import { onChange, type Scope } from "./context.ts";
 import { isDependency } from "./core/binding.ts";
 import { includesFields } from "./core/health.ts";
-import { replicasOf, setPath } from "./core/kinds.ts";
+import { replicasOf } from "./core/kinds.ts";
 import {
   executionNamespace,
   hubLabel,

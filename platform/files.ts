@@ -1,7 +1,7 @@
 /** Common ways to read and write one file on a {@linkcode Disk}. */
 
 import { fromUtf8, utf8 } from "../base/bytes.ts";
-import type { Disk, DiskFile, OpenOptions } from "./mod.ts";
+import { type Disk, DiskError, type DiskFile, type OpenOptions } from "./mod.ts";
 
 type Opener = Pick<Disk, "open">;
 
@@ -35,4 +35,15 @@ export function readText(disk: Pick<Disk, "readFile">, path: string): Promise<st
 
 export function writeText(disk: Pick<Disk, "writeFileAtomic">, path: string, text: string): Promise<void> {
   return disk.writeFileAtomic(path, utf8(text));
+}
+
+/** Returns false if `work` is denied permission, as device nodes and some attributes need real root. */
+export function ifPermitted(work: () => void): boolean {
+  try {
+    work();
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError && error.kind === "permission") return false;
+    throw error;
+  }
 }

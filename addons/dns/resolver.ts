@@ -10,7 +10,7 @@ import {
   recordTypes,
   type ResourceRecord,
 } from "./core/message.ts";
-import { closestZone, type Name, nameKey, nameText, withinZone } from "./core/names.ts";
+import { closestZone, isWithin, type Name, nameKey, nameText, withinZone } from "./core/names.ts";
 import { authorityRecord } from "./core/records.ts";
 import { restoreName, rewriteName } from "./core/rewrite.ts";
 import type { ClusterSettings, Fallthrough, ServerBlock } from "./core/settings.ts";
@@ -185,10 +185,6 @@ export class Resolver {
 /** Takes the answer from another server's response, without that message's ID and flags. */
 function answerOf({ rcode, isTruncated, answers, authorities, additionals }: Message): Answer {
   return { rcode, isAuthoritative: false, isTruncated, answers, authorities, additionals };
-}
-
-function isWithin(name: Name, zones: readonly Name[]): boolean {
-  return zones.some((zone) => withinZone(name, zone) !== null);
 }
 
 function fallsThrough(name: Name, fallthrough: Fallthrough): boolean {

@@ -1,16 +1,7 @@
 import type { ManagedFieldsEntry } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { compareStrings, quote } from "../go_text.ts";
-import {
-  equalSets,
-  type FieldSet,
-  fromFieldsV1,
-  intersection,
-  isEmpty,
-  printedPaths,
-  toFieldsV1,
-  union,
-} from "./field_set.ts";
+import { type FieldSet, fromFieldsV1, intersection, isEmpty, printedPaths, toFieldsV1, union } from "./field_set.ts";
 
 /** A decoded entry of metadata.managedFields: a manager and the fields that it owns. */
 export interface FieldManager {
@@ -79,14 +70,6 @@ function capUpdateManagers(managers: readonly FieldManager[]): FieldManager[] {
 export function isSame(a: FieldManager, b: Omit<FieldManager, "fields" | "time">): boolean {
   return a.manager === b.manager && a.operation === b.operation && a.subresource === b.subresource &&
     (a.operation === "Apply" || a.apiVersion === b.apiVersion);
-}
-
-export function sameManagers(a: readonly FieldManager[], b: readonly FieldManager[]): boolean {
-  return a.length === b.length && a.every((it, index) => {
-    const other = b[index];
-    return other !== undefined && isSame(it, other) && it.apiVersion === other.apiVersion && it.time === other.time &&
-      equalSets(it.fields, other.fields);
-  });
 }
 
 /** Returns whether the entries are `[{}]`, which is how a client clears managedFields. */

@@ -7,7 +7,6 @@ export {
   type FieldConflict,
   type FieldManager,
   isReset,
-  sameManagers,
 } from "./managers.ts";
 export * from "./track.ts";
 export { atomicPaths, mergeValues } from "./merge.ts";

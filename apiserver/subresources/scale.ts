@@ -5,7 +5,7 @@ import { applyTypeOf } from "../../api/apply/mod.ts";
 import { decodeValue } from "../../api/codec/mod.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { CustomResourceSubresourceScale as ScalePaths } from "../../api/gen/types.ts";
-import { clone, dig, isRecord, type Json, numberOrZero, record, setOwn, text } from "../../api/json_value.ts";
+import { clone, dig, isRecord, type Json, numberOrZero, record, setPath, text } from "../../api/json_value.ts";
 import { formatSelector, lenientSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, defineResource } from "../../api/resources.ts";
@@ -93,7 +93,7 @@ function scaleViewOf(strategy: Strategy): SubresourceView {
     show: (object) => scaleOf(object, strategy.scale) as KubeObject,
     take: (object, scale) => {
       const replicas = numberOrZero(dig(scale, "spec", "replicas"));
-      setAt(object as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+      setPath(object as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
     },
   };
 }
@@ -114,7 +114,7 @@ function applyScale(
   const config: Json = { apiVersion: apiVersionOf(strategy.info), kind: strategy.info.kind, metadata };
   const replicas = dig(scale, "spec", "replicas");
   if (replicas !== undefined) {
-    setAt(config, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+    setPath(config, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
   }
   const owned = { ...target, subresource: "scale" };
   return (current) => merged(registry, context, owned, current, config as KubeObject, force);
@@ -172,17 +172,8 @@ function withScale(current: KubeObject, scale: KubeObject, { strategy, name }: U
   if (uid !== undefined) metadata.uid = uid;
   if (resourceVersion) metadata.resourceVersion = resourceVersion;
   const next = clone(current);
-  setAt(next as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+  setPath(next as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
   return Object.assign(next, { metadata });
-}
-
-function setAt(object: Json, names: readonly string[], value: unknown): void {
-  let at = object;
-  for (const name of names.slice(0, -1)) {
-    if (!Object.hasOwn(at, name) || !isRecord(at[name])) setOwn(at, name, {});
-    at = record(at[name]);
-  }
-  setOwn(at, names.at(-1) ?? "", value);
 }
 
 function scaleOf(object: KubeObject | Json, paths: ScalePaths | undefined): Json {

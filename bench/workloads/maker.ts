@@ -10,7 +10,7 @@ import {
   serviceAccounts,
   services,
 } from "../../api/resources.ts";
-import { isAlreadyExists, isNotFound, type RestClient } from "../../client/mod.ts";
+import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../client/mod.ts";
 import { inParallel } from "../workers.ts";
 
 /** Creates a run's objects from templates and labels them, so that cleanup in an external cluster removes only them. */
@@ -64,9 +64,7 @@ export class ObjectFactory {
   }
 
   async remove(info: ResourceInfo, { metadata: { name = "", namespace } = {} }: KubeObject): Promise<void> {
-    await this.#client.delete(info, name, namespace, { gracePeriodSeconds: 0 }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await this.#client.delete(info, name, namespace, { gracePeriodSeconds: 0 }).catch(nullIfNotFound);
   }
 
   /** Deletes the run's objects and returns how many still existed. Namespaces take a while to disappear. */

@@ -1,5 +1,5 @@
 /** Facts about this machine and this process, which have no counterpart in the simulator. */
-import { createClock, createDisk, createTimers } from "../../platform/deno/mod.ts";
+import { createClock, createDisk, createTimers } from "../../platform/deno/local/mod.ts";
 
 /** The default for code that never runs in the simulator. Operations pass their own platform. */
 export const hostPlatform = { disk: createDisk(), clock: createClock(), timers: createTimers() };

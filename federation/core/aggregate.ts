@@ -1,12 +1,12 @@
 /** Aggregates the members' statuses into the template's, so that tools that wait for a rollout work on the hub. */
 import { type Condition, type NewCondition, setConditions } from "../../api/conditions.ts";
-import { clone, dig, items, type Json, numberOrZero, record, text } from "../../api/json_value.ts";
+import { clone, dig, items, type Json, numberOrZero, record, setPath, text } from "../../api/json_value.ts";
 import { formatTime } from "../../api/time.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { Kind, MemberStatus, Template } from "../types.ts";
 import { sum } from "./divide.ts";
 import { conditionIn, isConditionTrue } from "./health.ts";
-import { keyOfKind, setPath } from "./kinds.ts";
+import { keyOfKind } from "./kinds.ts";
 
 export interface Report extends MemberStatus {
   /** Whether the member is assigned a share, as opposed to only retaining or draining replicas. */

@@ -1,7 +1,7 @@
 /** Describes each kind for the hub: where its replicas and pod spec are, its dependencies, and whether it may move. */
 import { representative } from "../../api/custom_resources.ts";
 import type { CustomResourceDefinition, Pod } from "../../api/gen/types.ts";
-import { dig, isRecord, items, record, setOwn, text } from "../../api/json_value.ts";
+import { dig, items, record, text } from "../../api/json_value.ts";
 import { podReferences } from "../../api/pod_references.ts";
 import { podRequests } from "../../api/pods.ts";
 import { preferred, type ResourceInfo } from "../../api/resources.ts";
@@ -58,16 +58,6 @@ export function customKind(definition: Readonly<CustomResourceDefinition>): Kind
 export function replicasOf({ scale }: Kind, object: Readonly<Template>): number | undefined {
   const count = scale && dig(object, ...scale.spec);
   return typeof count === "number" && Number.isSafeInteger(count) && count >= 0 ? count : undefined;
-}
-
-/** Sets a nested field, creating missing parent objects. */
-export function setPath(object: Template, path: readonly string[], value: unknown): void {
-  let parent = object;
-  for (const field of path.slice(0, -1)) {
-    if (!Object.hasOwn(parent, field) || !isRecord(parent[field])) setOwn(parent, field, {});
-    parent = record(parent[field]);
-  }
-  setOwn(parent, path.at(-1) ?? "", value);
 }
 
 /** The pod spec inside the object, not a copy. Undefined for a kind that runs no pods, and for custom kinds. */

@@ -1,5 +1,5 @@
 /** Applies override policies to an object before it is sent to a member. */
-import { dig, isRecord, items, record, setOwn, text, texts } from "../../api/json_value.ts";
+import { dig, isRecord, items, record, setOwn, setPath, text, texts } from "../../api/json_value.ts";
 import { applyJsonPatch } from "../../api/patch/json_patch.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type {
@@ -11,7 +11,7 @@ import type {
   Overriders,
   Template,
 } from "../types.ts";
-import { podSpecOf, setPath } from "./kinds.ts";
+import { podSpecOf } from "./kinds.ts";
 import { referenceOf, templateKey } from "./names.ts";
 import { matchesAffinity } from "./select.ts";
 

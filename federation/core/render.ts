@@ -1,10 +1,10 @@
 /** Turns a template and its binding into the Work for one member. */
-import { dig, record } from "../../api/json_value.ts";
+import { dig, record, setPath } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { BindingSpec, Cluster, Kind, OverridePolicy, Template, Work } from "../types.ts";
 import { isDivided } from "./choose.ts";
 import { apportion } from "./divide.ts";
-import { replicasOf, setPath } from "./kinds.ts";
+import { replicasOf } from "./kinds.ts";
 import { conflictAnnotation, kindKey, managedLabel, memberOfNamespace, templateUidAnnotation } from "./names.ts";
 import { override } from "./override.ts";
 import { prune } from "./prune.ts";

@@ -20,7 +20,6 @@ import { createRandom } from "./random.ts";
 import { createStreams } from "./streams.ts";
 
 export { keepWritingCounts, type LogLevel } from "../log.ts";
-export { createClock, createTimers } from "./clock.ts";
 export { createDisk } from "./disk.ts";
 export { warmUpEntropy } from "./entropy.ts";
 export { byteConnection } from "./streams.ts";

@@ -29,7 +29,7 @@ export interface StoryReport {
   readonly lostNode: string;
 }
 
-async function podsOf(cluster: SimCluster): Promise<(Pod & KubeObject)[]> {
+export async function podsOf(cluster: SimCluster): Promise<(Pod & KubeObject)[]> {
   return (await cluster.client.list<Pod & KubeObject>(pods, { namespace: "default" })).items;
 }
 

@@ -1,7 +1,6 @@
 /** Restarts, scaling, a join and a rolling upgrade of a simulated cluster, in a seeded order, while a client writes. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import type { Node, Pod } from "../../api/gen/types.ts";
-import type { KubeObject } from "../../api/meta.ts";
 import { configMaps, nodes, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { errorMessage } from "../../base/errors.ts";
@@ -9,16 +8,12 @@ import { type Prng, prng } from "../../base/prng.ts";
 import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster/sim/mod.ts";
 import { checkCaches } from "./cluster_checks.ts";
 import { ClusterFailure } from "./cluster_run.ts";
-import { deployment } from "./cluster_story.ts";
+import { deployment, podsOf } from "./cluster_story.ts";
 
 const writePeriodMs = 100;
 
 function namesOf(cluster: SimCluster, kind: string): string[] {
   return cluster.machines.filter((machine) => machine.kind === kind).map(({ name }) => name);
-}
-
-async function listPods(cluster: SimCluster): Promise<(Pod & KubeObject)[]> {
-  return (await cluster.client.list<Pod & KubeObject>(pods, { namespace: "default" })).items;
 }
 
 async function crash(cluster: SimCluster, random: Prng): Promise<void> {
@@ -38,7 +33,7 @@ async function scaleWorkers(cluster: SimCluster): Promise<void> {
   equal(own().length, workers);
   const listed = (await cluster.client.list<Node>(nodes)).items.map(({ metadata }) => metadata?.name);
   deepEqual(listed.toSorted(), namesOf(cluster, "worker").toSorted());
-  for (const { spec } of await listPods(cluster)) {
+  for (const { spec } of await podsOf(cluster)) {
     ok(listed.includes(spec?.nodeName ?? listed[0]), "no pod is left behind");
   }
 }
@@ -66,7 +61,7 @@ async function join(cluster: SimCluster): Promise<void> {
 }
 
 async function upgrade(cluster: SimCluster): Promise<void> {
-  const uids = async () => (await listPods(cluster)).map(({ metadata }) => metadata?.uid);
+  const uids = async () => (await podsOf(cluster)).map(({ metadata }) => metadata?.uid);
   const [before, starts] = [await uids(), cluster.machines.map(({ starts }) => starts + 1)];
   let isDone = false;
   let mostDown = 0;
@@ -119,7 +114,7 @@ export async function runOperationsSeed(
       order.push(operation.name);
       options.onLog?.(`-- ${cluster.clock.nowMs.toFixed(0)} ms: ${operation.name}\n`);
       await operation(cluster, random);
-      await cluster.until(async () => (await listPods(cluster)).every(({ status }) => status?.phase === "Running"));
+      await cluster.until(async () => (await podsOf(cluster)).every(({ status }) => status?.phase === "Running"));
       await cluster.ready("deploy/web");
     }
     done.abort();

@@ -1,5 +1,5 @@
 import { type Message, type Question, rcodes, recordTypes, type ResourceRecord } from "./message.ts";
-import { type Name, nameKey, withinZone } from "./names.ts";
+import { isWithin, nameKey } from "./names.ts";
 import type { CacheLimits, CacheSettings } from "./settings.ts";
 
 interface CacheEntry {
@@ -81,10 +81,6 @@ export class AnswerCache {
 
 function keyOf({ name, type, class: questionClass }: Question, dnssecOk: boolean): string {
   return `${nameKey(name)} ${type} ${questionClass} ${dnssecOk}`;
-}
-
-function isWithin(name: Name, zones: readonly Name[]): boolean {
-  return zones.some((zone) => withinZone(name, zone) !== null);
 }
 
 /** Returns the cache lifetime in seconds. Negative responses take it from the SOA record (RFC 2308 section 5). */

@@ -63,3 +63,7 @@ export function closestZone<T extends { readonly zone: Name }>(name: Name, zones
   }
   return closest;
 }
+
+export function isWithin(name: Name, zones: readonly Name[]): boolean {
+  return zones.some((zone) => withinZone(name, zone) !== null);
+}

@@ -1,6 +1,7 @@
 /** Extracts a backup into an empty directory, guarding against path traversal. */
 import { type TarEntry, TarError, type TarSink, textOfTar } from "../../../containers/mod.ts";
-import { DiskError, type FileTree, type TreeFile } from "../../../platform/mod.ts";
+import { ifPermitted } from "../../../platform/files.ts";
+import type { FileTree, TreeFile } from "../../../platform/mod.ts";
 import { entryNames, maxPathBytes, ownerOf } from "./format.ts";
 
 const topFiles: readonly string[] = [entryNames.manifest, entryNames.spec, entryNames.store, entryNames.images];
@@ -126,15 +127,4 @@ export class TreeWriter implements TarSink {
 function isZeros(bytes: Uint8Array, start: number): boolean {
   for (let at = start; at < start + holeBytes; at++) if (bytes[at] !== 0) return false;
   return true;
-}
-
-/** Returns false if `work` is denied permission, as device nodes and some attributes need real root. */
-function ifPermitted(work: () => void): boolean {
-  try {
-    work();
-    return true;
-  } catch (error) {
-    if (error instanceof DiskError && error.kind === "permission") return false;
-    throw error;
-  }
 }

@@ -2,7 +2,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { diskLabel, machineAnnotation } from "../../../api/volume_binding.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { isNotFound } from "../../../client/mod.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { connectStore, type RemoteStoreConfig, type Store } from "../../../store/mod.ts";
@@ -101,6 +101,6 @@ async function deleteNodesOf(machine: RosterMachine, client: RestClient): Promis
     const isOnMachine = machine.isFirst
       ? address === undefined && (metadata?.labels?.[diskLabel] === "" || /^(worker|hollow)-\d+$/.test(name))
       : address === machine.address && name === machine.name;
-    if (isOnMachine) await client.delete(nodes, name).catch((error) => isNotFound(error) || Promise.reject(error));
+    if (isOnMachine) await client.delete(nodes, name).catch(nullIfNotFound);
   }
 }

@@ -1,6 +1,6 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { nodes, pods } from "../../../api/resources.ts";
-import { ApiError, isNotFound } from "../../../client/mod.ts";
+import { ApiError, isNotFound, nullIfNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { type ReshapeContext, waitFor } from "./reshaping.ts";
 
@@ -24,7 +24,7 @@ export async function drain(
     });
   }
   for (const name of names) {
-    await client.patch(nodes, { name }, "merge", { spec: { unschedulable: true } }).catch(ignoreNotFound);
+    await client.patch(nodes, { name }, "merge", { spec: { unschedulable: true } }).catch(nullIfNotFound);
   }
   await waitFor(reshaping, async () => {
     const remainingPods = await evictablePods();
@@ -51,10 +51,6 @@ export async function podsOn({ client }: ReshapeContext, names: readonly string[
   );
   const nodeNames = new Set(names);
   return items.filter(({ spec }) => nodeNames.has(spec?.nodeName ?? ""));
-}
-
-export function ignoreNotFound(error: unknown): void {
-  if (!isNotFound(error)) throw error;
 }
 
 function controllerOf({ metadata }: Pod): string | undefined {

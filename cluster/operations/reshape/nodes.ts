@@ -1,9 +1,10 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes, pods } from "../../../api/resources.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
 import { type ClusterSpec, isReady, maxWorkers, workerName, workerNumbers, workerOf } from "../../model/mod.ts";
 import { checkCounts } from "../lifecycle/mod.ts";
-import { drain, ignoreNotFound, podsOn } from "./drain.ts";
+import { drain, podsOn } from "./drain.ts";
 import { applySpecChange, requireFirstMachine, requireReshapable, type ReshapeContext, waitFor } from "./reshaping.ts";
 
 /** Adds and removes this machine's nodes while the cluster runs. */
@@ -120,7 +121,7 @@ export async function drainNodes(
 ): Promise<void> {
   for (const name of names) {
     await reshaping.client.get(nodes, name).catch((error) => {
-      ignoreNotFound(error);
+      nullIfNotFound(error);
       throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
     });
   }
@@ -131,9 +132,9 @@ export async function drainNodes(
 /** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */
 async function deleteNodes(reshaping: ReshapeContext, names: readonly string[]): Promise<void> {
   const { client } = reshaping;
-  for (const name of names) await client.delete(nodes, name).catch(ignoreNotFound);
+  for (const name of names) await client.delete(nodes, name).catch(nullIfNotFound);
   for (const { metadata: { name = "", namespace, deletionTimestamp } = {} } of await podsOn(reshaping, names)) {
-    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(ignoreNotFound);
+    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(nullIfNotFound);
   }
 }
 
