@@ -1,6 +1,7 @@
 import type { Container, VolumeMount } from "../api/gen/types.ts";
 import { errorMessage } from "../base/errors.ts";
 import { expandStrictly } from "./core/env.ts";
+import { mountAt, mountsBelow } from "./core/node_mounts.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { Mount } from "./runtime/types.ts";
 import type { ReadyVolume } from "./volumes/types.ts";
@@ -26,7 +27,9 @@ export async function mountsOf(
     if (volume.kind === "device") {
       throw new Error(`volume ${mount.name} has volumeMode Block, but is specified in volumeMounts`);
     }
-    mounts.push(await mountOf(node, container, mount, volume, env));
+    const subPath = subPathOf(container, mount, env);
+    const own = await mountOf(node, container, mount, ...innermost(volume, subPath));
+    mounts.push(own, ...submountsOf(own, volume, subPath));
   }
   for (const { name, devicePath } of node.runtime.reachable ? container.volumeDevices ?? [] : []) {
     const volume = volumes.get(name);
@@ -49,17 +52,37 @@ export async function mountsOf(
   return mounts;
 }
 
+/** Returns the volume and the subPath to mount. A subPath may lead into one of the node's mounts. */
+function innermost(volume: ReadyVolume, subPath: string): [ReadyVolume, string] {
+  const mount = volume.kind === "path" ? mountAt(volume.submounts ?? [], subPath) : null;
+  if (mount === null) return [volume, subPath];
+  const { hostPath: path, readOnly, rest } = mount;
+  return [{ kind: "path", path, readOnly, isImmutable: readOnly }, rest.slice(1)];
+}
+
+/** Returns the node's mounts that a container sees through a volume of one of their parents. */
+function submountsOf(parent: Mount, volume: ReadyVolume, subPath: string): Mount[] {
+  // These mounts would propagate into the cluster's directory, and backups would then copy the host's files.
+  if (volume.kind !== "path" || parent.propagation === "Bidirectional") return [];
+  return mountsBelow(volume.submounts ?? [], subPath).map(({ hostPath, nodePath, readOnly }) => ({
+    hostPath,
+    containerPath: parent.containerPath.replace(/\/+$/, "") + nodePath,
+    readOnly: readOnly || parent.readOnly,
+    recursiveReadOnly: readOnly || parent.readOnly,
+  }));
+}
+
 async function mountOf(
   node: NodeContext,
   container: Readonly<Container>,
   mount: VolumeMount,
   volume: ReadyVolume,
-  env: Readonly<Record<string, string>>,
+  subPath: string,
 ): Promise<Mount> {
-  const subPath = subPathOf(container, mount, env);
+  const isImmutable = volume.kind === "path" && volume.isImmutable === true;
   const propagation = mount.mountPropagation;
   const readOnly = (mount.readOnly ?? false) || volume.kind === "image" || volume.readOnly;
-  const recursive = mount.recursiveReadOnly === "Enabled" || mount.recursiveReadOnly === "IfPossible";
+  const recursive = isImmutable || mount.recursiveReadOnly === "Enabled" || mount.recursiveReadOnly === "IfPossible";
   const common = {
     containerPath: mount.mountPath,
     readOnly,
@@ -68,7 +91,7 @@ async function mountOf(
   };
   if (volume.kind === "image") return { hostPath: "", image: { reference: volume.reference, subPath }, ...common };
   if (subPath === "") return { hostPath: volume.path, ...common };
-  const resolved = await node.volumes.subPath(volume.path, subPath).catch((error) => {
+  const resolved = await node.volumes.subPath(volume.path, subPath, !isImmutable).catch((error) => {
     const why = errorMessage(error);
     throw new Error(
       `failed to prepare subPath for volumeMount ${JSON.stringify(mount.name)} of container ` +

@@ -68,13 +68,16 @@ const maxLinks = 40;
 
 /**
  * Resolves symlinks, `.` and `..`. Returns null if the path does not exist or has a link loop.
- * @param options.root the directory treated as `/` for the path, its links and the result
+ * @param options.locate maps a path without links to its file, if the path, its links and the result have another root
  * @param options.mayBeMissing keeps missing components as they are instead of failing
  */
 export async function resolveLinks(
   disk: Disk,
   path: string,
-  { root = "", mayBeMissing = false }: { readonly root?: string; readonly mayBeMissing?: boolean } = {},
+  { locate = (path) => path, mayBeMissing = false }: {
+    readonly locate?: (path: string) => string;
+    readonly mayBeMissing?: boolean;
+  } = {},
 ): Promise<string | null> {
   const remainingParts = path.split("/");
   const resolvedParts: string[] = [];
@@ -85,7 +88,7 @@ export async function resolveLinks(
       resolvedParts.pop();
       continue;
     }
-    const current = `${root}/${[...resolvedParts, part].join("/")}`;
+    const current = locate(`/${[...resolvedParts, part].join("/")}`);
     const info = await disk.inspect(current);
     if (info === null && !mayBeMissing) return null;
     if (info?.kind !== "link") {

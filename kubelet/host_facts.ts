@@ -1,8 +1,9 @@
 import { kubernetesVersion } from "../api/version.ts";
 import type { NodeSystemInfo } from "../api/gen/types.ts";
-import { formatQuantity, parseInteger, quantityFromInteger } from "../api/quantity.ts";
+import { formatQuantity, parseInteger, parseMilli, quantityFromInteger } from "../api/quantity.ts";
 import type { Disk } from "../platform/mod.ts";
 import { type Threshold, thresholdAmount } from "./core/eviction/thresholds.ts";
+import { type NodeSize, quantitiesOf } from "./core/node_size.ts";
 import { listIfPresent, readTextOrEmpty } from "./files.ts";
 
 export interface HostFacts {
@@ -66,12 +67,21 @@ async function hugePages(disk: Disk): Promise<Record<string, string>> {
   return found;
 }
 
-/** Returns the resources that pods may request: the capacity less the eviction thresholds. */
+/** Returns the resources that pods may request: the capacity less what is reserved and the eviction thresholds. */
 export function allocatableOf(
   capacity: Readonly<Record<string, string>>,
   thresholds: readonly Threshold[],
+  { cpuMillis, memoryBytes }: NodeSize = {},
 ): Record<string, string> {
-  const allocatable = { ...capacity };
+  const allocatable = {
+    ...capacity,
+    ...quantitiesOf({
+      cpuMillis: cpuMillis === undefined ? undefined : Math.max(0, parseMilli(capacity.cpu ?? "0") - cpuMillis),
+      memoryBytes: memoryBytes === undefined
+        ? undefined
+        : Math.max(0, parseInteger(capacity.memory ?? "0") - memoryBytes),
+    }),
+  };
   for (const threshold of thresholds) {
     const name = { "memory.available": "memory", "nodefs.available": "ephemeral-storage" }[threshold.signal as string];
     const text = name === undefined ? undefined : capacity[name];
@@ -79,7 +89,8 @@ export function allocatableOf(
     const total = parseInteger(text);
     const reserved = thresholdAmount(threshold, { available: total, capacity: total });
     const format = name === "memory" ? "BinarySI" : "DecimalSI";
-    allocatable[name] = formatQuantity(quantityFromInteger(Math.max(0, total - reserved), format));
+    const left = parseInteger(allocatable[name] ?? text) - reserved;
+    allocatable[name] = formatQuantity(quantityFromInteger(Math.max(0, left), format));
   }
   return allocatable;
 }

@@ -5,6 +5,8 @@ import { nodes, pods, services } from "../api/resources.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import type { NodeDescription } from "./core/node.ts";
+import type { NodeMount } from "./core/node_mounts.ts";
+import { isSized, type NodeSize, quantitiesOf, signalsWithin, usageWithin } from "./core/node_size.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
 import { podParseError } from "./core/readable.ts";
 import type { LifecycleTimings } from "./core/types.ts";
@@ -25,7 +27,7 @@ import { createKubeletHandler } from "./server/server.ts";
 import type { CopyImage } from "./image_puller.ts";
 import { Manifests } from "./static_pods/manifests.ts";
 import { createUsage } from "./usage.ts";
-import { createNodeRoot } from "./volumes/node_root.ts";
+import { openNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 import { createVolumes } from "./volumes/volumes.ts";
@@ -54,6 +56,8 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly timers: KubeletTimers;
   /** Overrides of the detected capacity, such as `cpu`, `memory` or `pods`. */
   readonly capacity?: Readonly<Record<string, string>>;
+  /** The part of the capacity that pods cannot request. */
+  readonly reserved?: NodeSize | undefined;
   readonly labels?: Readonly<Record<string, string>>;
   /** The annotations of the Node, if this kubelet creates it. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
@@ -64,11 +68,15 @@ export interface KubeletConfig extends RuntimeConfig {
   /** Default: `cluster.local`. */
   readonly clusterDomain?: string;
   /** The PID limit of each isolated pod. The default is a quarter of the host's PIDs. */
-  readonly podPidsLimit?: number;
+  readonly podPidsLimit?: number | undefined;
+  /** Whether containers without a seccomp profile get RuntimeDefault. */
+  readonly seccompDefault?: boolean | undefined;
   /** Whether only one UID is mapped (rootless without subordinate IDs), so that volumes are never chowned. */
   readonly hasOneUser?: boolean;
   /** Whether hostPath volumes resolve under `root/` in the kubelet's directory instead of the host's `/`. */
   readonly hasOwnRoot?: boolean;
+  /** The host's directories and files in that root. */
+  readonly mounts?: readonly NodeMount[] | undefined;
   /** The absolute directory of default-class volumes. It overrides the paths in their PersistentVolumes. */
   readonly localVolumesDirectory?: string;
   /** The taints that the node is registered with. */
@@ -152,8 +160,11 @@ class Kubelet {
       agents[0]?.recordEvent(pod, "Warning", reason, text);
     const podCertificates = certificates &&
       new PodCertificates({ client, clock, timers, certificates, warn });
-    const nodeRoot = this.#config.hasOwnRoot === true ? `${dataDirectory}/root` : undefined;
-    if (nodeRoot !== undefined) await createNodeRoot(disk, nodeRoot, this.#config.nodeName);
+    const nodeRoot = this.#config.hasOwnRoot === true
+      ? await openNodeRoot(disk, `${dataDirectory}/root`, this.#config)
+      : undefined;
+    const { size = {} } = this.#config;
+    const nodeStats = async () => (isSized(size) ? await runtime.nodeStats?.() : undefined) ?? {};
     const roots = { nodeRoot, localVolumesDirectory: this.#config.localVolumesDirectory };
     const volumes = runtime.reachable
       ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn, ...roots })
@@ -176,6 +187,7 @@ class Kubelet {
           disk,
           storage: this.#config.dataDirectory,
           stats: () => runtime.stats?.() ?? Promise.reject(new Error("the runtime has no statistics")),
+          ofNode: async (machine) => usageWithin(machine, size, await nodeStats()),
           pods: () => agents[0]?.running() ?? [],
           storageOf: (pod) => measureStorage(pod, { runtime, volumes }),
         }),
@@ -199,6 +211,8 @@ class Kubelet {
       timings: timingsOf(this.#config.timers),
       clusterDomain,
       seccompDirectory: `${dataDirectory}/seccomp`,
+      seccompDefault: this.#config.seccompDefault,
+      nodeMounts: nodeRoot?.mounts,
       podPidsLimit,
       eviction: runtime.reachable ? this.#eviction() : null,
     }, {
@@ -207,7 +221,7 @@ class Kubelet {
       runtime,
       handlers: this.#handlers(runtime),
       volumes,
-      observe: () => readSignals(disk, dataDirectory),
+      observe: async () => signalsWithin(await readSignals(disk, dataDirectory), size, await nodeStats()),
       space: runtime.reachable ? () => disk.space(dataDirectory) : null,
       files: runtime.reachable ? createPodFiles({ dataDirectory, clusterDns, clusterDomain }, disk) : null,
       services: () => runtime.reachable ? serviceInformer.list() : [],
@@ -262,7 +276,12 @@ class Kubelet {
   async #describe(runtime: ContainerRuntime, port: number): Promise<NodeDescription> {
     const { nodeName, nodeAddress, labels = {}, podCidr, dataDirectory, taints = [] } = this.#config;
     const facts = await readHostFacts(this.#deps.disk, dataDirectory);
-    const capacity = { ...facts.capacity, pods: String(limits.maxPods), ...this.#config.capacity };
+    const capacity = {
+      ...facts.capacity,
+      pods: String(limits.maxPods),
+      ...quantitiesOf(this.#config.size),
+      ...this.#config.capacity,
+    };
     const thresholds = runtime.reachable ? this.#eviction().thresholds : parseThresholds(simulatedThresholds);
     return {
       name: nodeName,
@@ -271,7 +290,7 @@ class Kubelet {
       labels,
       annotations: this.#config.annotations,
       capacity,
-      allocatable: allocatableOf(capacity, thresholds),
+      allocatable: allocatableOf(capacity, thresholds, this.#config.reserved),
       podCidr,
       taints,
       info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },

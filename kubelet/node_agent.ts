@@ -9,6 +9,7 @@ import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
+import type { SeccompSettings } from "./core/security.ts";
 import { podParseError } from "./core/readable.ts";
 import { checkResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
@@ -34,15 +35,13 @@ import { ClockSteps } from "../platform/clock_steps.ts";
 
 export type PodObject = Pod & KubeObject;
 
-export interface NodeAgentConfig {
+export interface NodeAgentConfig extends SeccompSettings {
   readonly node: NodeDescription;
   readonly statusManager: NodeStatusTimers;
   /** The size of the Event series cache and queue, which is reduced when many agents share a process. */
   readonly eventSeries?: number;
   readonly timings: LifecycleTimings;
   readonly clusterDomain: string;
-  /** The directory of Localhost seccomp profiles. */
-  readonly seccompDirectory: string;
   /** The per-pod PID limit, if any. */
   readonly podPidsLimit?: number | undefined;
   /** Null disables eviction. */
@@ -110,6 +109,8 @@ export class NodeAgent {
       files: deps.files,
       facts: {
         seccompDirectory: config.seccompDirectory,
+        seccompDefault: config.seccompDefault,
+        nodeMounts: config.nodeMounts,
         memoryBytes: parseInteger(node.capacity.memory ?? "0") || Infinity,
       },
       ...(config.podPidsLimit === undefined ? {} : { podPidsLimit: config.podPidsLimit }),

@@ -1,6 +1,6 @@
 import type { Pod } from "../api/gen/types.ts";
 import type { Clock, Disk } from "../platform/mod.ts";
-import { type MachineFiles, readMachineUsage } from "./core/machine_usage.ts";
+import { type MachineFiles, type MachineUsage, readMachineUsage } from "./core/machine_usage.ts";
 import { nodeMetrics } from "./core/node_metrics.ts";
 import { type PodOnNode, podUsageEntries, type PodUsageEntry, type UsageSample } from "./core/usage.ts";
 import { cadvisorMetrics, resourceMetrics } from "./core/usage_metrics.ts";
@@ -17,6 +17,8 @@ export interface UsageDeps {
   /** A path on the disk that pods use. */
   readonly storage: string;
   readonly stats: () => Promise<RuntimeStats>;
+  /** Narrows the machine's usage to the node's, for a node with a size. */
+  readonly ofNode?: ((machine: MachineUsage) => Promise<MachineUsage>) | undefined;
   readonly pods: () => readonly PodOnNode[];
   readonly storageOf: (pod: Readonly<Pod>) => Promise<MeasuredStorage>;
 }
@@ -46,7 +48,8 @@ export function createUsage(deps: UsageDeps): Usage {
 
   async function takeSample(): Promise<UsageSample> {
     const [runtime, files] = await Promise.all([deps.stats(), machineFiles()]);
-    const sample = { machine: readMachineUsage(files), runtime };
+    const machine = readMachineUsage(files);
+    const sample = { machine: await deps.ofNode?.(machine) ?? machine, runtime };
     if (newer === null || runtime.takenAtMs - newer.runtime.takenAtMs >= limits.usageWindowMs) {
       [older, newer] = [newer, sample];
     }

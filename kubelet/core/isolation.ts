@@ -3,7 +3,7 @@ import { podQosClass } from "../../api/qos.ts";
 import type { ContainerIsolation, HostPort, SandboxIsolation } from "./isolation_types.ts";
 import type { DnsSettings } from "./dns.ts";
 import { containerResources, oomScoreOf, podResources } from "./limits_of.ts";
-import { securityOf } from "./security.ts";
+import { type SeccompSettings, securityOf } from "./security.ts";
 
 /**
  * Derives the sandbox's namespaces and limits from a pod's spec.
@@ -51,9 +51,7 @@ export function hostPortsOf(pod: Readonly<Pod>): HostPort[] {
   );
 }
 
-export interface NodeFacts {
-  /** The directory of Localhost seccomp profiles. */
-  readonly seccompDirectory: string;
+export interface NodeFacts extends SeccompSettings {
   readonly memoryBytes: number;
 }
 
@@ -65,7 +63,7 @@ export function containerIsolation(
 ): ContainerIsolation {
   const stopSignal = container.lifecycle?.stopSignal;
   return {
-    ...securityOf(pod, container, node.seccompDirectory),
+    ...securityOf(pod, container, node),
     resources: containerResources(pod, container),
     oomScoreAdj: oomScoreOf(pod, container, node.memoryBytes),
     ...(stopSignal === undefined ? {} : { stopSignal }),

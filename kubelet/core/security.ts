@@ -1,16 +1,26 @@
 import type { Container, Pod, SeccompProfile } from "../../api/gen/types.ts";
 import type { ContainerIsolation } from "./isolation_types.ts";
 import { podText } from "./containers.ts";
+import { defaultKubeletRoot } from "./csi_paths.ts";
+import { mountAt, type NodeMount } from "./node_mounts.ts";
+
+export interface SeccompSettings {
+  /** The directory of Localhost seccomp profiles. */
+  readonly seccompDirectory: string;
+  /** Whether containers without a profile get RuntimeDefault instead of Unconfined. */
+  readonly seccompDefault?: boolean | undefined;
+  /** Profiles below /var/lib/kubelet/seccomp are found in these mounts, as on a node of kind. */
+  readonly nodeMounts?: readonly NodeMount[] | undefined;
+}
 
 /**
  * Derives a container's privileges from its security context, falling back to the pod's.
- * @param seccompDirectory the directory of `Localhost` profiles
  * @throws RangeError for a Localhost profile without a file
  */
 export function securityOf(
   pod: Readonly<Pod>,
   container: Readonly<Container>,
-  seccompDirectory: string,
+  node: SeccompSettings,
 ): Omit<ContainerIsolation, "resources" | "oomScoreAdj" | "stopSignal"> {
   const containerContext = container.securityContext ?? {};
   const podContext = pod.spec?.securityContext ?? {};
@@ -37,7 +47,7 @@ export function securityOf(
     readOnlyRoot: containerContext.readOnlyRootFilesystem ?? false,
     seccomp: privileged
       ? { type: "Unconfined" }
-      : seccompOf(containerContext.seccompProfile ?? podContext.seccompProfile, seccompDirectory),
+      : seccompOf(containerContext.seccompProfile ?? podContext.seccompProfile, node),
     procMount: containerContext.procMount === "Unmasked" ? "Unmasked" : "Default",
   };
 }
@@ -47,15 +57,20 @@ function capabilityName(name: string): string {
   return upper.startsWith("CAP_") ? upper.slice(4) : upper;
 }
 
-/** Resolves a seccomp profile. The default is Unconfined, as upstream when `seccompDefault` is off. */
-function seccompOf(profile: SeccompProfile | undefined, directory: string): ContainerIsolation["seccomp"] {
-  if (profile?.type === "RuntimeDefault") return { type: "RuntimeDefault" };
+function seccompOf(profile: SeccompProfile | undefined, node: SeccompSettings): ContainerIsolation["seccomp"] {
+  if (profile === undefined ? node.seccompDefault : profile.type === "RuntimeDefault") {
+    return { type: "RuntimeDefault" };
+  }
   if (profile?.type !== "Localhost") return { type: "Unconfined" };
   const { localhostProfile = "" } = profile;
   if (localhostProfile === "") {
     throw new RangeError("localhostProfile must be set if seccompProfile type is Localhost.");
   }
-  return { type: "Localhost", path: `${directory}/${localhostProfile}` };
+  const mount = mountAt(node.nodeMounts ?? [], `${defaultKubeletRoot}/seccomp/${localhostProfile}`);
+  return {
+    type: "Localhost",
+    path: mount === null ? `${node.seccompDirectory}/${localhostProfile}` : mount.hostPath + mount.rest,
+  };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Platform } from "../../platform/mod.ts";
+import type { NodeSize } from "../core/node_size.ts";
 import type { ContainerParts } from "./container/open.ts";
 import type { CriParts } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
@@ -14,6 +15,8 @@ export interface RuntimeConfig {
   /** The absolute path of the kubelet's data directory. */
   readonly dataDirectory: string;
   readonly podCidr: string;
+  /** The capacity that the node advertises. Only the container runtime enforces it. */
+  readonly size?: NodeSize;
   /** The absolute path of the Deno executable that runs built-in images in the container and process runtimes. */
   readonly denoPath?: string;
   /** The value of SAUROPOD_CONTAINER_OF, which marks all container processes. It defaults to `dataDirectory`. */
@@ -57,8 +60,12 @@ export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Pro
       deps,
     );
   }
-  const { containers, nodeName: node } = config;
+  const { containers, nodeName: node, size = {} } = config;
   if (containers === undefined) throw new TypeError("the container runtime needs images and a network");
   const { openContainerRuntime } = await import("./container/open.ts");
-  return await openContainerRuntime({ dataDirectory, denoPath, podCidr, nodeAddress, node, owner }, containers, deps);
+  return await openContainerRuntime(
+    { dataDirectory, denoPath, podCidr, nodeAddress, node, owner, size },
+    containers,
+    deps,
+  );
 }

@@ -2,7 +2,7 @@ import type { SimulatedExit } from "../core/simulation.ts";
 import type { ContainerIsolation, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 import type { ObservedContainer, ObservedSandbox } from "../core/types.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
-import type { HostMounts, RuntimeStats } from "./host_types.ts";
+import type { HostMounts, RuntimeStats, UsageStats } from "./host_types.ts";
 
 export type { ContainerIsolation, HostPort, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 
@@ -222,6 +222,8 @@ export interface ContainerRuntime {
   readonly mounts?: HostMounts;
   /** Returns resource usage. Absent if the runtime does not measure it. */
   stats?(): Promise<RuntimeStats>;
+  /** Returns the usage of all pods together. It is empty unless they share a cgroup. */
+  nodeStats?(): Promise<UsageStats>;
   /** Measures the storage of a pod's containers. The method is absent if containers store nothing. */
   containerStorage?(podUid: string): Promise<ContainerStorage[]>;
 }

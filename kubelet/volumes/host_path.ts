@@ -16,10 +16,18 @@ const typeRequirements: Readonly<Record<string, { readonly kind: FileKind; reado
 };
 
 /** Validates a hostPath against its `type`, and creates it if the type allows that. @throws VolumeError */
-export async function checkHostPath(disk: Disk, volume: string, source: HostPathVolumeSource): Promise<void> {
+export async function checkHostPath(
+  disk: Disk,
+  volume: string,
+  source: HostPathVolumeSource,
+  mayCreate = true,
+): Promise<void> {
   const { path, type = "" } = source;
   const target = await resolveLinks(disk, path);
   const found = target === null ? null : await disk.inspect(target);
+  if (found === null && !mayCreate) {
+    throw new VolumeError(volume, `${path} does not exist, and the node has it on a read-only file system`);
+  }
   if (type === "") {
     // Create a missing directory, as container runtimes do. If that fails, the mount reports the error.
     if (found === null) await makeDirectory(disk, path).catch(() => {});

@@ -1,6 +1,12 @@
-/** The root directory that hostPath volumes refer to on an isolated node. It is removed with its worker. */
+/**
+ * The root directory that hostPath volumes refer to on an isolated node. It is removed with its worker.
+ *
+ * The node's mounts are not mounted in it: paths are translated, and only containers mount the host's files. So
+ * whatever removes or copies the cluster's directory cannot reach them, even after a crash.
+ */
 import { utf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
+import { mountAt, mountsBelow, type NodeMount } from "../core/node_mounts.ts";
 import { replaceFile, resolveLinks } from "../files.ts";
 
 /** These paths map to the host's, because nodes share its kernel, as in kind. */
@@ -21,9 +27,68 @@ export async function createNodeRoot(disk: Disk, root: string, nodeName: string)
   await replaceFile(disk, `${root}/etc/hostname`, utf8(`${nodeName}\n`), 0o644);
 }
 
-/** Maps a node path to its host path. Symlinks are resolved within the node's root. */
-export async function inNodeRoot(disk: Disk, root: string, path: string): Promise<string> {
-  const inside = await resolveLinks(disk, path, { root, mayBeMissing: true });
+export interface NodeRoot {
+  readonly directory: string;
+  readonly mounts: readonly NodeMount[];
+}
+
+/** Creates the root and its mount points, and resolves the symlinks on both sides of each mount. Idempotent. */
+export async function openNodeRoot(
+  disk: Disk,
+  directory: string,
+  { nodeName, mounts: wanted = [] }: { readonly nodeName: string; readonly mounts?: readonly NodeMount[] | undefined },
+): Promise<NodeRoot> {
+  await createNodeRoot(disk, directory, nodeName);
+  const mounts: NodeMount[] = [];
+  for (const mount of wanted.toSorted((a, b) => a.nodePath.length - b.nodePath.length)) {
+    const hostPath = await resolveLinks(disk, mount.hostPath) ?? mount.hostPath;
+    const nodePath = await resolveInNode(disk, { directory, mounts }, mount.nodePath) ?? mount.nodePath;
+    // A container that mounts a parent read-only could not create the mount point itself.
+    if (mountAt(mounts, nodePath) === null && await disk.inspect(directory + nodePath) === null) {
+      const isFile = (await disk.stat(hostPath))?.isDirectory === false;
+      await createMountPoint(disk, directory, nodePath, isFile);
+    }
+    mounts.push({ ...mount, hostPath, nodePath });
+  }
+  return { directory, mounts };
+}
+
+async function createMountPoint(disk: Disk, root: string, path: string, isFile: boolean): Promise<void> {
+  let current = root;
+  for (const part of path.split("/").slice(1, isFile ? -1 : undefined)) {
+    current += `/${part}`;
+    const found = await disk.inspect(current);
+    // A pod has put a file or a link in the way. That hides the mount only from volumes of its parents.
+    if (found !== null && found.kind !== "directory") return;
+    if (found !== null) continue;
+    await disk.mkdir(current);
+    await disk.setMode(current, 0o755);
+  }
+  if (isFile) (await disk.open(root + path, { create: true })).close();
+}
+
+function resolveInNode(disk: Disk, { directory, mounts }: NodeRoot, path: string): Promise<string | null> {
+  function locate(path: string): string {
+    const mount = mountAt(mounts, path);
+    return mount === null ? directory + path : mount.hostPath + mount.rest;
+  }
+  return resolveLinks(disk, path, { locate, mayBeMissing: true });
+}
+
+export interface NodeFile {
+  /** The file's path on the host. */
+  readonly path: string;
+  /** The node's mount that contains the file, if any. */
+  readonly mount: NodeMount | null;
+  readonly submounts: readonly NodeMount[];
+}
+
+/** Maps a node path to its host path. Symlinks are resolved within the node, also those in its mounts. */
+export async function inNodeRoot(disk: Disk, root: NodeRoot, path: string): Promise<NodeFile> {
+  const inside = await resolveInNode(disk, root, path);
   if (inside === null) throw new Error(`${path} has too many levels of symbolic links`);
-  return kernelPaths.some((each) => `${inside}/`.startsWith(`${each}/`)) ? inside : root + inside.replace(/\/$/, "");
+  const [mount, submounts] = [mountAt(root.mounts, inside), mountsBelow(root.mounts, inside)];
+  if (mount !== null) return { path: mount.hostPath + mount.rest, mount, submounts };
+  const isKernels = kernelPaths.some((each) => `${inside}/`.startsWith(`${each}/`));
+  return { path: isKernels ? inside : root.directory + inside.replace(/\/$/, ""), mount, submounts };
 }

@@ -6,7 +6,7 @@ import { resolveLinks } from "../files.ts";
  * escape are rejected. The result contains no symlinks, which lets the mount reject any that appear later.
  * @throws Error with a user-facing message
  */
-export async function resolveSubPath(disk: Disk, volume: string, subPath: string): Promise<string> {
+export async function resolveSubPath(disk: Disk, volume: string, subPath: string, mayCreate = true): Promise<string> {
   if (subPath.startsWith("/")) throw new Error(`error SubPath \`${subPath}\` must not be an absolute path`);
   if (subPath.split("/").includes("..")) {
     throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
@@ -19,6 +19,7 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
     if (part === "" || part === ".") continue;
     const next = `${current === "/" ? "" : current}/${part}`;
     if (await disk.inspect(next) === null) {
+      if (!mayCreate) throw new Error(`subPath ${subPath} does not exist, and the volume is a read-only file system`);
       // Pin both paths, because another container could swap either for a symlink between calls.
       await disk.pinned(current, (parent) => disk.mkdir(`${parent}/${part}`));
       await disk.pinned(next, (made) => disk.setMode(made, mode));

@@ -1,4 +1,5 @@
 import type { Pod } from "../../api/gen/types.ts";
+import type { NodeMount } from "../core/node_mounts.ts";
 import type { TreeSize } from "../disk_meter.ts";
 
 /** A failure to set up the named volume. */
@@ -24,7 +25,15 @@ export interface VolumeContext {
 /** A volume that is ready to be mounted into containers. */
 export type ReadyVolume =
   /** A host path. `readOnly` overrides the container's volumeMount setting. */
-  | { readonly kind: "path"; readonly path: string; readonly readOnly: boolean }
+  | {
+    readonly kind: "path";
+    readonly path: string;
+    readonly readOnly: boolean;
+    /** The path is in a read-only mount of the node, so the kubelet may not write there either. */
+    readonly isImmutable?: boolean;
+    /** The node's mounts below the path. */
+    readonly submounts?: readonly NodeMount[];
+  }
   /** A volume with `volumeMode: Block`. */
   | { readonly kind: "device"; readonly path: string; readonly readOnly: boolean }
   /** An image volume, which the runtime mounts. */
@@ -38,8 +47,8 @@ export interface Volumes {
    * the same volumes. Null means that `setUp` has to be called.
    */
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
-  /** Resolves a mount's `subPath`, creating it if missing. @throws Error with a user-facing message */
-  subPath(volume: string, subPath: string): Promise<string>;
+  /** Resolves a mount's `subPath`, creating it if missing and allowed. @throws Error with a user-facing message */
+  subPath(volume: string, subPath: string, mayCreate?: boolean): Promise<string>;
   /** Returns whether the pod's volumes that are built from API objects need a refresh. */
   isStale(pod: Readonly<Pod>): boolean;
   /** Makes every token and pod certificate stale, because a clock has stepped. */

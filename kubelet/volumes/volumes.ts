@@ -18,7 +18,7 @@ import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
 import { findLocalVolume } from "./local_volume.ts";
-import { inNodeRoot } from "./node_root.ts";
+import { inNodeRoot, type NodeFile, type NodeRoot } from "./node_root.ts";
 import { giveToGroup, giveToPod, idsHint } from "./ownership.ts";
 import type { PodCertificates } from "./pod_certificates.ts";
 import { filesOf } from "./sources.ts";
@@ -35,7 +35,7 @@ export interface VolumesDeps {
   /** Whether containers run under distinct UIDs, so that files are chowned. Otherwise the kubelet owns all files. */
   readonly hasOwners: boolean;
   /** The root directory of hostPath volumes. If absent, they refer to the host's own files. */
-  readonly nodeRoot?: string | undefined;
+  readonly nodeRoot?: NodeRoot | undefined;
   /** The directory of this host's local volumes. If absent, each uses the path in its PersistentVolume. */
   readonly localVolumesDirectory?: string | undefined;
   /** Emits a Warning event on the pod. */
@@ -146,19 +146,47 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return { kind: "path", path: source.path, readOnly: false };
   }
 
+  async function inNode(
+    name: string,
+    source: HostPathVolumeSource,
+    { path, mount, submounts }: NodeFile,
+  ): Promise<ReadyVolume & { kind: "path" }> {
+    const readOnly = mount?.readOnly ?? false;
+    await checkHostPath(disk, name, { ...source, path }, !readOnly);
+    return {
+      kind: "path",
+      path,
+      readOnly,
+      ...readOnly && { isImmutable: true },
+      ...submounts.length > 0 && { submounts },
+    };
+  }
+
+  /** Prepares a path in one of the node's mounts. Returns null for any other path. */
+  async function inNodeMount(
+    name: string,
+    source: HostPathVolumeSource,
+  ): Promise<ReadyVolume & { kind: "path" } | null> {
+    if (deps.nodeRoot === undefined || deps.nodeRoot.mounts.length === 0) return null;
+    const file = await inNodeRoot(disk, deps.nodeRoot, source.path);
+    return file.mount === null ? null : await inNode(name, source, file);
+  }
+
   /**
    * Prepares a hostPath volume. The CSI directory is made a shared mount, so that a driver's mounts propagate to the
    * host and to other pods.
    */
   async function setUpHostPath(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
+    const mounted = await inNodeMount(name, source);
+    if (mounted !== null) return mounted;
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
     const path = csi === undefined ? source.path : hostPathOf(source.path, csi.root);
     if (csi !== undefined && path !== source.path) await mutex.run(csi.root, async () => await mounts?.share(csi.root));
     const { nodeRoot } = deps;
     if (nodeRoot === undefined || path !== source.path) return await onHost(name, { ...source, path });
-    if (propagates(pod, name)) await mutex.run(nodeRoot, async () => await mounts?.share(nodeRoot));
-    return await onHost(name, { ...source, path: await inNodeRoot(disk, nodeRoot, path) });
+    if (propagates(pod, name)) await mutex.run(nodeRoot.directory, async () => await mounts?.share(nodeRoot.directory));
+    return await inNode(name, source, await inNodeRoot(disk, nodeRoot, path));
   }
 
   async function setUpCsi(wanted: Omit<DesiredVolume, "tokens">): Promise<ReadyVolume> {
@@ -178,18 +206,23 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (csi !== undefined) return await setUpCsi({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
     if (hostPath !== undefined) {
       const [handle, directory] = [localVolumeHandle(volume), deps.localVolumesDirectory];
-      if (handle === undefined || directory === undefined) return { ...await onHost(name, hostPath), readOnly };
+      if (handle === undefined || directory === undefined) {
+        const found = await inNodeMount(name, hostPath) ?? await onHost(name, hostPath);
+        return { ...found, readOnly: readOnly || found.readOnly };
+      }
       return { kind: "path", path: await findLocalVolume(disk, name, hostPath, `${directory}/${handle}`), readOnly };
     }
     if (local === undefined) {
       throw new VolumeError(name, `persistentvolume "${metadata?.name}" is of a kind that this node cannot mount`);
     }
     const isBlock = spec.volumeMode === "Block";
-    await checkHostPath(disk, name, { path: local.path, type: isBlock ? "BlockDevice" : "Directory" });
+    const source = { path: local.path, type: isBlock ? "BlockDevice" : "Directory" };
+    const mounted = await inNodeMount(name, source) ?? await onHost(name, source);
+    const found = { ...mounted, readOnly: readOnly || mounted.readOnly };
     // Apply fsGroup only at the first setup, to preserve modes that the pod has set since.
     const isFirst = !known.has(pod.metadata?.uid ?? "");
-    if (hasOwners && !isBlock && !readOnly && isFirst) await giveToPod(disk, local.path, pod);
-    return { kind: isBlock ? "device" : "path", path: local.path, readOnly };
+    if (hasOwners && !isBlock && !found.readOnly && isFirst) await giveToPod(disk, found.path, pod);
+    return isBlock ? { kind: "device", path: found.path, readOnly: found.readOnly } : found;
   }
 
   async function setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>> {
@@ -235,7 +268,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !projectsStatusFields(pod) ? volumes : null;
     },
-    subPath: (volume, subPath) => resolveSubPath(disk, volume, subPath),
+    subPath: (volume, subPath, mayCreate) => resolveSubPath(disk, volume, subPath, mayCreate),
     isStale(pod) {
       const last = known.get(pod.metadata?.uid ?? "");
       // A running pod without an entry was started by an earlier kubelet.

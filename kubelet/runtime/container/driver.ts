@@ -18,7 +18,7 @@ import type { Archives, Disk, Platform } from "../../../platform/mod.ts";
 import { identify, isAlive, type ProcessId } from "../../../platform/process_id.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import type { HostMounts, SandboxStats } from "../host_types.ts";
+import type { HostMounts, SandboxStats, UsageStats } from "../host_types.ts";
 import type {
   ContainerExit,
   ContainerInstance,
@@ -214,6 +214,11 @@ class ContainerDriver implements Driver {
     const usage = usageOf(await cgroups.open(this.#cgroupOf(sandbox, sandbox.config)).stats());
     const isOwn = sandbox.holder !== undefined && sandbox.config?.hostNetwork !== true;
     return isOwn ? { ...usage, interfaces: await readInterfaces(disk, sandbox.holder.pid) } : usage;
+  }
+
+  async nodeStats(): Promise<UsageStats> {
+    const { cluster, node } = this.#config;
+    return usageOf(await this.#deps.cgroups.open(podCgroup({ cluster, node })).stats());
   }
 
   async updateSandbox(sandbox: Readonly<SandboxRecord>, resources: Resources): Promise<void> {

@@ -1,7 +1,9 @@
-import { createLauncher, type ImageStore, openCgroups, type PodNetwork } from "../../../containers/mod.ts";
+import { createLauncher, type ImageStore, openCgroups, podCgroup, type PodNetwork } from "../../../containers/mod.ts";
 import type { Archives, Platform } from "../../../platform/mod.ts";
+import { isSized, type NodeSize } from "../../core/node_size.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts";
+import { limitNode } from "./node_cgroup.ts";
 
 /** The resources that all workers of a machine share. */
 export interface ContainerParts
@@ -17,7 +19,9 @@ type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" 
 
 /** Creates the container runtime, with this host's launcher and cgroups. */
 export async function openContainerRuntime(
-  config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv">,
+  { size, ...config }: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv"> & {
+    readonly size: NodeSize;
+  },
   { cluster, processor, programs = [], ids = "machine", denoEnv = {}, servedPorts, marks = {}, ...parts }:
     ContainerParts,
   deps: Deps,
@@ -29,6 +33,6 @@ export async function openContainerRuntime(
     ...deps,
     ...parts,
     launcher,
-    cgroups,
+    cgroups: isSized(size) ? await limitNode(cgroups, podCgroup({ cluster, node: config.node }), size) : cgroups,
   });
 }

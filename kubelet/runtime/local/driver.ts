@@ -1,5 +1,5 @@
 import type { ProcessId } from "../../../platform/process_id.ts";
-import type { ContainerStats, HostMounts, SandboxStats } from "../host_types.ts";
+import type { ContainerStats, HostMounts, SandboxStats, UsageStats } from "../host_types.ts";
 import type {
   ContainerConfig,
   ExecOptions,
@@ -102,6 +102,8 @@ export interface Driver {
   updateSandbox?(sandbox: Readonly<SandboxRecord>, resources: Resources): Promise<void>;
   /** Returns the pod's resource usage, if the driver measures it. */
   sandboxStats?(sandbox: Readonly<SandboxRecord>): Promise<Omit<SandboxStats, "id">>;
+  /** Returns the usage of all pods together, if they share a cgroup. */
+  nodeStats?(): Promise<UsageStats>;
 
   /**
    * Returns the imageID that a new container would have.

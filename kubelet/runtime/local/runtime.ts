@@ -8,7 +8,7 @@ import { type AddressPool, createAddressPool } from "../../core/address_pool.ts"
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
 import { readTail } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import type { HostMounts, RuntimeStats } from "../host_types.ts";
+import type { HostMounts, RuntimeStats, UsageStats } from "../host_types.ts";
 import { createdContainer, newId } from "../records.ts";
 import {
   type ContainerConfig,
@@ -410,6 +410,10 @@ export class LocalRuntime implements ContainerRuntime {
     const sizes = await Promise.all(paths.map(async (path) => (await this.#deps.disk.stat(path))?.size ?? 0));
     // The kubelet's own writes to these files are far smaller, and are not charged to the pod.
     return sizes.filter((size) => size > limits.maxTerminationMessageBytes).reduce((sum, size) => sum + size, 0);
+  }
+
+  async nodeStats(): Promise<UsageStats> {
+    return await this.#driver.nodeStats?.() ?? {};
   }
 
   /** Measures the running sandboxes and containers, omitting those that exit during the measurement. */
