@@ -23,6 +23,8 @@ export interface DnsConfig {
   readonly port: number;
   /** The address at which clients reach this server. */
   readonly ownAddress: string;
+  /** The address at which pods reach their machine. */
+  readonly hostAddress?: string | undefined;
   /** The path of the mounted Corefile. Later changes are read from the API. */
   readonly corefile: string;
 }
@@ -113,7 +115,15 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     if (blocks.some(({ cluster }) => cluster?.pods === "verified")) await view.watchPods();
     lameduckMs = settings.lameduckMs;
     await serveHttp([settings.healthPort, settings.readyPort, settings.metricsPort]);
-    resolver = new Resolver(blocks, { clock, random, log, metrics, view, ownAddress: config.ownAddress });
+    resolver = new Resolver(blocks, {
+      clock,
+      random,
+      log,
+      metrics,
+      view,
+      ownAddress: config.ownAddress,
+      hostAddress: config.hostAddress,
+    });
     applied = { settings, upstreams };
     reloads++;
     metrics.reloaded(true);

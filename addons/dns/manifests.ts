@@ -40,6 +40,8 @@ export interface DnsOptions {
   /** The tenth address of the Service range. */
   readonly clusterIP: string;
   readonly replicas: number;
+  /** The address at which pods reach their machine. */
+  readonly hostAddress?: string;
   /** Forces forwarding over TCP, for clusters whose pods cannot reach other networks over UDP. */
   readonly byTcp?: boolean;
 }
@@ -127,7 +129,7 @@ function object(apiVersion: string, kind: string, metadata: Fields, more: Fields
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function deployment({ replicas }: DnsOptions): KubeObject {
+function deployment({ replicas, hostAddress }: DnsOptions): KubeObject {
   const http = (path: string, port: number) => ({ httpGet: { path, port, scheme: "HTTP" } });
   return object("apps/v1", "Deployment", { name: "coredns", namespace, labels }, {
     spec: {
@@ -162,6 +164,7 @@ function deployment({ replicas }: DnsOptions): KubeObject {
             name: "coredns",
             image: "sauropod.dev/dns:1",
             args: ["-conf", "/etc/coredns/Corefile"],
+            ...hostAddress !== undefined && { env: [{ name: "HOST_ADDRESS", value: hostAddress }] },
             resources: { limits: { memory: "256Mi" }, requests: { cpu: "100m", memory: "70Mi" } },
             ports: [
               { containerPort: 53, name: "dns", protocol: "UDP" },

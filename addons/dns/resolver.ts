@@ -1,7 +1,7 @@
 import type { Platform } from "../../platform/mod.ts";
 import { AnswerCache } from "./core/cache.ts";
 import { answerCluster, answerReverse, type LookupResult } from "./core/cluster.ts";
-import { answerHosts, type HostsTable } from "./core/hosts.ts";
+import { answerHosts, type HostsTable, machineNames, readHostsTable } from "./core/hosts.ts";
 import {
   internetClass,
   type Message,
@@ -28,6 +28,8 @@ export interface ResolverDeps extends Pick<Platform, "clock" | "random" | "log">
   readonly metrics: DnsMetrics;
   readonly view: ClusterView & { readonly hasSynced: boolean };
   readonly ownAddress: string;
+  /** The address of {@linkcode machineNames}. Without it, they are names like any other. */
+  readonly hostAddress?: string | undefined;
 }
 
 export type Answer = Pick<
@@ -39,12 +41,15 @@ const emptySections = { isTruncated: false, answers: [], authorities: [], additi
 const serverFailure: Answer = { ...emptySections, rcode: rcodes.serverFailure, isAuthoritative: false };
 const refused: Answer = { ...emptySections, rcode: rcodes.refused, isAuthoritative: false };
 
+const machineTtlSeconds = 30;
+
 const clusterSetZone: Name = ["clusterset", "local"];
 
 /** Resolves queries according to one Corefile. A reload creates a new Resolver; in-flight queries finish on the old. */
 export class Resolver {
   readonly #blocks: readonly (ResolverBlock & { readonly kept: AnswerCache | null })[];
   readonly #deps: ResolverDeps;
+  readonly #machine: HostsTable;
   readonly #loopingZones = new Set<string>();
 
   constructor(blocks: readonly ResolverBlock[], deps: ResolverDeps) {
@@ -53,6 +58,7 @@ export class Resolver {
       return { ...block, kept: block.cache === null ? null : new AnswerCache(block.cache, bounds) };
     });
     this.#deps = deps;
+    this.#machine = readHostsTable(deps.hostAddress ? [[deps.hostAddress, ...machineNames].join(" ")] : []);
   }
 
   get blocks(): readonly ResolverBlock[] {
@@ -72,7 +78,7 @@ export class Resolver {
     if (block === null || question.class !== internetClass) return refused;
     const name = rewriteName(question.name, block.rewrites);
     const rewrittenQuestion = name === question.name ? question : { ...question, name };
-    const answer = this.#fromHosts(rewrittenQuestion, block) ??
+    const answer = this.#fromHosts(rewrittenQuestion, block) ?? this.#fromMachine(rewrittenQuestion) ??
       await this.#fromCluster(rewrittenQuestion, block, options, aliases) ??
       await this.#fromUpstream(rewrittenQuestion, block, options);
     const restored = name === question.name ? answer : restoreName(answer, question.name, name);
@@ -85,6 +91,12 @@ export class Resolver {
     if (answers !== null) return { ...emptySections, rcode: rcodes.noError, isAuthoritative: true, answers };
     if (fallsThrough(question.name, hosts.fallthrough)) return null;
     return { ...emptySections, rcode: rcodes.nameError, isAuthoritative: true };
+  }
+
+  /** Serves the machine's names without a line in the Corefile, which users replace with their own. */
+  #fromMachine(question: Question): Answer | null {
+    const answers = answerHosts(question, this.#machine, { ttlSeconds: machineTtlSeconds, reverse: false });
+    return answers && { ...emptySections, rcode: rcodes.noError, isAuthoritative: true, answers };
   }
 
   /** Resolves a cluster name. Returns null if the name is outside the cluster's zones or falls through. */

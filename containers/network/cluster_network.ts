@@ -44,6 +44,8 @@ export interface ClusterNetworkConfig {
   readonly serviceCidr: string;
   /** The range of load balancer addresses, inside `clusterCidr`. Like the Service range, it is local to the host. */
   readonly balancerCidr?: string;
+  /** An address inside `clusterCidr` at which pods reach the host. With a relay, their TCP connections go there. */
+  readonly hostAddress?: string;
   /** Whether another network provider, such as a CNI plug-in, addresses and connects pods and filters their traffic. */
   readonly podsElsewhere?: boolean;
   /** The relay that takes pods' outgoing TCP connections while there is no default route. */
@@ -89,6 +91,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   const range = parseRange(config.clusterCidr);
   const served = [config.serviceCidr, ...config.balancerCidr === undefined ? [] : [config.balancerCidr]];
   const services = served.map(parseRange);
+  const localCidrs = [...served, ...config.hostAddress === undefined ? [] : [`${config.hostAddress}/32`]];
   const tables = tablesOf(range);
   const table = tables.shared;
   const cidrs = ownCidrs(config);
@@ -106,7 +109,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     async setUp() {
       await launcher.changeNetwork([
         ...unreachableRoutes,
-        ...served.map((cidr) => routeCall(`add a local route for ${cidr}`, routeMessage(local(cidr)))),
+        ...localCidrs.map((cidr) => routeCall(`add a local route for ${cidr}`, routeMessage(local(cidr)))),
       ]);
       const isRouter = await enableForwarding(disk).then((found) => found.isRouter, () => null);
       const lacking = isRouter === null
@@ -122,7 +125,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       await launcher.changeNetwork([
         ...await linkRemovals(linkPrefixOf(range), { disk }),
         removal("remove the VXLAN device", deleteLinkMessage(tunnelLink(range.address).index)),
-        ...served.map((cidr) => removal(`remove the local route for ${cidr}`, deleteRouteMessage(local(cidr)))),
+        ...localCidrs.map((cidr) => removal(`remove the local route for ${cidr}`, deleteRouteMessage(local(cidr)))),
         ...(await readGatewayRoutes(disk)).filter(({ to }) => overlaps(to, range))
           .map((route) => removal("remove a route to another host's pods", deleteRouteMessage(route))),
       ]);
@@ -149,6 +152,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       ...linked.flatMap((other) => linkedClusterRules(range, other)),
       ...outboundRules(range),
       ...services.flatMap(servicePortRules),
+      ...hostRelayRules(config),
       // The default route disappears when pasta exits, and the relay then takes over.
       ...config.relay === undefined || await hasDefaultRoute(disk) ? [] : [relayRule(range, config.relay)],
     ];
@@ -197,6 +201,15 @@ function outboundRules(range: Range): Rule[] {
 function relayRule(range: Range, relay: NonNullable<ClusterNetworkConfig["relay"]>): Rule {
   const leaving = [...address("from", "in", range), ...address("to", "outside", range)];
   return redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port);
+}
+
+/** The host is outside a rootless cluster's namespace, and pasta and slirp4netns do not know its address. */
+function hostRelayRules({ hostAddress, relay }: ClusterNetworkConfig): Rule[] {
+  if (hostAddress === undefined || relay === undefined) return [];
+  const toHost = address("to", "in", parseRange(`${hostAddress}/32`));
+  return (["prerouting", "output"] as const).map((hook) =>
+    redirect(hook, toHost, ipv4Bytes(relay.address), relay.port)
+  );
 }
 
 /** Names the cluster's nftables tables: the one written here, and two that the proxies write and leave behind. */

@@ -9,6 +9,9 @@ export interface HostsTable {
   readonly names: ReadonlyMap<string, readonly Name[]>;
 }
 
+/** The names of the machine that a pod runs on: ours, and those that manifests for Docker Desktop and k3d use. */
+export const machineNames = ["host.sauropod.internal", "host.docker.internal", "host.k3d.internal"] as const;
+
 /** Parses hosts file lines, skipping those without a valid address or host name. */
 export function readHostsTable(lines: readonly string[]): HostsTable {
   const addresses = new Map<string, string[]>();
