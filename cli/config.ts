@@ -1,6 +1,7 @@
 import { effectiveValues, readConfiguration, schemaOf, viewOf } from "../cluster/compat/config/mod.ts";
 import {
   alignNodes,
+  clusterCidr,
   type ClusterExtras,
   type ClusterSpec,
   type Configuration,
@@ -9,28 +10,49 @@ import {
   emptyRecord,
   encodeRecord,
   type Flags,
+  hasPodNetwork,
   noExtras,
   resolve,
   type ResolvedSettings,
+  serviceCidr,
   type Sources,
+  workerNumbers,
 } from "../cluster/model/mod.ts";
 import { dataDirectory, layout, requireSpec } from "../cluster/directory/mod.ts";
 import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "../cluster/system/mod.ts";
+import { withAbsoluteMounts } from "../cluster/host/runtime/mod.ts";
+import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { note, print } from "./output.ts";
 
 /** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
+
+/** The flags of `up` that a single node may have a value of its own for. */
+const nodeFlags = { nodeCpus: "cpuMillis", nodeMemory: "memoryBytes", evictionHard: "evictionHard" };
 
 export async function resolveConfiguration(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,
   sources: Sources,
   file: string | undefined,
-): Promise<ConfigurationRecord> {
+): Promise<ConfigurationRecord & Pick<UpRequest, "optionalRanges">> {
   const configuration = file === undefined ? null : await readFile(file, fields);
   for (const line of configuration?.notes ?? []) note(`${displayName(file)}, ${line}`);
   const resolved = resolve(fields, given, sources, configuration && { file: displayName(file), configuration });
   const { nodes, ports, images, manifests } = configuration ?? noExtras;
-  return { ...resolved, extras: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
+  const optionalRanges = (["podCidr", "serviceCidr"] as const).filter((name) =>
+    configuration?.areRangesOptional && !sources.has(name)
+  );
+  // Flags and variables override the file, also what it says of single nodes.
+  const overridden = Object.entries(nodeFlags).flatMap(([flag, option]) => sources.has(flag) ? [option] : []);
+  const aligned = alignNodes(nodes, countsOf(resolved)).map(({ options, ...node }) => {
+    const kept = Object.entries(withAbsoluteMounts(options ?? {})).filter(([name]) => !overridden.includes(name));
+    return kept.length === 0 ? node : { ...node, options: Object.fromEntries(kept) };
+  });
+  return {
+    ...resolved,
+    extras: { nodes: aligned, ports, images, manifests },
+    ...optionalRanges.length > 0 && { optionalRanges },
+  };
 }
 
 function displayName(file: string | undefined): string {
@@ -63,10 +85,22 @@ export async function view(
 ): Promise<void> {
   const spec = "name" in source ? await requireSpec(source.name) : null;
   const record = "record" in source ? source.record : await readRecord(source.name);
-  const values = effectiveValues(fields, record, spec === null ? {} : effectiveSettings(spec));
-  const { nodes } = record.extras;
-  const extras: ClusterExtras = { ...record.extras, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
+  const values = effectiveValues(fields, record, spec === null ? {} : effectiveSettings(spec, record));
+  const extras = spec === null ? record.extras : currentExtras(record.extras, spec);
   print(output === "json" ? JSON.stringify({ ...values, ...nonEmptyExtras(extras) }, null, 2) : viewOf(values, extras));
+}
+
+/** Returns the file's settings, with the nodes and ports that the cluster has now. */
+function currentExtras(extras: ClusterExtras, spec: ClusterSpec): ClusterExtras {
+  const plain = { isHollow: false, labels: {}, taints: [] };
+  const listed = extras.nodes.filter(({ isHollow }) => !isHollow);
+  const workers = workerNumbers(spec).map((number) => {
+    const [{ labels, taints }, options] = [listed[number - 1] ?? plain, spec.workerOptions?.[number]];
+    return { ...plain, labels, taints, ...options && { options } };
+  });
+  const isListed = extras.nodes.length > 0 || workers.some((each) => "options" in each);
+  const nodes = isListed ? alignNodes([...workers, ...extras.nodes.filter(({ isHollow }) => isHollow)], spec) : [];
+  return { ...extras, nodes, ports: spec.ports ?? [] };
 }
 
 function nonEmptyExtras(extras: ClusterExtras): Partial<ClusterExtras> {
@@ -79,8 +113,25 @@ async function readRecord(name: string): Promise<ConfigurationRecord> {
 }
 
 /** Returns the settings that can differ from the input of `up`, because they were defaulted or changed later. */
-function effectiveSettings(spec: ClusterSpec): Record<string, unknown> {
+function effectiveSettings(spec: ClusterSpec, { values }: ResolvedSettings): Record<string, unknown> {
   const { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registryPort, addOns } = spec;
   const addons = addOns ?? ["none"];
-  return { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registry: registryPort, addons };
+  const ranges = hasPodNetwork(spec) && {
+    ...values.podCidr !== undefined && { podCidr: clusterCidr(spec) },
+    ...values.serviceCidr !== undefined && { serviceCidr: serviceCidr(spec) },
+  };
+  const { isolateNodes } = spec;
+  return {
+    name,
+    controlPlanes,
+    workers,
+    hollowNodes,
+    runtime,
+    timers,
+    port,
+    registry: registryPort,
+    addons,
+    isolateNodes,
+    ...ranges,
+  };
 }

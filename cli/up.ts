@@ -47,7 +47,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
   const interrupt = undoOnInterrupt(options.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
-    { ...options, ports },
+    { ...options, nodes, ports },
     {
       ...options,
       bootstrap: { nodes, objects },

@@ -1,5 +1,5 @@
 /** Implements `kind create cluster`, which is `up` with kind's defaults, names and messages. */
-import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
+import { createCluster, readManifests, type UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
 import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
 import { alignNodes, type ConfigurationRecord, defaultOrigin, hasOwnPodNetwork } from "../../cluster/model/mod.ts";
 import { CliError, failedError } from "../../cluster/system/mod.ts";
@@ -12,6 +12,7 @@ import { defaultsOf } from "../frame.ts";
 import { note, ok, progress } from "../output.ts";
 import { fetchImages, show, undoOnInterrupt } from "../up.ts";
 import { configurable, requestOf, type UpFlags } from "../up_flags.ts";
+import { withVariables } from "./advice.ts";
 import { useKubeconfig } from "./clusters.ts";
 
 export interface CreateFlags {
@@ -32,13 +33,16 @@ export async function create(flags: CreateFlags): Promise<void> {
     await createAsKind(flags);
   } catch (cause) {
     if (!(cause instanceof CliError)) throw cause;
-    throw failedError(`failed to create cluster: ${cause.message}`, { hint: cause.hint, cause });
+    throw failedError(`failed to create cluster: ${withVariables(cause.message)}`, {
+      hint: cause.hint && withVariables(cause.hint),
+      cause,
+    });
   }
 }
 
 async function createAsKind(flags: CreateFlags): Promise<void> {
   useKubeconfig(flags.kubeconfig);
-  const { record, kindName } = await configure(flags);
+  const { record, kindName, optionalRanges } = await configure(flags);
   if (await findKindCluster(kindName) !== null) {
     throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`);
   }
@@ -54,14 +58,25 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
     : await (await import("../scheduler_config.ts")).readProfiles(given.schedulerConfig);
   const interrupt = undoOnInterrupt(flags.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
-    { ...requestOf(given), schedulerProfiles, ports, kindName, workerNames: nodeNamesOf(kindName, nodes) },
+    {
+      ...requestOf(given),
+      schedulerProfiles,
+      nodes,
+      ports,
+      optionalRanges,
+      kindName,
+      workerNames: nodeNamesOf(kindName, nodes),
+    },
     {
       waitMs: Math.max(flags.wait ?? 0, given.wait, minWaitMs),
       retain: flags.retain,
       bootstrap: { nodes, objects },
       mergeKubeconfig: true,
       seed: () => saveRecord(given.name, record),
-      onProgress: (event) => event.kind === "ready" ? undefined : show(event),
+      onProgress: (event) =>
+        event.kind === "ready"
+          ? undefined
+          : show(event.kind === "log" ? { ...event, line: withVariables(event.line) } : event),
       onClaimed: interrupt.onClaimed,
     },
     toolPlatform(),
@@ -73,11 +88,13 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
 }
 
 /** Resolves the settings from the file and the environment as `up` does, then applies kind's defaults. */
-async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRecord; kindName: string }> {
+async function configure(
+  flags: CreateFlags,
+): Promise<{ record: ConfigurationRecord; kindName: string } & Pick<UpRequest, "optionalRanges">> {
   const { given, sources } = defaultsOf(configurable);
   // SAUROPOD_NAME does not apply to kind commands.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
-  const { values, origins, extras } = await resolveConfiguration(
+  const { values, origins, extras, optionalRanges } = await resolveConfiguration(
     configurable,
     given,
     others,
@@ -107,5 +124,5 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
   };
   const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
   const nodes = alignNodes(extras.nodes.length > 0 ? extras.nodes : single, all as UpFlags);
-  return { kindName, record: { values: all, origins, extras: { ...extras, nodes } } };
+  return { kindName, optionalRanges, record: { values: all, origins, extras: { ...extras, nodes } } };
 }

@@ -2,7 +2,7 @@ import { chosenCluster } from "../chosen_cluster.ts";
 import { fileFlag, nameFlag, outputFlag, path, waitFlag } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
-import { configurable } from "../up_flags.ts";
+import { configurable, requestOf, type UpFlags } from "../up_flags.ts";
 
 const configView = verb({
   name: "view",
@@ -18,7 +18,11 @@ const configView = verb({
     ]);
     if (file === undefined) return await view(configurable, { name: await chosenCluster(name, named) }, output);
     const { given, sources } = defaultsOf(configurable);
-    await view(configurable, { record: await resolveConfiguration(configurable, given, sources, file) }, output);
+    const { optionalRanges, ...record } = await resolveConfiguration(configurable, given, sources, file);
+    const { checkRequest } = await import("../../cluster/operations/lifecycle/mod.ts");
+    // The cast is safe, because each value came from its flag's parser.
+    await checkRequest({ ...requestOf(record.values as UpFlags), ...record.extras, optionalRanges });
+    await view(configurable, { record }, output);
   },
 });
 

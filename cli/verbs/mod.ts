@@ -26,6 +26,7 @@ import { machineVerbs } from "./machine.ts";
 import { memberVerbs } from "./member.ts";
 import { nodeVerbs } from "./node.ts";
 import { open } from "./open.ts";
+import { portVerbs } from "./port.ts";
 import { recover } from "./recover.ts";
 import { scale } from "./scale.ts";
 import { serviceVerbs } from "./service.ts";
@@ -52,6 +53,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   doctor,
   scale,
   nodeVerbs,
+  portVerbs,
   upgrade,
   serviceVerbs,
   addonsVerbs,

@@ -1,6 +1,8 @@
-import { maxWorkers } from "../../cluster/model/mod.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import { maxWorkers, type NodeMount } from "../../cluster/model/mod.ts";
+import { cpus, memory, mount } from "../../cluster/options/mod.ts";
 import { forceFlag, objectName, waitFlag, wholeNumber } from "../flags.ts";
-import { ok } from "../output.ts";
+import { note, ok } from "../output.ts";
 import { clusterVerb, type VerbGroup } from "../verb.ts";
 
 const nodeAdd = clusterVerb({
@@ -8,12 +10,24 @@ const nodeAdd = clusterVerb({
   summary: "add workers and wait until they are Ready",
   flags: {
     count: { value: "<n>", help: "number of workers to add", parse: wholeNumber, max: maxWorkers, default: 1 },
+    cpus: { value: "<cpus>", help: "CPUs of each, such as 2 or 500m", parse: cpus, defaultText: "--node-cpus of up" },
+    memory: { value: "<size>", help: "memory of each, such as 2Gi", parse: memory, defaultText: "--node-memory of up" },
+    mount: {
+      value: "<host:node[:ro]>",
+      help: "mount a directory or file of this machine in each; may be repeated",
+      parse: (text: string, before: readonly NodeMount[] = []) => [...before, mount(text)],
+    },
     wait: waitFlag,
   },
-  async run({ name }, { count, wait }) {
+  examples: ["deno task cluster node add --cpus 1 --memory 1Gi --mount ./data:/data:ro"],
+  async run({ name }, { count, cpus, memory, mount, wait }) {
     const { reshape, scaleWorkers } = await import("../../cluster/operations/reshape/mod.ts");
-    const options = { waitMs: wait, report: ok };
-    await reshape(name, options, (it) => scaleWorkers(it, it.spec.workers + count, { force: false }));
+    const own = omitUndefined({ cpuMillis: cpus, memoryBytes: memory, mounts: mount });
+    await reshape(name, { waitMs: wait, report: ok }, async (it) => {
+      await scaleWorkers(it, it.spec.workers + count, { force: false }, own);
+      const { sizeWarnings } = await import("../../cluster/operations/control/mod.ts");
+      if ((cpus ?? memory) !== undefined) (await sizeWarnings(await it.readSpec(), it.platform)).forEach(note);
+    });
   },
 });
 

@@ -17,7 +17,7 @@ export const up = verb({
       import("../config.ts"),
       import("../up.ts"),
     ]);
-    const record = await resolveConfiguration(configurable, flags, sources, file);
+    const { optionalRanges, ...record } = await resolveConfiguration(configurable, flags, sources, file);
     // The cast is safe, because each value came from its flag's parser.
     const given = record.values as typeof flags;
     await up({
@@ -25,6 +25,7 @@ export const up = verb({
       schedulerProfiles: given.schedulerConfig === undefined
         ? undefined
         : await (await import("../scheduler_config.ts")).readProfiles(given.schedulerConfig),
+      optionalRanges,
       waitMs: given.wait,
       output: given.output,
       retain: given.retain,

@@ -10,6 +10,7 @@ export {
   clusterNames,
   isClusterName,
   parseSpec,
+  readOwnSpec,
   readSpec,
   requireSpec,
   writeSpec,

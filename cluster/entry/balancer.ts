@@ -4,7 +4,7 @@ import { layout } from "../directory/home.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import { ownMachine } from "../model/roster.ts";
 import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
-import { withMappings } from "../host/network/port_mappings.ts";
+import { withMappings } from "../host/network/port_server.ts";
 import { withPodAccess } from "../host/rootless/pod_access.ts";
 import { showUnexplainedMemory } from "../host/supervisor/memory_watch.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";

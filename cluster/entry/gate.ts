@@ -1,12 +1,11 @@
 import { createDenoPlatform, postHttps } from "../../platform/deno/mod.ts";
 import { forwardPort, portForwardsOf } from "../host/rootless/port_forward.ts";
 import { serveEgress } from "../host/rootless/egress.ts";
-import { isEgressDenied, serveTcpEgress } from "../host/rootless/tcp_egress.ts";
+import { servePodEgress } from "../host/network/host_access.ts";
 import { servePulls } from "../host/rootless/pulls.ts";
 import { layout } from "../directory/home.ts";
 import { openImageStore } from "../host/images/mod.ts";
-import { clusterCidr } from "../model/addresses.ts";
-import { mappedPortForwards } from "../host/network/port_mappings.ts";
+import { forwardMappings } from "../host/network/port_server.ts";
 import { identify, recordProcess } from "../system/processes.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
 import { listenWhenPossible } from "../host/balancer/outside_listener.ts";
@@ -22,7 +21,7 @@ const { network } = platform;
 // Left by a killed predecessor.
 for (const socket of [layout.pulls, layout.outlet, layout.egress]) await Deno.remove(socket).catch(() => {});
 await servePulls(`unix:${layout.pulls}`, await openImageStore(platform), network.frames);
-await serveTcpEgress(`unix:${layout.outlet}`, (host) => isEgressDenied(host, clusterCidr(spec)), network);
+await servePodEgress(`unix:${layout.outlet}`, spec, network);
 await serveEgress(`unix:${layout.egress}`, { postHttps, http: network.http }, network.frames);
 if (spec.store !== undefined) {
   const [{ forwardEtcd }, { readTls }] = await Promise.all([
@@ -31,9 +30,10 @@ if (spec.store !== undefined) {
   ]);
   await forwardEtcd(spec.store.endpoints, spec.store.tls ? readTls(spec.store) : null, platform);
 }
-for (const { outside, inside } of [...portForwardsOf(spec), ...mappedPortForwards(spec)]) {
+for (const { outside, inside } of portForwardsOf(spec)) {
   const listen = () => forwardPort({ from: outside, to: inside }, network);
   await (outside === `tcp:${spec.listen}:${spec.port}` ? listenWhenPossible(listen, platform) : listen());
 }
+await forwardMappings(platform);
 // Written last, so that a reader of this file finds every port forward listening.
 await recordProcess(layout.forwarderPid, identify(Deno.pid));

@@ -15,6 +15,7 @@ import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
+import { optionsOfWorker } from "../model/worker_options.ts";
 import { ownMark } from "../operations/control/cluster_mark.ts";
 
 /**
@@ -46,7 +47,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     hasOneUser: idsOf(spec) === "one",
     denoPath: Deno.execPath(),
     owner: dataDirectory, // `cluster stop` finds containers by this owner.
-    evictionHard: spec.evictionHard ?? machineThresholds,
+    evictionHard: optionsOfWorker(spec, entry.instance.number).evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
     manifestsDirectory: `${config.dataDirectory}/manifests`,
   }, {

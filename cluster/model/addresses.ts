@@ -20,6 +20,7 @@ export const maxStoreNumber = 254 - firstEtcdHost;
  */
 const firstPodBlock = 16;
 const serviceBlock = 240;
+const hostBlock = 238;
 
 /** Returns whether the cluster can span machines, which requires a pod network that other machines can route to. */
 export function hasOtherMachines(spec: ClusterSpec): boolean {
@@ -39,6 +40,21 @@ export function workerNumbers(spec: ClusterSpec): readonly number[] {
 
 export function workerName({ workerNames }: Pick<ClusterSpec, "workerNames">, number: number): string {
   return workerNames?.[number - 1] ?? `worker-${number}`;
+}
+
+/** Gives workers that are about to be added the names that kind would: `NAME-worker`, `NAME-worker2` and so on. */
+export function withKindNames(spec: ClusterSpec, added: readonly number[]): ClusterSpec {
+  if (spec.kindName === undefined || added.length === 0) return spec;
+  const length = Math.max(spec.workerNames?.length ?? 0, ...added);
+  const names = Array.from({ length }, (_, i) => workerName(spec, i + 1));
+  const nameOf = (count: number) => `${spec.kindName}-worker${count === 1 ? "" : count}`;
+  for (const number of added) names[number - 1] = "";
+  let count = 1;
+  for (const number of added) {
+    while (names.includes(nameOf(count))) count++;
+    names[number - 1] = nameOf(count);
+  }
+  return { ...spec, workerNames: names };
 }
 
 /** The inverse of {@linkcode workerName}. Returns 0 for any other name. */
@@ -122,6 +138,11 @@ export function nodeOfPod(spec: ClusterSpec, address: string): string | null {
   const isPod = hasPodNetwork(spec) && address.startsWith(`${podPrefix(spec)}.`) && Number(worker) < serviceBlock;
   if (!isPod || host === "1") return null;
   return spec.joined?.number === Number(worker) ? spec.joined.node : workerName(spec, Number(worker));
+}
+
+/** Returns the address at which pods reach servers on their machine. Its /24 belongs to no worker. */
+export function hostAddress(spec: Pick<ClusterSpec, "slice" | "podCidr">): string {
+  return `${podPrefix(spec)}.${hostBlock}.1`;
 }
 
 /** Returns the address of the kubelet server that all hollow nodes share. */

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
 import type { PortMapping } from "./spec.ts";
+import type { WorkerOptions } from "./worker_options.ts";
 
 export interface Taint {
   readonly key: string;
@@ -12,6 +13,8 @@ export interface NodeSettings {
   readonly isHollow: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
+  /** Absent if the node has none. Simulated nodes never have any. */
+  readonly options?: WorkerOptions;
 }
 
 /** An archive to load, or an image name to pull if it is missing. */
@@ -38,6 +41,8 @@ export interface Configuration extends ClusterExtras {
   readonly values: ReadonlyMap<string, { readonly value: unknown; readonly line: number }>;
   /** One sentence for each setting of the file that has no effect here. */
   readonly notes: readonly string[];
+  /** Whether the ranges are those of a tool whose clusters have networks of their own, and so may all use the same. */
+  readonly areRangesOptional: boolean;
 }
 
 /** An object and the file that defines it. */

@@ -11,6 +11,7 @@ export {
   firstStoreMembers,
   hasOtherMachines,
   hollowPodCidr,
+  hostAddress,
   kubeletPort,
   kubernetesServiceAddress,
   loadBalancerCidr,
@@ -22,6 +23,7 @@ export {
   simulatedRange,
   storeMembers,
   storeName,
+  withKindNames,
   workerName,
   workerNumberOf,
   workerNumbers,
@@ -155,3 +157,5 @@ export {
   workerOf,
   workersOf,
 } from "./topology.ts";
+export { maxPodsLimit, needsOwnRoot, type NodeMount, optionsOfWorker, type WorkerOptions } from "./worker_options.ts";
+export { hostEndOf, MappedPorts, maxMappings } from "./mapped_ports.ts";

@@ -5,6 +5,7 @@ import type { AddOn } from "./add_ons.ts";
 import type { RosterFields } from "./roster.ts";
 import type { WorkerRuntime } from "./runtimes.ts";
 import type { TimerProfile } from "./timers.ts";
+import type { WorkerOptions } from "./worker_options.ts";
 
 /** Safety rules that a test cluster's store can deliberately break, to prove that the checkers catch it. */
 export const storeBugs = ["skip-fsync", "lease-read-no-check", "ack-before-quorum"] as const;
@@ -33,6 +34,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly workerNumbers?: readonly number[];
   /** Custom Node names for the first workers, starting at number 1. The rest are named `worker-NUMBER`. */
   readonly workerNames?: readonly string[];
+  /** The options of the workers that have any, by number. Read them with `optionsOfWorker`. */
+  readonly workerOptions?: Readonly<Record<number, WorkerOptions>>;
   /** The cluster's name in `cluster kind`, if that created it. That command ignores clusters without one. */
   readonly kindName?: string;
   /** The cluster's role in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
@@ -109,6 +112,9 @@ const machineFields = [
   "workers",
   "workerNumbers",
   "workerNames",
+  "workerOptions",
+  "nodeCpus",
+  "nodeMemory",
   "kindName",
   "federation",
   "hollowNodes",
@@ -220,8 +226,11 @@ export interface CloudSpec {
 /** Forwards a host port to a Service's NodePort or a pod's hostPort. */
 export interface PortMapping {
   readonly listenAddress: string;
+  /** In a request, 0 asks for any free port. */
   readonly hostPort: number;
   readonly nodePort: number;
+  /** Defaults to TCP. */
+  readonly protocol?: "UDP";
   /** The target worker as `worker-NUMBER`, even if its Node has another name. Defaults to any reachable worker. */
   readonly node?: string;
 }

@@ -7,6 +7,10 @@ export interface StoredOptions {
   readonly allInOne?: boolean;
   readonly allocateNodeCidrs?: boolean;
   readonly isolateNodes?: boolean;
+  /** In millicores. */
+  readonly nodeCpus?: number;
+  /** In bytes. */
+  readonly nodeMemory?: number;
   readonly listen?: string;
   readonly tlsSan?: readonly string[];
   readonly virtualIp?: string;

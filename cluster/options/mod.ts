@@ -4,9 +4,16 @@ export {
   addOnNames,
   choiceOf,
   countUpTo,
+  cpus,
+  cpusText,
   duration,
+  hostNames,
   image,
+  memory,
+  memoryText,
+  mount,
   names,
+  nodePath,
   objectName,
   parseFraction,
   path,
@@ -16,3 +23,4 @@ export {
   valueTypes,
   wholeNumber,
 } from "./value_types.ts";
+export { listenAddressOf, loopback, portMappings, protocolOf } from "./port_mappings.ts";

@@ -9,7 +9,7 @@ import {
 } from "../model/mod.ts";
 import { featureGates } from "../../api/feature_gates.ts";
 import { portNumber, unwrapped, wholeNumber } from "../../base/values/mod.ts";
-import { controllerSelection, gateNames, hostNames, path } from "./value_types.ts";
+import { controllerSelection, cpus, gateNames, hostNames, memory, path } from "./value_types.ts";
 
 /**
  * The options of a new cluster. One entry here is a flag of `up`, its environment variable, a field of configuration files
@@ -83,6 +83,20 @@ export const clusterOptions = {
   },
   isolateNodes: {
     help: "give each worker its own network namespace for hostNetwork, and its own root for hostPath",
+    isStored: true,
+  },
+  nodeCpus: {
+    value: "<cpus>",
+    help: "CPUs of each worker, such as 2 or 500m: its capacity, and the limit of its pods together",
+    parse: cpus,
+    defaultText: "the machine's",
+    isStored: true,
+  },
+  nodeMemory: {
+    value: "<size>",
+    help: "memory of each worker, such as 2Gi: its capacity, and the limit of its pods together",
+    parse: memory,
+    defaultText: "the machine's",
     isStored: true,
   },
   hollowNodes: {

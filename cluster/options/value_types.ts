@@ -1,8 +1,9 @@
 import { controllerNames } from "../../api/controller_names.ts";
 import { type FeatureGate, featureGates } from "../../api/feature_gates.ts";
 import { isIpv4 } from "../../api/names.ts";
+import { formatQuantity, quantityFromInteger } from "../../api/quantity.ts";
 import * as values from "../../base/values/mod.ts";
-import { type AddOn, addOns, type Flag } from "../model/mod.ts";
+import { type AddOn, addOns, type Flag, type NodeMount } from "../model/mod.ts";
 
 /** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
 
@@ -27,6 +28,62 @@ export function path(text: string): string {
     variable: (name) => Deno.env.get(name),
     isWindows: Deno.build.os === "windows",
   });
+}
+
+const maxCpuMillis = 10_000_000;
+/** The kubelet evicts pods when 100Mi are left, so a smaller node could run none. */
+const minMemoryBytes = 128 * 2 ** 20;
+
+/** Parses a number of CPUs such as `2`, `1.5` or `500m` into millicores. */
+export function cpus(text: string): number {
+  const [, whole, millis] =
+    /^(?:(\d+(?:\.\d{1,3}|,\d{1,2})?|\.\d{1,3})|(\d+) ?m)$/.exec(values.normalizeToAscii(text)) ?? [];
+  const value = millis === undefined ? Math.round(Number(whole?.replace(",", ".")) * 1_000) : Number(millis);
+  if (value >= 10 && value <= maxCpuMillis) return value;
+  throw new values.ValueError(`Not a number of CPUs from 10m to ${maxCpuMillis / 1_000}, such as 2, 1.5 or 500m.`);
+}
+
+export function cpusText(millis: unknown): number {
+  return Number(millis) / 1_000;
+}
+
+/** Parses a node's memory such as `2Gi` into bytes. */
+export function memory(text: string): number {
+  const bytes = values.byteCount(text);
+  if (bytes < minMemoryBytes) throw new values.ValueError("A node needs 128Mi or more, such as 2Gi.");
+  return bytes;
+}
+
+export function memoryText(bytes: unknown): string {
+  return formatQuantity(quantityFromInteger(Number(bytes), "BinarySI"));
+}
+
+/** Parses an absolute path in a node, and normalizes it. */
+export function nodePath(text: string): string {
+  const parts = values.unwrapped(text).split("/");
+  const names = parts.filter((part) => part !== "" && part !== ".");
+  if (parts[0] !== "" || names.length === 0 || names.includes("..") || text.includes("\0")) {
+    throw new values.ValueError("Not an absolute path below the node's root, such as /data.");
+  }
+  return `/${names.join("/")}`;
+}
+
+/** Parses Docker's `HOST[:NODE][:OPTIONS]`. Only the option `ro` has an effect. */
+export function mount(text: string): NodeMount {
+  // The colon of a Windows drive separates nothing.
+  const [host = "", ...rest] = values.unwrapped(text).split(/(?<!^[a-z]):|:(?![\\/])/i);
+  const options = rest.at(-1)?.startsWith("/") === false ? rest.pop()?.split(",") ?? [] : [];
+  const isKnown = (option: string) =>
+    /^(r?ro|readonly|rw|z|r?(shared|slave|private)|cached|delegated|consistent|nocopy)$/i.test(option);
+  if (host === "" || rest.length > 1 || !options.every(isKnown)) {
+    throw new values.ValueError("Not a mount such as ./data:/data or /srv:/srv:ro.");
+  }
+  const hostPath = path(host);
+  return {
+    hostPath,
+    nodePath: nodePath(rest[0] ?? hostPath),
+    readOnly: options.some((option) => /^(r?ro|readonly)$/i.test(option)),
+  };
 }
 
 const addOnChoices = [...addOns, "none"] as const;
@@ -86,6 +143,8 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [hostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: identity }],
   [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: identity }],
+  [cpus, { schema: { type: ["number", "string"], examples: [2, "500m"] }, write: cpusText }],
+  [memory, { schema: { type: ["string", "integer"], examples: ["2Gi"] }, write: memoryText }],
   [duration, {
     schema: { type: ["string", "integer"], examples: ["60s", "1m30s"] },
     write: (value) => typeof value === "number" && value % 1_000 === 0 ? `${value / 1_000}s` : `${value}ms`,

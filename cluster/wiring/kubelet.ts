@@ -1,4 +1,4 @@
-import { alignsRequests, dnsServiceAddress, hasOtherMachines, tcpEndpoint } from "../model/mod.ts";
+import { alignsRequests, dnsServiceAddress, hasOtherMachines, optionsOfWorker, tcpEndpoint } from "../model/mod.ts";
 import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAnnotation, otherDiskLabel } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
@@ -11,6 +11,7 @@ import type { InstanceContext } from "./context.ts";
 export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {
   const worker = must(instance.worker, "a kubelet runs on a worker");
   const machine = spec.joined && (spec.listen ?? spec.joined.address);
+  const options = optionsOfWorker(spec, worker.number);
   return {
     nodeName: worker.node,
     nodeAddress: worker.address,
@@ -26,6 +27,12 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     annotations: machine === undefined ? undefined : { [machineAnnotation]: machine },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     hasOwnRoot: spec.isolateNodes === true,
+    mounts: options.mounts,
+    size: { cpuMillis: options.cpuMillis, memoryBytes: options.memoryBytes },
+    reserved: { cpuMillis: options.reservedCpuMillis, memoryBytes: options.reservedMemoryBytes },
+    ...options.maxPods !== undefined && { capacity: { pods: String(options.maxPods) } },
+    podPidsLimit: options.podPidsLimit,
+    seccompDefault: options.seccompDefault,
     dataDirectory: `${dataDirectory}/data/${instance.name}`,
     localVolumesDirectory: `${dataDirectory}/${layout.volumes}`,
     clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],

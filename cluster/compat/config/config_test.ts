@@ -74,7 +74,7 @@ Deno.test("what is wrong with a configuration is told all at once, by line and p
     [`${head}name: a\nname: b`, /line 4: Map keys must be unique/],
     [`${head}nodes:\n\t- {}`, /line 4: /],
     [`${head}---\n${head}`, /one file is one cluster/],
-    [`${head}ports: [{hostPort: 80}]`, /a port mapping has a hostPort and a nodePort/],
+    [`${head}ports: [{hostPort: 80}]`, /a port mapping has a nodePort/],
   ];
   for (const [wrong, says] of cases) throws(() => read(wrong), says, wrong);
 });

@@ -108,3 +108,8 @@ function textOf(node: unknown): string {
   if (!isScalar(node) || node.value === null) return "";
   return node.type === "PLAIN" && node.source !== undefined ? node.source : String(node.value);
 }
+
+/** Returns a scalar at the position of `tree`, for a part of its text. */
+export function scalarAt({ line, path }: Tree, text: string): Scalar {
+  return { kind: "scalar", text, line, path };
+}

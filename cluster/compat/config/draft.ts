@@ -1,5 +1,12 @@
-import { isIpv4 } from "../../../api/names.ts";
-import type { Configuration, Flags, ImageSource, ManifestSource, NodeSettings, PortMapping } from "../../model/mod.ts";
+import {
+  type Configuration,
+  type Flags,
+  type ImageSource,
+  type ManifestSource,
+  MappedPorts,
+  type NodeSettings,
+  type PortMapping,
+} from "../../model/mod.ts";
 import { path, readValue, valueTypes } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
 import { ConfigReader } from "./reading.ts";
@@ -12,6 +19,8 @@ export class ConfigBuilder extends ConfigReader {
   readonly manifests: ManifestSource[] = [];
   /** The base directory for relative paths, or "" for the working directory. */
   directory = "";
+  areRangesOptional = false;
+  readonly #mapped = new MappedPorts();
   readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();
 
@@ -44,21 +53,32 @@ export class ConfigBuilder extends ConfigReader {
     this.#values.set(name, { value, line });
   }
 
+  /** Adds items to a list, such as the feature gates, which several fields of a file may extend. */
+  extend(name: string, items: readonly unknown[], tree: Tree): void {
+    const before = this.#values.get(name)?.value;
+    if (items.length > 0) this.set(name, [...new Set([...Array.isArray(before) ? before : [], ...items])], tree);
+  }
+
+  /** The address ranges that have been set so far. */
+  get ranges(): { readonly podCidr?: string; readonly serviceCidr?: string } {
+    const set = ["podCidr", "serviceCidr"].filter((name) => this.has(name));
+    return Object.fromEntries(set.map((name) => [name, this.#values.get(name)?.value]));
+  }
+
   has(name: string): boolean {
     return this.#values.has(name);
   }
 
   addPort(tree: Tree, mapping: PortMapping): void {
-    const { hostPort, listenAddress } = mapping;
-    if (!isIpv4(listenAddress)) return this.refuse(tree, `${listenAddress} is not an IPv4 address of this machine`);
-    if (this.ports.some((each) => each.hostPort === hostPort && each.listenAddress === listenAddress)) {
-      return this.refuse(tree, `port ${hostPort} of ${listenAddress} is mapped already`);
-    }
-    this.ports.push(mapping);
+    const problem = this.#mapped.add(mapping);
+    if (problem === null) this.ports.push(mapping);
+    else this.refuse(tree, problem);
   }
 
   finish(): Configuration {
-    const { nodes, ports, images, manifests, notes } = this;
-    return { values: this.#values, nodes, ports, images, manifests, notes };
+    const { nodes, ports, images, manifests, areRangesOptional } = this;
+    // A patch for the whole cluster is read once for each node.
+    const notes = [...new Set(this.notes)];
+    return { values: this.#values, nodes, ports, images, manifests, notes, areRangesOptional };
   }
 }

@@ -41,8 +41,9 @@ networking:
     { listenAddress: "0.0.0.0", node: "worker-2", hostPort: 3001, nodePort: 30001 },
   ]);
   equal([values.get("port")?.value, values.get("listen")?.value], [6443, "192.0.2.7"]);
-  equal(notes.length, 2, notes.join("\n")); // images once, the subnet
-  match(notes.join("\n"), /podSubnet: clusters choose their addresses/);
+  equal(values.get("podCidr")?.value, "10.244.0.0/16");
+  equal(notes.length, 2, notes.join("\n")); // The image is noted once.
+  match(notes.join("\n"), /extraPortMappings\[0\]: ports listen on 127.0.0.1, where kind takes 0.0.0.0/);
 });
 
 Deno.test("kind: without nodes there is one, which takes pods; cluster-wide patches reach the nodes they are for", () => {
@@ -86,17 +87,19 @@ Deno.test("kind: an audit policy is found behind the mounts that lead to it", ()
 Deno.test("kind: what would make another cluster is refused, by its line", () => {
   const cases: [string, RegExp][] = [
     ["networking: {ipFamily: dual}", /line 3: networking\.ipFamily: clusters speak IPv4 alone/],
-    ["nodes: [{role: control-plane}, {role: control-plane}]", /2 control planes: an odd number/],
+    ["nodes: [{role: worker}]", /needs a control plane/],
+    ["nodes:\n- extraMounts:\n  - {hostPath: ./data, containerPath: data}", /line 5: .*Not an absolute path/],
+    ["nodes: [{extraMounts: [{hostPath: /a, containerPath: /b/../..}]}]", /Not an absolute path/],
     [
-      "nodes:\n- extraMounts:\n  - {hostPath: ./data, containerPath: /data}",
-      /line 5: .*name \.\/data in their hostPath/,
+      "nodes: [{extraMounts: [{hostPath: /a, containerPath: /b}, {hostPath: /c, containerPath: /b/}]}]",
+      /at \/b already/,
     ],
-    ["nodes: [{extraPortMappings: [{containerPort: 53, hostPort: 53, protocol: UDP}]}]", /only TCP/],
+    ["nodes: [{extraPortMappings: [{containerPort: 53, hostPort: 53, protocol: SCTP}]}]", /Only TCP and UDP/],
     ["nodes: [{rolle: worker}]", /did you mean role\?/],
     ["nodes: [{role: master}]", /"master" is neither/],
     [
-      "kubeadmConfigPatches:\n- |\n  kind: ClusterConfiguration\n  apiServer:\n    extraArgs: {min-request-timeout: 24h}",
-      /line 7: .*kube-apiserver's flag min-request-timeout has no counterpart/,
+      "kubeadmConfigPatches:\n- |\n  kind: ClusterConfiguration\n  apiServer:\n    extraArgs: {anonymous-auth: false}",
+      /line 7: .*kube-apiserver's flag anonymous-auth has no counterpart/,
     ],
   ];
   for (const [text, says] of cases) throws(() => read(kind(text)), says, text);
@@ -144,9 +147,9 @@ Deno.test("k3d: what has no meaning is noted, what would make another cluster is
   equal(notes.length, 3, notes.join("\n"));
   const cases: [string, RegExp][] = [
     ["options: {kubeconfig: {updateDefaultKubeconfig: false}}", /set KUBECONFIG to a file/],
-    ["volumes: [{volume: /srv:/data}]", /name \/srv in their hostPath volumes/],
+    ["volumes: [{volume: cache:/data}]", /named volumes do not exist/],
     ["options: {k3s: {extraArgs: [{arg: --datastore-endpoint=x}]}}", /datastore-endpoint has no counterpart/],
-    ["servers: 2", /odd number/],
+    ["volumes: [{volume: /a:/b, nodeFilters: [master]}]", /not a node filter/],
   ];
   for (const [text, says] of cases) throws(() => read(k3d(text)), says, text);
 });
@@ -166,29 +169,20 @@ Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuratio
 });
 
 Deno.test("a restriction that cannot be enforced is refused, and the same setting that restricts nothing is not", () => {
-  const mount = (readOnly: boolean) =>
-    kind(`nodes: [{extraMounts: [{hostPath: /srv, containerPath: /srv, readOnly: ${readOnly}}]}]`);
   const worker = (patch: string) => kind(`nodes: [{}, {role: worker, kubeadmConfigPatches: ["${patch}"]}]`);
   const kubelet = (field: string) => worker(`{kind: KubeletConfiguration, ${field}}`);
   const flag = (arg: string) => worker(`{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {${arg}}}}`);
   const k3s = (arg: string) => k3d(`options: {k3s: {extraArgs: [{arg: "${arg}"}]}}`);
   const pairs = [
-    [mount(true), mount(false)],
-    [k3d("volumes: [{volume: '/srv:/srv:ro'}]"), k3d("volumes: [{volume: '/srv:/srv:rw'}]")],
-    [k3d("volumes: [{volume: '/srv:/srv:z,ro@server:0'}]"), k3d("volumes: [{volume: /srv}]")],
-    [kubelet("seccompDefault: true"), kubelet("seccompDefault: false")],
-    [kubelet("podPidsLimit: 100"), kubelet("podPidsLimit: -1")],
+    [kubelet("podsPerCore: 10"), kubelet("podsPerCore: 0")],
     [kubelet("enableDebuggingHandlers: false"), kubelet("enableDebuggingHandlers: true")],
-    [flag("register-with-taints: 'a=b:NoSchedule'"), flag("register-with-taints: ''")],
     [flag("register-schedulable: 'false'"), flag("register-schedulable: 'true'")],
-    [flag("max-pods: '10'"), flag("max-pods: '250'")],
-    [k3s("--kubelet-arg=pod-max-pids=10"), k3s("--kubelet-arg=v=2")],
+    [k3s("--kubelet-arg=pods-per-core=10"), k3s("--kubelet-arg=v=2")],
     [kind("runtimeConfig: {batch/v1: false}"), kind("runtimeConfig: {api/alpha: false, batch/v2alpha1: false}")],
-    [k3d("options: {runtime: {agentsMemory: 1g}}"), k3d("options: {runtime: {agentsMemory: ''}}")],
   ] as const;
   for (const [restricting, harmless] of pairs) {
-    throws(() => read(restricting), /cannot be (enforced here|readOnly)/, restricting);
+    throws(() => read(restricting), /cannot be enforced here/, restricting);
     ok(read(harmless).nodes.length > 0);
   }
-  match(read(kubelet("cgroupDriver: systemd")).notes.join(), /a KubeletConfiguration is not read/);
+  match(read(kubelet("cgroupDriver: systemd")).notes.join(), /no setting cgroupDriver/);
 });

@@ -1,220 +1,269 @@
-import { normalizeToAscii, portNumber } from "../../../base/values/mod.ts";
-import { maxControlPlanes, maxWorkers, type Taint } from "../../model/mod.ts";
-import { countUpTo, path } from "../../options/mod.ts";
-import type { Tree } from "./document.ts";
+import { resolve } from "node:path";
+import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
+import { maxControlPlanes, maxWorkers } from "../../model/mod.ts";
+import { countUpTo, memory, mount, portMappings } from "../../options/mod.ts";
+import { noteSystemMount, readSans, setControlPlanes, versionNote } from "./cluster_fields.ts";
+import type { FileMount } from "./component_flags.ts";
+import { scalarAt, type Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { requireSamePath } from "./kind_format.ts";
-import { readApiServerFlag, readKubeletFlag, unsupportedText } from "./kubeadm_patches.ts";
-import { controlPlaneRole, labelsOfText, loopback, readListen, taintOf } from "./node_fields.ts";
+import { readK3sFlag } from "./k3s_flags.ts";
+import { controlPlaneRole, labelsOfText, NodeDraft, readListen } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
-import { refuseRestriction } from "./restrictions.ts";
 
-/** k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config/v1alpha5. */
-export const k3dFormat = { apiVersion: "k3d.io/v1alpha5", kind: "Simple" } as const;
-
-/** The previous version, which is identical in all fields that are read here. */
-export const olderK3dFormat = { ...k3dFormat, apiVersion: "k3d.io/v1alpha4" } as const;
+/**
+ * k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config. No field has changed its meaning between
+ * these versions, so one reader takes the fields of all.
+ */
+export const k3dFormats = [5, 4, 3, 2].map((version) => ({ apiVersion: `k3d.io/v1alpha${version}`, kind: "Simple" }));
 
 /** k3d picks a random registry port by default. Sauropod uses the conventional one. */
 const registryPort = "5000";
+/** k3s applies what it finds in this directory. */
+const manifestsPath = /^(\/var\/lib\/rancher\/k3s\/server\/manifests|k3s-manifests(-custom)?)(\/|$)/;
 
-/** The settings collected for one node. Servers are numbered before agents. */
-interface K3dNode {
-  readonly labels: Record<string, string>;
-  readonly taints: Taint[];
+/** The settings that have been read so far. Servers are numbered before agents. */
+interface K3dCluster {
+  readonly servers: readonly NodeDraft[];
+  readonly agents: readonly NodeDraft[];
+  readonly mounts: (FileMount & { readonly nodes: readonly NodeDraft[] })[];
+  readonly disabled: Set<string>;
+  /** The mappings of ports 80 and 443, which lead to Traefik unless it is disabled. */
+  readonly webPorts: Tree[];
 }
 
-interface K3dNodes {
-  readonly servers: readonly K3dNode[];
-  readonly agents: readonly K3dNode[];
-}
-
-export function readK3d(draft: ConfigBuilder, tree: Tree): void {
-  const count = (name: string, otherwise: number, max: number) => {
-    const countNode = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
-    return countNode === undefined ? otherwise : draft.value(countNode, (text) => countUpTo(max, text)) ?? otherwise;
+/** @param directory the file's directory, or "" for the working directory */
+export function readK3d(draft: ConfigBuilder, tree: Tree, directory: string): void {
+  const field = (name: string) => tree.kind === "mapping" ? tree.entries.get(name) : undefined;
+  const make = (name: string, otherwise: number, max: number) => {
+    const count = field(name);
+    const length = (count && draft.value(count, (text) => countUpTo(max, text))) ?? otherwise;
+    return Array.from({ length }, () => new NodeDraft());
   };
-  const make = (length: number, labels: Record<string, string>) =>
-    Array.from({ length }, (): K3dNode => ({ labels: { ...labels }, taints: [] }));
+  const [servers, agents] = [make("servers", 1, maxControlPlanes), make("agents", 0, maxWorkers)];
+  const cluster: K3dCluster = { servers, agents, mounts: [], disabled: new Set(), webPorts: [] };
   // k3s servers also run pods, so they are not tainted.
-  const nodes = {
-    servers: make(count("servers", 1, maxControlPlanes), { [controlPlaneRole]: "true" }),
-    agents: make(count("agents", 0, maxWorkers), {}),
-  };
-  const { length: servers } = nodes.servers;
-  if (servers % 2 === 0) {
-    draft.refuse(tree, `servers: ${servers}: an odd number is needed; an even one tolerates no more failures`);
+  for (const { labels } of servers) labels[controlPlaneRole] = "true";
+  setControlPlanes(draft, field("servers") ?? tree, servers.length);
+  // The volumes come first, because flags name files in them.
+  const volumes = field("volumes");
+  if (volumes !== undefined) {
+    withFilters(draft, "volume", (each, filters) => readVolume(draft, each, filters, cluster))(volumes);
   }
-  draft.set("controlPlanes", servers, tree);
+  const noContainers = draft.noted("nodes are not containers");
   draft.fields(tree, {
     apiVersion: ignored,
     kind: ignored,
     servers: ignored,
     agents: ignored,
+    volumes: ignored,
+    name: (each) => draft.say("name", each),
     metadata: (each) => draft.fields(each, { name: (name) => draft.say("name", name) }),
     kubeAPI: (each) => readApi(draft, each),
-    image: draft.noted("the Kubernetes version is fixed by this program"),
+    image: draft.noted(versionNote),
     network: draft.noted("there are no containers that would need Docker's networks"),
-    subnet: draft.noted("clusters choose their addresses themselves, so that they never collide"),
+    subnet: draft.noted("this is the range of Docker's network, and nodes here have addresses of the pods' range"),
     token: draft.noted("nodes join by certificates"),
     clusterToken: draft.noted("nodes join by certificates"),
-    volumes: (each) => draft.items(each).forEach((volume) => readVolume(draft, volume)),
+    files: (each) => draft.items(each).forEach((file) => readFile(draft, file, directory)),
     manifests: (each) => draft.items(each).forEach((manifest) => readManifest(draft, manifest)),
-    ports: (each) => draft.items(each).forEach((port) => readPort(draft, port, nodes)),
-    options: (each) => readOptions(draft, each, nodes),
-    env: draft.noted("nodes are not containers"),
+    ports: withFilters(draft, "port", (each, filters) => readPort(draft, each, filters, cluster)),
+    options: (each) => readOptions(draft, each, cluster),
+    env: noContainers,
+    labels: noContainers,
     registries: (each) => readRegistries(draft, each),
-    hostAliases: draft.noted("nodes use this machine's resolver"),
+    hostAliases: draft.noted("nodes use this machine's resolver: hosts in the ConfigMap coredns gives pods more names"),
   });
-  for (const { labels, taints } of [...nodes.servers, ...nodes.agents]) {
-    draft.nodes.push({ isHollow: false, labels, taints });
+  for (const { tree, isRead, nodes, ...mount } of cluster.mounts) {
+    for (const node of nodes) node.mount(draft, tree, mount);
+    if (!isRead) noteSystemMount(draft, tree, mount);
   }
+  const [webPort] = cluster.webPorts;
+  if (webPort !== undefined && !cluster.disabled.has("traefik")) {
+    draft.note(
+      webPort,
+      "there is no Traefik: the port leads to a pod's hostPort. docs/ingress.md says how to reach Ingresses",
+    );
+  }
+  draft.nodes.push(...[...servers, ...agents].map((node) => node.finish()));
+}
+
+/** Returns the handler of a list of values with node filters. A value may also end in `@FILTER;FILTER`. */
+function withFilters(
+  draft: ConfigBuilder,
+  name: string,
+  read: (value: Tree, filters: readonly Tree[]) => void,
+): Handler {
+  return (list) => {
+    for (const item of draft.items(list)) {
+      let [filters, value]: [readonly Tree[], Tree] = [[], scalarAt(item, "")];
+      draft.fields(item, { [name]: (each) => value = each, nodeFilters: (each) => filters = draft.items(each) });
+      const [, text = "", inline = ""] =
+        /^(.*?)(?:@((?:server|agent|loadbalancer|all)[^@/]*))?$/s.exec(draft.text(value)) ?? [];
+      if (text === "") draft.refuse(item, `needs ${name}`);
+      else {read(scalarAt(value, text), [
+          ...filters,
+          ...inline.split(";").filter(Boolean).map((each) => scalarAt(value, each)),
+        ]);}
+    }
+  };
+}
+
+/**
+ * Returns the nodes that match filters such as `server:0`, `agent:*`, `servers:0,2`, `agent:1-3`, `all` or, in v1alpha2,
+ * `agent[0]`. k3d's load balancer is not a node.
+ */
+function selectNodes(draft: ConfigBuilder, filters: readonly Tree[], { servers, agents }: K3dCluster): NodeDraft[] {
+  if (filters.length === 0) return [...servers, ...agents];
+  const selected = filters.flatMap((filter) => {
+    const text = draft.text(filter).replace(/\[(.*)\]/, (_, subset: string) => `:${subset.replace(":", "-")}`);
+    const [, group, subset = "*"] = /^(server|agent|loadbalancer|all)s?(?::([\d,*-]+))?(?::[a-z]+)?$/.exec(text) ?? [];
+    if (group === undefined) draft.refuse(filter, `"${text}" is not a node filter such as server:0, agent:* or all`);
+    if (group === "all") return [...servers, ...agents];
+    if (group !== "server" && group !== "agent") return [];
+    const all = group === "server" ? servers : agents;
+    if (subset === "*") return all;
+    const [from = "", to] = subset.split("-");
+    const found = to === undefined
+      ? subset.split(",").flatMap((index) => all[Number(index)] ?? [])
+      : all.slice(Number(from), to === "" ? undefined : Number(to) + 1);
+    if (found.length === 0) draft.note(filter, `no node matches ${text}`);
+    return found;
+  });
+  return [...new Set(selected)];
 }
 
 function readApi(draft: ConfigBuilder, tree: Tree): void {
   draft.fields(tree, {
-    host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, draft.noted("the kubeconfig says 127.0.0.1")),
+    host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, (each) => {
+      readSans(draft, each);
+      draft.note(each, "the API's certificate has that name, but the kubeconfig says 127.0.0.1");
+    }),
     hostIP: (each) => readListen(draft, each),
-    hostPort: (each) => draft.say("port", each),
+    hostPort: draft.only(/^(0|random)$/, (each) => draft.say("port", each)),
   });
 }
 
-function readVolume(draft: ConfigBuilder, tree: Tree): void {
-  draft.fields(tree, {
-    nodeFilters: ignored,
-    volume(each) {
-      const [hostPath = "", containerPath = hostPath, options = ""] =
-        draft.value(each, path)?.split("@")[0]?.split(":") ?? [];
-      const readOnly = [containerPath, ...options.split(",")].some((option) => /^(r?ro|readonly)$/i.test(option));
-      requireSamePath(draft, { tree: each, hostPath, containerPath, readOnly });
-    },
-  });
+function readVolume(draft: ConfigBuilder, tree: Tree, filters: readonly Tree[], cluster: K3dCluster): void {
+  // k3d has short names for some directories of k3s.
+  const text = draft.text(tree).replace(/:k3s-manifests(-custom)?\b/, ":/var/lib/rancher/k3s/server/manifests")
+    .replace(/:k3s-storage\b/, ":/var/lib/rancher/k3s/storage");
+  if (/^\w[\w.-]+:/.test(text)) {
+    return draft.refuse(tree, "Docker's named volumes do not exist here: mount a directory, such as ./data");
+  }
+  const found = draft.value(scalarAt(tree, text), mount);
+  if (found === undefined) return;
+  if (manifestsPath.test(found.nodePath)) return void draft.manifests.push({ path: found.hostPath });
+  const nodes = selectNodes(draft, filters, cluster);
+  if (nodes.length === 0) draft.note(tree, "no node has this volume");
+  cluster.mounts.push({ ...found, tree, nodes });
+}
+
+function readFile(draft: ConfigBuilder, tree: Tree, directory: string): void {
+  draft.fields(tree, { source: ignored, destination: ignored, description: ignored, nodeFilters: ignored });
+  const [source, destination] = [
+    tree.kind === "mapping" ? tree.entries.get("source") : undefined,
+    draft.textOf(tree, "destination"),
+  ];
+  if (source?.kind !== "scalar") return draft.refuse(tree, "needs source");
+  if (!manifestsPath.test(destination)) {
+    return draft.refuse(tree, `only manifests are taken from files: for ${destination}, mount a file with volumes`);
+  }
+  // As in k3d, a source of one line is a path, relative to the configuration file.
+  if (source.text.trim().includes("\n")) addManifest(draft, tree, destination, source.text);
+  else draft.manifests.push({ path: resolve(directory, source.text.trim()) });
 }
 
 function readManifest(draft: ConfigBuilder, tree: Tree): void {
   let [name, text] = [tree.path, ""];
   draft.fields(tree, { name: (each) => name = draft.text(each), manifest: (each) => text = draft.text(each) });
-  if (text !== "") draft.manifests.push({ name, text });
+  if (text !== "") addManifest(draft, tree, name, text);
 }
 
-/** Reads a port mapping of the form `[ADDRESS:][HOSTPORT:]PORT[/PROTOCOL][@FILTER]`. */
-function readPort(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
-  let [filters, port]: [string[], Tree | null] = [[], null];
-  draft.fields(tree, {
-    port: (each) => port = each,
-    nodeFilters: (each) => filters = draft.items(each).map((filter) => draft.text(filter)),
-  });
-  if (port === null) return draft.refuse(tree, "a port is needed, such as 8080:80");
-  const [mapping = "", filter] = draft.text(port).split("@");
-  const [ports = "", protocol = "tcp"] = mapping.split("/");
-  if (protocol.toLowerCase() !== "tcp") return draft.refuse(port, "only TCP can be forwarded");
-  const node = nodeOf([...filters, ...filter === undefined ? [] : [filter]], nodes);
-  const parts = ports.split(":");
-  const read = (text: string) =>
-    draft.value({ kind: "scalar", text, line: tree.line, path: `${tree.path}.port` }, portNumber);
-  const nodePort = read(parts.at(-1) ?? "");
-  const hostPort = parts.length === 1 ? nodePort : read(parts.at(-2) ?? "");
-  const listenAddress = parts.length > 2 ? parts[0] ?? loopback : loopback;
-  if (nodePort === undefined || hostPort === undefined) return;
-  draft.addPort(tree, { listenAddress, hostPort, nodePort, ...(node === null ? {} : { node }) });
+function addManifest(draft: ConfigBuilder, tree: Tree, name: string, text: string): void {
+  if (!/apiVersion"?:\s*["']?helm\.cattle\.io\//.test(text)) return void draft.manifests.push({ name, text });
+  draft.note(tree, `${name} is not applied, because it is for the Helm controller of k3s: install its chart with helm`);
 }
 
-/** Returns the single node that the filters select, or null for k3d's load balancer, which covers all nodes. */
-function nodeOf(filters: readonly string[], { servers }: K3dNodes): string | null {
-  const [, group = "", index] = /^(server|agent)s?:(\d+)(?::direct)?$/.exec(filters[0] ?? "") ?? [];
-  if (index === undefined || filters.length > 1) return null;
-  return `worker-${Number(index) + 1 + (group === "agent" ? servers.length : 0)}`;
+/** Reads a port mapping. A filter of several nodes, or of k3d's load balancer, stands for any node. */
+function readPort(draft: ConfigBuilder, tree: Tree, filters: readonly Tree[], cluster: K3dCluster): void {
+  const all = [...cluster.servers, ...cluster.agents];
+  const [only, ...others] = filters.length === 0 ? [] : selectNodes(draft, filters, cluster);
+  const isBalanced = only === undefined || others.length > 0 ||
+    filters.some((each) => draft.text(each).startsWith("loadbalancer"));
+  const mappings = draft.value(tree, portMappings) ?? [];
+  for (const mapping of mappings) {
+    draft.addPort(tree, { ...mapping, ...!isBalanced && { node: `worker-${all.indexOf(only) + 1}` } });
+  }
+  if (mappings.some(({ nodePort }) => nodePort === 80 || nodePort === 443)) cluster.webPorts.push(tree);
+  if (/^[^:]+:.*:/.test(draft.text(tree))) return;
+  draft.noteOnce(tree, "ports listen on 127.0.0.1, where k3d takes 0.0.0.0: 0.0.0.0:8080:80 lets other machines in");
 }
 
-/** Returns the nodes that match filters such as `server:0`, `agent:*`, `servers:0,2`, `agent:1-3` or `all`. */
-function selectNodes(filters: readonly string[], { servers, agents }: K3dNodes): readonly K3dNode[] {
-  if (filters.length === 0 || filters.includes("all")) return [...servers, ...agents];
-  return filters.flatMap((filter) => {
-    const [, group, subset = "*"] = /^(server|agent)s?(?::([\d,*-]+))?/.exec(filter) ?? [];
-    if (group === undefined) return [];
-    const all = group === "server" ? servers : agents;
-    const [from = "", to = ""] = subset.includes("-") ? subset.split("-") : [];
-    if (subset.includes("-")) return all.slice(Number(from), to === "" ? undefined : Number(to) + 1);
-    return subset === "*" ? all : subset.split(",").flatMap((index) => all[Number(index)] ?? []);
-  });
-}
-
-function readOptions(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
-  const kubeconfig = draft.refused(
-    "the context is always written and used: set KUBECONFIG to a file of its own for it",
-  );
-  const unless = (handler: Handler): Handler => (each) => {
-    if (draft.text(each) !== "" && !draft.isTrue(each)) handler({ ...each, kind: "scalar", text: "unwanted" });
+function readOptions(draft: ConfigBuilder, tree: Tree, cluster: K3dCluster): void {
+  const unchangedKubeconfig: Handler = (each) => {
+    if (draft.text(each) === "" || draft.isTrue(each)) return;
+    draft.refuse(
+      each,
+      "the context is always written and used: remove this, and set KUBECONFIG to a file of its own for it",
+    );
   };
-  const noContainersNote = draft.noted("nodes are not containers");
+  const memoryOf = (nodes: readonly NodeDraft[]): Handler => (each) => {
+    const bytes = draft.value(each, dockerMemory);
+    for (const node of nodes) node.set("memoryBytes", bytes);
+  };
   draft.fields(tree, {
     k3d: (each) =>
       draft.fields(each, {
         wait: ignored,
-        timeout: (value) => draft.say("wait", value),
+        timeout: draft.only(/^0s?$/, (value) => draft.say("wait", value)),
         disableLoadbalancer: ignored,
         disableImageVolume: ignored,
+        disableHostIPInjection: draft.noted("host.k3d.internal always resolves"),
         disableRollback: (value) => draft.say("retain", value),
         loadbalancer: draft.noted("the balancer has no settings"),
-        nodeHookActions: draft.refused("nothing is run on nodes"),
+        nodeHookActions: draft.refused("nothing is run on nodes: remove it to create the cluster"),
       }),
-    k3s: (each) => readK3s(draft, each, nodes),
+    k3s: (each) => readK3s(draft, each, cluster),
     kubeconfig: (each) =>
-      draft.fields(each, { updateDefaultKubeconfig: unless(kubeconfig), switchCurrentContext: unless(kubeconfig) }),
+      draft.fields(each, { updateDefaultKubeconfig: unchangedKubeconfig, switchCurrentContext: unchangedKubeconfig }),
     runtime: (each) =>
       draft.fields(each, {
-        gpuRequest: draft.refused("pods get no GPUs here"),
-        serversMemory: (value) => refuseRestriction(draft, "serversMemory", value),
-        agentsMemory: (value) => refuseRestriction(draft, "agentsMemory", value),
-      }, noContainersNote),
+        gpuRequest: draft.refused("pods get no GPUs here: remove it to create the cluster"),
+        serversMemory: memoryOf(cluster.servers),
+        agentsMemory: memoryOf(cluster.agents),
+      }, draft.noted("nodes are not containers")),
   });
 }
 
-function readK3s(draft: ConfigBuilder, tree: Tree, nodes: K3dNodes): void {
-  const filtered = (name: string, read: (each: Tree, of: readonly K3dNode[]) => void) => (list: Tree) => {
-    for (const item of draft.items(list)) {
-      let [filters, value]: [string[], Tree | null] = [[], null];
-      draft.fields(item, {
-        [name]: (each) => value = each,
-        nodeFilters: (each) => filters = draft.items(each).map((filter) => draft.text(filter)),
-      });
-      if (value !== null) read(value, selectNodes(filters, nodes));
+/** Parses a size as Docker does, for which `1g`, `1GB` and `1Gi` are all powers of 1024. */
+function dockerMemory(text: string): number {
+  const [, number, prefix = ""] = /^([\d.,]+) ?([kmgtp])?i?b?$/i.exec(normalizeToAscii(text)) ?? [];
+  if (number === undefined) throw new ValueError("Not a size such as 512m or 2g.");
+  return memory(prefix === "" ? number : `${number}${prefix.toUpperCase()}i`);
+}
+
+function readK3s(draft: ConfigBuilder, tree: Tree, cluster: K3dCluster): void {
+  const flagsOf = (nodes: readonly NodeDraft[]): Handler => (list) => {
+    const items = draft.items(list);
+    for (const [i, item] of items.entries()) {
+      // A flag's value may be the next item.
+      const [text, next = "-"] = [item, ...items.slice(i + 1, i + 2)].map((each) => draft.text(each));
+      if (i > 0 && !text?.startsWith("-")) continue;
+      readK3sFlag(draft, scalarAt(item, next.startsWith("-") ? text ?? "" : `${text}=${next}`), { ...cluster, nodes });
     }
   };
-  const label = (each: Tree, of: readonly K3dNode[]) => {
-    for (const node of of) Object.assign(node.labels, labelsOfText(draft, each));
-  };
   draft.fields(tree, {
-    nodeLabels: filtered("label", label),
-    extraArgs: filtered("arg", (each, of) => {
-      const [, name = "", value = ""] = /^--([\w-]+)(?:[= ](.*))?$/s.exec(normalizeToAscii(draft.text(each))) ?? [];
-      const valueNode: Tree = { kind: "scalar", text: value, line: each.line, path: each.path };
-      if (name === "node-label") return label(valueNode, of);
-      if (name === "node-taint") {
-        const taint = taintOf(draft, valueNode);
-        return taint === null ? undefined : of.forEach(({ taints }) => taints.push(taint));
-      }
-      readK3sFlag(draft, name, valueNode);
+    nodeLabels: withFilters(draft, "label", (each, filters) => {
+      for (const { labels } of selectNodes(draft, filters, cluster)) Object.assign(labels, labelsOfText(draft, each));
     }),
+    extraArgs: withFilters(
+      draft,
+      "arg",
+      (each, filters) => readK3sFlag(draft, each, { ...cluster, nodes: selectNodes(draft, filters, cluster) }),
+    ),
+    extraServerArgs: flagsOf(cluster.servers),
+    extraAgentArgs: flagsOf(cluster.agents),
   });
-}
-
-function readK3sFlag(draft: ConfigBuilder, name: string, value: Tree): void {
-  const [, argument = "", rest = ""] = /^([^=]+)=?(.*)$/s.exec(draft.text(value)) ?? [];
-  // The k3s components that these flags disable do not exist here anyway.
-  if (/^(disable|no-deploy|disable-cloud-controller|disable-helm-controller)$/.test(name)) return;
-  if (name === "kubelet-arg") return readKubeletFlag(draft, argument, { ...value, kind: "scalar", text: rest });
-  if (name === "kube-apiserver-arg") {
-    return readApiServerFlag(draft, argument, { ...value, kind: "scalar", text: rest }, []);
-  }
-  if (
-    /^(tls-san|flannel-backend|disable-network-policy|disable-kube-proxy|(cluster|service)-cidr|cluster-dns)$/.test(
-      name,
-    )
-  ) {
-    return draft.note(value, `${name}: the cluster manages its networks and certificates itself`);
-  }
-  draft.refuse(value, `k3s's flag ${name} ${unsupportedText}`);
 }
 
 function readRegistries(draft: ConfigBuilder, tree: Tree): void {
@@ -225,19 +274,24 @@ function readRegistries(draft: ConfigBuilder, tree: Tree): void {
     use: mirrors,
     config: mirrors,
     create(each) {
-      let port = registryPort;
+      // Up to v1alpha2, this is a switch.
+      if (each.kind === "scalar" && !draft.isTrue(each)) return;
+      const given = draft.textOf(each, "hostPort");
+      const port = ["", "random"].includes(given) ? registryPort : given;
       const ownRegistryNote = draft.noted("the registry is the cluster's own, on 127.0.0.1");
-      draft.fields(each, {
-        name: (name) => draft.note(name, `images are pushed to, and run from, localhost:${port}`),
-        host: draft.only(/^(127\.0\.0\.1|localhost|0\.0\.0\.0)$/, ownRegistryNote),
-        hostPort(value) {
-          if (draft.text(value) !== "random") port = draft.text(value);
-        },
-        image: ownRegistryNote,
-        proxy: ownRegistryNote,
-        volumes: ownRegistryNote,
-      });
-      draft.say("registry", { kind: "scalar", text: port, line: each.line, path: `${each.path}.hostPort` });
+      if (each.kind !== "scalar") {
+        draft.fields(each, {
+          name: ignored,
+          host: draft.only(/^(127\.0\.0\.1|localhost)$/, ownRegistryNote),
+          hostPort: ignored,
+          image: ownRegistryNote,
+          proxy: ownRegistryNote,
+          volumes: ownRegistryNote,
+          enforcePortMatch: ignored,
+        });
+      }
+      draft.note(each, `images are pushed to, and run from, localhost:${port}`);
+      draft.say("registry", { ...scalarAt(each, port), path: `${each.path}.hostPort` });
     },
   });
 }

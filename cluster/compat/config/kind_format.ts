@@ -1,11 +1,19 @@
+import { nodePath, path } from "../../options/mod.ts";
+import {
+  ipv4Text,
+  noteSystemMount,
+  readFeatureGates,
+  readRuntimeConfig,
+  readSubnet,
+  setControlPlanes,
+  versionNote,
+} from "./cluster_fields.ts";
+import type { FileMount } from "./component_flags.ts";
 import type { Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { path } from "../../options/mod.ts";
-import { featureGatesHint, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
-import { controlPlaneRole, labelsOf, portMappingOf, readListen } from "./node_fields.ts";
-import { type Handler, ignored } from "./reading.ts";
-import { refuseRestriction } from "./restrictions.ts";
-import type { Taint } from "../../model/mod.ts";
+import { applyPatch, jsonPatchesOf, mergePatchesOf, type Patch } from "./kubeadm_patches.ts";
+import { controlPlaneRole, labelsOf, NodeDraft, portMappingOf, readListen } from "./node_fields.ts";
+import { ignored, isEmptyOrFalse } from "./reading.ts";
 
 /** kind's configuration: https://kind.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha4. */
 export const kindFormat = { apiVersion: "kind.x-k8s.io/v1alpha4", kind: "Cluster" } as const;
@@ -19,7 +27,7 @@ const containerdNote = "this machine pulls images itself: docs/images.md says ho
 
 export function readKind(draft: ConfigBuilder, tree: Tree): void {
   let nodes: KindNode[] = [];
-  let patches: Tree | null = null;
+  const patches = new PatchList(draft);
   draft.fields(tree, {
     apiVersion: ignored,
     kind: ignored,
@@ -27,14 +35,9 @@ export function readKind(draft: ConfigBuilder, tree: Tree): void {
     nodes: (each) =>
       nodes = draft.items(each).map((node) => ({ tree: node, isControlPlane: isControlPlane(draft, node) })),
     networking: (each) => readNetworking(draft, each),
-    featureGates: draft.noted(featureGatesHint),
-    runtimeConfig(each) {
-      if (!refuseRestriction(draft, "runtimeConfig", each)) {
-        draft.noted("the APIs that are served are always the same")(each);
-      }
-    },
-    kubeadmConfigPatches: (each) => patches = each,
-    kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
+    featureGates: (each) => readFeatureGates(draft, each),
+    runtimeConfig: (each) => readRuntimeConfig(draft, each),
+    ...patches.handlers,
     containerdConfigPatches: draft.noted(containerdNote),
     containerdConfigPatchesJSON6902: draft.noted(containerdNote),
   });
@@ -42,18 +45,31 @@ export function readKind(draft: ConfigBuilder, tree: Tree): void {
     nodes = [{ tree: { kind: "mapping", entries: new Map(), line: tree.line, path: "nodes" }, isControlPlane: true }];
   }
   const controlPlanes = nodes.filter((node) => node.isControlPlane).length;
-  if (controlPlanes % 2 === 0) {
-    draft.refuse(
-      tree,
-      `nodes: ${controlPlanes} control planes: an odd number is needed; an even one tolerates no more failures`,
-    );
-  }
-  draft.set("controlPlanes", controlPlanes, tree);
+  setControlPlanes(draft, { ...tree, path: "nodes" }, controlPlanes);
   // As with kubeadm, control-plane nodes run pods only if there are no workers.
   const isTainted = controlPlanes < nodes.length;
   const first = nodes.findIndex((node) => node.isControlPlane);
-  const seen = new Set<Tree>();
-  nodes.forEach((node, i) => readNode(draft, node, { number: i + 1, isFirst: i === first, isTainted, patches, seen }));
+  nodes.forEach((node, i) =>
+    readNode(draft, node, { number: i + 1, isFirst: i === first, isTainted, patches: patches.all })
+  );
+}
+
+/** The patches of the cluster or of a node. As in kind, the JSON patches come last. */
+class PatchList {
+  readonly handlers;
+  #merging: readonly Patch[] = [];
+  #json: readonly Patch[] = [];
+
+  constructor(draft: ConfigBuilder) {
+    this.handlers = {
+      kubeadmConfigPatches: (each: Tree) => this.#merging = mergePatchesOf(draft, each),
+      kubeadmConfigPatchesJSON6902: (each: Tree) => this.#json = jsonPatchesOf(draft, each),
+    };
+  }
+
+  get all(): readonly Patch[] {
+    return [...this.#merging, ...this.#json];
+  }
 }
 
 function isControlPlane(draft: ConfigBuilder, node: Tree): boolean {
@@ -72,86 +88,82 @@ interface NodePosition {
   readonly isFirst: boolean;
   readonly isTainted: boolean;
   /** The cluster-level kubeadm patches. */
-  readonly patches: Tree | null;
-  /** The patches that an earlier node has read. */
-  readonly seen: Set<Tree>;
+  readonly patches: readonly Patch[];
 }
 
 function readNode(draft: ConfigBuilder, { tree, isControlPlane }: KindNode, position: NodePosition): void {
-  let labels: Record<string, string> = {};
-  let taints: readonly Taint[] = isControlPlane && position.isTainted
-    ? [{ key: controlPlaneRole, effect: "NoSchedule" }]
-    : [];
-  const mounts: NodeMount[] = [];
-  const patches = position.patches === null ? [] : [...draft.items(position.patches)];
+  const node = new NodeDraft();
+  if (isControlPlane) node.labels[controlPlaneRole] = "";
+  if (isControlPlane && position.isTainted) node.taints.push({ key: controlPlaneRole, effect: "NoSchedule" });
+  const mounts: FileMount[] = [];
+  const patches = new PatchList(draft);
   draft.fields(tree, {
     role: ignored,
-    image: noteOnce(draft, "image", "the Kubernetes version is fixed by this program"),
-    labels: (each) => labels = labelsOf(draft, each),
+    image: (each) => isEmptyOrFalse(each) || draft.noteOnce({ ...each, path: "image" }, versionNote),
+    labels: (each) => Object.assign(node.labels, labelsOf(draft, each)),
     containerLabels: draft.noted("nodes are not containers"),
-    extraMounts: (each) => draft.items(each).forEach((mount) => mounts.push(readMount(draft, mount))),
-    extraPortMappings: (each) =>
-      draft.items(each).forEach((item) => portMappingOf(draft, item, "containerPort", `worker-${position.number}`)),
-    gpus: draft.refused("pods get no GPUs here"),
-    kubeadmConfigPatches: (each) => patches.push(...draft.items(each)),
-    kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
+    extraMounts: (each) => mounts.push(...draft.items(each).flatMap((mount) => readMount(draft, mount) ?? [])),
+    extraPortMappings: (each) => draft.items(each).forEach((item) => readPort(draft, item, position.number)),
+    gpus: draft.refused("pods get no GPUs here: remove it to create the cluster"),
+    ...patches.handlers,
   });
-  for (const patch of patches) {
-    const said = readKubeadmPatches(draft, patch, { ...position, mounts });
-    labels = { ...labels, ...said.labels };
-    taints = said.taints ?? taints;
+  const target = { node, isFirst: position.isFirst, mounts };
+  for (const patch of position.patches) applyPatch(draft, patch, target);
+  for (const patch of patches.all) {
+    if (applyPatch(draft, patch, target)) continue;
+    const who = position.isFirst ? "the first control plane" : "any node but the first control plane";
+    draft.note(patch.fields, `as in kind, ${who} reads no ${patch.kind}`);
   }
-  for (const mount of mounts) requireSamePath(draft, mount);
-  if (isControlPlane) labels = { [controlPlaneRole]: "", ...labels };
-  draft.nodes.push({ isHollow: false, labels, taints });
+  for (const { tree, isRead, ...mount } of mounts) {
+    // A component's file is copied into the cluster's directory, so a mount of that file alone has done its job.
+    if (isRead && mount.nodePath.startsWith("/etc/kubernetes/")) continue;
+    node.mount(draft, tree, mount);
+    if (!isRead) noteSystemMount(draft, tree, mount);
+  }
+  draft.nodes.push(node.finish());
 }
 
-/** Returns a handler that adds its note only once, even if several nodes set the field. */
-function noteOnce(draft: ConfigBuilder, field: string, why: string): Handler {
-  return (tree) => {
-    if (!draft.notes.some((note) => note.endsWith(why))) draft.noted(why)({ ...tree, path: field });
+function readPort(draft: ConfigBuilder, tree: Tree, number: number): void {
+  portMappingOf(draft, tree, "containerPort", `worker-${number}`);
+  if (draft.textOf(tree, "listenAddress") !== "") return;
+  draft.noteOnce(
+    tree,
+    "ports listen on 127.0.0.1, where kind takes 0.0.0.0: listenAddress: 0.0.0.0 lets other machines in",
+  );
+}
+
+function readMount(draft: ConfigBuilder, tree: Tree): FileMount | null {
+  const mount: { hostPath?: string | undefined; nodePath?: string | undefined; readOnly: boolean } = {
+    readOnly: false,
   };
-}
-
-function readMount(draft: ConfigBuilder, tree: Tree): NodeMount {
-  let [hostPath, containerPath, readOnly] = ["", "", false];
+  const problems = draft.problems.length;
   draft.fields(tree, {
-    hostPath: (each) => hostPath = draft.value(each, path) ?? "",
-    containerPath: (each) => containerPath = draft.text(each),
-    readOnly: (each) => readOnly = draft.isTrue(each),
-    selinuxRelabel: ignored,
-    propagation: ignored,
+    hostPath: (each) => mount.hostPath = draft.value(each, path),
+    containerPath: (each) => mount.nodePath = draft.value(each, nodePath),
+    readOnly: (each) => mount.readOnly = draft.isTrue(each),
+    selinuxRelabel: draft.noted("the host's files keep their labels"),
+    propagation: draft.only(
+      /^(None|HostToContainer)$/,
+      draft.noted("a pod's own mountPropagation decides what reaches the host"),
+    ),
   });
-  return { tree, hostPath, containerPath, readOnly };
-}
-
-/** Accepts a node mount only if its host and container paths are equal, because nodes use the host's filesystem. */
-export function requireSamePath(
-  draft: ConfigBuilder,
-  { tree, hostPath, containerPath, readOnly, isRead }: NodeMount,
-): void {
-  if (isRead === true) return;
-  if (readOnly === true) {
-    const hint = "remove that, and set readOnly in the pods' volumeMounts";
-    return draft.refuse(tree, `a node's mount cannot be readOnly (:ro), so pods could change ${hostPath}: ${hint}`);
+  if (mount.hostPath !== undefined && mount.nodePath !== undefined) {
+    return { tree, hostPath: mount.hostPath, nodePath: mount.nodePath, readOnly: mount.readOnly };
   }
-  // Disable node isolation, which would hide the host path.
-  if (hostPath === containerPath) return draft.set("isolateNodes", false, tree);
-  const way = `pods see this machine's own files: name ${hostPath} in their hostPath volumes, and leave this out`;
-  draft.refuse(tree, way);
+  if (draft.problems.length === problems) draft.refuse(tree, "a mount has a hostPath and a containerPath");
+  return null;
 }
 
 function readNetworking(draft: ConfigBuilder, tree: Tree): void {
-  const addressesNote = "clusters choose their addresses themselves, so that they never collide";
   draft.fields(tree, {
-    ipFamily: draft.only(/^ipv4$/i, draft.refused("clusters speak IPv4 alone")),
+    ipFamily: draft.only(/^ipv4$/i, draft.refused(ipv4Text)),
     apiServerPort(each) {
       // In kind, 0 and -1 mean any free port.
       if (!["0", "-1"].includes(draft.text(each))) draft.say("port", each);
     },
     apiServerAddress: (each) => readListen(draft, each),
-    podSubnet: draft.noted(addressesNote),
-    serviceSubnet: draft.noted(addressesNote),
+    podSubnet: (each) => readSubnet(draft, "podCidr", each),
+    serviceSubnet: (each) => readSubnet(draft, "serviceCidr", each),
     disableDefaultCNI: draft.noted("pods have a network from the start, and need no plug-in for it"),
     kubeProxyMode: draft.only(
       /^(iptables|nftables|ipvs)$/,

@@ -1,90 +1,88 @@
+/** Reads kind's patches of kubeadm's configuration. */
+import { domainHandler, readSans, readSubnet, unsupportedText, versionNote } from "./cluster_fields.ts";
+import { type FileMount, readApiServerFlag, readComponentFlag } from "./component_flags.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { labelsOfText, taintOf } from "./node_fields.ts";
-import { ignored } from "./reading.ts";
-import { refuseRestriction } from "./restrictions.ts";
-import type { Taint } from "../../model/mod.ts";
+import { readKubeletSetting } from "./kubelet_settings.ts";
+import { type NodeDraft, taintOf } from "./node_fields.ts";
+import { type Handler, ignored } from "./reading.ts";
 
-/** A host directory that kind mounts into a node, possibly at a different path. */
-export interface NodeMount {
-  readonly tree: Tree;
-  readonly hostPath: string;
-  readonly containerPath: string;
-  readonly readOnly?: boolean;
-  /** Set once an apiserver file flag has been resolved to a host path through this mount. */
-  isRead?: true;
+/** One document of a patch. */
+export interface Patch {
+  readonly kind: string;
+  readonly fields: Tree;
 }
 
-interface PatchedNode {
-  readonly labels: Readonly<Record<string, string>>;
-  /** Null if the patch does not set taints. */
-  readonly taints: readonly Taint[] | null;
+export interface PatchTarget {
+  readonly node: NodeDraft;
+  /** True for the node on which kubeadm would run `init`. The others would run `join`. */
+  readonly isFirst: boolean;
+  readonly mounts: readonly FileMount[];
 }
 
-/** Maps kube-apiserver flags to the corresponding flags of `up`. */
-const apiServerTexts: Readonly<Record<string, string>> = {
-  "enable-admission-plugins": "enableAdmissionPlugins",
-  "disable-admission-plugins": "disableAdmissionPlugins",
-  "event-ttl": "eventTtl",
-  "oidc-issuer-url": "oidcIssuerUrl",
-  "oidc-client-id": "oidcClientId",
-  "oidc-username-claim": "oidcUsernameClaim",
-  "oidc-username-prefix": "oidcUsernamePrefix",
-  "oidc-groups-claim": "oidcGroupsClaim",
-  "oidc-groups-prefix": "oidcGroupsPrefix",
-};
-const apiServerFiles: Readonly<Record<string, string>> = {
-  "audit-policy-file": "auditPolicy",
-  "authentication-config": "authenticationConfig",
-  "authentication-token-webhook-config-file": "authenticationTokenWebhookConfigFile",
-  "encryption-provider-config": "encryptionProviderConfig",
-  "oidc-ca-file": "oidcCaFile",
-  "token-auth-file": "tokenAuthFile",
-};
+const head = { apiVersion: ignored, kind: ignored, metadata: ignored };
 
-export const unsupportedText = "has no counterpart here: remove it to create the cluster";
-
-/**
- * Reads the supported parts of kind's kubeadm patches: node labels, taints and apiserver flags.
- * @param position `isFirst` selects InitConfiguration rather than JoinConfiguration. `seen` holds the patches already
- * read, so that a cluster-level patch is reported only once.
- */
-export function readKubeadmPatches(
-  draft: ConfigBuilder,
-  patch: Tree,
-  position: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[]; readonly seen: Set<Tree> },
-): PatchedNode {
-  let node: PatchedNode = { labels: {}, taints: null };
-  for (const document of documentsOf(draft, patch)) {
-    const kind = draft.textOf(document, "kind");
-    const isOwn = kind === (position.isFirst ? "InitConfiguration" : "JoinConfiguration");
-    if (kind === "InitConfiguration" || kind === "JoinConfiguration") {
-      if (!isOwn) continue;
-      draft.fields(document, {
-        apiVersion: ignored,
-        kind: ignored,
-        nodeRegistration: (each) => node = readRegistration(draft, each),
-      }, draft.refused(unsupportedText));
-    } else if (kind === "ClusterConfiguration") {
-      if (!position.isFirst) continue;
-      draft.fields(document, {
-        apiVersion: ignored,
-        kind: ignored,
-        metadata: ignored,
-        apiServer: (each) => readApiServer(draft, each, position.mounts),
-      }, draft.refused(unsupportedText));
-    } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
-      if (!position.seen.has(patch)) readComponentConfiguration(draft, document, kind);
-    } else draft.refuse(document, `"${kind}" is not a kubeadm configuration kind`);
-  }
-  position.seen.add(patch);
-  return node;
+/** Reads the list `kubeadmConfigPatches`. */
+export function mergePatchesOf(draft: ConfigBuilder, tree: Tree): Patch[] {
+  return draft.items(tree).flatMap((item) => documentsOf(draft, item)).map((fields) => ({
+    kind: draft.textOf(fields, "kind"),
+    fields,
+  }));
 }
 
-function readComponentConfiguration(draft: ConfigBuilder, document: Tree, kind: string): void {
-  draft.note(document, `a ${kind} is not read`);
-  if (document.kind !== "mapping") return;
-  for (const [name, value] of document.entries) refuseRestriction(draft, name, value);
+/** Reads the list `kubeadmConfigPatchesJSON6902`, with each operation as the merge patch that has its effect. */
+export function jsonPatchesOf(draft: ConfigBuilder, tree: Tree): Patch[] {
+  return draft.items(tree).flatMap((item) => {
+    let operations: readonly Tree[] = [];
+    draft.fields(item, {
+      group: ignored,
+      version: ignored,
+      kind: ignored,
+      name: ignored,
+      patch: (each) => operations = documentsOf(draft, each).flatMap((document) => draft.items(document)),
+    });
+    return operations.flatMap((operation) => {
+      const value = operation.kind === "mapping" ? operation.entries.get("value") : undefined;
+      const names = draft.textOf(operation, "path").split("/").slice(1);
+      if (
+        value === undefined || !["add", "replace"].includes(draft.textOf(operation, "op")) ||
+        names.length > maxPatchDepth
+      ) {
+        draft.refuse(operation, "only add and replace, with a value, can be read: remove it to create the cluster");
+        return [];
+      }
+      const { line, path } = value;
+      const fields = names.reduceRight(
+        (inner: Tree, name): Tree =>
+          /^(-|\d+)$/.test(name) ? { kind: "listing", items: [inner], line, path } : {
+            kind: "mapping",
+            entries: new Map([[name.replaceAll("~1", "/").replaceAll("~0", "~"), inner]]),
+            line,
+            path,
+          },
+        value,
+      );
+      return { kind: draft.textOf(item, "kind"), fields };
+    });
+  });
+}
+
+const maxPatchDepth = 16;
+
+/** Applies a patch to a node. @returns false if kubeadm would not read that kind of document on this node */
+export function applyPatch(draft: ConfigBuilder, { kind, fields }: Patch, target: PatchTarget): boolean {
+  const each = (read: (name: string, value: Tree) => void) => {
+    if (fields.kind !== "mapping") return draft.refuse(fields, "must have fields");
+    for (const [name, value] of fields.entries) if (!Object.hasOwn(head, name)) read(name, value);
+  };
+  if (kind === "KubeletConfiguration") each((name, value) => readKubeletSetting(draft, target.node, name, value));
+  else if (kind === "KubeProxyConfiguration") each((name, value) => readComponentFlag(draft, "proxy", [name, value]));
+  else if (!["InitConfiguration", "JoinConfiguration", "ClusterConfiguration"].includes(kind)) {
+    draft.refuse(fields, `"${kind}" is not a kubeadm configuration kind`);
+  } else if ((kind === "JoinConfiguration") === target.isFirst) return false;
+  else if (kind === "ClusterConfiguration") readCluster(draft, fields, target.mounts);
+  else readRegistration(draft, fields, target.node);
+  return true;
 }
 
 function documentsOf(draft: ConfigBuilder, patch: Tree): readonly Tree[] {
@@ -98,87 +96,75 @@ function documentsOf(draft: ConfigBuilder, patch: Tree): readonly Tree[] {
   }
 }
 
-function readRegistration(draft: ConfigBuilder, tree: Tree): PatchedNode {
-  let labels: Record<string, string> = {};
-  let taints: Taint[] | null = null;
+function readRegistration(draft: ConfigBuilder, tree: Tree, node: NodeDraft): void {
+  const noKubeadm = draft.noted("nodes start without kubeadm");
   draft.fields(tree, {
-    kubeletExtraArgs(each) {
-      for (const [name, value] of argumentsOf(draft, each)) {
-        if (name === "node-labels") labels = labelsOfText(draft, value);
-        else readKubeletFlag(draft, name, value);
-      }
+    ...head,
+    nodeRegistration(registration) {
+      let flags: (readonly [string, Tree])[] = [];
+      draft.fields(registration, {
+        kubeletExtraArgs: (each) => flags = argumentsOf(draft, each),
+        taints: (each) => node.taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
+      }, draft.noted("nodes are registered by themselves"));
+      for (const [name, value] of flags) readKubeletSetting(draft, node, name, value);
     },
-    taints: (each) => taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
-  }, draft.noted("nodes are registered by themselves"));
-  return { labels, taints };
-}
-
-function readApiServer(draft: ConfigBuilder, tree: Tree, mounts: readonly NodeMount[]): void {
-  const volumes: NodeMount[] = [];
-  const args: (readonly [string, Tree])[] = [];
-  draft.fields(tree, {
-    extraArgs: (each) => args.push(...argumentsOf(draft, each)),
-    extraVolumes: (each) => draft.items(each).forEach((volume) => volumes.push(readVolume(draft, volume))),
-    certSANs: draft.noted("the API listens on 127.0.0.1 alone, and is certified for it"),
+    skipPhases: noKubeadm,
+    timeouts: noKubeadm,
+    localAPIEndpoint: noKubeadm,
+    bootstrapTokens: noKubeadm,
+    discovery: noKubeadm,
+    controlPlane: noKubeadm,
   }, draft.refused(unsupportedText));
-  for (const [name, value] of args) readApiServerFlag(draft, name, value, [volumes, mounts]);
 }
 
-export const featureGatesHint = "set the supported feature gates with --feature-gates";
-const gates = /^(feature-gates|runtime-config)$/;
-
-export function readKubeletFlag(draft: ConfigBuilder, name: string, value: Tree): void {
-  if (refuseRestriction(draft, name, value)) return;
-  draft.note(value, gates.test(name) ? featureGatesHint : `kubelets here have no flag ${name}`);
-}
-
-/** Translates one kube-apiserver flag. @param layers the mounts that resolve file paths, innermost first */
-export function readApiServerFlag(
-  draft: ConfigBuilder,
-  name: string,
-  value: Tree,
-  layers: readonly (readonly NodeMount[])[],
-): void {
-  const [text, file] = [apiServerTexts[name], apiServerFiles[name]];
-  if (text !== undefined) draft.say(text, value);
-  else if (file !== undefined) setFileFlag(draft, file, value, layers);
-  else if (gates.test(name)) {
-    if (!refuseRestriction(draft, name, value)) draft.note(value, featureGatesHint);
-  } else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
-  else if (name !== "authorization-mode" || draft.text(value) !== "Node,RBAC") {
-    draft.refuse(value, `kube-apiserver's flag ${name} ${unsupportedText}`);
-  }
-}
-
-/**
- * Sets a file flag, mapping its path in the apiserver pod to a host path through the pod's volumes and node's mounts.
- */
-function setFileFlag(draft: ConfigBuilder, flag: string, tree: Tree, layers: readonly (readonly NodeMount[])[]): void {
-  let path = draft.text(tree);
-  for (const mounts of layers) {
-    const [directory, hostDirectory] = [
-      (each: NodeMount) => trimTrailingSlashes(each.containerPath),
-      (each: NodeMount) => trimTrailingSlashes(each.hostPath),
-    ];
-    const mount = mounts.find((each) => `${path}/`.startsWith(`${directory(each)}/`));
-    if (mount === undefined) continue;
-    path = hostDirectory(mount) + path.slice(directory(mount).length);
-    mount.isRead = true;
-  }
-  draft.say(flag, { kind: "scalar", text: path, line: tree.line, path: tree.path });
-}
-
-function trimTrailingSlashes(directory: string): string {
-  return directory.replace(/\/+$/, "");
-}
-
-function readVolume(draft: ConfigBuilder, tree: Tree): NodeMount {
-  let [hostPath, containerPath] = ["", ""];
+function readCluster(draft: ConfigBuilder, tree: Tree, mounts: readonly FileMount[]): void {
+  const component =
+    (read: (flag: readonly [string, Tree], volumes: readonly FileMount[]) => void, more = {}): Handler => (tree) => {
+      const volumes: FileMount[] = [];
+      let flags: (readonly [string, Tree])[] = [];
+      draft.fields(tree, {
+        extraArgs: (each) => flags = argumentsOf(draft, each),
+        extraVolumes: (each) => draft.items(each).forEach((volume) => volumes.push(readVolume(draft, volume))),
+        ...more,
+      }, draft.noted("the component is not a pod of kubeadm's"));
+      for (const flag of flags) read(flag, volumes);
+      for (const { tree, isRead } of volumes) {
+        if (!isRead) draft.note(tree, "the component reads and writes nothing there");
+      }
+    };
+  const noImages = draft.noted("the components are parts of this program, and not images");
   draft.fields(tree, {
-    hostPath: (each) => hostPath = draft.text(each),
-    mountPath: (each) => containerPath = draft.text(each),
-  }, () => {});
-  return { tree, hostPath, containerPath };
+    ...head,
+    apiServer: component(([name, value], volumes) => readApiServerFlag(draft, name, value, [volumes, mounts]), {
+      certSANs: (each: Tree) => readSans(draft, each),
+    }),
+    controllerManager: component((flag) => readComponentFlag(draft, "controller manager", flag)),
+    scheduler: component((flag, volumes) => readComponentFlag(draft, "scheduler", flag, [volumes, mounts])),
+    etcd: (each) =>
+      draft.fields(each, {
+        local: component((flag) => readComponentFlag(draft, "store", flag)),
+        external: draft.refused(
+          "remove it, and set SAUROPOD_STORE=etcd://HOST:PORT, with SAUROPOD_STORE_CACERT, _CERT and _KEY for TLS",
+        ),
+      }),
+    networking: (each) =>
+      draft.fields(each, {
+        podSubnet: (subnet) => readSubnet(draft, "podCidr", subnet),
+        serviceSubnet: (subnet) => readSubnet(draft, "serviceCidr", subnet),
+        dnsDomain: domainHandler(draft),
+      }),
+    kubernetesVersion: draft.noted(versionNote),
+    imageRepository: noImages,
+    dns: noImages,
+    proxy: noImages,
+    featureGates: draft.noted("these gates are kubeadm's own, and there is no kubeadm"),
+    clusterName: draft.noted("the cluster is named by the file's name field"),
+    controlPlaneEndpoint: draft.noted("the kubeconfig says 127.0.0.1"),
+  }, draft.refused(unsupportedText));
+}
+
+function readVolume(draft: ConfigBuilder, tree: Tree): FileMount {
+  return { tree, hostPath: draft.textOf(tree, "hostPath"), nodePath: draft.textOf(tree, "mountPath"), readOnly: true };
 }
 
 /** Reads kubeadm's extraArgs, which are a mapping in v1beta3 and a list of `{ name, value }` in v1beta4. */

@@ -1,6 +1,7 @@
 import { labelValue, qualifiedName } from "../../../api/names.ts";
 import { normalizeToAscii, portNumber, ValueError } from "../../../base/values/mod.ts";
-import type { PortMapping, Taint } from "../../model/mod.ts";
+import type { NodeMount, NodeSettings, PortMapping, Taint, WorkerOptions } from "../../model/mod.ts";
+import { listenAddressOf, loopback, protocolOf } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 
@@ -10,6 +11,39 @@ const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** The label, and the taint, that mark a control plane's node. */
 export const controlPlaneRole = "node-role.kubernetes.io/control-plane";
+
+/** The settings that the fields of a file collect for one node. */
+export class NodeDraft {
+  labels: Record<string, string> = {};
+  taints: Taint[] = [];
+  readonly #mounts: NodeMount[] = [];
+  #options: WorkerOptions = {};
+
+  /** Sets an option. An undefined value, which was empty or has been refused, changes nothing. */
+  set<Name extends keyof WorkerOptions>(name: Name, value: WorkerOptions[Name] | undefined): void {
+    if (value !== undefined) this.#options = { ...this.#options, [name]: value };
+  }
+
+  get options(): WorkerOptions {
+    return this.#options;
+  }
+
+  mount(draft: ConfigBuilder, tree: Tree, mount: NodeMount): void {
+    if (this.#mounts.length >= maxMounts) return draft.refuse(tree, `too many mounts: the limit is ${maxMounts}`);
+    if (this.#mounts.some(({ nodePath }) => nodePath === mount.nodePath)) {
+      return draft.refuse(tree, `the node has a mount at ${mount.nodePath} already`);
+    }
+    this.#mounts.push(mount);
+    this.set("mounts", this.#mounts);
+  }
+
+  finish(isHollow = false): NodeSettings {
+    const { labels, taints, options } = this;
+    return { isHollow, labels, taints, ...Object.keys(options).length > 0 && { options } };
+  }
+}
+
+const maxMounts = 256;
 
 export function labelsOf(draft: ConfigBuilder, tree: Tree): Record<string, string> {
   const labels = draft.texts(tree);
@@ -53,32 +87,36 @@ function taintOfText(text: string): Taint {
 export function readListen(draft: ConfigBuilder, tree: Tree): void {
   const address = draft.text(tree);
   if (["", loopback, "localhost"].includes(address)) return;
-  if (address !== "0.0.0.0") return draft.say("listen", tree);
-  draft.note(tree, "the API listens on 127.0.0.1 alone: --listen ADDRESS lets others in");
+  if (!["0.0.0.0", "::"].includes(address)) return draft.say("listen", tree);
+  draft.note(
+    tree,
+    "the API listens on 127.0.0.1 alone: SAUROPOD_LISTEN=ADDRESS, an address of this machine, lets others in",
+  );
 }
-
-export const loopback = "127.0.0.1";
 
 /**
  * Reads a port mapping. `nodePortName` is the format's name for the node port field.
  * @param node the node that the mapping targets, or undefined for any node
  */
 export function portMappingOf(draft: ConfigBuilder, tree: Tree, nodePortName: string, node?: string): void {
-  let mapping: Partial<PortMapping> = { listenAddress: loopback, ...(node === undefined ? {} : { node }) };
-  const port = (name: "hostPort" | "nodePort") => (each: Tree) => {
-    const value = draft.value(each, portNumber);
-    if (value !== undefined) mapping = { ...mapping, [name]: value };
+  let mapping: Omit<PortMapping, "nodePort"> = {
+    listenAddress: loopback,
+    ...node !== undefined && { node },
+    hostPort: 0,
   };
+  let nodePort: number | undefined;
+  const change = (fields: Partial<PortMapping> | undefined) => void (mapping = { ...mapping, ...fields });
+  const problems = draft.problems.length;
   draft.fields(tree, {
-    hostPort: port("hostPort"),
-    [nodePortName]: port("nodePort"),
-    listenAddress: (each) => mapping = { ...mapping, listenAddress: draft.text(each) },
-    protocol: draft.only(/^tcp$/i, draft.refused("only TCP can be forwarded")),
-    ...(node === undefined ? { node: (each: Tree) => mapping = { ...mapping, node: draft.text(each) } } : {}),
+    // In kind, 0 and -1 mean any free port.
+    hostPort: (each) =>
+      change(draft.value(each, (text) => ({ hostPort: /^\s*(0|-1)\s*$/.test(text) ? 0 : portNumber(text) }))),
+    [nodePortName]: (each) => nodePort = draft.value(each, portNumber),
+    listenAddress: (each) => change(draft.value(each, (text) => ({ listenAddress: listenAddressOf(text) }))),
+    protocol: (each) => change(draft.value(each, protocolOf)),
+    ...(node === undefined ? { node: (each: Tree) => change({ node: draft.text(each) }) } : {}),
   });
-  const { hostPort, nodePort, listenAddress = loopback } = mapping;
-  if (hostPort === undefined || nodePort === undefined) {
-    return draft.refuse(tree, `a port mapping has a hostPort and a ${nodePortName}`);
-  }
-  draft.addPort(tree, { ...mapping, hostPort, nodePort, listenAddress });
+  if (draft.problems.length > problems) return;
+  if (nodePort === undefined) return draft.refuse(tree, `a port mapping has a ${nodePortName}`);
+  draft.addPort(tree, { ...mapping, nodePort });
 }

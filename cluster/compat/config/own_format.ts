@@ -1,8 +1,12 @@
-import { numberBetween } from "../../../base/values/mod.ts";
-import { type Flags, maxHollowNodes, maxWorkers, type Taint } from "../../model/mod.ts";
+import { parseInteger, parseMilli } from "../../../api/quantity.ts";
+import { numberBetween, parseBoolean, unwrapped } from "../../../base/values/mod.ts";
+import { type Flags, maxHollowNodes, maxPodsLimit, maxWorkers } from "../../model/mod.ts";
+import { cpus, memory, nodePath } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
+import { maxPids, quantity } from "./kubelet_settings.ts";
+import { labelsOf, NodeDraft, portMappingOf, taintOf } from "./node_fields.ts";
+import { fields, value } from "./readers.ts";
 import { type Handler, ignored } from "./reading.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
@@ -42,16 +46,37 @@ function isArchive(text: string): boolean {
 function readNodes(draft: ConfigBuilder, tree: Tree): void {
   for (const item of draft.items(tree)) {
     let [count, isHollow] = [1, false];
-    let labels: Record<string, string> = {};
-    let taints: Taint[] = [];
+    const node = new NodeDraft();
     draft.fields(item, {
       count: (each) => count = draft.value(each, (text) => numberBetween(text, 1, maxHollowNodes)) ?? 1,
       hollow: (each) => isHollow = draft.isTrue(each),
-      labels: (each) => labels = labelsOf(draft, each),
-      taints: (each) => taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
+      labels: (each) => node.labels = labelsOf(draft, each),
+      taints: (each) => node.taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
+      cpus: (each) => node.set("cpuMillis", draft.value(each, cpus)),
+      memory: (each) => node.set("memoryBytes", draft.value(each, memory)),
+      reservedCpus: (each) => node.set("reservedCpuMillis", draft.value(each, (text) => parseMilli(quantity(text)))),
+      reservedMemory: (each) =>
+        node.set("reservedMemoryBytes", draft.value(each, (text) => parseInteger(quantity(text)))),
+      mounts: (each) => draft.items(each).forEach((mount) => readMount(draft, node, mount)),
+      maxPods: (each) => node.set("maxPods", draft.value(each, (text) => numberBetween(text, 1, maxPodsLimit))),
+      podPidsLimit: (each) => node.set("podPidsLimit", draft.value(each, (text) => numberBetween(text, 1, maxPids))),
+      evictionHard: (each) => node.set("evictionHard", draft.value(each, unwrapped)),
+      seccompDefault: (each) => node.set("seccompDefault", draft.value(each, parseBoolean)),
     });
-    for (let i = 0; i < count; i++) draft.nodes.push({ isHollow, labels, taints });
+    const settings = node.finish(isHollow);
+    if (isHollow && settings.options !== undefined) {
+      draft.refuse(item, "a simulated node takes only count, labels and taints");
+    }
+    for (let i = 0; i < count; i++) draft.nodes.push(settings);
     // The file will be rejected, so stop allocating nodes.
     if (draft.nodes.length > maxWorkers + maxHollowNodes) return;
   }
+}
+
+function readMount(draft: ConfigBuilder, node: NodeDraft, tree: Tree): void {
+  const read = fields({ hostPath: value((text) => draft.pathOf(text)), nodePath: value(nodePath) }, {
+    readOnly: value(parseBoolean),
+  });
+  const mount = read(tree, draft);
+  if (mount !== undefined) node.mount(draft, tree, { ...mount, readOnly: mount.readOnly ?? false });
 }

@@ -4,7 +4,7 @@ import { CliError, usageError } from "../../system/mod.ts";
 import { type Configuration, type Flags, maxControlPlanes, maxHollowNodes, maxWorkers } from "../../model/mod.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import { ConfigBuilder } from "./draft.ts";
-import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
+import { k3dFormats, readK3d } from "./k3d_format.ts";
 import { kindFormat, readKind } from "./kind_format.ts";
 import { kwokFormat, readKwok } from "./kwok_format.ts";
 import { ownFormat, readOwn } from "./own_format.ts";
@@ -32,8 +32,10 @@ const formats: readonly Format[] = [
     },
   },
   { ...kindFormat, read: (draft, [tree]) => readKind(draft, tree) },
-  { ...k3dFormat, read: (draft, [tree]) => readK3d(draft, tree) },
-  { ...olderK3dFormat, read: (draft, [tree]) => readK3d(draft, tree) },
+  ...k3dFormats.map((format): Format => ({
+    ...format,
+    read: (draft, [tree], _, directory) => readK3d(draft, tree, directory),
+  })),
   { ...kwokFormat, read: (draft, documents) => readKwok(draft, documents), isMany: true },
 ];
 

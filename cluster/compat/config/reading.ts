@@ -12,6 +12,7 @@ export const ignored: Handler = () => {};
 export class ConfigReader {
   readonly problems: string[] = [];
   readonly notes: string[] = [];
+  readonly #saidOnce = new Set<string>();
 
   refuse({ line, path }: Tree, why: string): void {
     this.problems.push(`line ${line}: ${path === "" ? "" : `${path}: `}${why}`);
@@ -19,6 +20,13 @@ export class ConfigReader {
 
   note({ line, path }: Tree, why: string): void {
     this.notes.push(`line ${line}: ${path}: ${why}`);
+  }
+
+  /** Adds a note for the first of several fields that it would fit. */
+  noteOnce(tree: Tree, why: string): void {
+    if (this.#saidOnce.has(why)) return;
+    this.#saidOnce.add(why);
+    this.note(tree, why);
   }
 
   /** Calls each field's handler. @param others handles unknown fields, which are errors by default */
@@ -107,7 +115,7 @@ export class ConfigReader {
 }
 
 /** Returns true for an empty or `false` value, which is treated as absent. */
-function isEmptyOrFalse(tree: Tree): boolean {
+export function isEmptyOrFalse(tree: Tree): boolean {
   if (tree.kind === "scalar") return tree.text === "" || tree.text === "false";
   return tree.kind === "listing" ? tree.items.length === 0 : tree.entries.size === 0;
 }

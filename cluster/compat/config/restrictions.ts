@@ -5,8 +5,6 @@
 import type { Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 
-const defaultMaxPods = 110;
-
 const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);
 const isOff = (text: string) => !isOn(text);
 const isLimit = (text: string) => Number(text) > 0;
@@ -19,18 +17,11 @@ export function disablesStableApi(terms: string): boolean {
 
 /** Predicates that tell whether a value is restrictive, keyed by lower-case flag or field name without dashes. */
 const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([
-  ["seccompdefault", isOn],
-  ["podpidslimit", isLimit],
-  ["podmaxpids", isLimit],
   ["podspercore", isLimit],
-  ["maxpods", (text) => isLimit(text) && Number(text) < defaultMaxPods],
   ["enabledebugginghandlers", isOff],
   ["registerschedulable", isOff],
-  ["registerwithtaints", hasAny],
   ["nodeportaddresses", hasAny],
   ["runtimeconfig", disablesStableApi],
-  ["serversmemory", hasAny],
-  ["agentsmemory", hasAny],
 ]);
 
 /** Rejects the setting if it is an unenforceable restriction. @returns whether it was rejected */
@@ -41,7 +32,7 @@ export function refuseRestriction(draft: ConfigBuilder, name: string, value: Tre
 }
 
 /** Formats a value in flag syntax, joining lists and mappings with commas. */
-function flagText(draft: ConfigBuilder, tree: Tree): string {
+export function flagText(draft: ConfigBuilder, tree: Tree): string {
   if (tree.kind === "scalar") return draft.text(tree);
   if (tree.kind === "listing") return tree.items.map((item) => flagText(draft, item)).join();
   return [...tree.entries].map(([name, value]) => `${name}=${flagText(draft, value)}`).join();

@@ -1,4 +1,4 @@
-import { type Flag, type Flags, maxHollowNodes } from "../../model/mod.ts";
+import { type Flag, type Flags, maxHollowNodes, maxPodsLimit } from "../../model/mod.ts";
 import { textType, valueTypes } from "../../options/mod.ts";
 import { ownFormat } from "./own_format.ts";
 
@@ -15,6 +15,35 @@ const extras: Readonly<Record<string, Schema>> = {
     items: object({
       count: { type: "integer", minimum: 1, maximum: maxHollowNodes, default: 1 },
       hollow: { description: "simulated", type: "boolean", default: false },
+      cpus: {
+        description: "its capacity, and the limit of its pods together",
+        type: ["number", "string"],
+        examples: [2, "500m"],
+      },
+      memory: {
+        description: "its capacity, and the limit of its pods together",
+        type: ["string", "integer"],
+        examples: ["2Gi"],
+      },
+      reservedCpus: { description: "the part of the capacity that pods cannot request", type: ["number", "string"] },
+      reservedMemory: { description: "the part of the capacity that pods cannot request", type: ["string", "integer"] },
+      mounts: {
+        description: "directories and files of this machine, for hostPath volumes",
+        type: "array",
+        items: object({
+          hostPath: { type: "string" },
+          nodePath: { type: "string" },
+          readOnly: { type: "boolean", default: false },
+        }, ["hostPath", "nodePath"]),
+      },
+      maxPods: { type: "integer", minimum: 1, maximum: maxPodsLimit, default: 110 },
+      podPidsLimit: { type: "integer", minimum: 1 },
+      evictionHard: { type: "string", examples: ["memory.available<500Mi"] },
+      seccompDefault: {
+        description: "containers without a profile get RuntimeDefault",
+        type: "boolean",
+        default: false,
+      },
       labels,
       taints: {
         type: "array",
@@ -35,12 +64,12 @@ const extras: Readonly<Record<string, Schema>> = {
     description: "ports of this machine that lead to a Service's NodePort, or a pod's hostPort",
     type: "array",
     items: object({
-      hostPort: port,
+      hostPort: { ...port, description: "by default, a free one" },
       nodePort: port,
       listenAddress: { type: "string", format: "ipv4", default: "127.0.0.1" },
       node: { description: "which; by default any that answers", type: "string", examples: ["worker-1"] },
-      protocol: { enum: ["TCP"] },
-    }, ["hostPort", "nodePort"]),
+      protocol: { enum: ["TCP", "UDP"] },
+    }, ["nodePort"]),
   },
   images: {
     description: "archives to load, by their paths, and images to pull, by their names",

@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { omitUndefined } from "../../../base/objects.ts";
 import {
   type ClusterExtras,
   defaultOrigin,
@@ -6,8 +7,9 @@ import {
   type NodeSettings,
   noExtras,
   type ResolvedSettings,
+  type WorkerOptions,
 } from "../../model/mod.ts";
-import { textType, valueTypes } from "../../options/mod.ts";
+import { cpusText, memoryText, textType, valueTypes } from "../../options/mod.ts";
 import { ownFormat } from "./own_format.ts";
 
 /** An effective value in configuration-file syntax, with its origin. */
@@ -54,23 +56,36 @@ export function viewOf(shown: Readonly<Record<string, EffectiveValue>>, extras: 
     `apiVersion: ${ownFormat.apiVersion}`,
     `kind: ${ownFormat.kind}`,
     ...lines.map(([text, from]) => `${text.padEnd(width)}  # ${from}`),
-    ...(Object.keys(extraFields).length === 0 ? [] : [stringify(extraFields, { lineWidth: 0 }).trimEnd()]),
+    ...(Object.keys(extraFields).length === 0
+      ? []
+      : [stringify(extraFields, { lineWidth: 0, aliasDuplicateObjects: false }).trimEnd()]),
   ].join("\n");
 }
 
 function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<string, unknown> {
   const serialized = {
-    nodes: groupsOf(nodes).map(({ count, isHollow, labels, taints }) => ({
+    nodes: groupsOf(nodes).map(({ count, isHollow, labels, taints, options = {} }) => ({
       ...(count === 1 ? {} : { count }),
       ...(isHollow ? { hollow: true } : {}),
       ...(Object.keys(labels).length === 0 ? {} : { labels }),
       ...(taints.length === 0 ? {} : { taints }),
+      ...optionFields(options),
     })),
-    ports,
+    ports: ports.map((mapping) => omitUndefined({ ...mapping, hostPort: mapping.hostPort || undefined })),
     images: images.map((image) => "path" in image ? image.path : image.name),
     manifests: manifests.map((manifest) => "path" in manifest ? manifest.path : manifest.name),
   };
   return Object.fromEntries(Object.entries(serialized).filter(([, list]) => list.length > 0));
+}
+
+function optionFields({ cpuMillis, memoryBytes, reservedCpuMillis, reservedMemoryBytes, ...others }: WorkerOptions) {
+  return omitUndefined({
+    cpus: cpuMillis && cpusText(cpuMillis),
+    memory: memoryBytes && memoryText(memoryBytes),
+    reservedCpus: reservedCpuMillis && cpusText(reservedCpuMillis),
+    reservedMemory: reservedMemoryBytes && memoryText(reservedMemoryBytes),
+    ...others,
+  });
 }
 
 /** Merges consecutive identical nodes into one entry with a count. */

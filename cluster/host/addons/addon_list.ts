@@ -6,6 +6,7 @@ import {
   type AddOn,
   type ClusterSpec,
   dnsServiceAddress,
+  hostAddress,
   isRootless,
   runtimesWhere,
   type WorkerRuntime,
@@ -51,7 +52,12 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
       const { dnsObjects } = await import("../../../addons/dns/mod.ts");
       // Two replicas tolerate a failure. A one-worker federation member relies on the other clusters instead.
       const replicas = spec.federation !== undefined && spec.workers === 1 ? 1 : 2;
-      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas, byTcp: isRootless(spec) });
+      return dnsObjects({
+        clusterIP: dnsServiceAddress(spec),
+        hostAddress: hostAddress(spec),
+        replicas,
+        byTcp: isRootless(spec),
+      });
     },
   },
   storage: {

@@ -7,9 +7,10 @@ export {
   readUsedCidrs,
   workerNetworkOf,
 } from "./pod_network.ts";
-export { requireMappable, unavailableMappings } from "./port_mappings.ts";
+export { checkMappings, unavailableMappings, withHostPorts } from "./port_mappings.ts";
+export { applyMappings } from "./port_client.ts";
 export { withBestProxyMode } from "./proxy_mode.ts";
-export { checkRanges, overlap, planRanges, shadowedRangeWarnings } from "./ranges.ts";
+export { checkRanges, overlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 export { allSlices, claimGivenSlice, claimSlice, pickPort, recordSlice, releaseSlice, reserveSlice } from "./slices.ts";
 export { addressesForOthers, isFree, requireLoopback, withFreePort } from "./taken_addresses.ts";
 export { interfaceWith, whyNotFree, whyNotHoldable } from "./virtual_ip.ts";

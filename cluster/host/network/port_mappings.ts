@@ -1,97 +1,95 @@
+/** Checks the port mappings that a user asks for. `port_server.ts` serves them. */
 import { errorMessage } from "../../../base/errors.ts";
-import type { Component, Log, Network, StreamListener } from "../../../platform/mod.ts";
+import { type Network, NetworkError } from "../../../platform/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
-import { forwardPort, type PortForward } from "../rootless/mod.ts";
-import { type ClusterSpec, isRootless, type PortMapping, workersOf } from "../../model/mod.ts";
-import { isFree } from "./taken_addresses.ts";
+import { type ClusterSpec, hostEndOf, MappedPorts, type PortMapping } from "../../model/mod.ts";
 
-/** Forwards host ports to node ports, like Docker's published ports. */
+type Sockets = Pick<Network, "streams" | "datagrams">;
 
-/** @throws CliError if a mapping is invalid or its host port is unavailable */
-export function requireMappable(
-  { ports = [], workers, port, registry }: {
-    readonly ports?: readonly PortMapping[];
-    readonly workers: number;
-    readonly port: number | undefined;
-    readonly registry?: number | undefined;
-  },
-): void {
-  for (const { listenAddress, hostPort, node } of ports) {
-    if (hostPort === port || hostPort === registry) {
+interface MappingRequest extends Pick<ClusterSpec, "workers" | "workerNumbers"> {
+  readonly ports?: readonly PortMapping[];
+  readonly port: number | undefined;
+  readonly registry?: number | undefined;
+}
+
+/** Checks all that does not depend on this machine. @throws CliError */
+export function checkMappings({ ports = [], workers, workerNumbers, port, registry }: MappingRequest): void {
+  const mapped = new MappedPorts();
+  for (const mapping of ports) {
+    const { hostPort, nodePort, node, protocol } = mapping;
+    if (protocol === undefined && (hostPort === port || hostPort === registry)) {
       const portOwner = hostPort === port ? "API" : "registry";
       throw usageError(`Port ${hostPort} cannot be forwarded to a node: it is the ${portOwner}'s`);
     }
-    const number = Number(/^worker-(\d+)$/.exec(node ?? "worker-1")?.[1] ?? 0);
-    if (number < 1 || number > workers) {
-      throw usageError(`Port ${hostPort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`);
+    const number = Number(/^worker-(\d+)$/.exec(node ?? "")?.[1] ?? 0);
+    const exists = node === undefined
+      ? workers > 0
+      : workerNumbers?.includes(number) ?? (number >= 1 && number <= workers);
+    if (!exists) {
+      throw usageError(
+        `Port ${hostPort || nodePort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`,
+      );
     }
-    const reason = bindProblem(listenAddress, hostPort);
-    if (reason !== null) {
-      throw failedError(`Cannot listen on ${listenAddress}:${hostPort}: ${reason}`, {
-        hint: "map another port of this machine in its place",
-      });
-    }
+    const problem = mapped.add(mapping);
+    if (problem !== null) throw usageError(`Cannot map another port: ${problem}`);
   }
 }
 
-function bindProblem(hostname: string, port: number): string | null {
-  try {
-    Deno.listen({ hostname, port }).close();
-    return null;
-  } catch (error) {
-    if (error instanceof Deno.errors.AddrInUse) return "it is in use";
-    if (error instanceof Deno.errors.PermissionDenied) return "ports below 1024 need root";
-    return errorMessage(error);
+/**
+ * Checks that the host's ports are free, and picks one for each mapping whose `hostPort` is 0.
+ * @throws CliError
+ */
+export async function withHostPorts(ports: readonly PortMapping[], network: Sockets): Promise<PortMapping[]> {
+  const found = [...ports];
+  // All ports stay bound until the end, so that none is picked twice. The lowest given one comes first, because the
+  // advice for a privileged port then covers the others.
+  await using bound = new AsyncDisposableStack();
+  for (
+    const [i, mapping] of [...ports.entries()].sort(([, a], [, b]) =>
+      (a.hostPort || Infinity) - (b.hostPort || Infinity) || 0
+    )
+  ) {
+    const { port, close } = await bind(mapping, network).catch((cause) => {
+      throw bindError(mapping, cause);
+    });
+    bound.defer(close);
+    found[i] = { ...mapping, hostPort: port };
   }
+  return found;
 }
 
-/** Returns a sentence for each port mapping whose port another program took while the cluster was stopped. */
-export function unavailableMappings({ ports = [] }: ClusterSpec): string[] {
-  return ports.filter(({ listenAddress, hostPort }) => !isFree(listenAddress, hostPort))
-    .map(({ listenAddress, hostPort }) =>
-      `Another program listens at ${listenAddress}:${hostPort}: that port is not forwarded to the cluster`
-    );
+async function bind({ listenAddress: host, hostPort: port, protocol }: PortMapping, { streams, datagrams }: Sockets) {
+  if (protocol === "UDP") {
+    const socket = await datagrams.bind({ host, port }, () => {});
+    return { port: socket.address.port, close: () => socket.close() };
+  }
+  const listener = await streams.listen(`tcp:${host}:${port}`, {}, (connection) => connection.close());
+  return { port: Number(listener.address.split(":").at(-1)), close: () => listener.close() };
 }
 
-/** The port forwards that a rootless cluster needs for its port mappings. */
-export function mappedPortForwards({ ports = [] }: Pick<ClusterSpec, "ports">): PortForward[] {
-  return ports.map((mapping) => ({ outside: hostAddressOf(mapping), inside: innerSocketOf(mapping) }));
+function bindError(mapping: PortMapping, cause: unknown): Error {
+  const failure = (reason: string, hint: string) =>
+    failedError(`Cannot listen on ${hostEndOf(mapping)}: ${reason}`, { hint, cause });
+  const another = "map another port of this machine in its place";
+  if (cause instanceof NetworkError && cause.addressInUse) return failure("it is in use", another);
+  if (!/permission denied|EACCES/i.test(errorMessage(cause))) return failure(errorMessage(cause), another);
+  const setting = `net.ipv4.ip_unprivileged_port_start=${mapping.hostPort}`;
+  return failure(
+    "this machine keeps such low ports for root",
+    `sudo sysctl -w ${setting} gives all users the ports from there on, and that setting in a file of /etc/sysctl.d ` +
+      `keeps it after a reboot; or ${another}`,
+  );
 }
 
-function hostAddressOf({ listenAddress, hostPort }: PortMapping): string {
-  return `tcp:${listenAddress}:${hostPort}`;
-}
-
-function innerSocketOf({ listenAddress, hostPort }: PortMapping): string {
-  return `unix:run/port-${listenAddress}-${hostPort}.sock`;
-}
-
-/** Serves the port mappings for as long as `component` runs. A failed mapping does not affect the others. */
-export function withMappings(
-  component: Component,
-  currentSpec: () => ClusterSpec,
-  { network, log }: { readonly network: Pick<Network, "streams">; readonly log: Log },
-): Component {
-  const spec = currentSpec();
-  const listeners = (spec.ports ?? []).map(async (mapping): Promise<StreamListener | null> => {
-    const from = isRootless(spec) ? innerSocketOf(mapping) : hostAddressOf(mapping);
-    try {
-      return await forwardPort({ from, to: () => targetsOf(currentSpec(), mapping) }, network);
-    } catch (error) {
-      log.error("cannot serve a mapped port", { address: from, error: String(error) });
-      return null;
-    }
-  });
-  return {
-    ready: Promise.all([component.ready, ...listeners]).then(() => {}),
-    async stop() {
-      for (const listener of await Promise.all(listeners)) await listener?.close();
-      await component.stop();
-    },
-  };
-}
-
-function targetsOf(spec: ClusterSpec, { node, nodePort }: PortMapping): string[] {
-  return workersOf(spec).filter((worker) => node === undefined || node === `worker-${worker.number}`)
-    .map(({ address }) => `tcp:${address}:${nodePort}`);
+/** Returns a sentence for each mapping whose port has become unavailable while the cluster was stopped. */
+export async function unavailableMappings({ ports = [] }: ClusterSpec, network: Sockets): Promise<string[]> {
+  const lines: string[] = [];
+  for (const mapping of ports) {
+    await bind(mapping, network).then(({ close }) => close(), (cause) => {
+      const isTaken = cause instanceof NetworkError && cause.addressInUse;
+      const why = isTaken ? `Another program listens at ${hostEndOf(mapping)}` : bindError(mapping, cause).message;
+      lines.push(`${why}: that port is not forwarded to the cluster`);
+    });
+  }
+  return lines;
 }

@@ -1,19 +1,37 @@
 import assert from "node:assert/strict";
-import { requireMappable } from "./port_mappings.ts";
+import { toolPlatform } from "../access/mod.ts";
+import { checkMappings, withHostPorts } from "./port_mappings.ts";
 
-Deno.test("requireMappable() refuses a port that is another's, and a node that is not there", () => {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const { port: taken } = listener.addr as Deno.NetAddr; // a TCP listener's address
-  const mapping = { listenAddress: "127.0.0.1", hostPort: taken, nodePort: 30080 };
+const mapping = { listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 30080 };
+
+Deno.test("checkMappings() refuses a port that is another's, and a node that is not there", () => {
   const request = { workers: 2, port: undefined };
-  const cases: [Parameters<typeof requireMappable>[0], RegExp][] = [
-    [{ ...request, ports: [mapping] }, new RegExp(`Cannot listen on 127.0.0.1:${taken}: it is in use`)],
-    [{ ...request, port: taken, ports: [mapping] }, /it is the API's/],
-    [{ ...request, registry: taken, ports: [mapping] }, /it is the registry's/],
+  const cases: [Parameters<typeof checkMappings>[0], RegExp][] = [
+    [{ ...request, port: 8080, ports: [mapping] }, /it is the API's/],
+    [{ ...request, registry: 8080, ports: [mapping] }, /it is the registry's/],
+    [{ ...request, ports: [mapping, { ...mapping, listenAddress: "0.0.0.0" }] }, /mapped already/],
     [{ ...request, ports: [{ ...mapping, node: "worker-3" }] }, /cannot be forwarded to worker-3: there are 2 workers/],
     [{ ...request, workers: 0, ports: [mapping] }, /cannot be forwarded to a node: there are 0 workers/],
-    [{ ...request, ports: [{ ...mapping, listenAddress: "198.51.100.7" }] }, /Cannot listen on 198\.51\.100\.7/],
   ];
-  for (const [wrong, says] of cases) assert.throws(() => requireMappable(wrong), says);
-  requireMappable(request);
+  for (const [wrong, says] of cases) assert.throws(() => checkMappings(wrong), says);
+  checkMappings({ ...request, ports: [mapping, { ...mapping, protocol: "UDP" }] });
+});
+
+Deno.test("withHostPorts() refuses a port that cannot be bound, and picks distinct free ones", async () => {
+  const { network } = toolPlatform();
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const { port: taken } = listener.addr;
+  await assert.rejects(
+    withHostPorts([{ ...mapping, hostPort: taken }], network),
+    new RegExp(`127.0.0.1:${taken}: it is in use`),
+  );
+  await assert.rejects(
+    withHostPorts([{ ...mapping, listenAddress: "198.51.100.7" }], network),
+    /Cannot listen on 198\.51\.100\.7/,
+  );
+  const any = { ...mapping, hostPort: 0 };
+  const [first, second, udp] = (await withHostPorts([any, any, { ...any, protocol: "UDP" }], network)).map((each) =>
+    each.hostPort
+  );
+  assert.ok(first && second && udp && first !== second);
 });

@@ -78,9 +78,7 @@ export interface HostRanges {
 /** Plans a new cluster's address ranges. @throws CliError if a root cluster's range conflicts with the host's */
 export function planRanges(request: RangeRequest, { used, slices, isRootless }: HostRanges): RangePlan {
   for (const [flag, wanted] of [["--pod-cidr", request.podCidr], ["--service-cidr", request.serviceCidr]]) {
-    if (wanted === undefined || isRootless) continue;
-    // A broader route, such as a VPN's, is no conflict: the user explicitly chose to override part of it.
-    const clash = used.find((each) => overlap(each, wanted) && bitsOf(each) >= bitsOf(wanted));
+    const clash = wanted === undefined ? undefined : clashOf(wanted, { used, slices, isRootless });
     if (clash === undefined) continue;
     throw failedError(`${flag} ${wanted} overlaps ${clash}, which this machine uses`, {
       hint: "ip route show table all says for what",
@@ -102,6 +100,33 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
   // The slice selects the range. It is unique on the machine, so clusters that are created at the same time differ.
   if (spareCidrs.length > 0) return fixed((slice) => spareCidrs[(slice - (slices[0] ?? 0)) % spareCidrs.length]);
   return avoiding(isRootless ? Object.values(services) : usedRanges);
+}
+
+/**
+ * Returns the request without those optional ranges that the cluster cannot have, and a sentence for each of them.
+ * @param host null if the cluster has no pod network
+ */
+export function planOptionalRanges(
+  request: RangeRequest,
+  optional: readonly (keyof RangeRequest)[],
+  host: HostRanges | null,
+): RangeRequest & { readonly notes: readonly string[] } {
+  const kept = { podCidr: request.podCidr, serviceCidr: request.serviceCidr };
+  const notes = optional.flatMap((field) => {
+    const wanted = kept[field];
+    if (wanted === undefined) return [];
+    const clash = host && clashOf(wanted, host);
+    if (clash === undefined) return [];
+    kept[field] = undefined;
+    const why = clash === null ? "this runtime has no pod network" : `this machine uses ${clash}`;
+    return `${field === "podCidr" ? "Pods" : "Services"} get another range than ${wanted}, because ${why}`;
+  });
+  return { ...kept, notes };
+}
+
+/** A broader route, such as a VPN's, is no conflict: the user explicitly chose to override part of it. */
+function clashOf(wanted: string, { used, isRootless }: HostRanges): string | undefined {
+  return isRootless ? undefined : used.find((each) => overlap(each, wanted) && bitsOf(each) >= bitsOf(wanted));
 }
 
 /** Returns a warning for each host route that the cluster's ranges shadow. */

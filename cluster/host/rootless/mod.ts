@@ -6,4 +6,5 @@ export { dialPod } from "./pod_access.ts";
 export { forwardPort, type PortForward } from "./port_forward.ts";
 export { relayOf } from "./relay.ts";
 export { respawning } from "./respawn.ts";
+export { isEgressDenied, serveTcpEgress } from "./tcp_egress.ts";
 export { findEgressProblem, startUserNetworking } from "./user_networking.ts";

@@ -1,6 +1,6 @@
 /** The warnings about the host that `up` and `start` print. */
 import type { Platform } from "../../../platform/mod.ts";
-import { chooseRuntime, endsAtLogout, readClusterCgroup } from "../../host/runtime/mod.ts";
+import { chooseRuntime, endsAtLogout, readClusterCgroup, unenforcedSizes } from "../../host/runtime/mod.ts";
 import { controllersOf, delegationProblems, failedError, probeCgroup } from "../../system/mod.ts";
 import { findEgressProblem, findIdsProblem } from "../../host/rootless/mod.ts";
 import { readRoutedCidrs, shadowedRangeWarnings } from "../../host/network/mod.ts";
@@ -18,15 +18,28 @@ export async function hostWarnings(
   platform: Platform,
 ): Promise<string[]> {
   const { name, runtime } = spec;
-  if (!runtimeOf({ runtime }).managesContainers) return [];
+  if (!runtimeOf({ runtime }).managesContainers) return unenforcedSizes(spec, []);
   const cgroup = await readClusterCgroup(name);
-  const limits = cgroup === null ? await probeCgroup(platform) : await delegationProblems(await controllersOf(cgroup));
-  const common = [...limits, ...shadowedRangeWarnings(spec, await readRoutedCidrs())];
+  const limits = await cgroupProblems(cgroup, platform);
+  const common = [...limits, ...unenforcedSizes(spec, limits), ...shadowedRangeWarnings(spec, await readRoutedCidrs())];
   if (!isRootless(spec)) return common;
   const hasScope = cgroup?.includes("/user@") === true;
   const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;
   return [...common, await findIdsProblem(supervisorPid), await findEgressProblem(name, supervisorPid), logout]
     .filter((line) => line !== null);
+}
+
+/** Returns a warning for each size of the nodes that is only advertised. */
+export async function sizeWarnings(spec: ClusterSpec, platform: Platform): Promise<string[]> {
+  const { managesContainers } = runtimeOf(spec);
+  return unenforcedSizes(
+    spec,
+    managesContainers ? await cgroupProblems(await readClusterCgroup(spec.name), platform) : [],
+  );
+}
+
+async function cgroupProblems(delegated: string | null, platform: Platform): Promise<readonly string[]> {
+  return await (delegated === null ? probeCgroup(platform) : delegationProblems(await controllersOf(delegated)));
 }
 
 /** Rechecks container support, which a reboot may have changed. @throws CliError with the cause and the fix */

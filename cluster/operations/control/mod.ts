@@ -12,6 +12,6 @@ export {
   restoreFromMark,
   runningClustersOf,
 } from "./displaced.ts";
-export { fallbackNotice, hostWarnings, logoutProblem, requireContainers } from "./host_warnings.ts";
+export { fallbackNotice, hostWarnings, logoutProblem, requireContainers, sizeWarnings } from "./host_warnings.ts";
 export { withNodeLeasesRenewed } from "./node_leases.ts";
 export * from "./processes.ts";

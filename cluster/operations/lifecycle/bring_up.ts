@@ -81,7 +81,8 @@ export async function createCluster(
   platform: Platform,
 ): Promise<ClusterSpec> {
   if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null, request.kindName);
-  return await create(request.name, (claims) => provision(request, claims, platform.disk), options, platform);
+  const report = (line: string) => options.onProgress({ kind: "log", line });
+  return await create(request.name, (claims) => provision(request, claims, { ...platform, report }), options, platform);
 }
 
 /** Adds this machine to a cluster that was created on another; resolves when its Node is Ready. */
@@ -243,7 +244,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
       const line = `Another program listens at 127.0.0.1:${port}: the API is at ${balancerUrl(spec)} now`;
       options.onProgress({ kind: "log", line });
     }
-    for (const line of unavailableMappings(spec)) options.onProgress({ kind: "log", line });
+    for (const line of await unavailableMappings(spec, platform.network)) options.onProgress({ kind: "log", line });
     if (hasUserContext(spec)) await requireMergeable(name, spec);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);

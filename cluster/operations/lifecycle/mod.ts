@@ -4,5 +4,5 @@ export * from "./bring_up.ts";
 export * from "./exchange.ts";
 export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 export { objectsOfText } from "./manifest_text.ts";
-export { checkCounts, checkListen, findCriAddress, type UpRequest } from "./provision.ts";
+export { checkCounts, checkListen, checkRequest, findCriAddress, type UpRequest } from "./provision.ts";
 export type { BringUpOptions, Progress } from "./wait_ready.ts";

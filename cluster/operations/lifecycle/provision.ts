@@ -1,19 +1,29 @@
+import { isIpv4 } from "../../../api/names.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { warmUpEntropy } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
-import type { Disk } from "../../../platform/mod.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { chooseAddOns } from "../../host/addons/mod.ts";
 import type { ApiServerRequest, ReadOptions } from "../../host/apiserver/mod.ts";
-import { chooseRuntime, requestedRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
+import {
+  chooseRuntime,
+  prepareMounts,
+  requestedRuntime,
+  type RuntimeChoice,
+  withAbsoluteMounts,
+} from "../../host/runtime/mod.ts";
 import { failedError, hostBuild, usageError } from "../../system/mod.ts";
 import {
   type AddOn,
   type ClusterSpec,
   hasOwnPodNetwork,
   hasPodNetwork,
+  hostEndOf,
   maxControlPlanes,
   maxHollowNodes,
   maxWorkers,
+  needsOwnRoot,
+  type NodeSettings,
   numberedInstance,
   type PortMapping,
   type ProxyMode,
@@ -21,6 +31,7 @@ import {
   type StoreBug,
   tcpEndpoint,
   type TimerProfile,
+  type WorkerOptions,
   type WorkerRuntime,
 } from "../../model/mod.ts";
 import { type OptionValues, storedOptions } from "../../options/mod.ts";
@@ -35,16 +46,18 @@ import { checkName, type Claims, layout, writeSpec } from "../../directory/mod.t
 import {
   addressesForOthers,
   allSlices,
+  checkMappings,
   checkRanges,
   claimSlice,
   isFree,
   pickPort,
+  planOptionalRanges,
   planRanges,
   readUsedCidrs,
   requireLoopback,
-  requireMappable,
   whyNotFree,
   withBestProxyMode,
+  withHostPorts,
 } from "../../host/network/mod.ts";
 import { writeIdentities } from "../../host/pki/mod.ts";
 
@@ -74,6 +87,10 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly storeOnly?: boolean;
   readonly storeOptions?: StoreFlags;
   readonly ports?: readonly PortMapping[];
+  /** The settings of each node, if a file lists them. */
+  readonly nodes?: readonly NodeSettings[];
+  /** The ranges for which the cluster takes others if it cannot have them. */
+  readonly optionalRanges?: readonly ("podCidr" | "serviceCidr")[] | undefined;
 }
 
 function requireInRange(what: string, value: number, low: number, high: number): void {
@@ -98,15 +115,65 @@ export function checkCounts(
   requireInRange(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
 }
 
-function checkRequest(request: UpRequest): void {
+/** Checks all that does not depend on this machine's ports, addresses, files and kernel. @throws CliError */
+export async function checkRequest(request: UpRequest): Promise<void> {
   checkName(request.name);
   checkCounts(request, "--");
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
-  if (request.listen !== undefined) checkListen(request.listen, request.port);
+  if (request.listen !== undefined && !isIpv4(request.listen)) checkListen(request.listen, request.port);
   if (request.registry !== undefined) requireInRange("--registry", request.registry, 1, 65_535);
-  requireMappable(request);
+  checkMappings(request);
   checkRanges(request);
   if (request.traceSampling !== undefined) requireInRange("--trace-sampling", request.traceSampling, 0, 1_000_000);
+  readCloudRequest(request);
+  readStoreRequest(request.storeOptions ?? {});
+  if (request.store !== undefined && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
+    throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
+  }
+  const { enableAdmissionPlugins, disableAdmissionPlugins, eventTtlMs } = request.apiServer ?? {};
+  await readApiServerOptions(omitUndefined({ enableAdmissionPlugins, disableAdmissionPlugins, eventTtlMs }));
+  for (const each of [request, ...workerOptionsOf(request)]) await checkThresholds(each.evictionHard);
+  // Anything that is possible at all is possible with the container runtime.
+  checkFitsRuntime(request, {
+    runtime: requestedRuntime(request.runtime) ?? "container",
+    isFallback: false,
+    obstacles: [],
+  });
+}
+
+function workerOptionsOf({ nodes = [] }: UpRequest): WorkerOptions[] {
+  return nodes.filter(({ isHollow }) => !isHollow).map(({ options = {} }) => withAbsoluteMounts(options));
+}
+
+/** Whether a mount needs the nodes to have roots of their own. Simulated pods mount nothing. */
+function mountsNeedIsolation(request: UpRequest, runtime: WorkerRuntime): boolean {
+  return runtimeOf({ runtime }).images !== "none" &&
+    workerOptionsOf(request).some(({ mounts }) => mounts?.some(needsOwnRoot));
+}
+
+/** Checks the options that only some runtimes have. @returns the add-ons to enable @throws CliError */
+function checkFitsRuntime(
+  request: UpRequest,
+  { runtime, isFallback, obstacles }: Pick<RuntimeChoice, "runtime" | "isFallback" | "obstacles">,
+): readonly AddOn[] {
+  const refusal = (message: string) => usageError(message, isFallback ? { hint: obstacles.join(". ") } : {});
+  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
+  const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
+  if (!hasOwnPodNetwork({ runtime }) || request.cniConfDir !== undefined) {
+    const [option] = [
+      ...request.proxyMode === "nft" ? ["--proxy-mode nft"] : [],
+      ...request.isolateNodes === true ? ["--isolate-nodes"] : [],
+      ...mountsNeedIsolation(request, runtime) ? ["A node's mount that is read-only, or has a path of its own,"] : [],
+    ];
+    if (option !== undefined) {
+      throw refusal(`${option} needs the cluster's own pod network: --runtime container, without CNI`);
+    }
+  }
+  const { podCidr, serviceCidr } = planOptionalRanges(request, request.optionalRanges ?? [], null);
+  if (!hasPodNetwork({ runtime }) && (podCidr ?? serviceCidr) !== undefined) {
+    throw refusal(`--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`);
+  }
+  return addOns;
 }
 
 export function checkListen(address: string, port: number | undefined): void {
@@ -215,8 +282,14 @@ async function findCni(
 }
 
 /** Validates the request, then writes a new cluster's addresses, certificates and spec to its directory. */
-export async function provision(request: UpRequest, claims: Claims, disk: Disk): Promise<ClusterSpec> {
-  checkRequest(request);
+export async function provision(
+  request: UpRequest,
+  claims: Claims,
+  { network, disk, report }: Pick<Platform, "network" | "disk"> & { readonly report: (line: string) => void },
+): Promise<ClusterSpec> {
+  await checkRequest(request);
+  if (request.listen !== undefined) checkListen(request.listen, request.port);
+  const ports = await withHostPorts(request.ports ?? [], network);
   const cloud = readCloudRequest(request);
   if (hostBuild.os === "windows") {
     throw failedError("A cluster's processes need unix sockets and signals, which Deno lacks on Windows", {
@@ -228,33 +301,27 @@ export async function provision(request: UpRequest, claims: Claims, disk: Disk):
   const { runtime, isRootless } = choice;
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket, disk) : undefined;
   const cni = await findCni(request, choice, disk);
-  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
-  const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
-  if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
-    throw usageError("--proxy-mode nft needs the cluster's own pod network: --runtime container, without CNI");
-  }
-  if (request.isolateNodes === true && !hasOwnPodNetwork({ runtime, cni })) {
-    const message = "--isolate-nodes needs the cluster's own pod network: --runtime container, without CNI";
-    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
-  }
+  const addOns = checkFitsRuntime(request, choice);
   const external = request.store === undefined ? null : await readExternalStore(request.store);
   const storeOptions = readStoreRequest(request.storeOptions ?? {});
-  if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
-    throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
-  }
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
-  await checkThresholds(request.evictionHard);
   const port = pickPort(request.port);
   await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
-  if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
-    const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;
-    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
-  }
-  const ranges = hasPodNetwork({ runtime })
-    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless })
-    : null;
+  const host = hasPodNetwork({ runtime }) ? { used: await readUsedCidrs(), slices: allSlices, isRootless } : null;
+  const { notes, ...wantedRanges } = planOptionalRanges(request, request.optionalRanges ?? [], host);
+  const ranges = host && planRanges(wantedRanges, host);
   const directory = await claims.directory();
+  const workerOptions = workerOptionsOf(request);
+  for (const options of runtimeOf(choice).images === "none" ? [] : workerOptions) {
+    await prepareMounts(request.name, options, disk);
+  }
+  for (const line of notes) report(line);
+  for (const [i, mapping] of ports.entries()) {
+    if (request.ports?.[i]?.hostPort === 0) {
+      report(`${hostEndOf(mapping)} leads to the node's port ${mapping.nodePort}`);
+    }
+  }
   const claim = await claimSlice(request.name, ranges?.otherUse);
   claims.hold(claim);
   const spec: ClusterSpec = omitUndefined({
@@ -264,6 +331,9 @@ export async function provision(request: UpRequest, claims: Claims, disk: Disk):
     controlPlanes: request.controlPlanes,
     workers: request.workers,
     workerNames: request.workerNames,
+    workerOptions: unlessEmpty(
+      Object.fromEntries(workerOptions.flatMap((each, i) => unlessEmpty(each) ? [[i + 1, each]] : [])),
+    ),
     kindName: request.kindName,
     federation: request.federation,
     runtime,
@@ -278,6 +348,7 @@ export async function provision(request: UpRequest, claims: Claims, disk: Disk):
     timers: request.timers,
     cloud,
     ...storedOptions(request),
+    isolateNodes: request.isolateNodes || mountsNeedIsolation(request, runtime) || undefined,
     nodeLifecycle: request.bareNodes === true ? false : undefined,
     apiServer: unlessEmpty(apiServer.options),
     store: external?.store,
@@ -287,7 +358,7 @@ export async function provision(request: UpRequest, claims: Claims, disk: Disk):
     storeOptions: unlessEmpty(storeOptions),
     traceSamplingPerMillion: request.traceSampling,
     registryPort,
-    ports: unlessEmpty(request.ports ?? []),
+    ports: unlessEmpty(ports),
     slice: claim.slice,
     ...ranges?.rangesFor(claim.slice),
     port,

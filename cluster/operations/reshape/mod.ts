@@ -19,3 +19,4 @@ export { reserveRevision } from "./revision.ts";
 export { configureSchedulers } from "./schedulers.ts";
 export { openToControlPlanes, replaceListedMember } from "./several_machines.ts";
 export { replaceComponents, upgrade } from "./upgrade.ts";
+export { addMappings, mappingFailures, removeMappings } from "./ports.ts";

@@ -2,7 +2,18 @@ import type { Node } from "../../../api/gen/types.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { nullIfNotFound } from "../../../client/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
-import { type ClusterSpec, isReady, maxWorkers, workerName, workerNumbers, workerOf } from "../../model/mod.ts";
+import {
+  type ClusterSpec,
+  isReady,
+  maxWorkers,
+  needsOwnRoot,
+  withKindNames,
+  workerName,
+  workerNumbers,
+  workerOf,
+  type WorkerOptions,
+} from "../../model/mod.ts";
+import { prepareMounts, withAbsoluteMounts } from "../../host/runtime/mod.ts";
 import { checkCounts } from "../lifecycle/mod.ts";
 import { drain, podsOn } from "./drain.ts";
 import { applySpecChange, requireFirstMachine, requireReshapable, type ReshapeContext, waitFor } from "./reshaping.ts";
@@ -16,6 +27,7 @@ export async function scaleWorkers(
   reshaping: ReshapeContext,
   workers: number,
   drainOptions: DrainOptions,
+  options: WorkerOptions = {},
 ): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, client } = reshaping;
@@ -33,7 +45,16 @@ export async function scaleWorkers(
   if (present.length + added.length < workers) {
     throw failedError(`There are addresses for ${added.length} more workers: other nodes have the rest`);
   }
-  await addWorkers(reshaping, added);
+  if (spec.isolateNodes !== true && options.mounts?.some(needsOwnRoot)) {
+    throw usageError("A mount that is read-only, or has a path of its own, needs a cluster made with --isolate-nodes", {
+      hint: "these nodes share the host's files: name the host's path in a hostPath volume",
+    });
+  }
+  const absolute = withAbsoluteMounts(options);
+  await prepareMounts(spec.name, absolute, reshaping.platform.disk);
+  // The autoscaler has chosen its workers' names in advance, so `addWorkers` cannot do this.
+  const { workerNames } = withKindNames(spec, added);
+  await addWorkers(reshaping, added, { options: absolute, workerNames });
 }
 
 /** Returns the unused worker numbers in ascending order, skipping the names and ranges of joined machines. */
@@ -44,11 +65,25 @@ export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node
     .filter((number) => !usedNames.has(workerName(spec, number)) && !usedNames.has(workerOf(spec, number).podCidr));
 }
 
-export async function addWorkers(reshaping: ReshapeContext, added: readonly number[]): Promise<void> {
+export async function addWorkers(
+  reshaping: ReshapeContext,
+  added: readonly number[],
+  { options = {}, workerNames }: {
+    readonly options?: WorkerOptions;
+    readonly workerNames?: readonly string[] | undefined;
+  } = {},
+): Promise<void> {
   const { spec } = reshaping;
   const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);
-  await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
-  const names = added.map((number) => workerName(spec, number));
+  const own = Object.keys(options).length === 0 ? [] : added.map((number) => [number, options]);
+  const change = {
+    workers: all.length,
+    workerNumbers: all,
+    ...workerNames && { workerNames },
+    ...own.length > 0 && { workerOptions: { ...spec.workerOptions, ...Object.fromEntries(own) } },
+  };
+  await applySpecChange(reshaping, change);
+  const names = added.map((number) => workerName({ ...spec, ...change }, number));
   await waitForNodesReady(reshaping, names);
   reshaping.report(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
 }
@@ -92,7 +127,15 @@ export async function removeWorkers(
     return null;
   });
   const remainingWorkers = present.filter((number) => !names.includes(workerName(spec, number)));
-  await applySpecChange(reshaping, { workers: remainingWorkers.length, workerNumbers: remainingWorkers });
+  // A worker that gets one of these numbers later must not inherit a size or mounts.
+  const keptOptions = Object.entries(spec.workerOptions ?? {}).filter(([number]) =>
+    remainingWorkers.includes(Number(number))
+  );
+  await applySpecChange(reshaping, {
+    workers: remainingWorkers.length,
+    workerNumbers: remainingWorkers,
+    ...spec.workerOptions && { workerOptions: Object.fromEntries(keptOptions) },
+  });
   report(`removed ${names.join(", ")}`);
 }
 

@@ -1,0 +1,124 @@
+/** These settings of a whole cluster are common to the files of kind and k3d. */
+import { featureGates } from "../../../api/feature_gates.ts";
+import { cidrText, masked, parseCidr } from "../../../base/ip.ts";
+import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
+import type { NodeMount } from "../../model/mod.ts";
+import { checkRanges } from "../../host/network/mod.ts";
+import { hostNames } from "../../options/mod.ts";
+import { CliError } from "../../system/mod.ts";
+import { scalarAt, type Tree } from "./document.ts";
+import type { ConfigBuilder } from "./draft.ts";
+import type { Handler } from "./reading.ts";
+import { refuseRestriction } from "./restrictions.ts";
+
+export const unsupportedText = "has no counterpart here: remove it to create the cluster";
+export const versionNote = "the Kubernetes version is fixed by this program";
+
+/** Reads a mapping, or a flag's `a=b,c=d`. */
+export function entriesOf(draft: ConfigBuilder, tree: Tree, separator = "="): (readonly [string, Tree])[] {
+  if (tree.kind === "mapping") return [...tree.entries];
+  return draft.text(tree).split(",").filter((each) => each.trim() !== "").map((each) => {
+    const [name = "", ...value] = each.split(separator);
+    return [name.trim(), scalarAt(tree, value.join(separator).trim())];
+  });
+}
+
+/** Sets the number of control planes. The nodes of an even number stay as they are. */
+export function setControlPlanes(draft: ConfigBuilder, tree: Tree, count: number): void {
+  if (count === 0) return draft.refuse(tree, "a cluster needs a control plane");
+  draft.set("controlPlanes", count % 2 === 0 ? count - 1 : count, tree);
+  if (count % 2 === 1) return;
+  draft.note(
+    tree,
+    `all ${count} nodes are made, with ${count - 1} of the control planes: an even number tolerates no more failures`,
+  );
+}
+
+/** Reads feature gates. One that any component has on is on for all of them. */
+export function readFeatureGates(draft: ConfigBuilder, tree: Tree): void {
+  const fixed = entriesOf(draft, tree).flatMap(([name, value]) => {
+    const isOn = draft.value(value, parseBoolean) ?? true;
+    if (!featureGates.some((gate) => gate === name)) return [name];
+    if (isOn) draft.extend("featureGates", [name], tree);
+    return [];
+  });
+  if (fixed.length === 0) return;
+  draft.note(tree, `${fixed.join(", ")} cannot be switched: docs/features.md says what is served`);
+}
+
+export function readRuntimeConfig(draft: ConfigBuilder, tree: Tree): void {
+  if (refuseRestriction(draft, "runtimeConfig", tree)) return;
+  draft.noted(`an alpha or beta API is served only with its feature gate: ${featureGates.join(", ")}`)(tree);
+}
+
+/** Reads the names and addresses to add to the API's certificate. */
+export function readSans(draft: ConfigBuilder, tree: Tree): void {
+  for (const item of draft.items(tree)) {
+    for (const name of draft.text(item).split(",")) {
+      try {
+        draft.extend("tlsSan", name.trim() === "" ? [] : hostNames(name), tree);
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        draft.note(item, `${error.message}, so the API's certificate lacks it`);
+      }
+    }
+  }
+}
+
+/** Reads a subnet. Of a range that is larger than the cluster can use, it takes the start. */
+export function readSubnet(draft: ConfigBuilder, name: "podCidr" | "serviceCidr", tree: Tree): void {
+  const text = draft.text(tree);
+  if (text === "") return;
+  const given = text.split(",").map((each) => parseCidr(each.trim()));
+  if (given.includes(undefined)) return draft.refuse(tree, `"${text}" is not a range such as 10.244.0.0/16`);
+  const range = given.find((each) => each?.address.width === 32);
+  if (range === undefined || given.length > 1) return draft.refuse(tree, ipv4Text);
+  const taken = cidrText(masked({ ...masked(range), prefix: Math.max(range.prefix, name === "podCidr" ? 16 : 12) }));
+  try {
+    checkRanges({ ...draft.ranges, [name]: taken });
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return draft.note(
+      tree,
+      `the cluster chooses another range than ${text}: ${
+        error.message.replace(/^Invalid [^:]*: /, "").replaceAll(/--(pod|service)-cidr/g, "the $1 range")
+      }`,
+    );
+  }
+  if (taken !== cidrText(masked(range))) draft.note(tree, `only ${taken} of it is used`);
+  draft.set(name, taken, tree);
+  draft.areRangesOptional = true;
+}
+
+export const ipv4Text = "clusters speak IPv4 alone: remove it to create one without IPv6";
+
+export function domainHandler(draft: ConfigBuilder): Handler {
+  return draft.only(
+    /^cluster\.local\.?$/,
+    draft.refused("the domain is always cluster.local: remove it to create the cluster"),
+  );
+}
+
+/** The programs of a kind or k3d node use these paths, and those of our nodes do not. */
+const systemPaths: readonly (readonly [RegExp, string])[] = [
+  [
+    /^\/(etc\/containerd|etc\/rancher\/k3s\/registries|var\/lib\/kubelet\/config\.json|etc\/ssl\/certs|usr\/(local\/)?share\/ca-certificates)/,
+    "pulls use this machine's credentials, mirrors and CAs (docs/images.md)",
+  ],
+  [
+    /^\/(var\/local-path-provisioner|var\/lib\/rancher\/k3s\/storage)(\/|$)/,
+    "volumes of the default class are in the cluster's directory",
+  ],
+  [/^\/(opt|etc)\/cni(\/|$)/, "the node runs no CNI plug-in from there"],
+  [
+    /^\/(var\/lib\/(containerd|etcd|rancher)|var\/log|var\/lib\/kubelet$)(\/|$)/,
+    "the node keeps its images, data and logs in the cluster's directory",
+  ],
+  [/^\/etc\/(kubernetes|rancher)(\/|$)/, "the node reads no configuration or static pod from there"],
+];
+
+/** Notes a mount that is meant for the node's own programs. */
+export function noteSystemMount(draft: ConfigBuilder, tree: Tree, { nodePath }: NodeMount): void {
+  const [, why] = systemPaths.find(([pattern]) => pattern.test(nodePath)) ?? [];
+  if (why !== undefined) draft.noteOnce(tree, `only pods see ${nodePath}: ${why}`);
+}

@@ -1,0 +1,148 @@
+import { deepStrictEqual as equal, match, throws } from "node:assert/strict";
+import { utf8 } from "../../../base/bytes.ts";
+import { configurable } from "../../../cli/up_flags.ts";
+import { readConfiguration } from "./read.ts";
+import { viewOf } from "./view.ts";
+
+const read = (text: string) => readConfiguration(utf8(text), "their.yaml", configurable);
+const kind = (rest: string) => read(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${rest}`);
+const k3d = (version: number, rest: string) => read(`apiVersion: k3d.io/v1alpha${version}\nkind: Simple\n${rest}`);
+const valuesOf = ({ values }: ReturnType<typeof read>) =>
+  Object.fromEntries([...values].map(([name, { value }]) => [name, value]));
+const [mebibyte, listenAddress] = [2 ** 20, "127.0.0.1"];
+
+Deno.test("kind: gates, subnets and SANs take effect from wherever the file has them, and the rest is noted", () => {
+  const found = kind(`featureGates: {ClusterTrustBundle: true, GangScheduling: false, WatchList: true}
+networking: {podSubnet: 10.0.0.0/8}
+kubeadmConfigPatches:
+- |
+  kind: ClusterConfiguration
+  apiServer: {certSANs: [dev.example.test, "*.example.test"], extraArgs: {enable-aggregator-routing: "true"}}
+  scheduler: {extraArgs: {v: "4", feature-gates: GenericWorkload=true}}
+  networking: {serviceSubnet: 10.96.0.0/12}
+kubeadmConfigPatchesJSON6902:
+- {kind: ClusterConfiguration, patch: "[{op: add, path: /apiServer/certSANs/-, value: other.test}]"}
+`);
+  equal(valuesOf(found), {
+    controlPlanes: 1,
+    featureGates: ["ClusterTrustBundle", "GenericWorkload"],
+    podCidr: "10.0.0.0/16",
+    serviceCidr: "10.96.0.0/12",
+    tlsSan: ["dev.example.test", "other.test"],
+  });
+  const noted = [
+    /WatchList cannot be switched/,
+    /only 10.0.0.0\/16/,
+    /"\*.example.test"/,
+    /aggregator-routing/,
+    /extraArgs.v:/,
+  ];
+  equal(found.notes.map((note) => noted.findIndex((each) => each.test(note))), [0, 1, 2, 3, 4], found.notes.join("\n"));
+  const narrow = kind("networking: {podSubnet: 10.244.0.0/24}");
+  equal(valuesOf(narrow), { controlPlanes: 1 });
+  match(narrow.notes.join(), /chooses another range than 10.244.0.0\/24: it must be a \/16/);
+});
+
+Deno.test("kind: a worker's own patch applies to it alone, after the cluster's, and one that kind skips is noted", () => {
+  const { nodes, notes, ports, values } = kind(`kubeadmConfigPatches: ["{kind: KubeletConfiguration, maxPods: 50}"]
+nodes:
+- role: control-plane
+- role: control-plane
+- role: worker
+  extraMounts: [{hostPath: ./data, containerPath: /data/, readOnly: true}]
+  extraPortMappings:
+  - {containerPort: 53, listenAddress: 127.0.0.1}
+  - {containerPort: 53, hostPort: 53, protocol: udp, listenAddress: 127.0.0.1}
+  kubeadmConfigPatches:
+  - "{kind: KubeletConfiguration, maxPods: 20, evictionHard: {memory.available: 1Gi}, kubeReserved: {memory: 1Mi}}"
+  - "{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {system-reserved: 'memory=2Mi,cpu=1', register-with-taints: 'a=b:NoSchedule'}}}"
+  - "{kind: InitConfiguration, nodeRegistration: {kubeletExtraArgs: {node-labels: a=b}}}"
+`);
+  equal([values.get("controlPlanes")?.value, nodes[0]?.options, nodes[1]?.options], [1, { maxPods: 50 }, {
+    maxPods: 50,
+  }]);
+  equal(nodes[2], {
+    isHollow: false,
+    labels: {},
+    taints: [{ key: "a", value: "b", effect: "NoSchedule" }],
+    options: {
+      maxPods: 20,
+      evictionHard: "memory.available<1Gi",
+      reservedCpuMillis: 1_000,
+      reservedMemoryBytes: 3 * mebibyte,
+      mounts: [{ hostPath: "./data", nodePath: "/data", readOnly: true }],
+    },
+  });
+  equal(ports, [
+    { listenAddress, node: "worker-3", hostPort: 0, nodePort: 53 },
+    { listenAddress, node: "worker-3", hostPort: 53, nodePort: 53, protocol: "UDP" },
+  ]);
+  match(notes.join("\n"), /^.*all 2 nodes are made, with 1 of the control planes.*\n.*reads no InitConfiguration$/);
+});
+
+Deno.test("k3d: volumes, memory and flags reach the nodes that their filters select", () => {
+  const found = k3d(
+    5,
+    `agents: 2
+volumes:
+- {volume: "/srv:/data:z,ro", nodeFilters: ["agent:1"]}
+- volume: /cache@server:0
+- volume: /apps:/var/lib/rancher/k3s/server/manifests/apps
+ports: [{port: "5000-5001:30000-30001/udp"}, {port: "80", nodeFilters: [loadbalancer]}]
+registries: {create: {name: r, hostPort: "5002"}}
+options:
+  runtime: {serversMemory: 1g, agentsMemory: 512m}
+  k3s: {extraArgs: [{arg: --tls-san=a.test}, {arg: --cluster-cidr=10.42.0.0/16}, {arg: "--kubelet-arg=max-pods=9@agent:0"}]}
+`,
+  );
+  equal(found.nodes.map(({ options }) => options), [
+    { memoryBytes: 1_024 * mebibyte, mounts: [{ hostPath: "/cache", nodePath: "/cache", readOnly: false }] },
+    { memoryBytes: 512 * mebibyte, maxPods: 9 },
+    { memoryBytes: 512 * mebibyte, mounts: [{ hostPath: "/srv", nodePath: "/data", readOnly: true }] },
+  ]);
+  equal(found.manifests, [{ path: "/apps" }]);
+  equal(found.ports, [
+    { listenAddress, hostPort: 5000, nodePort: 30000, protocol: "UDP" },
+    { listenAddress, hostPort: 5001, nodePort: 30001, protocol: "UDP" },
+    { listenAddress, hostPort: 0, nodePort: 80 },
+  ]);
+  equal(valuesOf(found), { controlPlanes: 1, registry: 5002, tlsSan: ["a.test"], podCidr: "10.42.0.0/16" });
+  match(found.notes.join("\n"), /k3d takes 0.0.0.0[^]*localhost:5002[^]*there is no Traefik/);
+});
+
+Deno.test("k3d: v1alpha2 and v1alpha3 are read with their own fields and filters", () => {
+  equal(valuesOf(k3d(3, "name: a")), { controlPlanes: 1, name: "a" });
+  const found = k3d(
+    2,
+    `agents: 2
+ports: [{port: 8080:30080, nodeFilters: ["agent[1]"]}]
+registries: {create: true}
+options: {k3s: {extraServerArgs: [--tls-san, a.test, --no-deploy=traefik], extraAgentArgs: [--node-label=a=b]}}
+`,
+  );
+  equal(valuesOf(found), { controlPlanes: 1, registry: 5000, tlsSan: ["a.test"] });
+  equal([found.ports[0]?.node, found.nodes.map(({ labels }) => labels.a)], ["worker-3", [undefined, "b", "b"]]);
+});
+
+Deno.test("our format has every option of a node, and viewOf() writes what is read again", () => {
+  const own = (rest: string) => read(`apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${rest}`);
+  const found = own(`ports: [{nodePort: 53, protocol: UDP}]
+nodes:
+- count: 2
+  cpus: 1.5
+  memory: 2Gi
+  reservedCpus: 100m
+  reservedMemory: 1Gi
+  mounts: [{hostPath: /a, nodePath: /b}]
+  maxPods: 5
+  podPidsLimit: 100
+  evictionHard: memory.available<1%
+  seccompDefault: true
+`);
+  equal([found.nodes[1]?.options?.cpuMillis, Object.keys(found.nodes[1]?.options ?? {}).length], [1_500, 9]);
+  const again = read(viewOf({}, found));
+  equal([again.nodes, again.ports], [found.nodes, found.ports]);
+  throws(() => own("nodes: [{hollow: true, cpus: 1}]"), /a simulated node takes only/);
+  throws(() => own("nodes: [{memory: 2}]"), /128Mi or more/);
+  throws(() => own("nodeCpus: 0"), /Not a number of CPUs/);
+});
