@@ -25,6 +25,8 @@ import { openRuntime, type RuntimeConfig } from "./runtime/open.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import type { CopyImage } from "./image_puller.ts";
+import { componentLogSource } from "./static_pods/component_log.ts";
+import type { ComponentSource } from "./static_pods/component_pods.ts";
 import { Manifests } from "./static_pods/manifests.ts";
 import { createUsage } from "./usage.ts";
 import { openNodeRoot } from "./volumes/node_root.ts";
@@ -99,6 +101,8 @@ export interface KubeletDeps extends Platform {
   readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
   /** Serves the paths below `/machine/`, and authorizes their requests itself. */
   readonly machineHandler?: HttpHandler;
+  /** The processes of the cluster that this node shows as mirror pods. */
+  readonly components?: ComponentSource;
   /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
 }
@@ -196,6 +200,10 @@ class Kubelet {
           find(namespace, name) {
             const pod = agents[0]?.findPod(namespace, name);
             return pod === undefined ? undefined : { pod, runtime };
+          },
+          findComponent(namespace, name) {
+            const { pod, component } = agents[0]?.components?.find(namespace, name) ?? {};
+            return pod && component && { pod, openLog: (span) => componentLogSource(component.log, span, disk) };
           },
           list: () => agents[0]?.pods() ?? [],
         },

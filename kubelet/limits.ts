@@ -69,6 +69,11 @@ export const manifestSettleMs = 50;
 export const manifestRetryMs = 1_000;
 /** The delay before a deleted mirror pod is recreated. */
 export const mirrorPauseMs = 1_000;
+/** How often the states of the components that have mirror pods are read, while all are ready and while one is not. */
+export const componentPollMs = 5_000;
+export const componentUnreadyPollMs = 1_000;
+/** After this many failed reads in a row, no component counts as ready. */
+export const componentPollFailures = 3;
 
 /** The maximum number of concurrent image pulls per kubelet. */
 export const maxPullsAtOnce = 4;

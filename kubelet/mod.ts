@@ -5,3 +5,5 @@ export type { Program } from "./runtime/process/images.ts";
 export { parseThresholds } from "./core/eviction/thresholds.ts";
 export type { CriParts } from "./runtime/cri/runtime.ts";
 export type { CopyImage } from "./image_puller.ts";
+export type { ComponentState } from "./core/component_status.ts";
+export type { ComponentSource, ShownComponent } from "./static_pods/component_pods.ts";

@@ -28,6 +28,7 @@ import type { Observations, Pressure } from "./core/eviction/thresholds.ts";
 import { podMeters } from "./eviction/eviction.ts";
 import { type EvictablePod, type EvictionConfig, EvictionManager } from "./eviction/eviction_manager.ts";
 import { removePod } from "./remove_pod.ts";
+import { ComponentPods, type ComponentSource } from "./static_pods/component_pods.ts";
 import { StaticPods } from "./static_pods/static_pods.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import type { Volumes } from "./volumes/types.ts";
@@ -57,6 +58,7 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
   readonly copyImage?: CopyImage | undefined;
+  readonly components?: ComponentSource | undefined;
   /** Measures the node's free resources. */
   readonly observe: () => Promise<Observations>;
   /** Returns the space of the image file system. Null if the runtime stores no images. */
@@ -73,6 +75,8 @@ export class NodeAgent {
   readonly name: string;
   readonly runtime: ContainerRuntime;
   readonly registered: Promise<void>;
+  /** The components that this node shows as mirror pods, if any. */
+  readonly components: ComponentPods | undefined;
   readonly #context: NodeContext;
   readonly #statusManager: NodeStatusManager;
   readonly #workers = new Map<string, PodWorker>();
@@ -81,6 +85,7 @@ export class NodeAgent {
   readonly #images: ImageGcManager | null;
   readonly #static: StaticPods;
   readonly #eviction: EvictionManager | null;
+  #manifestPods: readonly Readonly<PodObject>[] = [];
 
   constructor(config: NodeAgentConfig, deps: NodeAgentDeps) {
     const { node } = config;
@@ -147,7 +152,12 @@ export class NodeAgent {
       random,
       log,
       node: () => this.#statusManager.registeredNode,
-      run: (pod) => this.#run(pod),
+      run: (pod) => this.components?.run(pod) ?? this.#run(pod),
+    });
+    this.components = deps.components && new ComponentPods(deps.components, {
+      ...this.#context,
+      onPods: () => this.staticPodsChanged(this.#manifestPods),
+      onEnded: (uid) => this.#static.ended(uid),
     });
     void this.registered.then(() => this.#static.nodeChanged());
     const { space } = deps;
@@ -178,6 +188,7 @@ export class NodeAgent {
   start(): void {
     void this.#eviction?.start();
     this.#statusManager.start();
+    this.components?.start();
     void this.registered.then(() => this.#images?.start());
   }
 
@@ -186,6 +197,7 @@ export class NodeAgent {
     this.#statusManager.stop();
     this.#images?.stop();
     this.#static.stop();
+    this.components?.stop();
     this.#eviction?.stop();
     for (const worker of this.#workers.values()) worker.stop();
     this.#events.stop();
@@ -208,9 +220,10 @@ export class NodeAgent {
     else this.#run(pod);
   }
 
-  /** Replaces the set of static pods. */
+  /** Replaces the set of static pods. One that has the name of a component's pod takes its place. */
   staticPodsChanged(pods: readonly Readonly<PodObject>[]): void {
-    this.#static.set(pods);
+    this.#manifestPods = pods;
+    this.#static.set([...this.components?.pods ?? [], ...pods]);
   }
 
   /** Emits a Warning event on the Node, for problems that do not belong to a pod. */

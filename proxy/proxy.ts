@@ -8,12 +8,13 @@ import type { Informer } from "../client/types.ts";
 import type { Component, Platform, Timer } from "../platform/mod.ts";
 import type { NetfilterSocket } from "../platform/netfilter.ts";
 import { inRanges } from "./core/addresses.ts";
+import { dialAddress, forwardRoutes } from "./core/forwards.ts";
 import { type HealthCheck, healthCheckOf } from "./core/health.ts";
 import { hostPortRoutes } from "./core/host_ports.ts";
 import { loopbackNetwork, type NodeNetwork } from "./core/listeners.ts";
 import { type ConnectionFilter, createConnectionFilter } from "./core/permits.ts";
 import type { Policies } from "./core/policies.ts";
-import { type Route, type RouteContext, routesOf, tableOf } from "./core/table.ts";
+import { type Endpoint, type Route, type RouteContext, routesOf, tableOf } from "./core/table.ts";
 import { routeSplitter } from "./core/targets.ts";
 import { DatagramDataplane } from "./dataplane/datagrams.ts";
 import { UserspaceDataplane } from "./dataplane/userspace.ts";
@@ -23,7 +24,7 @@ import * as limits from "./limits.ts";
 import { type ProxyMetrics, proxyMetrics } from "./metrics.ts";
 import { PolicyView } from "./policy_view.ts";
 import { type ServiceChange, ServiceView } from "./service_view.ts";
-import type { Machine, PodRanges } from "./types.ts";
+import type { Forward, Machine, PodRanges } from "./types.ts";
 import { onChange } from "./watching.ts";
 
 export interface ProxyConfig {
@@ -34,6 +35,8 @@ export interface ProxyConfig {
   readonly network?: NodeNetwork;
   /** The range of simulated pod addresses, to which no traffic is ever sent. */
   readonly simulatedCidr?: string;
+  /** Returns the ports of the control plane to serve. It is called every second, and returns one array until they change. */
+  readonly forwards?: () => readonly Forward[];
   readonly timers: { readonly coalesceMs?: number };
 }
 
@@ -78,6 +81,7 @@ class ServiceProxy {
   readonly #checks = new Map<string, HealthCheck>();
   readonly #stale = { carried: true, checks: false };
   #hostPorts: [string, Route][] = [];
+  #forwards: readonly Forward[] = [];
   #routeContext: RouteContext;
   #machine: Machine = { nodes: [], others: [] };
   #enforced: Policies | null = null;
@@ -85,6 +89,7 @@ class ServiceProxy {
   #writer: KernelWriter | null = null;
   #syncTimer: Timer | null = null;
   #machineTimer: Timer | null = null;
+  #forwardsTimer: Timer | null = null;
   #state: "starting" | "idle" | "queued" | "stopped" = "starting";
 
   constructor(config: ProxyConfig, deps: ProxyDeps) {
@@ -103,8 +108,9 @@ class ServiceProxy {
     const permits: ConnectionFilter = (connection) => this.#permits?.(connection) ?? true;
     // Set the source explicitly: the kernel would pick the other cluster's node IP, which bypasses its policies.
     const sourceFor = (ip: string) => inRanges(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
+    const addressOf = ({ ip, port }: Endpoint) => dialAddress(this.#forwards, ip, port);
     this.#dataplanes = [
-      new UserspaceDataplane(own, { ...deps, node, permits, sourceFor, streams: network.streams }),
+      new UserspaceDataplane(own, { ...deps, node, permits, sourceFor, addressOf, streams: network.streams }),
       new DatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
     ];
     this.#healthPorts = own === null ? null : new HealthPorts(own.address, deps);
@@ -127,6 +133,7 @@ class ServiceProxy {
     const policies = this.#policies?.start((problem) => this.#deps.kernel?.report(problem));
     // Wait for all inputs before the first sync, since a partial table would drop or wrongly allow connections.
     await Promise.all([this.#services.start(), policies, this.#ownPods?.synced, this.#openKernel()]);
+    this.#watchForwards();
     await this.#sync();
   }
 
@@ -135,6 +142,7 @@ class ServiceProxy {
     this.#state = "stopped";
     this.#syncTimer?.cancel();
     this.#machineTimer?.cancel();
+    this.#forwardsTimer?.cancel();
     const parts = [this.#services, this.#policies, this.#ownPods, this.#writer, this.#healthPorts, ...this.#dataplanes];
     await Promise.all(parts.map((each) => each?.stop()));
   }
@@ -163,6 +171,19 @@ class ServiceProxy {
       }, (error) => this.#deps.log.warn("failed to list the host's nodes", { error: String(error) }))
         .finally(() => this.#watchMachine(kernel));
     });
+  }
+
+  #watchForwards(): void {
+    const forwards = this.#config.forwards?.();
+    if (forwards === undefined || this.#state === "stopped") return;
+    if (forwards !== this.#forwards) {
+      this.#forwards = forwards;
+      this.#stale.carried = true;
+      this.#changed();
+    }
+    const { clock, timers } = this.#deps;
+    const delayMs = alignedDelayMs(clock.now(), limits.machineCheckMs);
+    this.#forwardsTimer = timers.schedule(delayMs, () => this.#watchForwards());
   }
 
   #changed(): void {
@@ -225,7 +246,8 @@ class ServiceProxy {
 
   async #listen(): Promise<void> {
     this.#hostPorts = hostPortRoutes(this.#ownPods?.list() ?? [], this.#config.nodeAddress ?? "");
-    const table = new Map([...tableOf([...this.#userspaceRoutes.values()].flat()), ...this.#hostPorts]);
+    const services = tableOf([...this.#userspaceRoutes.values()].flat());
+    const table = new Map([...services, ...this.#hostPorts, ...forwardRoutes(this.#forwards)]);
     await Promise.all(this.#dataplanes.map((each) => each.apply(table)));
   }
 }

@@ -22,8 +22,17 @@ export interface PodRanges {
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly balancerCidr: string;
+  /** The range of the {@linkcode Forward}s. */
+  readonly controlPlaneCidr?: string;
   /** Whether pods' connections to other networks may be redirected to a relay on this machine. */
   readonly hasRelay: boolean;
+}
+
+/** A TCP port of the control plane, which the proxies serve at `ip` because pods cannot reach `to`, on the loopback. */
+export interface Forward {
+  readonly ip: string;
+  readonly port: number;
+  readonly to: string;
 }
 
 export type Protocol = "TCP" | "UDP" | "SCTP";

@@ -72,7 +72,7 @@ async function startInstance(entry: Entry, instance: Instance): Promise<Componen
   const metrics = createMetrics();
   registerProcessMetrics(metrics);
   // Roles are reported per process, so `reportRole` is a no-op here.
-  const platform = { ...entry.platform, metrics };
+  const platform = { ...entry.platform, metrics, log: entry.platform.log.with({ component: instance.name }) };
   return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });
 }
 

@@ -13,6 +13,7 @@ import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
+import { componentSource } from "./_system_pods.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
 import { optionsOfWorker } from "../model/worker_options.ts";
@@ -55,6 +56,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     ...platform,
     certificates,
     connectCsi: csiConnector(entry),
+    components: componentSource(entry),
     probes: { callHttps, dialHttp2: http2.dial },
     ...hasOtherMachines(spec) && await machineDeps(entry, { client, tls, images: containers?.images }),
   });

@@ -3,7 +3,8 @@ import type { Component } from "../../platform/mod.ts";
 import { inRanges, type Kernel, startProxy } from "../../proxy/mod.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachine, workerNetworkOf } from "../host/network/pod_network.ts";
-import { loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
+import { controlPlanePorts } from "../model/system_pods.ts";
+import { controlPlaneCidr, loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -21,13 +22,15 @@ export async function proxy(entry: Entry): Promise<Component> {
   const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
   const { listenPort } = await network.setUp();
-  const isServed = inRanges([serviceCidr(spec), loadBalancerCidr(spec)]);
+  const isServed = inRanges([serviceCidr(spec), loadBalancerCidr(spec), controlPlaneCidr(spec)]);
   const node = {
     nodeOf: (address: string) => isServed(address) ? null : nodeOfPod(spec, address),
     listenPort: (address: string, port: number) => isServed(address) ? listenPort(port) : null,
   };
   const more = { podClient: deps.client, ...await kernelOf(entry) };
-  return await withMetrics(entry, startProxy({ ...config, network: node }, { ...deps, ...more }));
+  const portsBySpec = new WeakMap<Entry["spec"], ReturnType<typeof controlPlanePorts>>();
+  const forwards = () => portsBySpec.getOrInsertComputed(entry.currentSpec(), controlPlanePorts);
+  return await withMetrics(entry, startProxy({ ...config, network: node, forwards }, { ...deps, ...more }));
 }
 
 /** Returns the kernel dependencies, or none with an external CNI, which handles packets and NetworkPolicies itself. */

@@ -21,6 +21,8 @@ export const maxStoreNumber = 254 - firstEtcdHost;
 const firstPodBlock = 16;
 const serviceBlock = 240;
 const hostBlock = 238;
+/** Pods reach the control plane in 10.S.239.0/24, which lies above the last worker's range. */
+const controlPlaneBlock = 239;
 
 /** Returns whether the cluster can span machines, which requires a pod network that other machines can route to. */
 export function hasOtherMachines(spec: ClusterSpec): boolean {
@@ -171,6 +173,16 @@ export function serviceCidr(spec: ClusterSpec): string {
 /** Returns the range of addresses for Services of type LoadBalancer. */
 export function loadBalancerCidr(spec: ClusterSpec): string {
   return hasPodNetwork(spec) ? `${podPrefix(spec)}.0.0/24` : `127.${spec.slice}.3.0/24`;
+}
+
+/** Returns the range in which the proxies lead pods to the control plane, in a cluster with a pod network. */
+export function controlPlaneCidr(spec: ClusterSpec): string {
+  return `${podPrefix(spec)}.${controlPlaneBlock}.0/24`;
+}
+
+/** Returns the address at which pods reach a component that listens at `host`, which is in 127.S.0.0/24. */
+export function podFacingHost(spec: ClusterSpec, host: string): string {
+  return hasPodNetwork(spec) ? `${podPrefix(spec)}.${controlPlaneBlock}.${host.split(".")[3]}` : host;
 }
 
 /** Returns the ClusterIP of default/kubernetes, which is the range's first address, as upstream. */

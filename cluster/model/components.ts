@@ -14,6 +14,7 @@ import {
   kubeletPort,
   kubernetesServiceAddress,
   nodeAddress,
+  podFacingHost,
   proxyMetricsPort,
   reservationPort,
   storeMembers,
@@ -141,7 +142,8 @@ function onControlPlane(port: number): Endpoint {
 /** Returns the control-plane addresses. With a roster it lists all, because any may lead to any apiserver. */
 function controlPlaneHosts(spec: ClusterSpec): string[] {
   const length = spec.roster === undefined ? spec.controlPlanes : maxControlPlanes;
-  return Array.from({ length }, (_, i) => apiServerHost(spec, i));
+  const hosts = Array.from({ length }, (_, i) => apiServerHost(spec, i));
+  return [...new Set([...hosts, ...hosts.map((host) => podFacingHost(spec, host))])];
 }
 
 function client(file: string, commonName: string, ...organizations: string[]): CertificateDefinition {

@@ -53,6 +53,11 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly enclosed?: boolean;
   /** The proxy's mode. If this is absent, it is `userspace`. */
   readonly proxyMode?: ProxyMode;
+  /**
+   * Whether `default/kubernetes` has the addresses at which pods reach the apiservers, instead of the loopback's. Proxies
+   * of earlier releases do not serve those, so an upgrade of a running cluster does not set it.
+   */
+  readonly advertisesToPods?: boolean;
   /** The number of simulated nodes, which share one process. */
   readonly hollowNodes: number;
   /** If absent, no add-ons are enabled. */
@@ -151,6 +156,7 @@ const sharedFields = [
   "slice",
   "podCidr",
   "serviceCidr",
+  "advertisesToPods",
   "nodeLifecycle",
   "storeOptions",
   "bug",

@@ -46,6 +46,8 @@ export interface ClusterNetworkConfig {
   readonly balancerCidr?: string;
   /** An address inside `clusterCidr` at which pods reach the host. With a relay, their TCP connections go there. */
   readonly hostAddress?: string;
+  /** The range in which the proxies serve the control plane's ports, inside `clusterCidr` and local to the host too. */
+  readonly controlPlaneCidr?: string;
   /** Whether another network provider, such as a CNI plug-in, addresses and connects pods and filters their traffic. */
   readonly podsElsewhere?: boolean;
   /** The relay that takes pods' outgoing TCP connections while there is no default route. */
@@ -89,7 +91,9 @@ const loopbackName = "lo\0";
 
 export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, disk }: NetworkDeps): ClusterNetwork {
   const range = parseRange(config.clusterCidr);
-  const served = [config.serviceCidr, ...config.balancerCidr === undefined ? [] : [config.balancerCidr]];
+  const served = [config.serviceCidr, config.balancerCidr, config.controlPlaneCidr].filter((cidr) =>
+    cidr !== undefined
+  );
   const services = served.map(parseRange);
   const localCidrs = [...served, ...config.hostAddress === undefined ? [] : [`${config.hostAddress}/32`]];
   const tables = tablesOf(range);

@@ -4,7 +4,7 @@ import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, ExecSession, TerminalSize } from "../runtime/types.ts";
-import { logEnd, logLines } from "./logs.ts";
+import { containerLog, logEnd, logLines } from "./logs.ts";
 import { channels, type StreamLink } from "./stream_link.ts";
 
 export interface StreamOptions {
@@ -217,7 +217,8 @@ export async function serveAttach(
   const abort = new AbortController();
   void peer.closed.then(() => abort.abort(new Error("the client has gone")));
   try {
-    const from = options.fromStart ? null : await logEnd(runtime, id);
+    const log = containerLog(runtime, id);
+    const from = options.fromStart ? null : await logEnd(log);
     peer.connectStdin(options.stdin ? runtime.attachStdin(id) : null);
     if (options.tty) {
       const resize = async (size: TerminalSize) => await runtime.resizeTerminal?.(id, size);
@@ -226,7 +227,7 @@ export async function serveAttach(
       if (size !== undefined) await resize(size).catch(() => {});
     }
     const everyMs = options.tty ? limits.terminalFollowMs : limits.logFollowMs;
-    for await (const lines of logLines(runtime, id, { follow: true, from, signal: abort.signal, everyMs }, timers)) {
+    for await (const lines of logLines(log, { follow: true, from, signal: abort.signal, everyMs }, timers)) {
       for (const line of lines) {
         const stderr = line.stream === "stderr" && !options.tty;
         if (!(stderr ? options.stderr : options.stdout)) continue;

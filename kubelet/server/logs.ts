@@ -3,7 +3,7 @@ import { parseTime } from "../../api/time.ts";
 import { DiskError, type Timers } from "../../platform/mod.ts";
 import { type LogLine, parseLogLine } from "../core/cri_log.ts";
 import * as limits from "../limits.ts";
-import { type ContainerRuntime, type LogCursor, RuntimeError } from "../runtime/types.ts";
+import { type ContainerRuntime, type LogChunk, type LogCursor, RuntimeError } from "../runtime/types.ts";
 
 /** The PodLogOptions from the query of a containerLogs request. */
 export interface LogOptions {
@@ -44,10 +44,28 @@ export function isTrue(text: string | null): boolean {
 
 const lineFeed = 10;
 
+/** A log in CRI's format. */
+export interface LogSource {
+  /** Whether more may be written. */
+  isRunning(): Promise<boolean>;
+  flush(): Promise<void>;
+  read(cursor: LogCursor | null): Promise<LogChunk>;
+  /** Keeps the log from being removed until `read` resolves. */
+  hold?(read: Promise<void>): void;
+}
+
+export function containerLog(runtime: ContainerRuntime, id: string): LogSource {
+  return {
+    isRunning: async () => (await runtime.listContainers()).some((each) => each.id === id && each.state !== "exited"),
+    flush: () => runtime.flushLog(id),
+    read: (cursor) => runtime.readLog(id, cursor),
+    hold: (read) => runtime.holdLog?.(id, read),
+  };
+}
+
 /** Yields batches of log lines. With `follow` it continues until the container exits. */
 export async function* logLines(
-  runtime: ContainerRuntime,
-  id: string,
+  log: LogSource,
   options: {
     readonly follow: boolean;
     readonly from: LogCursor | null;
@@ -59,11 +77,10 @@ export async function* logLines(
   let cursor = options.from;
   while (!options.signal.aborted) {
     // Check the state before reading, so that the final read includes all of an exited container's output.
-    const running = options.follow &&
-      (await runtime.listContainers()).some((each) => each.id === id && each.state !== "exited");
-    await runtime.flushLog(id);
+    const running = options.follow && await log.isRunning();
+    await log.flush();
     for (;;) {
-      const chunk = await runtime.readLog(id, cursor);
+      const chunk = await log.read(cursor);
       cursor = chunk.cursor;
       if (chunk.bytes.length === 0) break;
       yield splitLines(chunk.bytes);
@@ -88,30 +105,28 @@ function splitLines(bytes: Uint8Array): LogLine[] {
 
 /** Reads to the current end of the log and returns that position. @param visit receives each batch of lines */
 export async function logEnd(
-  runtime: ContainerRuntime,
-  id: string,
+  log: LogSource,
   visit: (lines: LogLine[]) => void = () => {},
 ): Promise<LogCursor> {
-  await runtime.flushLog(id);
-  let chunk = await runtime.readLog(id, null);
+  await log.flush();
+  let chunk = await log.read(null);
   while (chunk.bytes.length > 0) {
     visit(splitLines(chunk.bytes));
-    chunk = await runtime.readLog(id, chunk.cursor);
+    chunk = await log.read(chunk.cursor);
   }
   return chunk.cursor;
 }
 
 /** Returns the body of `GET /containerLogs`, filtered and timestamped according to `options`. */
 export function logBody(
-  runtime: ContainerRuntime,
-  id: string,
+  log: LogSource,
   options: LogOptions,
   deps: { readonly timers: Timers; readonly onEnd: () => void },
 ): ReadableStream<Uint8Array> {
   const abort = new AbortController();
-  const chunks = filteredLog(runtime, id, options, abort.signal, deps.timers);
+  const chunks = filteredLog(log, options, abort.signal, deps.timers);
   const read = Promise.withResolvers<void>();
-  if (options.follow) runtime.holdLog?.(id, read.promise);
+  if (options.follow) log.hold?.(read.promise);
   let ended = false;
   function end(): void {
     if (ended) return;
@@ -144,8 +159,7 @@ function isGone(error: unknown): boolean {
 }
 
 async function* filteredLog(
-  runtime: ContainerRuntime,
-  id: string,
+  log: LogSource,
   options: LogOptions,
   signal: AbortSignal,
   timers: Timers,
@@ -167,7 +181,7 @@ async function* filteredLog(
   if (options.tailLines >= 0) {
     // At most one log file is read here, which bounds the lines that are kept.
     const last: LogLine[] = [];
-    from = await logEnd(runtime, id, (lines) => {
+    from = await logEnd(log, (lines) => {
       for (const line of lines) if (line.timeMs >= options.sinceMs) last.push(line);
       if (last.length > options.tailLines) last.splice(0, last.length - options.tailLines);
     });
@@ -175,7 +189,7 @@ async function* filteredLog(
     if (bytes.length > 0) yield bytes;
     if (!options.follow || remainingBytes <= 0) return;
   }
-  for await (const lines of logLines(runtime, id, { follow: options.follow, from, signal }, timers)) {
+  for await (const lines of logLines(log, { follow: options.follow, from, signal }, timers)) {
     const bytes = render(lines.filter((line) => line.timeMs >= options.sinceMs));
     if (bytes.length > 0) yield bytes;
     if (remainingBytes <= 0) return;

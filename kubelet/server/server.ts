@@ -1,5 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { allContainers } from "../../api/pods.ts";
+import { parseTime } from "../../api/time.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { DelegatedAuth } from "../../client/mod.ts";
 import {
@@ -13,13 +14,20 @@ import * as limits from "../limits.ts";
 import type { ContainerRuntime, RuntimeContainer } from "../runtime/types.ts";
 import type { Usage } from "../usage.ts";
 import { serveAttach, serveExec, type StreamOptions } from "./exec.ts";
-import { isTrue, logBody, parseLogOptions } from "./logs.ts";
+import { containerLog, isTrue, logBody, type LogOptions, type LogSource, parseLogOptions } from "./logs.ts";
 import { openPortForward, openSession } from "./sessions.ts";
 
 /** The pod lookup of the request handler. One server may serve many hollow nodes. */
 export interface PodView {
   find(namespace: string, name: string): { pod: Readonly<Pod>; runtime: ContainerRuntime } | undefined;
+  /** Finds the mirror pod of a component, which has a log and an address, but no container. */
+  findComponent?(namespace: string, name: string): ComponentPod | undefined;
   list(): readonly Readonly<Pod>[];
+}
+
+interface ComponentPod {
+  readonly pod: Readonly<Pod>;
+  readonly openLog: (span: { readonly fromMs: number; readonly untilMs: number }) => LogSource;
 }
 
 export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
@@ -148,6 +156,9 @@ interface Target {
 
 async function findTarget(path: readonly string[], view: PodView): Promise<Target | Response> {
   const [namespace = "", name = "", container = ""] = path;
+  if (view.findComponent?.(namespace, name) !== undefined) {
+    return textResponse(400, `pod "${name}" shows a process of the host, and has no container to run a command in`);
+  }
   const found = view.find(namespace, name);
   if (path.length !== 3 || found === undefined) return textResponse(404, `pod "${name}" not found`);
   const names = allContainers(found.pod.spec).map((each) => each.name);
@@ -165,11 +176,39 @@ async function containerLogs(
 ): Promise<Response> {
   const options = parseLogOptions(url.searchParams, deps.clock.now());
   if (options === null) return textResponse(400, "invalid log options");
-  const target = await findTarget(path, deps.view);
+  const previous = isTrue(url.searchParams.get("previous"));
+  const onFound = (target: Target, instance: RuntimeContainer) => {
+    if (!options.follow) claimFirstOutput(target, instance, sessions, deps.clock.now());
+  };
+  const component = deps.view.findComponent?.(path[0] ?? "", path[1] ?? "");
+  const log = component ? componentLog(component, path[2] ?? "", previous) : await findLog(path, previous, deps.view, onFound);
+  return log instanceof Response ? log : serveLog(log, options, deps, sessions);
+}
+
+/** A component's processes share one file, so the start of the current one divides it. */
+function componentLog({ pod, openLog }: ComponentPod, container: string, previous: boolean): LogSource | Response {
+  const name = pod.metadata?.name;
+  if (container !== pod.spec?.containers[0]?.name) {
+    return textResponse(404, `container "${container}" not found in pod "${name}"`);
+  }
+  const { state, lastState } = pod.status?.containerStatuses?.[0] ?? {};
+  const [startedMs, previousMs] = [state?.running, lastState?.terminated].map((each) =>
+    parseTime(each?.startedAt ?? "")
+  );
+  if (!previous) return openLog({ fromMs: startedMs ?? previousMs ?? 0, untilMs: Infinity });
+  if (lastState?.terminated === undefined) {
+    return textResponse(400, `previous terminated container "${container}" in pod "${name}" not found`);
+  }
+  // Times in a status are whole seconds, so the last second belongs to both logs, and no line of a crash is lost.
+  const finishedMs = parseTime(lastState.terminated.finishedAt ?? "") ?? 0;
+  return openLog({ fromMs: previousMs ?? 0, untilMs: finishedMs + 1000 });
+}
+
+async function findLog(path: readonly string[], previous: boolean, view: PodView, onFound: (target: Target, instance: RuntimeContainer) => void): Promise<LogSource | Response> {
+  const target = await findTarget(path, view);
   if (target instanceof Response) return target;
   const { container, pod } = target;
   const name = pod.metadata?.name;
-  const previous = isTrue(url.searchParams.get("previous"));
   let instance = target.instances[0];
   if (previous) {
     instance = instance?.state === "exited" && isWaiting(pod, container) ? instance : target.instances[1];
@@ -184,10 +223,14 @@ async function containerLogs(
     const reason = waitingReason(pod, container);
     return textResponse(400, `container "${container}" in pod "${name}" is waiting to start: ${reason}`);
   }
+  onFound(target, instance);
+  return containerLog(target.runtime, instance.id);
+}
+
+function serveLog(log: LogSource, options: LogOptions, deps: KubeletServerDeps, sessions: Sessions): Response {
   if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   sessions.open++;
-  if (!options.follow) claimFirstOutput(target, instance, sessions, deps.clock.now());
-  const body = logBody(target.runtime, instance.id, options, {
+  const body = logBody(log, options, {
     timers: deps.timers,
     onEnd: () => void sessions.open--,
   });
@@ -256,14 +299,23 @@ async function portForward(
   sessions: Sessions,
 ): Promise<Response> {
   const [namespace = "", name = ""] = path;
-  const found = deps.view.find(namespace, name);
+  const found: { pod: Readonly<Pod>; runtime?: ContainerRuntime } | undefined = deps.view.find(namespace, name) ??
+    deps.view.findComponent?.(namespace, name);
   if (path.length !== 2 || found === undefined) return textResponse(404, `pod "${name}" not found`);
   const { pod, runtime } = found;
   const ip = pod.status?.podIP ?? "";
-  if (!runtime.reachable || ip === "") return textResponse(500, `pod ${name} cannot be reached over the network`);
+  if (runtime?.reachable === false || ip === "") {
+    return textResponse(500, `pod ${name} cannot be reached over the network`);
+  }
   if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   const uid = pod.metadata?.uid ?? "";
-  const dial = (port: number) => runtime.dialPort?.(uid, port) ?? deps.streams.dial(`tcp:${ip}:${port}`);
+  const dial = async (port: number) => {
+    // A component shares its address with others, such as the store's gateway and the node's pods.
+    if (runtime === undefined && !pod.spec?.containers[0]?.ports?.some((each) => each.containerPort === port)) {
+      throw new Error(`pod ${name} has no port ${port}`);
+    }
+    return await (runtime?.dialPort?.(uid, port) ?? deps.streams.dial(`tcp:${ip}:${port}`));
+  };
   const opened = openPortForward(request, context, { name, uid, ip, dial });
   if ("refusal" in opened) return textResponse(400, opened.refusal);
   sessions.open++;

@@ -10,7 +10,8 @@ export function createConnectionFilter(policies: Policies, machine: Machine, ran
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);
   // A connection from the machine to one of its own addresses has that address as its source.
-  const isHostAddress = inRanges(["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr]);
+  const localCidrs = ["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr, ranges.controlPlaneCidr ?? ""];
+  const isHostAddress = inRanges(localCidrs);
   const podSpans = machine.nodes.map(podSpanOf);
   const isIn = (group: number, address: string) => policies.groups[group]?.has(address) === true;
 

@@ -29,9 +29,10 @@ export function routeSplitter(
   ranges: PodRanges,
 ): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => RouteSplit {
   const [isInside, isBalancer] = [inRanges([ranges.clusterCidr, ranges.serviceCidr]), inRanges([ranges.balancerCidr])];
+  const isOnLoopback = inRanges(["127.0.0.0/8", ranges.controlPlaneCidr ?? ""]);
   return (routes, nodes, holdsPods) => {
     const needsProxy = (ip: string) =>
-      ip.startsWith("127.") || nodes.some(({ address, isIsolated }) => isIsolated === true && address === ip);
+      isOnLoopback(ip) || nodes.some(({ address, isIsolated }) => isIsolated === true && address === ip);
     const targets: Target[] = [];
     const userspaceRoutes: Route[] = [];
     for (const route of routes) {

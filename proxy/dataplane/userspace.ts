@@ -22,6 +22,8 @@ export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly permits: ConnectionFilter;
   /** The address from which to connect to an endpoint. Undefined: the kernel chooses. */
   readonly sourceFor?: (endpoint: string) => string | undefined;
+  /** The address to dial for an endpoint. Default: its own. */
+  readonly addressOf?: (endpoint: Endpoint) => string;
 }
 
 interface BoundListener {
@@ -184,7 +186,7 @@ export class UserspaceDataplane {
 
   /** Connects to an endpoint, trying others on failure. Retrying is safe because no data has been sent yet. */
   async #dial(route: Route, endpoints: readonly Endpoint[], clientIP: string): Promise<ByteConnection | null> {
-    const { clock, random, timers, streams, sourceFor, log } = this.#deps;
+    const { clock, random, timers, streams, sourceFor, addressOf, log } = this.#deps;
     const tried = new Set<string>();
     for (let i = 0; i < limits.maxDialTries && !this.#stopped; i++) {
       const endpoint: Endpoint | null = choose(
@@ -198,7 +200,7 @@ export class UserspaceDataplane {
       try {
         const from = sourceFor?.(endpoint.ip);
         const options = { signal: deadline.signal, ...from === undefined ? {} : { from } };
-        return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), options);
+        return await streams.dial(tcpAddress(addressOf?.(endpoint) ?? endpoint.ip, endpoint.port), options);
       } catch (error) {
         tried.add(endpointKey(endpoint));
         log.debug("failed to connect to an endpoint", {

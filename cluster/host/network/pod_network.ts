@@ -7,6 +7,7 @@ import { exists, readTextIfPresent } from "../../system/mod.ts";
 import {
   clusterCidr,
   type ClusterSpec,
+  controlPlaneCidr,
   hasCniNetwork,
   hasOtherMachines,
   hasPodNetwork,
@@ -66,6 +67,7 @@ function networkConfigOf(spec: ClusterSpec): ClusterNetworkConfig {
     serviceCidr: serviceCidr(spec),
     balancerCidr: loadBalancerCidr(spec),
     hostAddress: hostAddress(spec),
+    controlPlaneCidr: controlPlaneCidr(spec),
     ...(relay === undefined ? {} : { relay }),
     ...(hasCniNetwork(spec) ? { podsElsewhere: true } : {}),
     ...(hasOtherMachines(spec) ? { peers: () => readPeers(spec) } : {}),
@@ -87,7 +89,8 @@ export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]>
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
   const { relay, clusterCidr, serviceCidr } = networkConfigOf(spec);
-  return { clusterCidr, serviceCidr, balancerCidr: loadBalancerCidr(spec), hasRelay: relay !== undefined };
+  const served = { serviceCidr, balancerCidr: loadBalancerCidr(spec), controlPlaneCidr: controlPlaneCidr(spec) };
+  return { clusterCidr, ...served, hasRelay: relay !== undefined };
 }
 
 /** Returns the workers on this machine, and the cluster's other node addresses and linked ranges. */

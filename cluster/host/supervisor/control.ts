@@ -20,6 +20,8 @@ export interface ComponentStatus {
   readonly ready: boolean;
   readonly state: ComponentState;
   readonly restarts: number;
+  /** The latest unexpected exit, with its wall-clock time. The code of an inherited process is unknown. */
+  readonly lastExit?: { readonly atMs: number; readonly code?: number | undefined; readonly signal: string | null };
   /** The time from the first start until the component first became ready. */
   readonly readyAfterMs: number | null;
   /** Whether the process dates from before the last upgrade. */

@@ -50,6 +50,7 @@ export class InstancePool {
   readonly #host: Host;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   #byName = new Map<string, InstanceState>();
+  readonly #lastExits = new WeakMap<InstanceState, Pick<ComponentStatus, "lastExit">>();
   #startedAt = 0;
   #areStandbysScheduled = false;
   /** The deadline for waiting on deferred standbys. Null until the cluster first becomes ready without them. */
@@ -110,7 +111,7 @@ export class InstancePool {
 
   statuses(): ComponentStatus[] {
     const areStandbysExpected = this.#deps.clock.monotonic() < (this.#standbysExpectedBy ?? -Infinity);
-    return this.#all().map((state) => statusOf(state, areStandbysExpected));
+    return this.#all().map((state) => ({ ...statusOf(state, areStandbysExpected), ...this.#lastExits.get(state) }));
   }
 
   report(report: Report & { readonly name: string; readonly pid: number }): void {
@@ -132,6 +133,7 @@ export class InstancePool {
       this.#host.onMemberRemoved?.(state.instance);
     }
     if (decision.action !== "restart") return;
+    this.#lastExits.set(state, { lastExit: { atMs: clock.now(), code, signal: signal ?? null } });
     this.#host.onEnded?.(state.instance);
     log.warn("component ended, restarting", {
       component: name,

@@ -42,7 +42,8 @@ import {
   requireUnusedName,
   writeCreation,
 } from "../../directory/mod.ts";
-import { publishWellKnownObjects } from "./well_known_objects.ts";
+import { withPodFacingEndpoints } from "./advertised_addresses.ts";
+import { publishWellKnownObjects, removePlaceholderPods } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../../host/kubeconfig/mod.ts";
 import {
   balancerUrl,
@@ -166,6 +167,7 @@ async function publish(
     await applyAddOns(spec, adminClient(spec, platform));
     await publishWellKnownObjects(spec, adminClient(spec, platform));
   }
+  if (!isNew && spec.kindName !== undefined) await removePlaceholderPods(adminClient(spec, platform));
   await writeKubeconfig(spec, { merge });
   if (!isNew || spec.joined === undefined) return;
   await (await import("../machines/mod.ts")).finishJoin(spec, waitMs, platform);
@@ -238,6 +240,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
     spec = await withCurrentRoster(spec, options, platform);
     requireMembership(spec);
+    spec = await withPodFacingEndpoints(spec);
     const { port } = spec;
     spec = await withFreePort(spec);
     if (spec.port !== port) {

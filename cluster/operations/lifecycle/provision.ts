@@ -344,6 +344,7 @@ export async function provision(
     hollowNodes: request.hollowNodes,
     addOns: unlessEmpty(addOns),
     proxyMode: request.proxyMode,
+    advertisesToPods: hasPodNetwork({ runtime }) || undefined,
     schedulerProfiles: request.schedulerProfiles,
     timers: request.timers,
     cloud,

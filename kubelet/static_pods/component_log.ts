@@ -1,0 +1,53 @@
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import type { Disk } from "../../platform/mod.ts";
+import { logTime } from "../core/cri_log.ts";
+import { readLogChunk } from "../files.ts";
+import * as limits from "../limits.ts";
+import type { LogSource } from "../server/logs.ts";
+
+/** The file to which a component's processes have appended, one after the other. */
+export interface ComponentLog {
+  readonly path: string;
+  /** If several components share the file, the `component` fields of the records that are this one's. */
+  readonly components?: readonly string[] | undefined;
+}
+
+const lineFeed = 10;
+const recordStart = /^\{"time":"([^"]+)","level":"\w+","component":"([^"]*)"/;
+
+/**
+ * Presents the part of a component's log that was written in a span of time as a container's log. Lines that are not
+ * records, such as the stack of a crash, have the time of the record before them. Each source has a single reader.
+ */
+export function componentLogSource(
+  { path, components }: ComponentLog,
+  { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
+  disk: Disk,
+): LogSource {
+  let timeMs = 0;
+  function convert(line: string): string {
+    const [, time, component] = recordStart.exec(line) ?? [];
+    if (time !== undefined) timeMs = Date.parse(time) || timeMs;
+    const isOwn = component === undefined || components === undefined || components.includes(component);
+    const at = timeMs || fromMs;
+    return isOwn && at >= fromMs && at < untilMs ? `${logTime(at)} stderr F ${line}\n` : "";
+  }
+  return {
+    isRunning: () => Promise.resolve(untilMs === Infinity),
+    flush: () => Promise.resolve(),
+    async read(cursor) {
+      let offset = cursor?.offset ?? 0;
+      // The supervisor truncates a large log.
+      if (offset > ((await disk.stat(path))?.size ?? 0)) offset = 0;
+      for (;;) {
+        const chunk = await readLogChunk(disk, path, offset);
+        const end = chunk.lastIndexOf(lineFeed) + 1 || (chunk.length >= limits.logChunkBytes ? chunk.length : 0);
+        offset += end;
+        const text = end === 0
+          ? ""
+          : fromUtf8(chunk.subarray(0, end)).replace(/\n$/, "").split("\n").map(convert).join("");
+        if (end === 0 || text !== "") return { bytes: utf8(text), cursor: { generation: 0, offset } };
+      }
+    },
+  };
+}

@@ -1,0 +1,26 @@
+import type { Forward } from "../types.ts";
+import { type Route, routeKey } from "./table.ts";
+
+/**
+ * Builds a route for each forward. Its endpoint is the address that the client dialled, so that NetworkPolicies judge
+ * the connection by the address that the API shows. The dataplane turns it into the loopback's when it dials.
+ */
+export function forwardRoutes(forwards: readonly Forward[]): [string, Route][] {
+  return forwards.map(({ ip, port }) => [routeKey(ip, port, "TCP"), {
+    name: `control plane ${ip}:${port}`,
+    protocol: "TCP",
+    clusterIP: ip,
+    externalIPs: [],
+    port,
+    nodePort: 0,
+    endpoints: [{ ip, port, node: "" }],
+    internalByNode: null,
+    externalByNode: null,
+    affinityMs: 0,
+  }]);
+}
+
+/** Returns the address to dial for an endpoint. Only the listed ports lead to the loopback. */
+export function dialAddress(forwards: readonly Forward[], ip: string, port: number): string {
+  return forwards.find((each) => each.port === port && each.ip === ip)?.to ?? ip;
+}
