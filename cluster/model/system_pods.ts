@@ -58,18 +58,15 @@ export function controlPlanePorts(spec: ClusterSpec): ControlPlanePort[] {
 /** Returns the mirror pods of one worker: its proxy, and its share of this machine's control plane. */
 export function systemPodsOf(spec: ClusterSpec, worker: Worker): SystemPod[] {
   if (!hasPodNetwork(spec) && spec.kindName === undefined) return [];
-  const own = instancesOf(spec).filter((each) => each.worker?.number === worker.number);
-  const onWorker = own.flatMap((instance): SystemPod[] => {
-    const common = { instance, address: worker.address };
-    if (instance.kind === "proxy") {
-      const ports = [{ name: "metrics", port: metricsEndpoint(instance).port }];
-      return [{ ...common, name: "kube-proxy", container: "kube-proxy", labels: { "k8s-app": "kube-proxy" }, ports }];
-    }
-    // The kubelet connects the node's pods, which is kindnet's job in kind. e2e-framework waits for this label.
-    if (instance.kind !== "kubelet" || spec.kindName === undefined) return [];
-    return [{ ...common, name: "pod-network", container: "kubelet", labels: { "k8s-app": "kindnet" }, ports: [] }];
-  });
-  return [...controlPlanePodsOf(spec, worker), ...onWorker];
+  const proxies = instancesOf(spec).filter((each) => each.kind === "proxy" && each.worker?.number === worker.number);
+  return controlPlanePodsOf(spec, worker).concat(proxies.map((instance) => ({
+    name: "kube-proxy",
+    container: "kube-proxy",
+    labels: { "k8s-app": "kube-proxy" },
+    instance,
+    address: worker.address,
+    ports: [{ name: "metrics", port: metricsEndpoint(instance).port }],
+  })));
 }
 
 /** The instances of each kind are dealt out to the nodes that are named as control planes, or else to all workers. */
