@@ -20,6 +20,10 @@ export interface Exchange {
   span?: Span;
   /** The UIDs of the request's FlowSchema and priority level; "" for a default that is not stored yet. */
   flow?: { readonly schemaUid: string; readonly levelUid: string };
+  /** The time spent in a flow-control queue and in admission webhooks, which the latency SLI leaves out. */
+  waitedMs?: number;
+  /** Whether flow control turned the request away. */
+  isTerminated?: true;
 }
 
 export type Handler = (exchange: Exchange) => Promise<Response>;

@@ -29,6 +29,8 @@ export interface PlainDeps {
   readonly health: HealthChecks;
   readonly clock: Clock;
   readonly metrics: () => string;
+  /** The text of /metrics/slis. */
+  readonly slis: () => string;
 }
 
 /** Serves the non-resource paths: discovery, OpenAPI, version, health and metrics. */
@@ -61,6 +63,8 @@ export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
       return respondJson(200, versionDocument(kubernetesVersion));
     case "/metrics":
       return respondBytes(200, metricsContentType, utf8(deps.metrics()));
+    case "/metrics/slis":
+      return respondBytes(200, metricsContentType, utf8(deps.slis()));
   }
   if (parts[0] === "version") throw pathNotFound();
   return pageNotFound();
@@ -81,6 +85,7 @@ const rootPaths = [
   "/healthz",
   "/livez",
   "/metrics",
+  "/metrics/slis",
   "/openapi/v2",
   "/openapi/v3",
 ]

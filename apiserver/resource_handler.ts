@@ -123,7 +123,14 @@ export function output(
 /** Builds the WriteContext from the request's user and write options. @throws ApiError 422 */
 export function writeContext(exchange: Exchange): WriteContext {
   const { dryRun, manager } = writeOptions(exchange);
-  return { user: exchange.user, dryRun, warnings: exchange.warnings, manager, ...auditAnnotator(exchange) };
+  return {
+    user: exchange.user,
+    dryRun,
+    warnings: exchange.warnings,
+    manager,
+    timing: exchange,
+    ...auditAnnotator(exchange),
+  };
 }
 
 /** Returns admission's audit annotation callback. Distinct values for one key are joined with commas. */

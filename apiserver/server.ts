@@ -24,6 +24,7 @@ import { authorize } from "./chain/authorize.ts";
 import { readBody } from "./chain/body.ts";
 import { chain } from "./chain/chain.ts";
 import { compress } from "./chain/compress.ts";
+import { measureChecks } from "../platform/health_metrics.ts";
 import { measure } from "./chain/metrics.ts";
 import { recover } from "./chain/recover.ts";
 import { impersonate } from "./chain/impersonate.ts";
@@ -74,18 +75,20 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const drain = new Drain();
   const idleCache = new IdleCache(deps.timers, { idleMs: limits.idleMs, max: limits.idleValues });
   registerGauges(deps.metrics, { parts, drain, caches: () => [...caches, ...definitions.caches()] });
+  const health = measureChecks(healthChecks(parts, state));
   const plainDeps: PlainDeps = {
     advertise: config.advertise,
     catalog: parts.catalog,
     openApi: new OpenApiDocuments(kubernetesVersion, parts.catalog, idleCache, config.declarationOf),
     clock: deps.clock,
     metrics: () => deps.metrics.text(),
-    health: healthChecks(parts, state),
+    slis: health.slis,
+    health: health.checks,
   };
   const handler = chain(filters(parts, deps), route(parts, deps, plainDeps));
   const batch = batchHandler(parts, deps, handler);
   const definitions = new Definitions(parts, idleCache);
-  const aggregation = new ApiServices(parts);
+  const aggregation = new ApiServices(parts, deps.metrics);
   const policies = new PolicyStatus(parts);
   const flows = new FlowSchemaStatus(parts);
   const bookmarks = startBookmarks(parts, () => [...caches, ...definitions.caches()]);
@@ -244,7 +247,7 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     ...tracing,
     ...audited,
     impersonate(parts.authorizer),
-    prioritize(parts.flowControl),
+    prioritize(parts.flowControl, deps.clock),
     refuseCrossSite,
     authorize(parts.authorizer),
     readBody(deps.timers),

@@ -4,6 +4,7 @@ import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import { configzOf } from "./configz.ts";
 import type { NodeDescription } from "./core/node.ts";
 import type { NodeMount } from "./core/node_mounts.ts";
 import { isSized, type NodeSize, quantitiesOf, signalsWithin, usageWithin } from "./core/node_size.ts";
@@ -21,6 +22,7 @@ import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
 import { createPodFiles } from "./pod_files.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
+import { measuredRuntime } from "./runtime/measured.ts";
 import { openRuntime, type RuntimeConfig } from "./runtime/open.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
@@ -32,6 +34,7 @@ import { createUsage } from "./usage.ts";
 import { openNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
+import { VolumeMetrics } from "./volumes/volume_metrics.ts";
 import { createVolumes } from "./volumes/volumes.ts";
 import { CredentialClock } from "./volumes/credential_clock.ts";
 
@@ -141,7 +144,7 @@ class Kubelet {
   async start(): Promise<void> {
     const { client, disk, network, clock, timers, metrics } = this.#deps;
     await disk.mkdir(this.#config.dataDirectory);
-    const runtime = await openRuntime(this.#config, this.#deps);
+    const runtime = measuredRuntime(await openRuntime(this.#config, this.#deps), this.#deps);
     await runtime.start();
     this.#closers.push(() => runtime.stop());
     const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local" } = this.#config;
@@ -170,10 +173,23 @@ class Kubelet {
     const { size = {} } = this.#config;
     const nodeStats = async () => (isSized(size) ? await runtime.nodeStats?.() : undefined) ?? {};
     const roots = { nodeRoot, localVolumesDirectory: this.#config.localVolumesDirectory };
+    const volumeMetrics = new VolumeMetrics(this.#deps);
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn, ...roots })
+      ? createVolumes(dataDirectory, {
+        client,
+        disk,
+        clock,
+        mounts,
+        hasOwners,
+        csi,
+        podCertificates,
+        warn,
+        volumeMetrics,
+        ...roots,
+      })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
+    const config = this.#config;
     const server = await network.http.serve({
       address: `tcp:${this.#config.nodeAddress}:${this.#config.port}`,
       tls: { ...this.#config.tls, clientCertificates: true },
@@ -195,6 +211,13 @@ class Kubelet {
           pods: () => agents[0]?.running() ?? [],
           storageOf: (pod) => measureStorage(pod, { runtime, volumes }),
         }),
+        beforeScrape: () => volumeMetrics.refresh(),
+        probeMetrics: () => agents[0]?.probeMetrics() ?? "",
+        configz() {
+          const { capacity, daemonEndpoints } = agents[0]?.node.status ?? {};
+          const port = daemonEndpoints?.kubeletEndpoint?.Port ?? config.port;
+          return configzOf(config, { port, maxPods: Number(capacity?.pods ?? limits.maxPods), podPidsLimit });
+        },
         allowedPeers: this.#config.allowedPeers ?? defaultAllowedPeers,
         view: {
           find(namespace, name) {

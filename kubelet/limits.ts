@@ -67,6 +67,8 @@ export const manifestCheckMs = 20_000;
 /** The debounce delay after a manifest changes, and the retry delay for an invalid manifest. */
 export const manifestSettleMs = 50;
 export const manifestRetryMs = 1_000;
+/** How long a scrape waits for the file systems of persistent volumes to report their space. */
+export const volumeSpaceWaitMs = 1_000;
 /** The delay before a deleted mirror pod is recreated. */
 export const mirrorPauseMs = 1_000;
 /** How often the states of the components that have mirror pods are read, while all are ready and while one is not. */

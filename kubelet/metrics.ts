@@ -16,6 +16,7 @@ export interface KubeletMetrics {
   sandboxRun(ok: boolean, seconds: number): void;
   /** Records a container start. @param error the reason in the container's status, or null on success */
   containerStart(type: ContainerType, error: string | null): void;
+  evicted(signal: string): void;
 }
 
 const podStartBuckets = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200]
@@ -23,8 +24,7 @@ const podStartBuckets = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180,
 const statusBuckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20, 30, 45, 60];
 
 /**
- * The metrics have upstream's names, labels and buckets. There is no PLEG, so nothing relists. Probes are not counted,
- * because their labels name pods and would grow without bound.
+ * The metrics have upstream's names, labels and buckets. There is no PLEG, so nothing relists.
  * @param pods returns the observed state of each pod; called at scrape time
  */
 export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<ObservedPod>>): KubeletMetrics {
@@ -58,8 +58,10 @@ export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<O
     "started_containers_errors_total",
     "Containers that did not start, by type and reason.",
   );
+  const evictions = counter("evictions", "Pods that were evicted, by signal.");
   registerRunningGauges(metrics, pods);
   return {
+    evicted: (eviction_signal) => evictions.add(1, { eviction_signal }),
     synced: (type, seconds) => syncs[type].observe(seconds),
     podRuns: (seconds) => podStart.observe(seconds),
     statusWritten: (seconds) => status.observe(seconds),

@@ -10,6 +10,7 @@ import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
 import type { SeccompSettings } from "./core/security.ts";
+import { probeMetrics } from "./core/probe_metrics.ts";
 import { podParseError } from "./core/readable.ts";
 import { checkResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
@@ -179,6 +180,7 @@ export class NodeAgent {
       observe: deps.observe,
       ...podMeters({ runtime, volumes: deps.volumes, pods: () => this.running() }),
       pods: () => this.#evictable(),
+      onEvicted: deps.metrics.evicted,
       reclaimDisk: (isEnough) => this.#reclaimDisk(isEnough),
       onPressures: (pressures, before) => this.#pressuresChanged(pressures, before),
       warn: (reason, message) => this.warn(reason, message),
@@ -353,6 +355,10 @@ export class NodeAgent {
 
   pods(): Readonly<PodObject>[] {
     return [...this.#workers.values()].map((worker) => worker.pod);
+  }
+
+  probeMetrics(): string {
+    return probeMetrics(this.#workers.values());
   }
 
   /** Yields each pod as its last step observed it. */

@@ -91,6 +91,10 @@ export class PodWorker {
     });
   }
 
+  get probeCounts(): Prober["counts"] {
+    return this.#prober.counts;
+  }
+
   get apiUid(): string | null {
     return this.#isDeleted ? null : this.#apiUid;
   }

@@ -4,6 +4,7 @@ import { quietStartupAnnotation } from "../api/quiet_startup.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
+import { ProbeCounts } from "./core/probe_metrics.ts";
 import { simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
@@ -28,6 +29,7 @@ interface ProbedContainer {
 
 /** Schedules and runs one pod's probes. `core/probes.ts` interprets their results. */
 export class Prober {
+  readonly counts = new ProbeCounts();
   readonly #deps: ProberDeps;
   readonly #onChange: () => void;
   readonly #onFailure: (container: string, kind: ProbeKind, output: string) => void;
@@ -150,9 +152,12 @@ export class Prober {
   }
 
   async #execute(probed: ProbedContainer, probe: ProbeState): Promise<HandlerResult> {
-    const { handlers } = this.#deps;
+    const { handlers, clock } = this.#deps;
     if (handlers === null) return { ok: true, output: "" };
     const target: HandlerTarget = { containerId: probed.container.id, spec: probed.spec, podIP: this.#podIP };
-    return await runProbe(probe.spec, target, probe.timeoutMs, handlers);
+    const startedAt = clock.monotonic();
+    const result = await runProbe(probe.spec, target, probe.timeoutMs, handlers);
+    this.counts.record(probed.spec.name, probe.kind, result.ok, (clock.monotonic() - startedAt) / 1000);
+    return result;
   }
 }

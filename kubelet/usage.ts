@@ -92,8 +92,8 @@ export function createUsage(deps: UsageDeps): Usage {
       return nodeMetrics({ ...files, load, disk: { ...space, path: deps.storage }, takenAtMs: clock.now() });
     },
     async cadvisorMetrics() {
-      const now = await sample();
-      return cadvisorMetrics(podUsageEntries(deps.pods(), now.runtime), now);
+      const [now, partitions] = await Promise.all([sample(), readTextOrEmpty(disk, "/proc/partitions")]);
+      return cadvisorMetrics(podUsageEntries(deps.pods(), now.runtime), now, partitions);
     },
   };
 }

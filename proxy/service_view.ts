@@ -16,6 +16,7 @@ export interface ServiceChange {
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 
+const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";
 const zoneLabel = "topology.kubernetes.io/zone";
 
 /** Watches Services and their slices and tracks which changed, so that a sync's cost is independent of cluster size. */
@@ -42,6 +43,11 @@ export class ServiceView {
     const counting = (count: () => void) => ({ added: count, updated: count, deleted: count });
     this.#services.subscribe(counting(shown.serviceChanged));
     this.#slices.subscribe(counting(shown.endpointsChanged));
+    const noteTrigger = (slice: Readonly<EndpointSlice>, old?: Readonly<EndpointSlice>) => {
+      const [time, before] = [slice, old].map((each) => each?.metadata?.annotations?.[triggerTimeAnnotation]);
+      if (time !== undefined && time !== before) shown.triggered(Date.parse(time));
+    };
+    this.#slices.subscribe({ added: noteTrigger, updated: (old, slice) => noteTrigger(slice, old), deleted() {} });
     onChange(this.#services, ({ metadata }) => {
       this.#changed.add(`${metadata?.namespace}/${metadata?.name}`);
       changed();

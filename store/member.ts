@@ -136,6 +136,7 @@ export async function startMember(
     log: platform.log,
     clusterId: config.clusterId,
     rest: replica,
+    metrics: platform.metrics,
   });
   const listener = await new Routes(platform.network.frames, config)
     .listen(own?.clientAddress ?? "", (connection) => server.accept(connection))

@@ -1,5 +1,7 @@
 import { alignedDelayMs } from "../base/aligned_delay.ts";
-import type { Clock, FrameConnection, Log, Timer, Timers } from "../platform/mod.ts";
+import type { Clock, FrameConnection, Log, Metrics, Timer, Timers } from "../platform/mod.ts";
+import { createMetrics } from "../platform/metrics.ts";
+import { type CallMetrics, callMetrics } from "./call_metrics.ts";
 import { type StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
 import { asWatch, errorFields, MessageReader, overdueCode, responseKind, sendMessage, watchCode } from "./messages.ts";
@@ -22,13 +24,25 @@ export class ClientServer {
   readonly #clusterId: string | undefined;
   readonly #rest: Rest | undefined;
   readonly #dispatch: (question: readonly unknown[]) => Promise<unknown>;
+  readonly #metrics: CallMetrics;
   readonly #sessions = new Set<Session>();
   /** Caches encoded events, so that watches that receive the same list share one encoding. */
   readonly #encoded = new WeakMap<readonly StoreEvent[], Uint8Array>();
   #heartbeatTimer: Timer | null = null;
   #closed = false;
 
-  constructor(parts: { front: StoreFront; clock: Clock; timers: Timers; log: Log; clusterId?: string; rest?: Rest }) {
+  constructor(
+    parts: {
+      front: StoreFront;
+      clock: Clock;
+      timers: Timers;
+      log: Log;
+      clusterId?: string;
+      rest?: Rest;
+      metrics?: Metrics;
+    },
+  ) {
+    this.#metrics = callMetrics(parts.metrics ?? createMetrics());
     this.#rest = parts.rest;
     this.#clusterId = parts.clusterId;
     this.#front = parts.front;
@@ -45,6 +59,7 @@ export class ClientServer {
       connection,
       front: this.#front,
       answer: this.#dispatch,
+      metrics: this.#metrics,
       encode: (events) => this.#encode(events),
       overdue: () => this.#rest?.overdue(),
       ended: (error) => {
@@ -98,6 +113,7 @@ interface SessionDeps {
   readonly front: StoreFront;
   readonly answer: (question: readonly unknown[]) => Promise<unknown>;
   readonly encode: (events: readonly StoreEvent[]) => Uint8Array;
+  readonly metrics: CallMetrics;
   readonly overdue: () => void;
   readonly ended: (error?: unknown) => void;
 }
@@ -117,6 +133,7 @@ class Session {
 
   send(message: Uint8Array, mayWait = false): void {
     if (!this.#open) return;
+    this.#deps.metrics.sentBytes.add(message.length);
     sendMessage(this.#deps.connection, message, mayWait);
     if (this.#deps.connection.bufferedBytes > storeLimits.connectionBufferedBytesMax) this.end();
   }
@@ -124,14 +141,14 @@ class Session {
   end(error?: unknown): void {
     if (!this.#open) return;
     this.#open = false;
-    for (const watch of this.#watches.values()) watch.cancel();
-    this.#watches.clear();
+    for (const id of [...this.#watches.keys()]) this.#cancel(id);
     this.#deps.connection.close();
     this.#deps.ended(error);
   }
 
   #onFrame(frame: Uint8Array): void {
     if (!this.#open) return;
+    this.#deps.metrics.receivedBytes.add(frame.length);
     try {
       const message = this.#reader.push(frame);
       if (message !== null) this.#onMessage(unpack(message));
@@ -147,23 +164,38 @@ class Session {
       case watchCode.begin:
         return this.#watch(id, message.slice(2));
       case watchCode.cancel:
-        this.#watches.get(id)?.cancel();
-        this.#watches.delete(id);
-        return;
+        return this.#cancel(id);
       case watchCode.progress:
         return this.#watches.get(id)?.requestProgress();
       case overdueCode:
         return this.#deps.overdue();
     }
+    const counters = this.#deps.metrics.byCode.get(kind);
+    counters?.started();
     if (this.#inFlight >= storeLimits.connectionInFlightMax) {
       const text = `Cannot take another request: ${this.#inFlight} are in flight on this connection`;
+      counters?.handled("Overloaded");
       return this.#fail(id, new StoreError("Overloaded", text));
     }
     this.#inFlight++;
     this.#deps.answer(message).then(
-      (fields) => this.send(pack([responseKind.ok, id, fields])),
-      (error) => this.#fail(id, error),
+      (fields) => {
+        counters?.handled(null);
+        this.send(pack([responseKind.ok, id, fields]));
+      },
+      (error) => {
+        counters?.handled(error instanceof StoreError ? error.code : "InvalidArgument");
+        this.#fail(id, error);
+      },
     ).finally(() => this.#inFlight--);
+  }
+
+  #cancel(id: number): void {
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    this.#watches.delete(id);
+    this.#deps.metrics.watch.handled("Canceled");
+    watch.cancel();
   }
 
   #fail(id: number, error: unknown): void {
@@ -174,7 +206,7 @@ class Session {
   #watch(id: number, fields: readonly unknown[]): void {
     if (this.#watches.has(id)) throw new WireError(`Watch ${id} is there already`);
     const closed = (error: StoreError | null) => {
-      this.#watches.delete(id);
+      if (this.#watches.delete(id)) this.#deps.metrics.watch.handled(error?.code ?? null);
       this.send(pack([responseKind.watchClosed, id, error === null ? null : errorFields(error)]));
     };
     const request = asWatch(fields);
@@ -191,6 +223,7 @@ class Session {
       congested: () => this.#deps.connection.bufferedBytes > storeLimits.connectionCongestedBytes,
     };
     this.#watches.set(id, this.#deps.front.watch(request, sink));
+    this.#deps.metrics.watch.started();
   }
 }
 

@@ -142,6 +142,16 @@ async function meetsConditions(
   throw callFailure(hook, new CallError(`failed to evaluate match conditions: ${failure}`));
 }
 
+/** Waits for calls to webhooks, and notes the time on the request. */
+async function timed<T>({ clock }: AdmissionDeps, { timing }: WriteContext, calls: Promise<T>): Promise<T> {
+  const startedAt = clock.monotonic();
+  try {
+    return await calls;
+  } finally {
+    if (timing !== undefined) timing.waitedMs = (timing.waitedMs ?? 0) + clock.monotonic() - startedAt;
+  }
+}
+
 /** Calls one webhook. Returns null if the call failed and `failurePolicy` is Ignore. @throws ApiError */
 async function invokeWebhook(
   needs: AdmissionDeps,
@@ -187,7 +197,7 @@ async function mutate(
     for (const { hook, key, it: first } of await hooksFor(needs, mutatingWebhookConfigurations, it, context)) {
       if (!reinvocation.isDue(key, hook.reinvocationPolicy)) continue;
       const shown = first.info === it.info ? it : await convertRequest(needs, it, first.info);
-      const verdict = await invokeWebhook(needs, hook, shown, context);
+      const verdict = await timed(needs, context, invokeWebhook(needs, hook, shown, context));
       const changed = verdict !== null && verdict.patch !== null &&
         applyWebhookPatch(hook, verdict, shown === it ? strategy : needs.strategy(shown.info), shown);
       if (changed && shown !== it) await convertBack(needs, strategy, it, shown);
@@ -222,7 +232,8 @@ async function runValidators(needs: AdmissionDeps, context: WriteContext, it: Ad
   if (isEnabled(needs, "ValidatingAdmissionPolicy")) await checkPolicies(needs, context, it);
   const hooks = await hooksFor(needs, validatingWebhookConfigurations, it, context);
   if (hooks.length === 0) return;
-  const results = await Promise.allSettled(hooks.map(({ hook, it }) => invokeWebhook(needs, hook, it, context)));
+  const calls = hooks.map(({ hook, it }) => invokeWebhook(needs, hook, it, context));
+  const results = await timed(needs, context, Promise.allSettled(calls));
   for (const result of results) if (result.status === "rejected") throw result.reason;
 }
 

@@ -10,7 +10,7 @@ import type { ReadDeps } from "../registry/context.ts";
 import type { WriteDeps } from "../registry/writing.ts";
 import type { RemoteCaller } from "./call.ts";
 import type { Catalog } from "../catalog.ts";
-import type { Log } from "../../platform/mod.ts";
+import type { Counter, Log, Metrics } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
 import { remove } from "../registry/delete.ts";
 import { waitForCache } from "../registry/list.ts";
@@ -37,15 +37,23 @@ export class ApiServices implements Subscriber {
   readonly #checkLoop: Loop;
   readonly #documents = new Map<string, RemoteDocuments>();
   readonly #backingWatch: BackingWatch;
+  readonly #outages: Counter;
   #unsubscribe = () => {};
   readonly #shutdown = new AbortController();
 
-  constructor(registry: Deps) {
+  constructor(registry: Deps, metrics: Metrics) {
     this.#registry = registry;
     this.#cache = registry.strategy(apiServices).cache;
     this.#registerLoop = new Loop("register APIServices", () => this.#registerAll(), registry);
     this.#checkLoop = new Loop("check APIServices", () => this.#checkAll(), registry);
     this.#backingWatch = new BackingWatch(registry, () => this.#checkLoop.kick());
+    const name = "aggregator_unavailable_apiservice";
+    this.#outages = metrics.counter(`${name}_total`, "Times that an APIService became unavailable, by reason.");
+    const unavailable = metrics.gauge(name, "1 while an APIService is unavailable.");
+    metrics.onCollect(() => {
+      unavailable.clear();
+      for (const each of this.#all()) unavailable.set(isAvailable(each) ? 0 : 1, { name: each.metadata?.name ?? "" });
+    });
   }
 
   /** Requires that the feed is running and that the default APIServices and CRDs are loaded. */
@@ -160,6 +168,9 @@ export class ApiServices implements Subscriber {
   async #report(service: APIService, verdict: AvailableCondition): Promise<void> {
     if (hasAvailability(service, verdict)) return;
     const { metadata } = service;
+    if (isAvailable(service) && verdict.status !== "True") {
+      this.#outages.add(1, { name: metadata?.name ?? "", reason: verdict.reason });
+    }
     const strategy = this.#registry.strategy(apiServices);
     await modify(this.#registry, context, {
       strategy,
@@ -238,6 +249,10 @@ export class ApiServices implements Subscriber {
 }
 
 const context = { user: loopbackUser, dryRun: false, warnings: [] };
+
+function isAvailable({ status }: APIService): boolean {
+  return status?.conditions?.some((it) => it.type === "Available" && it.status === "True") === true;
+}
 
 function hasAvailability({ status }: APIService, { status: wanted, reason, message }: AvailableCondition): boolean {
   const known = status?.conditions?.find((it) => it.type === "Available");

@@ -4,17 +4,32 @@ import { limits } from "../limits.ts";
 import type { RequestInfo } from "../request_info.ts";
 
 const buckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 2, 5, 10, 30, 60];
+const sliBuckets = [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+/** From half an hour to a year, as upstream. */
+const expiryBuckets = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * 3600);
 
 interface Series {
   readonly total: Pick<Counter, "add">;
   /** Null for watches, whose duration is not recorded. */
   readonly seconds: Pick<Histogram, "observe"> | null;
+  readonly sliSeconds: Pick<Histogram, "observe"> | null;
 }
 
-/** Records apiserver_request_total and apiserver_request_duration_seconds with upstream's labels. */
+/** Records the requests' counts and durations, with upstream's labels. */
 export function measure(metrics: Metrics, clock: Clock): Filter {
   const total = metrics.counter("apiserver_request_total", "Requests by what they asked for and how they ended.");
   const seconds = metrics.histogram("apiserver_request_duration_seconds", "Time to the response, in seconds.", buckets);
+  const sli = metrics.histogram(
+    "apiserver_request_sli_duration_seconds",
+    "Time to the response without webhooks and flow-control queues, in seconds.",
+    sliBuckets,
+  );
+  const terminations = metrics.counter("apiserver_request_terminations_total", "Requests turned away in self-defense.");
+  const expiry = metrics.histogram(
+    "apiserver_client_certificate_expiration_seconds",
+    "Remaining lifetime of the certificates that requests came with.",
+    expiryBuckets,
+  ).with({});
   const seriesCache = new Map<string, Series>();
 
   function seriesOf(info: RequestInfo, status: number): Series {
@@ -25,6 +40,7 @@ export function measure(metrics: Metrics, clock: Clock): Filter {
       series = {
         total: total.with({ ...labels, dry_run: "", code: String(status) }),
         seconds: labels.verb === "WATCH" ? null : seconds.with({ ...labels, dry_run: "" }),
+        sliSeconds: labels.verb === "WATCH" ? null : sli.with(labels),
       };
       if (seriesCache.size < limits.requestSeries) seriesCache.set(seriesKey, series);
     }
@@ -34,9 +50,14 @@ export function measure(metrics: Metrics, clock: Clock): Filter {
   return async (exchange, next) => {
     const start = clock.monotonic();
     const response = await next(exchange);
-    const { total, seconds } = seriesOf(exchange.info, response.status);
+    const { total, seconds, sliSeconds } = seriesOf(exchange.info, response.status);
+    const tookMs = clock.monotonic() - start;
     total.add(1);
-    seconds?.observe((clock.monotonic() - start) / 1000);
+    seconds?.observe(tookMs / 1000);
+    sliSeconds?.observe((tookMs - (exchange.waitedMs ?? 0)) / 1000);
+    if (exchange.isTerminated) terminations.add(1, { ...kindOf(exchange.info).labels, code: String(response.status) });
+    const expiresAtMs = exchange.context.peer?.expiresAtMs;
+    if (expiresAtMs !== undefined) expiry.observe((expiresAtMs - clock.now()) / 1000);
     return response;
   };
 }

@@ -33,6 +33,8 @@ export interface WriteContext {
   readonly annotate?: (key: string, value: string) => void;
   /** The field manager of this write. Undefined for the server's internal writes. */
   readonly manager?: string;
+  /** Admission adds the time that it waits for webhooks. */
+  readonly timing?: { waitedMs?: number };
 }
 
 /** The status code and response body of a write. The bytes include the new resourceVersion. */

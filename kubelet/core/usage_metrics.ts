@@ -4,24 +4,25 @@ import type { UsageStats } from "./usage_types.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Builds Prometheus exposition text, grouped by metric, with a timestamp on each sample. */
+/** Builds Prometheus exposition text, grouped by metric. */
 export class Exposition {
   readonly #lines = new Map<string, string[]>();
-  readonly #takenAtMs: number;
+  readonly #timestamp: string;
 
-  constructor(takenAtMs: number) {
-    this.#takenAtMs = takenAtMs;
+  /** @param takenAtMs the timestamp of each sample, if any */
+  constructor(takenAtMs: number | null) {
+    this.#timestamp = takenAtMs === null ? "" : ` ${takenAtMs}`;
   }
 
-  declare(name: string, type: "counter" | "gauge", help: string): void {
+  declare(name: string, type: "counter" | "gauge" | "histogram", help: string): void {
     if (!this.#lines.has(name)) this.#lines.set(name, [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]);
   }
 
-  /** Adds a sample, unless its value is unknown. */
-  add(name: string, labels: Labels, value: number | undefined): void {
+  /** Adds a sample, unless its value is unknown. @param suffix the part of a histogram, such as `_sum` */
+  add(name: string, labels: Labels, value: number | undefined, suffix = ""): void {
     if (value === undefined) return;
     const pairs = Object.entries(labels).map(([key, text]) => `${key}="${escaped(text)}"`).join(",");
-    this.#lines.get(name)?.push(`${name}${pairs === "" ? "" : `{${pairs}}`} ${value} ${this.#takenAtMs}`);
+    this.#lines.get(name)?.push(`${name}${suffix}${pairs === "" ? "" : `{${pairs}}`} ${value}${this.#timestamp}`);
   }
 
   /** Returns the text, omitting metrics that have no samples. */
@@ -67,8 +68,15 @@ export function resourceMetrics(pods: readonly PodUsageEntry[], { machine, runti
     `# TYPE ${error} gauge\n${error} 0\n`;
 }
 
-/** Returns the body of `GET /metrics/cadvisor`: the common container metrics, under cAdvisor's names. */
-export function cadvisorMetrics(pods: readonly PodUsageEntry[], { machine, runtime }: UsageSample): string {
+/**
+ * Returns the body of `GET /metrics/cadvisor`: the common container metrics, under cAdvisor's names.
+ * @param partitions the text of /proc/partitions, which names the block devices
+ */
+export function cadvisorMetrics(
+  pods: readonly PodUsageEntry[],
+  { machine, runtime }: UsageSample,
+  partitions = "",
+): string {
   const out = new Exposition(runtime.takenAtMs);
   out.declare("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed in seconds.");
   out.declare("container_memory_usage_bytes", "gauge", "Current memory usage in bytes, regardless of when accessed");
@@ -77,18 +85,49 @@ export function cadvisorMetrics(pods: readonly PodUsageEntry[], { machine, runti
   out.declare("container_processes", "gauge", "Number of processes running inside the container.");
   out.declare("container_fs_usage_bytes", "gauge", "Number of bytes that are consumed by the container.");
   out.declare("container_start_time_seconds", "gauge", "Start time of the container since unix epoch in seconds.");
+  out.declare("container_memory_cache", "gauge", "Number of bytes of page cache memory.");
+  out.declare("container_memory_swap", "gauge", "Container swap usage in bytes.");
+  out.declare("container_cpu_cfs_periods_total", "counter", "Number of elapsed enforcement period intervals.");
+  out.declare("container_cpu_cfs_throttled_periods_total", "counter", "Number of throttled period intervals.");
+  out.declare("container_cpu_cfs_throttled_seconds_total", "counter", "Total time that the container was throttled.");
+  const disk = [
+    ["container_fs_reads_total", "Cumulative count of reads completed", "reads"],
+    ["container_fs_reads_bytes_total", "Cumulative count of bytes read", "readBytes"],
+    ["container_fs_writes_total", "Cumulative count of writes completed", "writes"],
+    ["container_fs_writes_bytes_total", "Cumulative count of bytes written", "writtenBytes"],
+  ] as const;
+  const devices = new Map(
+    partitions.matchAll(/^ *(\d+) +(\d+) +\d+ +(\S+)$/gm).map((
+      [, major, minor, name],
+    ) => [`${major}:${minor}`, `/dev/${name}`]),
+  );
   const network = [
     ["container_network_receive_bytes_total", "Cumulative count of bytes received", "receivedBytes"],
     ["container_network_receive_errors_total", "Cumulative count of errors while receiving", "receiveErrors"],
     ["container_network_transmit_bytes_total", "Cumulative count of bytes transmitted", "sentBytes"],
     ["container_network_transmit_errors_total", "Cumulative count of errors while transmitting", "sendErrors"],
+    ["container_network_receive_packets_total", "Cumulative count of packets received", "receivedPackets"],
+    ["container_network_receive_packets_dropped_total", "Packets dropped while receiving", "receiveDrops"],
+    ["container_network_transmit_packets_total", "Cumulative count of packets transmitted", "sentPackets"],
+    ["container_network_transmit_packets_dropped_total", "Packets dropped while transmitting", "sendDrops"],
   ] as const;
-  for (const [name, help] of network) out.declare(name, "counter", help);
+  for (const [name, help] of [...network, ...disk]) out.declare(name, "counter", help);
   function add(labels: Labels, stats: UsageStats, startedAtMs: number): void {
     out.add("container_cpu_usage_seconds_total", { ...labels, cpu: "total" }, seconds(stats));
     out.add("container_memory_usage_bytes", labels, stats.memory?.usageBytes);
     out.add("container_memory_working_set_bytes", labels, stats.memory?.workingSetBytes);
     out.add("container_memory_rss", labels, stats.memory?.rssBytes);
+    out.add("container_memory_cache", labels, stats.cacheBytes);
+    out.add("container_memory_swap", labels, stats.swapBytes);
+    if (stats.throttling !== undefined) {
+      out.add("container_cpu_cfs_periods_total", labels, stats.throttling.periods);
+      out.add("container_cpu_cfs_throttled_periods_total", labels, stats.throttling.throttledPeriods);
+      out.add("container_cpu_cfs_throttled_seconds_total", labels, stats.throttling.throttledMicros / 1_000_000);
+    }
+    for (const each of stats.disks ?? []) {
+      const device = devices.get(each.device) ?? each.device;
+      for (const [name, , field] of disk) out.add(name, { ...labels, device }, each[field]);
+    }
     out.add("container_processes", labels, stats.processes);
     out.add("container_start_time_seconds", labels, startedAtMs / 1000);
   }

@@ -10,6 +10,24 @@ export interface UsageStats {
     readonly majorPageFaults: number;
   };
   readonly processes?: number;
+  readonly cacheBytes?: number;
+  readonly swapBytes?: number;
+  /** The enforcement of a CPU limit. It is absent until a limit has been in force. */
+  readonly throttling?: {
+    readonly periods: number;
+    readonly throttledPeriods: number;
+    readonly throttledMicros: number;
+  };
+  readonly disks?: readonly DiskStats[];
+}
+
+export interface DiskStats {
+  /** The block device's numbers, such as `8:0`. */
+  readonly device: string;
+  readonly reads: number;
+  readonly readBytes: number;
+  readonly writes: number;
+  readonly writtenBytes: number;
 }
 
 export interface ContainerStats extends UsageStats {
@@ -32,6 +50,11 @@ export interface InterfaceStats {
   readonly receiveErrors: number;
   readonly sentBytes: number;
   readonly sendErrors: number;
+  /** CRI does not report packets. */
+  readonly receivedPackets?: number;
+  readonly receiveDrops?: number;
+  readonly sentPackets?: number;
+  readonly sendDrops?: number;
 }
 
 export interface RuntimeStats {

@@ -4,7 +4,7 @@ import { poll } from "../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";
 import { evictionMessage } from "../core/eviction/messages.ts";
 import { type Candidate, type PodUsage, rankForEviction } from "../core/eviction/rank.ts";
-import { storageExcess } from "../core/eviction/storage_limits.ts";
+import { storageExcess, storageSignalOf } from "../core/eviction/storage_limits.ts";
 import {
   type Observations,
   type Pressure,
@@ -41,6 +41,8 @@ export interface EvictablePod {
 export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk" | "log"> {
   readonly observe: () => Promise<Observations>;
   readonly pods: () => readonly EvictablePod[];
+  /** Counts an eviction by its signal, such as `memory.available`. */
+  readonly onEvicted?: (signal: string) => void;
   /** Measures a pod's storage usage. Returns null if the pod has no storage limits. */
   readonly storageOf: (pod: Readonly<Pod>) => Promise<Parameters<typeof storageExcess>[1] | null>;
   /** Returns a lookup of per-pod usage, or null if the resource is not tracked and pods cannot be ranked. */
@@ -158,7 +160,9 @@ export class EvictionManager {
     for (const { pod, evict } of this.#candidates()) {
       const storage = await this.#deps.storageOf(pod).catch((error) => void this.#warn(error)) ?? null;
       const message = storage === null ? null : storageExcess(pod, storage);
-      if (message !== null && evict({ reason, message, graceSeconds })) hasEvicted = true;
+      if (message === null || !evict({ reason, message, graceSeconds })) continue;
+      this.#deps.onEvicted?.(storageSignalOf(message));
+      hasEvicted = true;
     }
     return hasEvicted;
   }
@@ -193,7 +197,9 @@ export class EvictionManager {
     ));
     for (const { each, pod, usage } of rankForEviction(candidates, resource)) {
       const message = evictionMessage(pod, usage, resource, met, observations);
-      if (each.evict({ reason, message, graceSeconds, disruption: message })) return await this.#untilGone(each);
+      if (!each.evict({ reason, message, graceSeconds, disruption: message })) continue;
+      this.#deps.onEvicted?.(met[0].signal);
+      return await this.#untilGone(each);
     }
   }
 

@@ -33,7 +33,7 @@ export interface RuntimeConfig {
   readonly cri?: CriParts;
 }
 
-export type RuntimeDeps = Omit<Platform, "metrics">;
+export type RuntimeDeps = Platform;
 
 const defaultHollowStartDelayMs = 50;
 

@@ -10,6 +10,7 @@ import {
   type RequestContext,
   type Streams,
 } from "../../platform/mod.ts";
+import { measureChecks } from "../../platform/health_metrics.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, RuntimeContainer } from "../runtime/types.ts";
 import type { Usage } from "../usage.ts";
@@ -40,41 +41,52 @@ export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "
   readonly view: PodView;
   /** Null if container usage is unavailable. */
   readonly usage: Usage | null;
+  /** Brings the metrics up to date that take I/O to read. */
+  readonly beforeScrape?: () => Promise<void>;
+  /** Returns the text of /metrics/probes. It is absent where no probes run. */
+  readonly probeMetrics?: () => string;
+  readonly configz?: () => unknown;
   /** The common names of the client certificates that have full access. */
   readonly allowedPeers: readonly string[];
   readonly machineHandler?: HttpHandler | undefined;
 }
 
 /** The node subresource on which each path requires the `get` permission. */
-const subresourceByPath: Readonly<Record<string, "metrics" | "stats">> = {
+const subresourceByPath: Readonly<Record<string, "metrics" | "stats" | "configz">> = {
+  "/configz": "configz",
   "/metrics": "metrics",
   "/metrics/cadvisor": "metrics",
   "/metrics/node": "metrics",
+  "/metrics/probes": "metrics",
   "/metrics/resource": "metrics",
+  "/metrics/slis": "metrics",
   "/stats/summary": "stats",
 };
 
 /**
- * Creates the kubelet's API handler. Health checks are public, and metrics and stats need `get` on `nodes/metrics` or
- * `nodes/stats`. Everything else is restricted to the API server, which authorizes its own clients.
+ * Creates the kubelet's API handler. Health checks are public, and the paths above need `get` on their
+ * subresource. Everything else is restricted to the API server, which authorizes its own clients.
  */
 export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
   const sessions: Sessions = { open: 0, seen: new Map() };
   const isAllowedPeer = ({ peer }: RequestContext) => peer !== null && deps.allowedPeers.includes(peer.commonName);
+  const health = measureChecks({ healthz: { ping: () => true } });
+  const serveRead = (path: string) =>
+    path === "/metrics/slis" ? metricsResponse(health.slis()) : serveMetrics(path, deps);
   return async (request, context) => {
     const url = new URL(request.url);
     if (url.pathname === "/healthz") return textResponse(200, "ok");
     if (url.pathname.startsWith("/machine/") && deps.machineHandler) return await deps.machineHandler(request, context);
     const subresource = Object.hasOwn(subresourceByPath, url.pathname) ? subresourceByPath[url.pathname] : undefined;
     if (subresource !== undefined) {
-      if (isAllowedPeer(context)) return await serveMetrics(url.pathname, deps);
+      if (isAllowedPeer(context)) return await serveRead(url.pathname);
       const attributes = { verb: "get", resource: "nodes", subresource, name: deps.nodeName };
       const access = await deps.auth.check(
         { request, peer: context.peer },
         { resourceAttributes: attributes },
         `get nodes/${subresource} ${deps.nodeName}`.trimEnd(),
       );
-      return access.allowed ? await serveMetrics(url.pathname, deps) : textResponse(access.status, access.message);
+      return access.allowed ? await serveRead(url.pathname) : textResponse(access.status, access.message);
     }
     if (context.peer === null) return textResponse(401, "Unauthorized");
     if (!isAllowedPeer(context)) return textResponse(403, "Forbidden");
@@ -95,9 +107,18 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
   };
 }
 
-async function serveMetrics(path: string, { metrics, usage }: KubeletServerDeps): Promise<Response> {
-  const metricsResponse = (text: string) => new Response(text, { headers: { "content-type": metricsContentType } });
-  if (path === "/metrics") return metricsResponse(metrics.text());
+function metricsResponse(text: string): Response {
+  return new Response(text, { headers: { "content-type": metricsContentType } });
+}
+
+async function serveMetrics(path: string, deps: KubeletServerDeps): Promise<Response> {
+  const { metrics, usage, configz } = deps;
+  if (path === "/configz") return configz ? Response.json(configz()) : textResponse(404, "404 page not found");
+  if (path === "/metrics/probes") return metricsResponse(deps.probeMetrics?.() ?? "");
+  if (path === "/metrics") {
+    await deps.beforeScrape?.();
+    return metricsResponse(metrics.text());
+  }
   if (usage === null) return textResponse(501, "the runtime of this node reports no container stats");
   try {
     if (path === "/stats/summary") return Response.json(await usage.summary());

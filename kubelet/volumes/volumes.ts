@@ -24,6 +24,7 @@ import type { PodCertificates } from "./pod_certificates.ts";
 import { filesOf } from "./sources.ts";
 import { resolveSubPath } from "./sub_path.ts";
 import { createTokens } from "./tokens.ts";
+import type { VolumeMetrics } from "./volume_metrics.ts";
 import { type ReadyVolume, type VolumeContext, VolumeError, type Volumes } from "./types.ts";
 
 export interface VolumesDeps {
@@ -40,6 +41,7 @@ export interface VolumesDeps {
   readonly localVolumesDirectory?: string | undefined;
   /** Emits a Warning event on the pod. */
   readonly warn?: (pod: Readonly<Pod>, reason: string, message: string) => void;
+  readonly volumeMetrics?: VolumeMetrics;
   readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
 }
@@ -56,6 +58,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   const meter = createDiskMeter(disk, clock);
   /** Serializes setup per pod, because its containers may start concurrently. */
   const mutex = new KeyedMutex();
+  /** The PersistentVolume that a pod's claim was found bound to. */
+  const bound = new WeakMap<Volume, PersistentVolume>();
   let stampCounter = 0;
 
   function directoryOf(podUid: string): string {
@@ -136,6 +140,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const claimName = claimNameOf(pod, volume);
     if (claimName !== undefined) {
       const found = await volumeOfClaim(client, pod, volume.name, claimName);
+      bound.set(volume, found);
       return await setUpPersistent(pod, volume, found);
     }
     return await setUpPodScoped(pod, volume, context);
@@ -230,6 +235,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     // Try every volume, because the token comes last and must be renewed even if a driver or signer is down.
     let failure: VolumeError | undefined;
     for (const volume of pod.spec?.volumes ?? []) {
+      const startedAt = clock.monotonic();
       try {
         const made = await setUpVolume(pod, volume, context);
         found.set(volume.name, made);
@@ -242,6 +248,12 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
           ? error
           : new VolumeError(volume.name, message + await idsHint(disk, message), { cause: error });
       }
+      const seconds = (clock.monotonic() - startedAt) / 1000;
+      deps.volumeMetrics?.setUp(pod, volume, {
+        ready: found.get(volume.name) ?? null,
+        bound: bound.get(volume),
+        seconds,
+      });
     }
     if (failure !== undefined) throw failure;
     known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: labelsAndAnnotationsOf(pod), volumes: found });
@@ -258,6 +270,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   async function unmount(podUid: string): Promise<void> {
+    deps.volumeMetrics?.forget(podUid);
     if (mounts === undefined) return;
     for (const path of await mounts.below(directoryOf(podUid))) await mounts.unmount(path);
   }

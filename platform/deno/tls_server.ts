@@ -37,7 +37,8 @@ export function peerOf(socket: TLSSocket): PeerIdentity | null {
   const commonName = "CN" in subject ? texts(subject.CN)[0] : undefined;
   if (commonName === undefined) return null;
   const fingerprint = certificate.fingerprint256.replaceAll(":", "").toLowerCase();
-  return { commonName, organizations: "O" in subject ? texts(subject.O) : [], fingerprint };
+  const organizations = "O" in subject ? texts(subject.O) : [];
+  return { commonName, organizations, fingerprint, expiresAtMs: Date.parse(certificate.valid_to) };
 }
 
 /** Stops and restarts the delivery of a socket's data. */

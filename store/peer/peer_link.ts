@@ -11,6 +11,7 @@ export interface PeerLinkOptions {
   readonly address: Address;
   readonly tickMs: number;
   readonly hello: Hello;
+  readonly sentBytes?: { add(bytes: number): void } | undefined;
   readonly onOpened: () => void;
   /** Called when the connection ends. `isSilent` means that it timed out, so the peer may still be running. */
   readonly onLost: (isSilent: boolean) => void;
@@ -68,6 +69,7 @@ export class PeerLink {
   /** Like {@linkcode send}, for an encoded frame that can be shared between peers. */
   sendEncoded(frame: Uint8Array): boolean {
     if (!this.canSend) return false;
+    this.#options.sentBytes?.add(frame.length);
     this.#connection?.send(frame);
     return true;
   }

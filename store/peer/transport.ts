@@ -1,4 +1,4 @@
-import type { Address, FrameConnection, Frames, Listener, Log } from "../../platform/mod.ts";
+import type { Address, FrameConnection, Frames, Listener, Log, Metrics } from "../../platform/mod.ts";
 import type {
   AppendMessage,
   Configuration,
@@ -13,6 +13,7 @@ import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions, res
 import { Keepalive } from "./keepalive.ts";
 import { helloTicks, lingerTicks, maxLoggedProblems, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
 import { PeerLink } from "./peer_link.ts";
+import { type PeerMetrics, peerMetrics } from "./peer_metrics.ts";
 import { SnapshotReceiver, SnapshotSender } from "./snapshot_transfer.ts";
 
 export interface TransportConfig extends MemberIdentity, RouteConfig {
@@ -45,6 +46,7 @@ export interface TransportEvents {
 interface Peer {
   readonly address: Address;
   readonly link: PeerLink;
+  readonly metrics: PeerMetrics | undefined;
   readonly receiver: SnapshotReceiver;
   sender: SnapshotSender | null;
   /** The newest connection the peer dialled. */
@@ -60,6 +62,7 @@ export class Transport {
   readonly #config: TransportConfig;
   readonly #events: TransportEvents;
   readonly #log: Log;
+  readonly #metrics: Metrics | undefined;
   readonly #routes: Routes;
   readonly #peers = new Map<MemberId, Peer>();
   /** Accepted connections without a hello yet, and the ticks each has left. */
@@ -69,7 +72,8 @@ export class Transport {
   #listener: Pick<Listener, "close"> | null = null;
   #closed = false;
 
-  constructor(config: TransportConfig, deps: { frames: Frames; log: Log }, events: TransportEvents) {
+  constructor(config: TransportConfig, deps: { frames: Frames; log: Log; metrics?: Metrics }, events: TransportEvents) {
+    this.#metrics = deps.metrics;
     this.#config = config;
     this.#events = events;
     this.#log = deps.log;
@@ -103,7 +107,9 @@ export class Transport {
 
   #createPeer(id: MemberId, address: Address): Peer {
     const { clusterId, id: from, tickMs, address: own = "" } = this.#config;
+    const metrics = this.#metrics && peerMetrics(this.#metrics, id);
     const link = new PeerLink({
+      sentBytes: metrics?.sentBytes,
       routes: this.#routes,
       address,
       tickMs,
@@ -119,7 +125,7 @@ export class Transport {
       onWelcome: () => this.#problems.forEach((member, problem) => member === id && this.#problems.delete(problem)),
     });
     const receiver = new SnapshotReceiver();
-    return { address, link, receiver, sender: null, incoming: null, keepalive: null, leavingTicks: null };
+    return { address, link, metrics, receiver, sender: null, incoming: null, keepalive: null, leavingTicks: null };
   }
 
   #forget(id: MemberId, peer: Peer): void {
@@ -135,8 +141,10 @@ export class Transport {
       const peer = this.#peers.get(message.to);
       if (peer === undefined) continue;
       if (message.kind === "snapshot") void this.#sendSnapshot(message, peer);
-      else if (!peer.link.canSend) this.#events.onDropped(message.to);
-      else if (message.kind !== "append") peer.link.send({ kind: "message", message });
+      else if (!peer.link.canSend) {
+        peer.metrics?.sendFailures.add();
+        this.#events.onDropped(message.to);
+      } else if (message.kind !== "append") peer.link.send({ kind: "message", message });
       else {
         // Followers usually need the same entries, so reuse the previous encoding.
         if (last === null || !isSameAppend(message, last.append)) {
@@ -289,6 +297,7 @@ export class Transport {
 
   #receive(from: MemberId, peer: Peer, connection: FrameConnection, bytes: Uint8Array): void {
     if (this.#closed || peer.incoming !== connection) return;
+    peer.metrics?.receivedBytes.add(bytes.length);
     const frame = decodePeerFrame(bytes, { from, to: this.#config.id });
     peer.keepalive?.heard();
     peer.link.heardOtherwise();

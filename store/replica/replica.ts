@@ -120,7 +120,7 @@ class RunningReplica<R> implements Replica<R> {
   #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, memberTable: MemberTable): Transport {
     return new Transport(
       { ...config, address: memberTable.ownAddresses?.peerAddress, tickMs: config.timers.tickMs },
-      { frames: deps.network.frames, log: deps.log },
+      { frames: deps.network.frames, log: deps.log, metrics: deps.metrics },
       {
         onMessage: (message) => input(this.#state, () => this.#step(message)),
         onRest: (member, ticks) => input(this.#state, () => this.#ticker.toldToRest(member, ticks)),

@@ -1,4 +1,5 @@
 import type { DelegatedAuth } from "../../../client/mod.ts";
+import { measureChecks } from "../../../platform/health_metrics.ts";
 import {
   type HttpHandler,
   type HttpListener,
@@ -8,6 +9,8 @@ import {
   type RequestContext,
   type TlsIdentity,
 } from "../../../platform/mod.ts";
+
+const healthTypes = ["healthz", "livez", "readyz"] as const;
 
 export interface ComponentServerOptions {
   /** The URL to listen on, such as `https://127.64.0.10:10259/metrics`. */
@@ -32,21 +35,20 @@ export async function serveComponent(
 
 /**
  * Serves /healthz, /livez and /readyz without authentication, like upstream's `--authorization-always-allow-paths`, and
- * /metrics to authorized clients.
+ * /metrics and /metrics/slis to authorized clients.
  * @param auth null disables authorization
  */
 export function componentHandler(
   { metrics, isReady, auth }: { metrics: Metrics; isReady: () => boolean; auth: DelegatedAuth | null },
 ): HttpHandler {
+  const ping = () => true;
+  const health = measureChecks({ healthz: { ping }, livez: { ping }, readyz: { started: isReady } });
   return async (request: Request, { peer }: RequestContext) => {
     const { pathname: path } = new URL(request.url);
     if (request.method !== "GET" && request.method !== "HEAD") return plain(405, "Method Not Allowed");
-    switch (path) {
-      case "/healthz":
-      case "/livez":
-        return plain(200, "ok");
-      case "/readyz":
-        return isReady() ? plain(200, "ok") : plain(503, "not ready");
+    const type = healthTypes.find((each) => path === `/${each}`);
+    if (type !== undefined) {
+      return Object.values(health.checks[type]).every((check) => check()) ? plain(200, "ok") : plain(503, "not ready");
     }
     const verb = request.method.toLowerCase();
     const access = await auth?.check(
@@ -55,8 +57,10 @@ export function componentHandler(
       `${verb} path "${path}"`,
     ) ?? { allowed: true };
     if (!access.allowed) return plain(access.status, access.message);
-    if (path !== "/metrics") return plain(404, "404 page not found");
-    return new Response(metrics.text(), { headers: { "content-type": metricsContentType } });
+    if (path !== "/metrics" && path !== "/metrics/slis") return plain(404, "404 page not found");
+    return new Response(path === "/metrics" ? metrics.text() : health.slis(), {
+      headers: { "content-type": metricsContentType },
+    });
   };
 }
 

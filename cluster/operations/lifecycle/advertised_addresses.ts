@@ -1,3 +1,4 @@
+import type { Platform } from "../../../platform/mod.ts";
 import { changeSpec, dataDirectory, layout } from "../../directory/mod.ts";
 import { completeIdentities } from "../../host/pki/mod.ts";
 import { type ClusterSpec, hasPodNetwork, otherMachines } from "../../model/mod.ts";
@@ -7,12 +8,12 @@ import { readTextIfPresent } from "../../system/mod.ts";
  * Makes the apiservers of a stopped cluster from an earlier release advertise the addresses that pods reach. A cluster
  * with other machines is left alone, because their proxies may be too old to serve those addresses.
  */
-export async function withPodFacingEndpoints(spec: ClusterSpec): Promise<ClusterSpec> {
+export async function withPodFacingEndpoints(spec: ClusterSpec, platform: Platform): Promise<ClusterSpec> {
   if (spec.advertisesToPods === true || !hasPodNetwork(spec)) return spec;
   const directory = dataDirectory(spec.name);
-  const peers: unknown[] = JSON.parse(await readTextIfPresent(`${directory}/${layout.peers}`) ?? "[]");
+  const peers: unknown[] = JSON.parse(await readTextIfPresent(`${directory}/${layout.peers}`, platform.disk) ?? "[]");
   if (spec.joined !== undefined || otherMachines(spec).length > 0 || peers.length > 0) return spec;
   // The certificates come first, so that an interruption repeats both steps.
   await completeIdentities(spec);
-  return await changeSpec(directory, (current) => ({ ...current, advertisesToPods: true }));
+  return await changeSpec(directory, (current) => ({ ...current, advertisesToPods: true }), platform);
 }

@@ -240,7 +240,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
     spec = await withCurrentRoster(spec, options, platform);
     requireMembership(spec);
-    spec = await withPodFacingEndpoints(spec);
+    spec = await withPodFacingEndpoints(spec, platform);
     const { port } = spec;
     spec = await withFreePort(spec);
     if (spec.port !== port) {

@@ -1,6 +1,6 @@
 import { cpuPeriodMicros, cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize } from "./conversions.ts";
 import type { Controller } from "./hierarchies.ts";
-import type { CgroupResources, CgroupStats } from "./types.ts";
+import type { CgroupResources, CgroupStats, DiskTraffic } from "./types.ts";
 
 /** A value to write to one cgroup file. */
 export interface Setting {
@@ -80,9 +80,12 @@ export const version1: Dialect = {
       memoryUsageBytes: numberIn(usage),
       memoryWorkingSetBytes: workingSet(numberIn(usage), fieldOf(memory, "total_inactive_file")),
       memoryRssBytes: fieldOf(memory, "total_rss"),
+      memoryCacheBytes: fieldOf(memory, "total_cache"),
+      memorySwapBytes: fieldOf(memory, "total_swap"),
       pageFaults: fieldOf(memory, "total_pgfault"),
       majorPageFaults: fieldOf(memory, "total_pgmajfault"),
       pids: numberIn(pids),
+      disks: [],
     };
   },
 };
@@ -115,11 +118,13 @@ export const version2: Dialect = {
   memoryUsage: "memory.current",
   memoryEvents: "memory.events",
   async stats(read) {
-    const [cpu, usage, memory, pids] = await Promise.all([
+    const [cpu, usage, memory, pids, swap, io] = await Promise.all([
       read("cpuacct", "cpu.stat"),
       read("memory", "memory.current"),
       read("memory", "memory.stat"),
       read("pids", "pids.current"),
+      read("memory", "memory.swap.current"),
+      read("io", "io.stat"),
     ]);
     return {
       cpuNanoseconds: microsToNanos(fieldOf(cpu, "usage_usec")),
@@ -129,12 +134,23 @@ export const version2: Dialect = {
       memoryUsageBytes: numberIn(usage),
       memoryWorkingSetBytes: workingSet(numberIn(usage), fieldOf(memory, "inactive_file")),
       memoryRssBytes: fieldOf(memory, "anon"),
+      memoryCacheBytes: fieldOf(memory, "file"),
+      memorySwapBytes: numberIn(swap),
       pageFaults: fieldOf(memory, "pgfault"),
       majorPageFaults: fieldOf(memory, "pgmajfault"),
       pids: numberIn(pids),
+      disks: diskTrafficOf(io ?? ""),
     };
   },
 };
+
+/** Parses `io.stat`, whose lines are like `8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0`. */
+function diskTrafficOf(text: string): DiskTraffic[] {
+  return Array.from(text.matchAll(/(\d+:\d+) rbytes=(\d+) wbytes=(\d+) rios=(\d+) wios=(\d+)/g), (match) => {
+    const [readBytes = 0, writtenBytes = 0, reads = 0, writes = 0] = match.slice(2).map(Number);
+    return { device: match[1] ?? "", reads, readBytes, writes, writtenBytes };
+  });
+}
 
 function numberIn(text: string | null): number | null {
   return text !== null && /^\d+\s*$/.test(text) ? Number(text) : null;

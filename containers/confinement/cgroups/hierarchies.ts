@@ -5,7 +5,9 @@ import { type Disk, DiskError } from "../../../platform/mod.ts";
 const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
 /** `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset` is mounted too. */
 const version1Controllers = [...wantedControllers, "devices", "cpuset"] as const;
-export type Controller = typeof version1Controllers[number];
+/** On cgroup v2, `io` counts disk traffic too. Its counterpart on v1 would be one more hierarchy for each process to join. */
+const version2Controllers = [...wantedControllers, "io"] as const;
+export type Controller = typeof version1Controllers[number] | typeof version2Controllers[number];
 
 /** One cgroup hierarchy. Cgroup v1 has one per controller or group of co-mounted controllers. */
 export interface Hierarchy {
@@ -107,7 +109,7 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
   for (const base of parts.at(-1) === componentsCgroup ? ancestors.slice(-2, -1) : ancestors) {
     if (!await canCreate(disk, `${base}/${name}`)) continue;
     const offered = controllersIn(await textOf(disk, `${base}/cgroup.controllers`) ?? "");
-    const controllers = wantedControllers.filter((each) => offered.includes(each));
+    const controllers = version2Controllers.filter((each) => offered.includes(each));
     if (!await enableControllers(disk, base, controllers)) {
       return noHierarchies(`The cgroup ${base} cannot enable controllers for its children: ${limitsNeedRights}`);
     }

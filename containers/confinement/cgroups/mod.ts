@@ -152,9 +152,12 @@ function noCgroups(notes: readonly string[]): Cgroups {
     memoryUsageBytes: null,
     memoryWorkingSetBytes: null,
     memoryRssBytes: null,
+    memoryCacheBytes: null,
+    memorySwapBytes: null,
     pageFaults: null,
     majorPageFaults: null,
     pids: null,
+    disks: [],
   };
   const open = (path: string): Cgroup => ({
     version: null,

@@ -30,9 +30,22 @@ export interface CgroupStats {
   /** The working set, on which evictions are based: the usage minus inactive file pages. */
   readonly memoryWorkingSetBytes: number | null;
   readonly memoryRssBytes: number | null;
+  readonly memoryCacheBytes: number | null;
+  readonly memorySwapBytes: number | null;
   readonly pageFaults: number | null;
   readonly majorPageFaults: number | null;
   readonly pids: number | null;
+  /** The traffic with each block device. It is empty without the `io` controller of cgroup v2. */
+  readonly disks: readonly DiskTraffic[];
+}
+
+export interface DiskTraffic {
+  /** The device's numbers, such as `8:0`. */
+  readonly device: string;
+  readonly reads: number;
+  readonly readBytes: number;
+  readonly writes: number;
+  readonly writtenBytes: number;
 }
 
 export interface Cgroup {

@@ -46,3 +46,9 @@ export function storageExcess(pod: Readonly<Pod>, { volumes, containers }: PodSt
 function quoted(limit: string): string {
   return JSON.stringify(canonicalQuantity(limit));
 }
+
+/** Returns upstream's name for the limit that a message of {@linkcode storageExcess} speaks of. */
+export function storageSignalOf(message: string): string {
+  if (message.startsWith("Usage of EmptyDir")) return "emptydirfs.limit";
+  return message.startsWith("Pod ") ? "ephemeralpodfs.limit" : "ephemeralcontainerfs.limit";
+}

@@ -2,6 +2,7 @@ import { createLauncher, type ImageStore, openCgroups, podCgroup, type PodNetwor
 import type { Archives, Platform } from "../../../platform/mod.ts";
 import { isSized, type NodeSize } from "../../core/node_size.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
+import { measuredCgroups } from "../measured.ts";
 import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts";
 import { limitNode } from "./node_cgroup.ts";
 
@@ -15,7 +16,7 @@ export interface ContainerParts
   readonly archives: Pick<Archives, "openTree">;
 }
 
-type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;
+type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log" | "metrics">;
 
 /** Creates the container runtime, with this host's launcher and cgroups. */
 export async function openContainerRuntime(
@@ -27,7 +28,8 @@ export async function openContainerRuntime(
   deps: Deps,
 ): Promise<LocalRuntime> {
   const launcher = createLauncher(deps, { directory: `${config.dataDirectory}/launcher`, processor });
-  const cgroups = await openCgroups({ ...deps, signal: (pids, signal) => launcher.signal(pids, signal) });
+  const opened = await openCgroups({ ...deps, signal: (pids, signal) => launcher.signal(pids, signal) });
+  const cgroups = measuredCgroups(opened, deps);
   for (const note of cgroups.notes) deps.log.warn(note);
   return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv, servedPorts, marks }, {
     ...deps,

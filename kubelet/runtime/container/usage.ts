@@ -18,6 +18,16 @@ export function usageOf(stats: CgroupStats): UsageStats {
       },
     }),
     ...(pids === null ? {} : { processes: pids }),
+    ...(stats.memoryCacheBytes === null ? {} : { cacheBytes: stats.memoryCacheBytes }),
+    ...(stats.memorySwapBytes === null ? {} : { swapBytes: stats.memorySwapBytes }),
+    ...(stats.cpuPeriods === null || stats.cpuPeriods === 0 ? {} : {
+      throttling: {
+        periods: stats.cpuPeriods,
+        throttledPeriods: stats.cpuThrottledPeriods ?? 0,
+        throttledMicros: Math.round((stats.cpuThrottledNanoseconds ?? 0) / 1000),
+      },
+    }),
+    ...(stats.disks.length === 0 ? {} : { disks: stats.disks }),
   };
 }
 
@@ -38,6 +48,10 @@ export function interfacesOf(text: string): InterfaceStats[] {
       receiveErrors: numbers[2] ?? 0,
       sentBytes: numbers[8] ?? 0,
       sendErrors: numbers[10] ?? 0,
+      receivedPackets: numbers[1] ?? 0,
+      receiveDrops: numbers[3] ?? 0,
+      sentPackets: numbers[9] ?? 0,
+      sendDrops: numbers[11] ?? 0,
     }];
   });
 }
