@@ -15,7 +15,7 @@ kind: ClusterRole
 metadata:
   name: prometheus
 rules:
-  - nonResourceURLs: ["/metrics"]
+  - nonResourceURLs: ["/metrics", "/metrics/slis"]
     verbs: ["get"]
   - apiGroups: [""]
     resources: ["nodes/metrics"]

@@ -10,6 +10,9 @@ const wanted: Readonly<Record<string, readonly string[]>> = {
     "apiserver_request_total",
     "apiserver_request_duration_seconds_count",
     "etcd_request_duration_seconds_count",
+    "apiserver_request_sli_duration_seconds_count",
+    "apiserver_client_certificate_expiration_seconds_count",
+    "aggregator_unavailable_apiservice",
   ],
   scheduler: [
     "scheduler_pending_pods",
@@ -45,11 +48,15 @@ const wanted: Readonly<Record<string, readonly string[]>> = {
     "kubeproxy_sync_proxy_rules_duration_seconds_count",
     "kubeproxy_sync_proxy_rules_last_timestamp_seconds",
     "kubeproxy_sync_proxy_rules_service_changes_total",
+    "kubeproxy_network_programming_duration_seconds_count",
     "rest_client_requests_total",
   ],
   store: ["store_raft_elections_total", ...["etcd_server_has_leader", "etcd_server_leader_changes_seen_total"], ...[
     "etcd_disk_wal_fsync_duration_seconds_count",
     "etcd_mvcc_db_total_size_in_bytes",
+    "etcd_server_proposals_failed_total",
+    "etcd_network_client_grpc_sent_bytes_total",
+    "grpc_server_handled_total",
   ]],
   balancer: [],
   etcd: [],
@@ -92,6 +99,8 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
           missing = [...everywhere, ...wanted[kindOf(component)] ?? []].filter((name) => !samples.has(name));
           return missing.length === 0;
         }, 10_000).catch((error) => assert.fail(`${error}: ${missing.join(" ")}`));
+        const slis = await http.fetch(`${url}/slis`, { headers: secure ? { authorization: `Bearer ${token}` } : {} });
+        assert.ok((await checkMetrics(await slis.text())).has("kubernetes_healthcheck"), component);
       }
     } finally {
       http.close();

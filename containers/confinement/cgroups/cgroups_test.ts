@@ -77,7 +77,7 @@ Deno.test("Cgroups of version 2: controllers are handed down, limits written, sw
       .map(([path, value]) => [path.slice(path.lastIndexOf("/") + 1), value]).filter(([, value]) => value !== ""),
   );
   deepEqual(values, {
-    "cgroup.controllers": "cpu memory pids hugetlb",
+    "cgroup.controllers": "cpu memory pids hugetlb io",
     "cpu.weight": "59",
     "cpu.max": "150000 100000",
     "memory.max": "4096",
