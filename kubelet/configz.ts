@@ -1,14 +1,30 @@
+import type { Taint } from "../api/gen/types.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { defaultThresholds } from "./core/eviction/thresholds.ts";
-import type { KubeletConfig } from "./kubelet.ts";
 import * as limits from "./limits.ts";
+
+/** The part of a kubelet's configuration that is shown. */
+interface ShownConfig {
+  readonly nodeAddress: string;
+  readonly podCidr: string;
+  readonly manifestsDirectory?: string;
+  readonly clusterDomain?: string;
+  readonly clusterDns?: readonly string[];
+  readonly evictionHard?: string;
+  readonly taints?: readonly Taint[];
+  readonly timers: {
+    readonly monitorGraceMs: number;
+    readonly pressureTransitionMs?: number;
+    readonly restartBackoffMaxMs?: number;
+  };
+}
 
 /**
  * Returns the body of `GET /configz`: the fields of upstream's KubeletConfiguration that have a meaning here.
  * @param found the values that the kubelet has worked out at its start
  */
 export function configzOf(
-  config: KubeletConfig,
+  config: ShownConfig,
   found: { readonly port: number; readonly maxPods: number; readonly podPidsLimit: number | undefined },
 ): unknown {
   const { timers, evictionHard = defaultThresholds } = config;

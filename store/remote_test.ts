@@ -371,3 +371,22 @@ Deno.test("a watch at a leader that hangs ends soon after another leads; at one 
     });
   }
 });
+
+Deno.test("a member counts its calls by status, and its watches under etcd's names", () =>
+  scene(1, async ({ cluster, store, settle, pass }) => {
+    const counted = (series: string) =>
+      (cluster.hosts[0]?.platform.metrics.text() ?? "").split("\n").filter((line) => new RegExp(series).test(line))
+        .map((line) => Number(line.split(" ").at(-1)));
+    await settle(store.leaseGrant(10));
+    await settle(store.leaseRevoke(404n).catch(() => {}));
+    assert.deepEqual(counted('^grpc_server_handled_total.*"OK",grpc_method="LeaseGrant"'), [1]);
+    assert.deepEqual(counted('^grpc_server_handled_total.*"NotFound",grpc_method="LeaseRevoke"'), [1]);
+    assert.deepEqual(counted("^etcd_server_proposals_failed_total"), [0]);
+    const ignore = () => {};
+    const sink = { onCreated: ignore, onEvents: ignore, onProgress: ignore, onClose: ignore };
+    const watch = store.watch({ key: Uint8Array.of(1) }, sink);
+    await pass(50);
+    watch.cancel();
+    await pass(50);
+    assert.deepEqual(counted('^grpc_server_started_total.*"Watch"|^grpc_server_handled_total.*"Canceled"'), [1, 1]);
+  }));

@@ -19,6 +19,7 @@ import { createProcesses } from "./processes.ts";
 import { createRandom } from "./random.ts";
 import { createStreams } from "./streams.ts";
 
+export { measureChecks } from "../health_metrics.ts";
 export { keepWritingCounts, type LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
 export { warmUpEntropy } from "./entropy.ts";

@@ -23,8 +23,9 @@ interface Served {
   readonly listener: HttpListener;
 }
 
-function fingerprintOf(pem: string): string {
-  return createHash("sha256").update(new X509Certificate(pem).raw).digest("hex");
+function detailsOf(pem: string): { fingerprint: string; expiresAtMs: number } {
+  const { raw, validToDate } = new X509Certificate(pem);
+  return { fingerprint: createHash("sha256").update(raw).digest("hex"), expiresAtMs: validToDate.getTime() };
 }
 
 /** A TLS server that asks for client certificates and answers with `handler`; closed afterwards. */
@@ -57,7 +58,7 @@ for (const http2 of [true, false]) {
       const peer = {
         commonName: "alice",
         organizations: ["system:masters", "devs"],
-        fingerprint: fingerprintOf(tls.cert),
+        ...detailsOf(tls.cert),
       };
       deepEqual(answer, { peer, remoteAddress: "127.0.0.1", path: "/who" });
       client.close();
@@ -282,7 +283,7 @@ Deno.test("Frames with TLS give the client's subject, and check the server's nam
   }
   deepEqual(
     peers,
-    Array(2).fill({ commonName: "store-1", organizations: ["peers"], fingerprint: fingerprintOf(client.cert) }),
+    Array(2).fill({ commonName: "store-1", organizations: ["peers"], ...detailsOf(client.cert) }),
   );
   await rejects(frames.dial(listener.address, { tls: client, serverName: "elsewhere.test" }), NetworkError);
   await listener.close();

@@ -1,5 +1,5 @@
 import type { DelegatedAuth } from "../../../client/mod.ts";
-import { measureChecks } from "../../../platform/health_metrics.ts";
+import { measureChecks } from "../../../platform/deno/mod.ts";
 import {
   type HttpHandler,
   type HttpListener,
