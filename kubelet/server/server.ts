@@ -202,7 +202,9 @@ async function containerLogs(
     if (!options.follow) claimFirstOutput(target, instance, sessions, deps.clock.now());
   };
   const component = deps.view.findComponent?.(path[0] ?? "", path[1] ?? "");
-  const log = component ? componentLog(component, path[2] ?? "", previous) : await findLog(path, previous, deps.view, onFound);
+  const log = component
+    ? componentLog(component, path[2] ?? "", previous)
+    : await findLog(path, previous, deps.view, onFound);
   return log instanceof Response ? log : serveLog(log, options, deps, sessions);
 }
 
@@ -225,7 +227,12 @@ function componentLog({ pod, openLog }: ComponentPod, container: string, previou
   return openLog({ fromMs: previousMs ?? 0, untilMs: finishedMs + 1000 });
 }
 
-async function findLog(path: readonly string[], previous: boolean, view: PodView, onFound: (target: Target, instance: RuntimeContainer) => void): Promise<LogSource | Response> {
+async function findLog(
+  path: readonly string[],
+  previous: boolean,
+  view: PodView,
+  onFound: (target: Target, instance: RuntimeContainer) => void,
+): Promise<LogSource | Response> {
   const target = await findTarget(path, view);
   if (target instanceof Response) return target;
   const { container, pod } = target;
