@@ -9,3 +9,8 @@ export const featureGates = [
 ] as const;
 
 export type FeatureGate = typeof featureGates[number];
+
+/** Whether a `--runtime-config` value switches a stable API off. Alpha and beta APIs are off anyway. */
+export function disablesStableApi(terms: string): boolean {
+  return terms.split(",").some((term) => /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i.test(term.trim()));
+}

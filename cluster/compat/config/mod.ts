@@ -4,6 +4,5 @@ export { controlPlaneRole } from "./node_fields.ts";
 export { configErrorOf, readConfiguration } from "./read.ts";
 export { between, fields, ignoredField, list, mapReader, oneOf, type Reader, text, value } from "./readers.ts";
 export { ConfigReader, type Handler } from "./reading.ts";
-export { disablesStableApi } from "./restrictions.ts";
 export { schemaOf } from "./schema.ts";
 export { effectiveValues, viewOf } from "./view.ts";

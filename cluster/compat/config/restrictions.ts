@@ -2,6 +2,7 @@
  * Rejects restrictions in other tools' files that Sauropod cannot enforce. Ignoring one would create a cluster that is
  * more permissive than the file specifies.
  */
+import { disablesStableApi } from "../../../api/feature_gates.ts";
 import type { Tree } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 
@@ -9,11 +10,6 @@ const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);
 const isOff = (text: string) => !isOn(text);
 const isLimit = (text: string) => Number(text) > 0;
 const hasAny = (text: string) => text !== "";
-
-/** Whether a `--runtime-config` value switches a stable API off. Alpha and beta APIs are off anyway. */
-export function disablesStableApi(terms: string): boolean {
-  return terms.split(",").some((term) => /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i.test(term.trim()));
-}
 
 /** Predicates that tell whether a value is restrictive, keyed by lower-case flag or field name without dashes. */
 const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([

@@ -1,5 +1,4 @@
-import { type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
-import { disablesStableApi } from "../config/mod.ts";
+import { disablesStableApi, type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
 
 const supportedFlags = [
   "anonymous-auth",
