@@ -11,6 +11,7 @@ interface ShownConfig {
   readonly clusterDomain?: string;
   readonly clusterDns?: readonly string[];
   readonly evictionHard?: string;
+  readonly seccompDefault?: boolean | undefined;
   readonly taints?: readonly Taint[];
   readonly timers: {
     readonly monitorGraceMs: number;
@@ -53,6 +54,7 @@ export function configzOf(
       },
       containerLogMaxSize: `${limits.maxLogFileBytes / 2 ** 20}Mi`,
       containerLogMaxFiles: limits.maxLogFiles,
+      seccompDefault: config.seccompDefault ?? false,
       registerNode: true,
       registerWithTaints: config.taints,
     }),

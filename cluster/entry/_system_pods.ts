@@ -39,11 +39,13 @@ function shown(pod: SystemPod, { allInOne }: ClusterSpec, dataDirectory: string)
   const { name, container, labels, instance, address } = pod;
   const process = allInOne === true ? "all-in-one" : instance.name;
   const ports = pod.ports.map(({ name, port }) => ({ name, containerPort: port }));
+  // A log collector that reads through the API would hold a connection to each component for good.
+  const annotations = { "sauropod.dev/component": instance.name, "fluentbit.io/exclude": "true" };
   return {
     manifest: {
       apiVersion: "v1",
       kind: "Pod",
-      metadata: { name, namespace: "kube-system", labels, annotations: { "sauropod.dev/component": instance.name } },
+      metadata: { name, namespace: "kube-system", labels, annotations },
       spec: {
         hostNetwork: true,
         priorityClassName: "system-node-critical",

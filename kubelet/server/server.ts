@@ -13,6 +13,7 @@ import {
 import { measureChecks } from "../../platform/health_metrics.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, RuntimeContainer } from "../runtime/types.ts";
+import type { LogSpan } from "../static_pods/component_log.ts";
 import type { Usage } from "../usage.ts";
 import { serveAttach, serveExec, type StreamOptions } from "./exec.ts";
 import { containerLog, isTrue, logBody, type LogOptions, type LogSource, parseLogOptions } from "./logs.ts";
@@ -28,7 +29,7 @@ export interface PodView {
 
 interface ComponentPod {
   readonly pod: Readonly<Pod>;
-  readonly openLog: (span: { readonly fromMs: number; readonly untilMs: number }) => LogSource;
+  readonly openLog: (span: LogSpan) => LogSource;
 }
 
 export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
@@ -203,28 +204,37 @@ async function containerLogs(
   };
   const component = deps.view.findComponent?.(path[0] ?? "", path[1] ?? "");
   const log = component
-    ? componentLog(component, path[2] ?? "", previous)
+    ? componentLog(component, path[2] ?? "", previous, deps.view)
     : await findLog(path, previous, deps.view, onFound);
   return log instanceof Response ? log : serveLog(log, options, deps, sessions);
 }
 
 /** A component's processes share one file, so the start of the current one divides it. */
-function componentLog({ pod, openLog }: ComponentPod, container: string, previous: boolean): LogSource | Response {
+function componentLog(
+  { pod, openLog }: ComponentPod,
+  container: string,
+  previous: boolean,
+  view: PodView,
+): LogSource | Response {
   const name = pod.metadata?.name;
   if (container !== pod.spec?.containers[0]?.name) {
     return textResponse(404, `container "${container}" not found in pod "${name}"`);
   }
-  const { state, lastState } = pod.status?.containerStatuses?.[0] ?? {};
+  const { state, lastState, containerID } = pod.status?.containerStatuses?.[0] ?? {};
+  const isRunning = () => {
+    const now = view.findComponent?.(pod.metadata?.namespace ?? "", name ?? "")?.pod.status?.containerStatuses?.[0];
+    return !previous && now?.state?.running !== undefined && now.containerID === containerID;
+  };
   const [startedMs, previousMs] = [state?.running, lastState?.terminated].map((each) =>
     parseTime(each?.startedAt ?? "")
   );
-  if (!previous) return openLog({ fromMs: startedMs ?? previousMs ?? 0, untilMs: Infinity });
+  if (!previous) return openLog({ fromMs: startedMs ?? previousMs ?? 0, untilMs: Infinity, isRunning });
   if (lastState?.terminated === undefined) {
     return textResponse(400, `previous terminated container "${container}" in pod "${name}" not found`);
   }
   // Times in a status are whole seconds, so the last second belongs to both logs, and no line of a crash is lost.
   const finishedMs = parseTime(lastState.terminated.finishedAt ?? "") ?? 0;
-  return openLog({ fromMs: previousMs ?? 0, untilMs: finishedMs + 1000 });
+  return openLog({ fromMs: previousMs ?? 0, untilMs: finishedMs + 1000, isRunning });
 }
 
 async function findLog(

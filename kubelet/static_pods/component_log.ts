@@ -12,6 +12,14 @@ export interface ComponentLog {
   readonly components?: readonly string[] | undefined;
 }
 
+/** The time in which one process wrote to the log. */
+export interface LogSpan {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Whether that process still runs. A follower stops when it has ended, as with a container. */
+  readonly isRunning: () => boolean;
+}
+
 const lineFeed = 10;
 const recordStart = /^\{"time":"([^"]+)","level":"\w+","component":"([^"]*)"/;
 
@@ -21,7 +29,7 @@ const recordStart = /^\{"time":"([^"]+)","level":"\w+","component":"([^"]*)"/;
  */
 export function componentLogSource(
   { path, components }: ComponentLog,
-  { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
+  { fromMs, untilMs, isRunning }: LogSpan,
   disk: Disk,
 ): LogSource {
   let timeMs = 0;
@@ -33,7 +41,7 @@ export function componentLogSource(
     return isOwn && at >= fromMs && at < untilMs ? `${logTime(at)} stderr F ${line}\n` : "";
   }
   return {
-    isRunning: () => Promise.resolve(untilMs === Infinity),
+    isRunning: () => Promise.resolve(isRunning()),
     flush: () => Promise.resolve(),
     async read(cursor) {
       let offset = cursor?.offset ?? 0;

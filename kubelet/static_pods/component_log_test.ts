@@ -14,7 +14,7 @@ function record(second: number, component: string): string {
 Deno.test("componentLogSource() has one process's records of one component, with the crash that follows them", async () => {
   const path = await Deno.makeTempFile();
   const read = (fromMs: number, untilMs: number, options = all) => {
-    const source = componentLogSource({ path, components: ["a"] }, { fromMs, untilMs }, disk);
+    const source = componentLogSource({ path, components: ["a"] }, { fromMs, untilMs, isRunning: () => false }, disk);
     return new Response(logBody(source, options, { timers, onEnd() {} })).text();
   };
   try {

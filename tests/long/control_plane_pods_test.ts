@@ -101,7 +101,10 @@ asRootInOwnNetwork(import.meta.url, () => {
     await t.step("a component that is killed has a restart, an exit code and a previous log", async () => {
       const { pid } = (await test.status()).components.find(({ name }) => name === "scheduler-0") ?? {};
       assert.ok(typeof pid === "number");
+      const following = system("logs", "--follow", "kube-scheduler-worker-1");
+      await system("logs", "kube-scheduler-worker-1");
       Deno.kill(pid, "SIGKILL");
+      assert.match(await following, /became leader/);
       const shown = ["restartCount", "lastState.terminated.exitCode", "ready"]
         .map((path) => `.status.containerStatuses[0].${path}`).join("} {");
       await test.until("the restart shows", async () => await field("kube-scheduler", shown) === "1 137 true", 60_000);

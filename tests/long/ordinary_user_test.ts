@@ -89,6 +89,15 @@ asRootInOwnNetwork(import.meta.url, () => {
         assert.equal(await ok("get", "--raw", "/api/v1/namespaces/default/pods/web:80/proxy/"), page);
       });
 
+      await t.step("a pod reaches the API's endpoint, and the store's metrics at its mirror pod", async () => {
+        const api = await ok("get", "endpointslice/kubernetes", "-o", "jsonpath={.endpoints[0].addresses[0]}");
+        await ok("exec", "web", "--", "sh", "-c", `nc ${api} 6443 </dev/null`);
+        const pod = ["-n", "kube-system", "pod", "-l", "component=etcd"];
+        await ok("wait", "--for=condition=Ready", ...pod);
+        const store = await ok("get", ...pod, "-o", "jsonpath={.items[0].status.podIP}");
+        assert.match(await ok("exec", "web", "--", "wget", "-qO-", `http://${store}:2381/metrics`), /has_leader 1/);
+      });
+
       await t.step("a port of the machine leads to a Service's NodePort, as kind's file says", async () => {
         const spec = { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] };
         await ok("patch", "service", "web", "-p", JSON.stringify({ spec }));
