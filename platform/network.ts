@@ -27,8 +27,14 @@ export class NetworkError extends Error {
   /** True when the connection could not be opened: nothing was sent, so even a write may be tried elsewhere. */
   readonly notSent: boolean;
   readonly addressInUse: boolean;
-  constructor(message?: string, options?: ErrorOptions & { notSent?: boolean; addressInUse?: boolean }) {
+  /** The proxy that the environment names for a failed request, such as `HTTPS_PROXY=proxy.example:3128`. */
+  readonly proxy: string | undefined;
+  constructor(
+    message?: string,
+    options?: ErrorOptions & { notSent?: boolean; addressInUse?: boolean; proxy?: string | undefined },
+  ) {
     super(message, options);
+    this.proxy = options?.proxy;
     this.notSent = options?.notSent ?? false;
     this.addressInUse = options?.addressInUse ?? false;
   }

@@ -52,6 +52,7 @@ function noResponse(url: string, error: unknown): NetworkError {
   const why = causeMessage(error);
   return new NetworkError(`No response from ${url}: ${why}`, {
     cause: error,
+    proxy: proxySettingFor(url),
     notSent: why.includes("client error (Connect)") || wasUnprocessed(error),
   });
 }
@@ -287,4 +288,15 @@ function withProxyBypass<T>(direct: boolean, make: () => T): T {
       else Deno.env.set(name, value);
     }
   }
+}
+
+/** Names the proxy that is set for a URL's scheme, without its credentials. NO_PROXY may still exempt the URL. */
+function proxySettingFor(url: string): string | undefined {
+  const { protocol = "", hostname = "" } = URL.parse(url) ?? {};
+  if (/^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)) return undefined;
+  const names = [protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY", "ALL_PROXY"].flatMap((
+    name,
+  ) => [name, name.toLowerCase()]);
+  const name = names.find((each) => Deno.env.get(each));
+  return name && `${name}=${Deno.env.get(name)?.replace(/^(\w+:\/\/)?(.*@)?/s, "").replace(/\/$/, "")}`;
 }

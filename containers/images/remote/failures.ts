@@ -2,6 +2,7 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { isRecord, text as textOf } from "../../../base/json.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
+import { NetworkError } from "../../../platform/mod.ts";
 import { maxErrorBytes } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
@@ -53,6 +54,11 @@ export async function failureOf(response: Response, path: string, server: string
         "notFound",
         `not found: ${host} has no ${describeResource(path)}; check its name and tag${quoted}`,
       );
+    case 407:
+      return new ImageError(
+        "failed",
+        `the proxy refuses the request to ${host}: ${status}: put its credentials into HTTP_PROXY`,
+      );
     case 429:
       return new ImageError(
         "failed",
@@ -69,11 +75,14 @@ function describeResource(path: string): string {
 export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
   const reason = errorMessage(error);
-  const certificate = /certificate|UnknownIssuer/i.test(reason)
-    ? `: if ${url.host} uses a private CA, put the CA certificate into certs.d/${url.host}/ca.crt`
-    : `: is ${url.host} running, and can this machine reach it?`;
+  const proxy = error instanceof NetworkError ? error.proxy : undefined;
+  const hint = /certificate|UnknownIssuer/i.test(reason)
+    ? `if ${url.host} uses a private CA, put the CA certificate into certs.d/${url.host}/ca.crt`
+    : proxy === undefined
+    ? `is ${url.host} running, and can this machine reach it?`
+    : `does the proxy ${proxy} run, and allow ${url.host}? NO_PROXY lists the hosts to reach without it`;
   const refused = /refused/i.test(reason) ? "connection refused" : reason;
-  return new ImageError("unreachable", `failed to do request to ${url.origin}: ${refused}${certificate}`, {
+  return new ImageError("unreachable", `failed to do request to ${url.origin}: ${refused}: ${hint}`, {
     cause: error,
   });
 }
