@@ -24,6 +24,8 @@ export interface PodRanges {
   readonly balancerCidr: string;
   /** The range of the {@linkcode Forward}s. */
   readonly controlPlaneCidr?: string;
+  /** The address in `clusterCidr` at which pods reach the host's own servers. */
+  readonly hostAddress?: string;
   /** Whether pods' connections to other networks may be redirected to a relay on this machine. */
   readonly hasRelay: boolean;
 }

@@ -127,6 +127,11 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
     hook("to-machine", "input", -10, leaving);
     // Check egress before the destination is rewritten to the relay's address.
     if (ranges.hasRelay) hook("to-relay", "prerouting", -150, leaving);
+    if (ranges.hostAddress !== undefined) {
+      // The host's own servers are not part of the cluster, although their address is.
+      const toHost = nft.address("to", "in", nft.parseRange(`${ranges.hostAddress}/32`));
+      hook("to-host", "prerouting", -150, [...fromPod, ...toHost, ...nft.jump("egress")]);
+    }
   }
   return chains;
 }

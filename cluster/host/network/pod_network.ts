@@ -90,7 +90,7 @@ export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]>
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
   const { relay, clusterCidr, serviceCidr } = networkConfigOf(spec);
   const served = { serviceCidr, balancerCidr: loadBalancerCidr(spec), controlPlaneCidr: controlPlaneCidr(spec) };
-  return { clusterCidr, ...served, hasRelay: relay !== undefined };
+  return { clusterCidr, ...served, hostAddress: hostAddress(spec), hasRelay: relay !== undefined };
 }
 
 /** Returns the workers on this machine, and the cluster's other node addresses and linked ranges. */
