@@ -22,7 +22,7 @@ const linkAttribute = { address: 1, name: 3, mtu: 4, master: 10, info: 18, famil
 const infoAttribute = { kind: 1, data: 2 } as const;
 const peerInfo = 1;
 const addressAttribute = { address: 1, local: 2, broadcast: 4, lifetimes: 6 } as const;
-const routeAttribute = { destination: 1, device: 4, gateway: 5 } as const;
+const routeAttribute = { destination: 1, device: 4, gateway: 5, source: 7 } as const;
 const afInet = 2;
 const up = 1;
 
@@ -233,7 +233,8 @@ export function neighbourMessage(index: number, retryMs: number): Uint8Array<Arr
 }
 
 export type Route =
-  & { readonly to: Range }
+  /** `source` is the address for sockets that are bound to none. */
+  & { readonly to: Range; readonly source?: Uint8Array }
   & (
     /** With `onLink`, the gateway is treated as directly reachable on that link, whatever its address. */
     | { readonly kind: "gateway"; readonly gateway: Uint8Array; readonly onLink?: number }
@@ -290,6 +291,7 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
       ...(route.to.bits === 0 ? [] : [[routeAttribute.destination, route.to.address] as const]),
       ...(route.kind === "gateway" ? [[routeAttribute.gateway, route.gateway] as const] : []),
       ...(route.kind === "link" ? [[routeAttribute.device, route.index] as const] : []),
+      ...(route.source === undefined ? [] : [[routeAttribute.source, route.source] as const]),
       ...(onLink === undefined ? [] : [[routeAttribute.device, onLink] as const]),
       ...(isLocal ? [[routeAttribute.device, loopbackIndex] as const] : []),
     ],

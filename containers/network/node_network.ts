@@ -108,14 +108,18 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
       routeCall(`set ${link.name} up`, linkUpMessage(link.index)),
       routeCall("route to the node", addressMessage(link.index, gateway, inner.address)),
       sandboxCall("start the transmit queue of eth0", startSendingMessage(innerIndex)),
-      // The first address added becomes the namespace's source address.
+      // Masquerading takes the address that is added first.
       ...[inner, node].map((each) =>
         sandboxCall(`add address ${each.address.join(".")} to eth0`, addressMessage(innerIndex, each))
       ),
-      sandboxCall("add a route to the host", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
+      // A UDP server that is bound to all addresses must respond from the node's, to which its requests were translated.
+      sandboxCall(
+        "add a route to the host",
+        routeMessage({ kind: "link", to: gateway, index: innerIndex, source: node.address }),
+      ),
       sandboxCall(
         "add the default route",
-        routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address }),
+        routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address, source: node.address }),
       ),
       {
         ...tableCall("translate the node's address", replaceTableMessage("sauropod-node", insideRules)),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 const objects = (path: string) => `
@@ -23,6 +24,9 @@ spec:
           command: [sh, -c, "cat /name >>/data/index.html; busybox httpd -p $IP:19101 -h /data && exec busybox httpd -f -p 19100 -h /data"]
           volumeMounts: [{ name: data, mountPath: /data }, { name: name, mountPath: /name }]
           readinessProbe: { httpGet: { path: /, port: 19100 }, periodSeconds: 1 }
+        - name: udp
+          image: sauropod.dev/host:1
+          command: [perl, -MIO::Socket::INET, -e, '$s = IO::Socket::INET->new(LocalPort => 19102, Proto => "udp"); $s->send($text) while $s->recv($text, 99)']
 ---
 apiVersion: v1
 kind: Service
@@ -89,6 +93,24 @@ asRootInOwnNetwork(import.meta.url, () => {
         }
       });
     }
+
+    await t.step(
+      "a UDP server of a hostNetwork pod that is bound to all addresses responds from the node's",
+      async () => {
+        const responses: string[] = [];
+        const socket = await createDenoPlatform({ component: "test" }).network.datagrams
+          .bind({ host: first, port: 0 }, (_, from) => responses.push(`${from.host}:${from.port}`));
+        try {
+          await test.until("a response arrives", async () => {
+            socket.send(Uint8Array.of(1), { host: second, port: 19102 });
+            return responses.length > 0;
+          });
+          assert.equal(responses[0], `${second}:19102`);
+        } finally {
+          await socket.close();
+        }
+      },
+    );
 
     await t.step("nothing is on the host, and down leaves nothing", async () => {
       await assert.rejects(Deno.stat(path), Deno.errors.NotFound);
