@@ -11,6 +11,13 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "nodes.md": `
+    never delete, change or copy the host's files => tests/long/node_options.ts => leave the host's files as they are
+    read-only in every container, privileged ones too => tests/long/node_options.ts => a privileged one cannot change
+  `,
+  "dns.md": `
+    listens on 127.0.0.1 alone is not reached => tests/long/node_options.ts => none that listens on the loopback alone
+  `,
   "safety.md": `
     checks its flags and files before its first effect => tests/long/commands_test.ts => bad values of flags and arguments change nothing
     it removes the cluster that this call created, and never another => cluster/operations/lifecycle/bring_up_test.ts => leaves the cluster of that name alone
