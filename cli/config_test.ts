@@ -3,6 +3,7 @@ import { readConfiguration } from "../cluster/compat/config/read.ts";
 import { schemaOf } from "../cluster/compat/config/schema.ts";
 import { defaultsOf, runVerb } from "./frame.ts";
 import { configurable } from "./up_flags.ts";
+import { configVerbs } from "./verbs/config.ts";
 import { up } from "./verbs/up.ts";
 import { verb } from "./verb.ts";
 
@@ -47,4 +48,26 @@ Deno.test("a flag that is not given is said by its variable, and a wrong one is 
   }
   assert.equal(await runVerb([paint], ["paint"]), 0);
   assert.deepEqual(seen, [[5, "environment"], [7, "flag"], [2, undefined]]);
+});
+
+Deno.test("config view refuses what up refuses", async () => {
+  const view = configVerbs.verbs.find(({ name }) => name === "view");
+  const file = await Deno.makeTempFile();
+  const refused = {
+    "name: My Cluster": /Invalid cluster name/,
+    "controlPlanes: 2": /an even number/,
+    "podCidr: 10.244.0.0/24": /must be a \/16/,
+    "ports: [{nodePort: 80, node: worker-9}]": /there are 3 workers/,
+    "nodes: [{evictionHard: disk<1}]": /unsupported eviction signal/,
+    "enableAdmissionPlugins: [Nothing]": /Nothing/,
+    "runtime: process\nnodes: [{mounts: [{hostPath: /a, nodePath: /b}]}]": /mount .* needs .*--runtime container/,
+  };
+  try {
+    for (const [text, says] of Object.entries(refused)) {
+      await Deno.writeTextFile(file, `apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${text}`);
+      await assert.rejects(async () => await view?.run({ file, output: "text" }, new Map()), says, text);
+    }
+  } finally {
+    await Deno.remove(file);
+  }
 });

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { createDisk } from "../../platform/deno/mod.ts";
-import { createNodeRoot } from "./node_root.ts";
+import { createWorld } from "../../platform/sim/mod.ts";
+import { createNodeRoot, inNodeRoot, openNodeRoot } from "./node_root.ts";
+import { readingClient } from "./testing.ts";
+import { createVolumes } from "./volumes.ts";
 
 Deno.test("createNodeRoot() follows no link that a pod or a backup has left in the root", async () => {
   const directory = await Deno.makeTempDir();
@@ -13,6 +16,52 @@ Deno.test("createNodeRoot() follows no link that a pod or a backup has left in t
       await createNodeRoot(createDisk(), `${directory}/${name}`, "worker-1");
       assert.deepEqual([[...Deno.readDirSync(outside)], (await Deno.stat(outside)).mode], [[], 0o40700], name);
     }
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("a link in a node's mount resolves in the node, and the kubelet creates nothing in a read-only one", async () => {
+  const directory = await Deno.realPath(await Deno.makeTempDir());
+  const [disk, host] = [createDisk(), `${directory}/host`];
+  try {
+    await Deno.mkdir(host);
+    await Deno.symlink("/etc", `${host}/absolute`);
+    await Deno.symlink("../../..", `${host}/relative`);
+    const mounts = [{ hostPath: host, nodePath: "/var/run/data", readOnly: true }];
+    const nodeRoot = await openNodeRoot(disk, `${directory}/root`, { nodeName: "n", mounts });
+    const pathOf = async (path: string) => (await inNodeRoot(disk, nodeRoot, path)).path.slice(directory.length);
+    const paths = [
+      "/run/data/a",
+      "/var/run/data",
+      "/run/database",
+      "/run/data/absolute/x",
+      "/run/data/relative",
+      "/run/data/../x",
+    ];
+    assert.deepEqual(await Promise.all(paths.map(pathOf)), [
+      "/host/a",
+      "/host",
+      "/root/run/database",
+      "/root/etc/x",
+      "/root",
+      "/root/run/x",
+    ]);
+
+    const { clock } = createWorld({ seed: 1 }).host("node").platform;
+    const volumes = createVolumes(`${directory}/k`, {
+      client: readingClient({}),
+      disk,
+      clock,
+      hasOwners: false,
+      nodeRoot,
+    });
+    for (const type of ["", "DirectoryOrCreate", "FileOrCreate"]) {
+      const pod = { spec: { containers: [], volumes: [{ name: "v", hostPath: { path: "/run/data/new", type } }] } };
+      await assert.rejects(volumes.setUp(pod, { podIP: "", hostIP: "", nodeName: "n", allocatable: {} }), /read-only/);
+    }
+    await assert.rejects(volumes.subPath(host, "new", false), /read-only/);
+    assert.deepEqual(await disk.list(host), ["absolute", "relative"]);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

@@ -31,6 +31,8 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
     directory: files.context,
     count: "3",
     nodes: "worker-1",
+    mappings: "30080",
+    ports: "8080",
     addon: "storage",
     service: "kubernetes",
     domain: "kubernetes",

@@ -161,7 +161,8 @@ const yaml = [
   "yes",
 ];
 const configuration = [
-  ..."nodes role labels taints ports hostPort nodePort servers agents options k3s extraArgs volumes".split(" ")
+  ..."nodes role labels taints ports hostPort nodePort servers agents options k3s extraArgs volumes volume port arg mounts extraMounts hostPath cpus memory"
+    .split(" ")
     .map((field) => `${field}: `),
   "\n- ",
   "\n  - ",

@@ -41,7 +41,7 @@ export class Checks {
   }
 
   /** From a freshly booted guest to a cluster whose pod `web` runs. */
-  async firstUse(): Promise<void> {
+  async firstUse(flags = ""): Promise<void> {
     await this.step("doctor, before the overlay module is loaded", async () => {
       assert.doesNotMatch(await this.run("cat /proc/filesystems"), /overlay/);
       const { runtime, kernel, limits } = await this.doctor();
@@ -49,7 +49,7 @@ export class Checks {
     });
     await this.step("image load", () => this.run(`sauropod image load ${image.archive}`));
     await this.step("up", async () => {
-      const output = await this.run(`${up} 2>&1`);
+      const output = await this.run(`${up} ${flags} 2>&1`);
       assert.match(output, /Runtime container: pods run any image/);
       assert.doesNotMatch(output, /limits|log out|one user|TCP alone/);
     });
@@ -85,6 +85,70 @@ export class Checks {
       const reason = "kubectl get pod hog -o jsonpath={.status.containerStatuses[0].state.terminated.reason} | grep .";
       assert.equal(await this.#guest.until(this.#user, reason), "OOMKilled");
     });
+  }
+
+  /** Adds a second worker, and removes it again. The cluster must have isolated nodes. */
+  async nodeOptions(): Promise<void> {
+    const onNode = ({ spec, ...rest }: Pod, more: object = {}) => ({
+      ...rest,
+      spec: { ...spec, nodeName: "worker-2", ...more },
+    });
+    await this.step("a node with a size and mounts", async () => {
+      await this.run("rm -rf host; mkdir -p host/data host/fixed; echo kept >host/fixed/file");
+      const options = "--cpus 500m --memory 256Mi --mount host/data:/data --mount host/fixed:/fixed:ro";
+      assert.doesNotMatch(await this.run(`sauropod node add ${options} ${wait} 2>&1`), /not enforced/);
+      const limits = 'cd "$(find /sys/fs/cgroup -type d -path "*/sauropod/*" -name worker-2)"; cat cpu.max memory.max';
+      assert.equal(await this.run(limits), `50000 100000\n${256 * 2 ** 20}`);
+      await this.apply(onNode(pod("glutton", "exec dd if=/dev/zero of=/dev/null bs=400M count=1", {}, "Never")));
+      await this.#guest.until(this.#user, "kubectl get pod glutton | grep -E 'OOMKilled|Evicted'");
+    });
+    await this.step("a privileged pod writes to one mount, and not to the read-only one", async () => {
+      const container = { securityContext: { privileged: true }, volumeMounts: [{ name: "node", mountPath: "/node" }] };
+      const volumes = [{ name: "node", hostPath: { path: "/" } }];
+      await this.apply(
+        onNode(pod("mounter", "exec sleep 100000", container), { volumes, tolerations: [{ operator: "Exists" }] }),
+      );
+      await this.#guest.until(this.#user, "kubectl exec mounter -- sh -c 'echo new >/node/data/file'");
+      assert.match(await this.run("! kubectl exec mounter -- rm /node/fixed/file 2>&1"), /Read-only file system/);
+      await this.run(`sauropod node remove worker-2 --force ${wait}`);
+      assert.equal(await this.run("cat host/data/file host/fixed/file"), "new\nkept");
+    });
+  }
+
+  async addPorts(): Promise<void> {
+    await this.step("ports for TCP and UDP are added while the cluster runs", async () => {
+      const service = (name: string, namespace: string, selector: object, port: object) => (
+        {
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name, namespace },
+          spec: { type: "NodePort", selector, ports: [port] },
+        }
+      );
+      await this.apply(
+        service("mapped", "default", { name: "web" }, { port: 80, nodePort: 30080 }),
+        service("mapped", "kube-system", { "k8s-app": "kube-dns" }, { port: 53, protocol: "UDP", nodePort: 30053 }),
+      );
+      await this.run("sauropod port add 8080:30080 8081:30080 5300:30053/udp; sauropod port remove 8081");
+      await this.portsAnswer();
+      if (this.#user === "root") return;
+      assert.match(await this.run("! sauropod port add 80:30080 2>&1"), /ip_unprivileged_port_start=80/);
+      await this.#guest.run("root", "sysctl -w net.ipv4.ip_unprivileged_port_start=80");
+      await this.run("sauropod port add 80:30080; sauropod port remove 80");
+    });
+    await this.step("a pod reaches a port of the host by name, unless it is on the loopback", async () => {
+      await this.run("sauropod port add 0.0.0.0:8082:30080");
+      const wget = (port: number) => `kubectl exec client -- wget -qO- http://host.docker.internal:${port}/cgi-bin/who`;
+      await this.#guest.until(this.#user, wget(8082));
+      await this.run(`! ${wget(8080)}`);
+      await this.run("sauropod port remove 8082");
+    });
+  }
+
+  async portsAnswer(): Promise<void> {
+    const script = 'await (await fetch("http://127.0.0.1:8080/cgi-bin/who")).text(); ' +
+      'console.log(...await Deno.resolveDns("host.sauropod.internal.", "A", { nameServer: { ipAddr: "127.0.0.1", port: 5300 } }))';
+    assert.match(await this.#guest.until(this.#user, `deno eval '${script}'`), /^\d+\.\d+\.238\.1$/);
   }
 
   async isolation(): Promise<void> {

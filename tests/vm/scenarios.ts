@@ -16,10 +16,12 @@ export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>
 };
 
 async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
-  await checks.firstUse();
+  await checks.firstUse("--isolate-nodes");
   await checks.serviceByName();
   await checks.memoryLimit();
   await checks.isolation();
+  await checks.nodeOptions();
+  await checks.addPorts();
   await checks.survivesLogout();
   await step("reboot", () => guest.reboot());
 }
@@ -35,6 +37,7 @@ async function rootless(guest: Guest): Promise<void> {
   await checks.step("start, in a scope of the cluster's own", async () => {
     await checks.run(`sauropod start ${wait}`);
     await checks.webAnswers();
+    await checks.portsAnswer();
     assert.match(await checks.run(cgroupOfWeb), /\/sauropod-default-\w+\.scope\/sauropod\//);
   });
   await checks.down();
@@ -56,6 +59,7 @@ async function root(guest: Guest): Promise<void> {
   await checks.step("start from a service with Delegate=yes, whose end leaves no container running", async () => {
     await checks.run(`echo '${unit}' >/run/systemd/system/cluster.service; systemctl start cluster`);
     await checks.webAnswers();
+    await checks.portsAnswer();
     assert.match(await checks.run(cgroupOfWeb), /\/cluster\.service\/sauropod\//);
     await checks.run(`systemctl stop cluster; ! pgrep -a '${clusterProcesses}'`);
   });

@@ -43,7 +43,7 @@ export function readFeatureGates(draft: ConfigBuilder, tree: Tree): void {
     return [];
   });
   if (fixed.length === 0) return;
-  draft.note(tree, `${fixed.join(", ")} cannot be switched: docs/features.md says what is served`);
+  draft.note(tree, `${fixed.join(", ")} cannot be switched: the default of Kubernetes 1.36 applies`);
 }
 
 export function readRuntimeConfig(draft: ConfigBuilder, tree: Tree): void {

@@ -41,7 +41,7 @@ const harmlessFlags: readonly (readonly [RegExp, string])[] = [
   [/^(v|vmodule|logging-format|log-.*|audit-log-.*)$/, "logs are written to the cluster's directory, at a fixed level"],
   [
     /^(bind-address|advertise-address|secure-port|listen-metrics-urls|metrics-?bind-?address)$/i,
-    "components listen where docs/metrics.md says",
+    "components have fixed addresses, at which pods reach their metrics (docs/metrics.md)",
   ],
   [
     /^(max-(mutating-)?requests-inflight|(min-)?request-timeout|(default-)?watch-cache.*|profiling|goaway-chance|enable-aggregator-routing|kubelet-preferred-address-types|etcd-compaction-interval|enable-priority-and-fairness)$/,

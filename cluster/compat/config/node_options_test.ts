@@ -1,6 +1,9 @@
-import { deepStrictEqual as equal, match, throws } from "node:assert/strict";
+import { deepStrictEqual as equal, match, ok, throws } from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import { configurable } from "../../../cli/up_flags.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { mount, portMappings } from "../../options/mod.ts";
 import { readConfiguration } from "./read.ts";
 import { viewOf } from "./view.ts";
 
@@ -145,4 +148,30 @@ nodes:
   throws(() => own("nodes: [{hollow: true, cpus: 1}]"), /a simulated node takes only/);
   throws(() => own("nodes: [{memory: 2}]"), /128Mi or more/);
   throws(() => own("nodeCpus: 0"), /Not a number of CPUs/);
+});
+
+Deno.test("mount() and portMappings() return something usable or a ValueError, for any text", () => {
+  const { random } = createWorld({ seed: 1 }).host("any").platform;
+  const parts = [":", ":", "/", "/a", "..", "ro", ",", "80", "81", "-", "0", "udp", "0.0.0.0", " ", "\0", "C:\\"];
+  let accepted = 0;
+  for (let i = 0; i < 3_000; i++) {
+    const text = Array.from({ length: 1 + random.int(6) }, () => parts[random.int(parts.length)]).join("");
+    const checks = [
+      () => ok(/^(\/(?!\.\.?(\/|$))[^/\0]+)+$/.test(mount(text).nodePath), text),
+      () =>
+        ok(
+          portMappings(text).every(({ hostPort, nodePort }) => hostPort < 65_536 && nodePort > 0 && nodePort < 65_536),
+          text,
+        ),
+    ];
+    for (const check of checks) {
+      try {
+        check();
+        accepted++;
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+      }
+    }
+  }
+  ok(accepted > 100);
 });

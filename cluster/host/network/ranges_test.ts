@@ -6,7 +6,7 @@ import {
   nodeOfPod,
   serviceCidr,
 } from "../../model/addresses.ts";
-import { checkRanges, isClusterAddress, planRanges, shadowedRangeWarnings } from "./ranges.ts";
+import { checkRanges, isClusterAddress, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 import { allSlices as slices } from "./slices.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
 
@@ -72,4 +72,16 @@ Deno.test("a cluster's addresses follow its ranges", () => {
   assert.deepEqual([kubernetesServiceAddress(small), dnsServiceAddress(small)], ["10.96.0.33", "10.96.0.42"]);
   const hosts = ["172.30.1.1", "10.96.0.40", "127.64.0.10", "127.0.0.1", "10.64.1.1", "example.com", "[::1]"];
   assert.deepEqual(hosts.filter((host) => isClusterAddress(small, host)), hosts.slice(0, 3));
+});
+
+Deno.test("planOptionalRanges() drops a file's range that is in use, and keeps one that a flag asks for", () => {
+  const request = { podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/16" };
+  const host = { used: ["10.244.0.0/16", "10.96.0.0/16"], slices, isRootless: false };
+  assert.deepEqual(planOptionalRanges(request, ["podCidr"], host), {
+    ...request,
+    podCidr: undefined,
+    notes: ["Pods get another range than 10.244.0.0/16, because this machine uses 10.244.0.0/16"],
+  });
+  assert.deepEqual(planOptionalRanges(request, ["podCidr"], { ...host, isRootless: true }), { ...request, notes: [] });
+  assert.equal(planOptionalRanges(request, ["serviceCidr"], null).serviceCidr, undefined);
 });

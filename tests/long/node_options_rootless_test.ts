@@ -1,0 +1,16 @@
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import { checkNodeOptions } from "./node_options.ts";
+import { ordinaryUser } from "./ordinary_user.ts";
+
+asRootInOwnNetwork(import.meta.url, () => {
+  Deno.test("an ordinary user's nodes have mounts, sizes and ports", async (t) => {
+    const id = 54_327;
+    const user = await ordinaryUser(id, 706_000_000);
+    try {
+      await checkNodeOptions(t, { ...user, id, kubectl: (args) => user.run(user.kubectl, args) });
+    } finally {
+      await user.cluster(["kind", "delete", "cluster"]);
+      await Deno.remove(user.home, { recursive: true });
+    }
+  });
+});
