@@ -60,6 +60,24 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.ok((await count("k8s-app in (kindnet,kube-dns,kube-proxy)") ?? 0) >= 3);
     });
 
+    await t.step("the commands of kubebuilder's Makefile build, load and push an image without an engine", async () => {
+      const context = `${test.home}/operator`;
+      await Deno.mkdir(`${context}/cmd`, { recursive: true });
+      const files = {
+        "Dockerfile": "FROM scratch\nARG TARGETOS\nCOPY . .\nCOPY cmd/main.go /${TARGETOS:-unset}\nUSER 65532:65532\n",
+        ".dockerignore": "**\n!**/*.go\n**/*_test.go\n",
+        "cmd/main.go": "package main\n",
+      };
+      for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${context}/${name}`, text);
+      const image = "localhost:5001/operator:v0.0.1";
+      await test.clusterOk("image", "build", "-t", image, context);
+      const env = { KIND_EXPERIMENTAL_PROVIDER: "sauropod" };
+      succeeded(await test.cluster(["kind", "load", "docker-image", image, "--name", "demo.v1"], { env }));
+      await test.clusterOk("image", "push", image);
+      const tags = await fetch("http://localhost:5001/v2/operator/tags/list").then((response) => response.json());
+      assert.deepEqual(tags.tags, ["v0.0.1"]);
+    });
+
     await t.step("a loaded image runs on an isolated node, whose logs are exported", async () => {
       assert.match(succeeded(await kind("load", "docker-image", "busybox:test")), /not yet present/);
       assert.match(succeeded(await kind("load", "docker-image", "busybox:test")), /already present/);
