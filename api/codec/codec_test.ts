@@ -2,6 +2,7 @@ import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import type { Pod } from "../gen/types.ts";
+import { dig } from "../json_value.ts";
 import { ApiError } from "../status.ts";
 import { parseJson } from "./json.ts";
 import { decode, decodeMsgpack, encode, encodeMsgpack, type FieldValidation, mediaTypes, parseYaml } from "./mod.ts";
@@ -263,4 +264,44 @@ Deno.test("decode() takes a MicroTime only with exactly six decimals", () => {
   ok(read(lease(".123456+01:00"), type));
   refused(lease("Z"), /cannot parse "Z" as "\.000000"/, type);
   refused(lease(".123456789Z"), /cannot parse "789Z" as "Z07:00"/, type);
+});
+
+Deno.test("parseYaml() refuses merges and aliased tags whose cost would grow faster than the text", () => {
+  const keys = Array.from({ length: 1_000 }, (_, i) => `k${i}: 1`).join();
+  const nested = (depth: number) => `${"{<<: ".repeat(depth)}{${keys}}${"}".repeat(depth)}`;
+  deepEqual(parseYaml(nested(20)), parseYaml(nested(0)));
+  throws(() => parseYaml(nested(400)), /excessive merging/);
+  throws(() => parseYaml(`[&a !${"t".repeat(1 << 20)} x, ${"*a, ".repeat(20)}]`), /excessive aliasing/);
+});
+
+Deno.test("parseYaml() ignores indentation inside brackets after a byte-order mark", () => {
+  deepEqual(parseYaml("\ufeff# comment\na: [\n1\n]").value, { a: [1] });
+});
+
+Deno.test("encode() quotes strings that a YAML 1.1 reader would take for base-60 numbers", () => {
+  equal(fromUtf8(encode(["22:22", "1:30.5", "8080:80"], mediaTypes.yaml)), '- "22:22"\n- "1:30.5"\n- 8080:80\n');
+});
+
+Deno.test("encode() writes YAML in which strings that look like numbers stay strings", () => {
+  const random = prng(1);
+  const randomText = () => Array.from({ length: 1 + random.int(5) }, () => "018_.-+exXbo"[random.int(12)]).join("");
+  const texts = ["1_000", "0b101", "0X1f", "-0x1f", "1_0e3", ...Array.from({ length: 5_000 }, randomText)];
+  const value = [...texts, 1, -1.5, 1e21, 1e-7, 2n ** 63n - 1n, true, null];
+  const text = fromUtf8(encode(value, mediaTypes.yaml));
+  deepEqual(parseYaml(text).value, value);
+  equal(text.includes("!"), false);
+});
+
+Deno.test("decode() takes 64-bit integers in msgpack, exact or as the doubles that our client holds", () => {
+  const grace = (seconds: number | bigint) => {
+    const body = encode({ spec: { terminationGracePeriodSeconds: seconds } }, mediaTypes.msgpack);
+    const { object } = decode(body, mediaTypes.msgpack, "io.k8s.api.core.v1.Pod", { fieldValidation: "Strict" });
+    return dig(object, "spec", "terminationGracePeriodSeconds");
+  };
+  deepEqual([2n ** 53n + 1n, 2 ** 63, -(2 ** 63), 2 ** 40].map(grace), [
+    2n ** 53n + 1n,
+    2n ** 63n - 1n,
+    -(2n ** 63n),
+    2 ** 40,
+  ]);
 });

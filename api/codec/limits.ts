@@ -6,4 +6,6 @@ export const codecLimits = {
   strictErrorsMax: 100,
   /** The most text that aliases, or missing indentation, may add to YAML. It is five times the largest request body. */
   yamlAddedCharactersMax: 16 * 1024 * 1024,
+  /** Nested YAML merges copy a key once per level. A document may copy two keys for each node, and this many more. */
+  yamlMergedKeysSlack: 100_000,
 } as const;

@@ -5,7 +5,7 @@ import type { KubeObject } from "../meta.ts";
 import { findSchema, type GroupVersionKind, schemaOf } from "../schema.ts";
 import { badRequest, unsupportedMediaType } from "../status.ts";
 import { encodeJson, JsonSyntaxError, parseJson } from "./json.ts";
-import { decodeMsgpack, encodeMsgpack, MsgpackError } from "./msgpack.ts";
+import { decodeMsgpackExact, encodeMsgpack, MsgpackError } from "./msgpack.ts";
 import { decodeTyped, type TypedObject, TypeMismatchError } from "./typed.ts";
 import { encodeYaml, parseYaml, YamlSyntaxError } from "./yaml.ts";
 
@@ -100,7 +100,7 @@ function parseBody(body: Uint8Array, contentType: string, kind: string): ParsedB
         return { value: parsed.value, strictErrors };
       }
       case mediaTypes.msgpack:
-        return { value: decodeMsgpack(body), strictErrors: [] };
+        return { value: decodeMsgpackExact(body), strictErrors: [] };
     }
   } catch (error) {
     const head = `the object provided is unrecognized (must be of type ${kind})`;

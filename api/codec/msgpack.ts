@@ -1,5 +1,6 @@
 /** Encodes msgpack using JSON's data model: the same field names, with times and quantities as strings. */
 import { Decoder, Encoder } from "@msgpack/msgpack";
+import { numberOrBigint } from "./json.ts";
 import { codecLimits } from "./limits.ts";
 
 /** Thrown for invalid msgpack, or for a value that JSON cannot represent. */
@@ -18,11 +19,30 @@ export function encodeMsgpack(value: unknown): Uint8Array<ArrayBuffer> {
   }
 }
 
+/** Decodes a request body. As in JSON, an integer beyond 2^53 - 1 becomes a bigint. @throws MsgpackError */
+export function decodeMsgpackExact(bytes: Uint8Array): unknown {
+  return withExactIntegers(decodeMsgpack(bytes, { useBigInt64: true }));
+}
+
+/** Changes `value` in place. Our client sends large integers as doubles, in which int64's maximum is 2^63. */
+function withExactIntegers(value: unknown): unknown {
+  if (typeof value === "bigint") return numberOrBigint(value);
+  if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63) {
+    return BigInt(value) - (value === 2 ** 63 ? 1n : 0n);
+  }
+  if (typeof value !== "object" || value === null) return value;
+  for (const [key, item] of Object.entries(value)) {
+    const exact = withExactIntegers(item);
+    if (exact !== item) Reflect.set(value, key, exact);
+  }
+  return value;
+}
+
 /** @throws MsgpackError for broken bytes, trailing bytes, and for binary or extension values */
-export function decodeMsgpack(bytes: Uint8Array): unknown {
+export function decodeMsgpack(bytes: Uint8Array, options?: { readonly useBigInt64: boolean }): unknown {
   let value: unknown;
   try {
-    value = new Decoder().decode(bytes);
+    value = new Decoder(options).decode(bytes);
   } catch (cause) {
     throw new MsgpackError(`Cannot decode msgpack: ${cause instanceof Error ? cause.message : "unknown fault"}`, {
       cause,

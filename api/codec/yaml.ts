@@ -5,8 +5,11 @@ import {
   DUMP_SCHEMA,
   type Event,
   EVENT_ID,
+  floatCoreTag,
+  floatYaml11Tag,
   getScalarValue,
   intCoreTag,
+  intYaml11Tag,
   parseEvents,
   SCALAR_STYLE,
   type ScalarEvent,
@@ -38,7 +41,7 @@ export function parseYaml(text: string): ParsedYaml {
       return parse(text);
     } catch (error) {
       if (!(error instanceof YAMLException) || error.reason !== "deficient indentation") throw error;
-      return parse(indentFlowNodes(text.replace(/\r\n?/g, "\n")));
+      return parse(indentFlowNodes(text.replace(/^\ufeff/, "").replace(/\r\n?/g, "\n")));
     }
   } catch (cause) {
     if (!(cause instanceof YAMLException)) throw cause;
@@ -61,6 +64,7 @@ class ValueBuilder {
   #nodes = 0;
   #aliasedNodes = 0;
   #aliasedCharacters = 0;
+  #mergedKeys = 0;
 
   constructor(text: string, events: readonly Event[]) {
     this.#text = text;
@@ -100,7 +104,9 @@ class ValueBuilder {
     this.#nodes++;
     if (this.#aliasDepth === 0) return;
     this.#aliasedNodes++;
-    if (event.type === EVENT_ID.SCALAR) this.#aliasedCharacters += event.valueEnd - event.valueStart;
+    if (event.type === EVENT_ID.SCALAR) {
+      this.#aliasedCharacters += event.valueEnd - event.valueStart + event.tagEnd - event.tagStart;
+    }
     const shareMax = 0.99 - 0.89 * Math.min(1, Math.max(0, (this.#nodes - 400_000) / 3_600_000));
     const hasTooManyNodes = this.#nodes > 1000 && this.#aliasedNodes > this.#nodes * shareMax;
     if (hasTooManyNodes || this.#aliasedCharacters > codecLimits.yamlAddedCharactersMax) {
@@ -148,7 +154,12 @@ class ValueBuilder {
       // As in go-yaml, a merge replaces the keys before it, and the first map of a list wins.
       for (const merged of [value].flat().reverse()) {
         if (!isRecord(merged)) this.#fail(keyAt, "map merge requires map or sequence of maps as the value");
-        for (const [name, item] of Object.entries(merged)) setOwn(object, name, item);
+        const entries = Object.entries(merged);
+        this.#mergedKeys += entries.length;
+        if (this.#mergedKeys > this.#nodes * 2 + codecLimits.yamlMergedKeysSlack) {
+          this.#fail(keyAt, "document contains excessive merging");
+        }
+        for (const [name, item] of entries) setOwn(object, name, item);
       }
     }
     return object;
@@ -180,14 +191,21 @@ function offsetOf(event: Event | undefined): number {
   return "start" in event ? event.start : "anchorStart" in event ? event.anchorStart : -1;
 }
 
-/** The writer also takes bigints, and quotes every string that Kubernetes would read as another type. */
+/** The writer also takes bigints. It quotes every string that YAML 1.1, YAML 1.2 or Kubernetes reads as another type. */
 const writerSchema = DUMP_SCHEMA.withTags({
   ...intCoreTag,
   implicitFirstChars: null,
   identify: (value: unknown) => typeof value === "bigint" || intCoreTag.identify(value),
   represent: String,
-  resolve: (source, ...rest) => typeof plainScalar(source) === "string" ? intCoreTag.resolve(source, ...rest) : 0,
+  checkPattern: (source: string) =>
+    intCoreTag.checkPattern(source) || intYaml11Tag.checkPattern(source) || isNumberOnlyInGo(source),
 });
+
+/** Go reads more spellings as numbers than either version of YAML does, such as `0X1f` and `1_0e3`. */
+function isNumberOnlyInGo(source: string): boolean {
+  return ["number", "bigint"].includes(typeof plainScalar(source)) &&
+    !floatCoreTag.checkPattern(source) && !floatYaml11Tag.checkPattern(source);
+}
 
 export function encodeYaml(value: unknown): string {
   return dump(value, { schema: writerSchema, lineWidth: -1, noRefs: true, quoteStyle: "double" });
