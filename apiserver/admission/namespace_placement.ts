@@ -1,6 +1,7 @@
 /** Plug-ins that restrict where a namespace's pods run, by annotations of the namespace. */
+import { decodeTyped, TypeMismatchError } from "../../api/codec/typed.ts";
 import type { Pod, PodSpec, Toleration } from "../../api/gen/types.ts";
-import { equalJson, isRecord } from "../../api/json_value.ts";
+import { equalJson } from "../../api/json_value.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { namespaces, pods } from "../../api/resources.ts";
 import { forbidden, notFound, plainFailure } from "../../api/status.ts";
@@ -56,7 +57,12 @@ export const podTolerationRestriction: AdmissionPluginDefinition = {
   make(objects) {
     async function tolerationsIn(write: Admission, name: string): Promise<Toleration[]> {
       const list = tryParseJson(await annotationOf(objects, write, name) || "[]");
-      if (Array.isArray(list) && list.every(isRecord)) return list;
+      try {
+        // The pod is not decoded again after admission, so a mistyped field would be stored.
+        if (Array.isArray(list)) return list.map((each) => decodeTyped(each, "io.k8s.api.core.v1.Toleration").object);
+      } catch (error) {
+        if (!(error instanceof TypeMismatchError)) throw error;
+      }
       throw plainFailure(`the annotation scheduler.alpha.kubernetes.io/${name} is not a list of tolerations`);
     }
     async function validate(write: Admission): Promise<void> {

@@ -259,3 +259,18 @@ Deno.test("a StatefulSet's template may have any hostname, and a claim's Table s
   const { body } = await server.post("/api/v1/namespaces/default/persistentvolumeclaims", claim, { headers });
   assert.equal(body.rows[0].cells[5], "old");
 });
+
+Deno.test("PodTolerationRestriction adds only well-typed tolerations from a namespace's annotation", async () => {
+  const admissionPlugins = { enable: ["PodTolerationRestriction"], disable: ["ServiceAccount"] };
+  await using server = await start({ config: { admissionPlugins } });
+  async function createPod(name: string, extra: object) {
+    const list = JSON.stringify([{ key: "a", operator: "Exists", effect: "NoExecute", ...extra }]);
+    const annotations = { "scheduler.alpha.kubernetes.io/defaultTolerations": list };
+    await server.post("/api/v1/namespaces", { metadata: { name, annotations } });
+    const pod = { metadata: { name }, spec: { containers: [{ name: "c", image: "i" }] } };
+    return await server.post(`/api/v1/namespaces/${name}/pods`, pod);
+  }
+  assert.equal((await createPod("mistyped", { tolerationSeconds: "60" })).code, 500);
+  const { body } = await createPod("unknown", { other: 1 });
+  assert.deepEqual(body.spec.tolerations.at(-1), { key: "a", operator: "Exists", effect: "NoExecute" });
+});

@@ -3,7 +3,7 @@ import { setConditions } from "../../api/conditions.ts";
 import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
-import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
+import { addressRecord, familyOf, isAddressRecord } from "../../api/service_addresses.ts";
 import { parseTime } from "../../api/time.ts";
 import { isInAnyCidr, parseIp } from "../../base/ip.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
@@ -55,7 +55,7 @@ export function repairAddress(
   holders: readonly Readonly<Service>[],
 ): Action[] {
   const warn = (service: Readonly<Service>, reason: string, text: string) =>
-    eventsFor(services, service)("Warning", reason, `Cluster IP [IPv4]: ${address} ${text}`);
+    eventsFor(services, service)("Warning", reason, `Cluster IP [${familyOf(address)}]: ${address} ${text}`);
   if (record === undefined) {
     const [first] = holders.toSorted(byCreation);
     if (first === undefined) return [];
