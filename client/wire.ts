@@ -1,3 +1,4 @@
+import { jsonText } from "../api/go_text.ts";
 import { concatBytes, emptyBytes, fromUtf8 } from "../base/bytes.ts";
 import * as limits from "./limits.ts";
 
@@ -14,7 +15,7 @@ export class WireError extends Error {
  * range. They are written as the limits again, so that an object that has them can be copied and updated.
  */
 export function requestJson(body: unknown): string {
-  const text = JSON.stringify(body);
+  const text = jsonText(body);
   if (!text.includes("9223372036854776000")) return text;
   const exact = new Map([["9223372036854776000", "9223372036854775807"], [
     "-9223372036854776000",

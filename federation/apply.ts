@@ -5,6 +5,7 @@ import { errorFromBody } from "../api/status.ts";
 import { utf8 } from "../base/bytes.ts";
 import { tryParseJson } from "../base/json.ts";
 import type { Transport } from "../client/mod.ts";
+import { requestJson } from "../client/wire.ts";
 import { managerName } from "./core/names.ts";
 
 /** Resolves with the stored object. @param force takes over other managers' fields @throws ApiError */
@@ -22,7 +23,7 @@ export async function serverSideApply<T extends KubeObject>(
       "content-type": "application/apply-patch+yaml",
       "user-agent": managerName,
     },
-    body: utf8(JSON.stringify(object)),
+    body: utf8(requestJson(object)),
   });
   const body = tryParseJson(await response.text());
   if (!response.ok || body === undefined) throw errorFromBody(response.status, body);

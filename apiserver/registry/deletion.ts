@@ -64,8 +64,9 @@ export function deletionStep(
   if (graceSeconds === 0 && finalizers.length === 0) return { kind: "remove" };
   meta.deletionTimestamp = formatTime(now + durationMs(graceSeconds));
   meta.deletionGracePeriodSeconds = graceSeconds;
-  // Deletion changes the desired state, so it increments the generation.
-  if (meta.generation !== undefined && meta.generation > 0) meta.generation += 1;
+  // Deletion changes the desired state, so it increments the generation, unless a client has chosen a huge one.
+  const { generation = 0 } = meta;
+  if (generation > 0 && generation < Number.MAX_SAFE_INTEGER) meta.generation = generation + 1;
   setFinalizers(meta, finalizers);
   return { kind: "mark", object: { ...object, metadata: meta } };
 }

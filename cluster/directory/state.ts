@@ -1,3 +1,4 @@
+import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Disk, Platform } from "../../platform/mod.ts";
 import type { ManifestObject, NodeSettings } from "../model/mod.ts";
@@ -98,14 +99,14 @@ export function foreignDirectory(name: string): CliError {
 
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
   const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.creation}`, disk);
-  return text === null ? null : JSON.parse(text);
+  return text === null ? null : parseExact(text) as Creation;
 }
 
 /** Records the creation progress. Null marks the cluster as complete. */
 export async function writeCreation(name: string, creation: Creation | null, disk: Disk): Promise<void> {
   const path = `${dataDirectory(name)}/${layout.creation}`;
   if (creation === null) await disk.remove(path);
-  else await disk.writeFileAtomic(path, utf8(JSON.stringify(creation) + "\n"));
+  else await disk.writeFileAtomic(path, utf8(jsonText(creation) + "\n"));
 }
 
 /** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */

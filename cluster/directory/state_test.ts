@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { toolPlatform } from "../host/access/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
-import { directoryState, lockLifecycle } from "./state.ts";
+import { directoryState, lockLifecycle, readCreation, writeCreation } from "./state.ts";
 
 Deno.test("lockLifecycle() gives a waiter a stale lock, and creates nothing, when the holder removes the cluster", async () => {
   for (const [removed, left] of [["a", {}], ["a/lifecycle.lock", { "a/cluster.json": specText("a") }]] as const) {
@@ -19,4 +19,12 @@ Deno.test("directoryState() finds no cluster below a file", async () => {
   using home = new ScratchHome({ file: "" });
   Deno.env.set("SAUROPOD_HOME", `${home.path}/file`);
   assert.equal(await directoryState("a", toolPlatform().disk), "absent");
+});
+
+Deno.test("writeCreation() keeps the 64-bit integers of the manifests", async () => {
+  using _home = new ScratchHome({ "a/cluster.json": specText("a") });
+  const object = { apiVersion: "a.example/v1", kind: "Wheel", max: 2n ** 63n - 1n };
+  const creation = { step: "start", nodes: [], objects: [{ object, file: "a.yaml" }] } as const;
+  await writeCreation("a", creation, toolPlatform().disk);
+  assert.deepEqual(await readCreation("a", toolPlatform().disk), creation);
 });

@@ -2,6 +2,7 @@ import { apiObjectReference } from "../../api/api_references.ts";
 import { decodeValue, parseJson, parseYaml } from "../../api/codec/mod.ts";
 import { aggregateText } from "../../api/field_errors.ts";
 import type { Pod } from "../../api/gen/types.ts";
+import { jsonText } from "../../api/go_text.ts";
 import { dig } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { configHashAnnotation, seenAnnotation, sortedJson, sourceAnnotation } from "../../api/pods.ts";
@@ -77,7 +78,9 @@ function decodePod(bytes: Uint8Array): Pod & KubeObject {
     if (dig(value, "apiVersion") === undefined) throw new ManifestError("Object 'apiVersion' is missing");
     if (kind !== "Pod") throw new ManifestError(`invalid pod: it is a ${kind}`);
     // Unknown fields are ignored, as upstream, because a manifest may be older or newer than the kubelet.
-    return decodeValue<Pod & KubeObject>(value, "io.k8s.api.core.v1.Pod", { fieldValidation: "Ignore" }).object;
+    const { object } = decodeValue(value, "io.k8s.api.core.v1.Pod", { fieldValidation: "Ignore" });
+    // The kubelet calculates with numbers, so bigints are rounded, as they are in the pods that it watches.
+    return JSON.parse(jsonText(object));
   } catch (error) {
     const why = errorMessage(error);
     throw new ManifestError(`couldn't parse as pod(${why}), please check config file`, { cause: error });

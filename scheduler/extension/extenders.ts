@@ -1,5 +1,6 @@
 import { errorMessage } from "../../base/errors.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
+import { requestJson } from "../../client/wire.ts";
 import { abortAfter } from "../../platform/async/mod.ts";
 import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
 import type { BindPlugin } from "../binding/plugin.ts";
@@ -123,7 +124,7 @@ export class Extenders {
       const response = await extender.client.fetch(url, {
         method: "POST",
         headers,
-        body: JSON.stringify(args),
+        body: requestJson(args),
         signal: deadline.signal,
       });
       const body = await response.text();

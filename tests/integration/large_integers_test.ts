@@ -3,7 +3,9 @@ import { deepEqual, equal, match } from "node:assert/strict";
 import { jsonText } from "../../api/codec/json.ts";
 import { dig } from "../../api/json_value.ts";
 import { pods } from "../../api/resources.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { requestJson } from "../../client/wire.ts";
+import { staticPodOf } from "../../kubelet/static_pods/manifest.ts";
 import { decodeProtobuf } from "../../apiserver/protobuf/decode.ts";
 import { start, type TestServer, until } from "../../apiserver/testing.ts";
 
@@ -61,4 +63,19 @@ Deno.test("a CRD takes 64-bit bounds and defaults below `items`, and applying it
   for (const document of ["/openapi/v2", "/openapi/v3/apis/example.com/v1"]) {
     match(await send(server, "GET", document), /"maxItems":9223372036854775807\b/);
   }
+});
+
+Deno.test("an object with a finalizer and int64's largest generation can be deleted", async () => {
+  await using server = await start();
+  const at = "/api/v1/namespaces/default/configmaps";
+  const metadata = { name: "a", generation: int64Max, finalizers: ["example.com/a"] };
+  await send(server, "POST", at, requestJson({ metadata }));
+  match(await send(server, "DELETE", `${at}/a`), new RegExp(`"generation":${int64Max}\\b`));
+});
+
+Deno.test("a static pod holds a 64-bit integer as a double, like the pods that the kubelet watches", () => {
+  const spec = { terminationGracePeriodSeconds: int64Max, containers: [{ name: "c", image: "i" }] };
+  const manifest = utf8(jsonText({ apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, spec }));
+  const pod = staticPodOf(manifest, { nodeName: "n", path: "/a.json", now: 0 });
+  equal(pod.spec?.terminationGracePeriodSeconds, 2 ** 63);
 });

@@ -1,6 +1,8 @@
 import { deepStrictEqual as equal, rejects } from "node:assert/strict";
+import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/types.ts";
 import { applyObjects } from "./apply_objects.ts";
+import { objectsOfText } from "./manifest_text.ts";
 
 const inFile = (object: { apiVersion: string; kind: string; metadata: { name: string; namespace?: string } }) => ({
   object,
@@ -34,4 +36,16 @@ Deno.test("applyObjects() waits for a kind that is only just defined, and names 
   await rejects(applyObjects([bad], transport, { timers }), /Cannot apply Pod bad of a\.yaml: spec: Required value/);
   const unknown = inFile({ apiVersion: "v1", kind: "Pot", metadata: { name: "x" } });
   await rejects(applyObjects([unknown], transport, { timers }), /there is no kind Pot in v1/);
+});
+
+Deno.test("applyObjects() sends a manifest's 64-bit integers exactly", async () => {
+  const manifest = '{"apiVersion":"a.example/v1","kind":"Wheel","metadata":{"name":"a"},"max":9223372036854775807}';
+  let sent = "";
+  const transport: Transport = async (_path, { body }) => {
+    if (body !== undefined) sent = fromUtf8(body);
+    return Response.json({ resources: [{ name: "wheels", kind: "Wheel", namespaced: false }] });
+  };
+  const timers = { schedule: () => ({ cancel() {} }), sleep: async () => {} };
+  await applyObjects(objectsOfText(manifest).map((object) => ({ object, file: "a.yaml" })), transport, { timers });
+  equal(sent, manifest);
 });

@@ -1,4 +1,5 @@
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
+import { jsonText } from "../../../api/go_text.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 
@@ -41,7 +42,7 @@ function firstLine(part: string): number {
 
 function flattenLists(value: unknown, line: number): readonly KubeObject[] {
   if (!isObject(value)) {
-    throw new TypeError(`line ${line}: not a Kubernetes object: ${JSON.stringify(value)?.slice(0, 100)}`);
+    throw new TypeError(`line ${line}: not a Kubernetes object: ${jsonText(value)?.slice(0, 100)}`);
   }
   const { items } = value as { items?: unknown };
   if (value.kind?.endsWith("List") !== true || !Array.isArray(items)) return [value];
