@@ -51,7 +51,7 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
   return total;
 }
 
-/** Sums like {@linkcode podRequests}. It is no bound if a container lacks a limit, but quota and LimitRange use it. */
+/** Sums limits like {@linkcode podRequests}. Quota and LimitRange use the sum even if a container has no limit. */
 export function podLimits(pod: Pod): Map<string, Quantity> {
   const limitsAsRequests = (containers: readonly Container[] | undefined) =>
     (containers ?? []).map((it) => ({ ...it, resources: { requests: it.resources?.limits ?? {} } }));

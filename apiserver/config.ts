@@ -119,7 +119,9 @@ export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random"
   readonly upgradeHttps?: UpgradeHttps;
   /** Parses certificate requests. If omitted, they are stored without verification. */
   readonly certificates?: Certificates;
+  /** Required if JWT issuers are configured. */
   readonly dialHttps?: DialHttps;
+  /** Required if encryption at rest is configured. */
   readonly ciphers?: Ciphers;
   /** Receives request spans. If omitted, tracing is disabled. */
   readonly tracer?: Tracer;

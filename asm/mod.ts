@@ -4,6 +4,7 @@ import scoreModule from "./score_module.js";
 
 export * from "./layout.ts";
 
+/** The functions of asm/assembly/score.ts; all addresses in bytes. */
 interface ScoreExports {
   readonly memory: WebAssembly.Memory;
   derive(base: number, capacity: number, index: number): void;

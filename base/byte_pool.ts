@@ -14,6 +14,7 @@ export class BytePool {
   #block = new ArrayBuffer(0);
   #used = 0;
 
+  /** Returns `length` zeroed bytes. */
   take(length: number): Bytes {
     if (length > pooledBytesMax) return new Uint8Array(length);
     this.#reserve(length);

@@ -108,7 +108,7 @@ function nameOf({ callFrame }: ProfileNode): string {
   return `${functionName === "" ? "(anonymous)" : functionName} ${file}${url === "" ? "" : `:${lineNumber + 1}`}`;
 }
 
-/** Shares count samples instead of time, because the sampling interval grows while a process waits for a core. */
+/** Prints each stage's share of samples, not of time: the sampling interval grows while a process waits for a core. */
 function printStages(directory: string): void {
   const counts = new Map<string, number>();
   for (const { name } of Deno.readDirSync(directory)) {

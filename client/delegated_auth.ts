@@ -4,6 +4,7 @@ import type { Clock, Log, PeerIdentity } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { RestClient } from "./types.ts";
 
+/** The request attributes of a SubjectAccessReview. */
 export type AccessAttributes = Pick<
   NonNullable<SubjectAccessReview["spec"]>,
   "nonResourceAttributes" | "resourceAttributes"
@@ -15,7 +16,10 @@ export type Access =
 
 /** Delegates authentication and authorization of a component's HTTP requests to the API server. */
 export interface DelegatedAuth {
-  /** @param what describes the action in a denial, e.g. `get path "/metrics"` */
+  /**
+   * @param caller the request and its verified client certificate, if any
+   * @param what describes the action in a denial, e.g. `get path "/metrics"`
+   */
   check(
     caller: { readonly request: Request; readonly peer: PeerIdentity | null },
     attributes: AccessAttributes,

@@ -40,6 +40,7 @@ export interface EventRecorder {
   readonly dropped: number;
   /** Resolves when all queued Events have been written or dropped. */
   flush(): Promise<void>;
+  /** Discards the queued Events and stops recording. */
   stop(): void;
 }
 

@@ -1,6 +1,7 @@
 /** A context of a kubeconfig with its cluster and user. Certificates and the key are PEM text. */
 export interface KubeContext {
   readonly name: string;
+  /** The server URL, `https://host:port`. */
   readonly server: string;
   readonly ca: string;
   readonly cert: string;

@@ -3,7 +3,7 @@ export const requestTimeoutMs = 10_000;
 export const watchOpenTimeoutMs = 10_000;
 /** An endpoint that failed is tried last for this long. */
 export const deadEndpointMs = 2_000;
-/** Servers allow 200 HTTP/2 streams per connection, and further ones hang without an error, so this is well below. */
+/** Watches per connection stay well below the 200 HTTP/2 streams that servers allow, as further ones hang silently. */
 export const streamsPerWatchClient = 50;
 /** An endpoint is probed when its watches have been silent, or a request has waited, for this long. */
 export const watchProbePeriodMs = 2_000;

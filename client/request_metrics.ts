@@ -2,6 +2,7 @@ import type { Counter, Histogram, Metrics } from "../platform/mod.ts";
 
 /** Upstream's histogram buckets, in seconds. */
 const buckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
+/** Upstream uses this label as the code of a request that got no response. */
 const noResponseCode = "<error>";
 
 export interface HostMetrics {

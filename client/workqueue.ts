@@ -23,6 +23,7 @@ export interface WorkQueue<K> {
   get(): Promise<K | undefined>;
   /** Must be called once for each key returned by `get`. */
   done(key: K): void;
+  /** The number of queued keys. */
   readonly length: number;
   /** Stops accepting keys. Those already queued can still be taken. */
   shutdown(): void;

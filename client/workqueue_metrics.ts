@@ -14,9 +14,11 @@ export interface QueueState {
 export interface WorkQueueMetrics {
   readonly adds: Pick<Counter, "add">;
   readonly retries: Pick<Counter, "add">;
+  /** The time that keys wait in the queue, in seconds. */
   readonly queued: Pick<Histogram, "observe">;
   /** The time spent processing keys, in seconds. */
   readonly worked: Pick<Histogram, "observe">;
+  /** Sets the queue whose state the gauges report. */
   show(state: QueueState): void;
 }
 

@@ -10,6 +10,7 @@ export interface ObjectController<T> extends Pick<Controller, "name" | "queueNam
   forget?(key: string): void;
   /** Subscribes to the other resources that affect the objects. */
   subscribe?(enqueue: Enqueue): void;
+  /** Reconciles one object. It is not called for deleted objects. */
   reconcile(object: Readonly<T>, context: ReconcileContext, key: string): Promise<void>;
 }
 

@@ -139,7 +139,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
   };
 }
 
-/** A fraction would not advance a virtual clock. A past or NaN deadline waits, or the same decision would repeat. */
+/** Rounds up, as a fraction would not advance a virtual clock. A past or NaN deadline gets a delay, to avoid a spin. */
 function wakeDelay(requeueAfterMs: number): number {
   return requeueAfterMs > 0 ? Math.min(Math.ceil(requeueAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;
 }

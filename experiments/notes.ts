@@ -53,6 +53,7 @@ export function noteOf(line: string): { readonly wallMs: number; readonly what: 
   }
 }
 
+/** One injected fault, as recorded. Monotonic milliseconds. */
 export interface FaultRecord {
   readonly target: string;
   readonly at: number;

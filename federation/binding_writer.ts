@@ -31,7 +31,7 @@ export class BindingWriter {
     this.#writes = writes;
   }
 
-  /** Resolves with the unchanged binding, or undefined if it must wait. @param isDispatched if a member may have it */
+  /** Resolves with the binding, or undefined if it cannot be written yet. @param isDispatched a member may have it */
   async write(
     bound: BindingContext,
     wanted: DesiredBinding,

@@ -25,6 +25,7 @@ import type { Template, TemplateReference } from "./types.ts";
 
 /** An object that has the hub's labels but no corresponding Work. */
 export interface UnaccountedObject extends TemplateReference {
+  /** The object that prevented this one's deletion. */
   readonly keptFor?: string;
 }
 

@@ -37,13 +37,15 @@ export const webSocketOpenMs = 60_000;
 export const drainMs = 500;
 /** How long a closing HTTP listener waits for the last responses to be flushed. */
 export const lingerMs = 20;
-/** This is well below Deno.serve's 200 streams per connection, beyond which a request hangs without an error. */
+/** The requests per pooled connection stay well below Deno.serve's 200 streams, beyond which a request hangs. */
 export const maxStreamsPerConnection = 100;
 /** The most connections from one HTTP client to one origin. Beyond that, `fetch` rejects. */
 export const maxConnectionsPerClient = 256;
 /** The most origins for which a client caches the fault-injection link. */
 export const maxKnownOrigins = 1024;
-/** A source address rests this long, or a request left in the server's buffer could be attributed to a new client. */
+/**
+ * A closed connection's source address is not reused this long, or its buffered request could pass as a new client's.
+ */
 export const sourceQuarantineMs = 5000;
 /** The most attempts to open a backend connection from a source address that is not quarantined. */
 export const maxBackDials = 64;

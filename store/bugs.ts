@@ -1,7 +1,9 @@
 import type { MemberId, ReadState, Ready } from "./raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "./raft/mod.ts";
 
-/** Each of these deliberate bugs breaks one Raft safety rule, to test the checkers. They are set at creation. */
+/**
+ * Each of these deliberate bugs breaks one Raft safety rule, to test the checkers. Only a new cluster can have them.
+ */
 export type CoreBug = "ack-before-quorum" | "lease-read-no-check";
 
 export function createWrongRaft(bug: CoreBug, config: RaftConfig): RaftCore {

@@ -13,6 +13,7 @@ export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 /** The code of `[code, 0]`, which tells a quiescent member that a call is overdue. It has no response. */
 export const overdueCode = 17;
 
+/** The kinds of a server's messages, which have the form `[kind, id, ...]`. */
 export const responseKind = {
   ok: 0,
   error: 1,

@@ -253,7 +253,9 @@ class RemoteStore implements Store {
     }
   }
 
-  /** A timer reports an overdue call to quiescent members. Under load there are none, and so no timer. */
+  /**
+   * Starts a timer that reports an overdue call to quiescent members. Returns null if there are none, as under load.
+   */
   #reportIfOverdue(): Timer | null {
     if (!this.#links.some((link) => link.news?.isResting)) return null;
     return this.#deps.timers.schedule(storeLimits.clientOverdueMs, () => {

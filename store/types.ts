@@ -115,6 +115,7 @@ export interface WatchRequest {
 
 /** Callbacks run synchronously, in order; all events of one revision arrive in one call. */
 export interface WatchSink {
+  /** The first callback. `revision` is the store's revision when the watch was created. */
   onCreated?(revision: Revision): void;
   /** Delivers one or more whole revisions. All events up to and including `revision` have now been delivered. */
   onEvents(events: readonly StoreEvent[], revision: Revision): void;
@@ -230,6 +231,7 @@ export interface Store {
   /** Renews a lease and returns its new TTL in seconds. */
   leaseKeepAlive(id: LeaseId): Promise<number>;
   leaseTimeToLive(id: LeaseId, options?: { readonly keys?: boolean }): Promise<LeaseTimeToLive>;
+  /** Returns all lease IDs in ascending order. */
   leases(): Promise<readonly LeaseId[]>;
   /** Discards the history before `revision`. Current values are kept. */
   compact(revision: number): Promise<void>;
@@ -238,6 +240,7 @@ export interface Store {
   defragment(): Promise<void>;
   /** Hashes the serving member's data at `revision`, or now. @throws StoreError Compacted, FutureRevision */
   hashKv(revision?: number): Promise<HashKvResponse>;
+  /** Returns all alarms for `list`, and otherwise the ones that changed. */
   alarm(request: AlarmRequest): Promise<readonly Alarm[]>;
   readonly membership: Membership;
   close(): void;

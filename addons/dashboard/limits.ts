@@ -5,6 +5,7 @@ export const sessionsOfUserMax = 20;
 export const sessionIdleMs = 12 * 3_600_000;
 /** The maximum number of open watches, logs and terminals per session. */
 export const socketsMax = 100;
+/** The largest request body that an apiserver accepts. */
 export const bodyBytesMax = 3 * 1024 * 1024;
 /** The largest body of a sign-in or of a request to inject a fault. */
 export const ownBodyBytesMax = 64 * 1024;

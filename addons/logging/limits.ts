@@ -20,6 +20,7 @@ export const depthMax = 20;
 export const bulkBytesMax = 32 * mebibyte;
 export const bulkDocumentsMax = 100_000;
 export const documentLengthMax = mebibyte;
+/** The largest request body, except for bulk requests. */
 export const requestBytesMax = mebibyte;
 /** The limit on concurrent requests, counted separately for searches and other requests. */
 export const requestsMax = 32;

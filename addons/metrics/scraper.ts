@@ -7,6 +7,7 @@ import * as limits from "./limits.ts";
 
 export interface ScraperOptions<State> {
   readonly intervalMs: number;
+  /** The HTTP client, which the scraper closes when it stops. */
   readonly http: HttpClient;
   readonly headers: () => Record<string, string>;
   /** Returns the URL to scrape, or null if the key is not (or no longer) a target. */

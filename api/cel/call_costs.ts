@@ -10,11 +10,13 @@ export interface Argument {
   readonly size: number;
   /** The size of a list's items, where a schema gives it. */
   readonly itemSize: number;
+  /** The argument's value, if it is a literal. */
   readonly constant: unknown;
 }
 
 export interface CallCost {
   readonly cost: number;
+  /** The result's size, if it follows from the arguments. */
   readonly size?: number;
 }
 

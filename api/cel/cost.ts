@@ -1,4 +1,6 @@
-/** The worst-case cost decides which rules are accepted, so it matches cel-go 0.26 even where that is no true bound. */
+/**
+ * Estimates worst-case costs. They decide which rules pass, so they match cel-go 0.26 even where it is no true bound.
+ */
 import { type Argument, callCost, saturatingMultiply, sortCost, unbounded } from "./call_costs.ts";
 import type { CheckResult, ResolvedCall } from "./check.ts";
 import { type Loop, loopOf } from "./loops.ts";

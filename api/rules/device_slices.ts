@@ -137,6 +137,7 @@ function eachEntry<T>(
   });
 }
 
+/** The maximum length of `domain/identifier`. */
 const attributeNameMax = 63 + 1 + 32;
 
 function validateDevice(device: Device, slice: ResourceSliceSpec, path: string): FieldError[] {

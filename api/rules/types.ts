@@ -29,6 +29,7 @@ export interface Rules<T extends KubeObject = KubeObject> {
   setDefaults(object: T): void;
   /** Sets server-controlled fields: the initial status, and generation 1 if the kind has generations. */
   prepareForCreate(object: T, context: RuleContext): void;
+  /** Reverts changes to the status and updates the generation. */
   prepareForUpdate(next: T, old: T, context: RuleContext): void;
   /** Reverts all changes except to the status and permitted metadata. */
   prepareForStatusUpdate(next: T, old: T, context: RuleContext): void;

@@ -31,7 +31,7 @@ const hopByHop = [
   "upgrade",
 ] as const;
 
-/** Streams an authorized request, with the user in headers, as kube-aggregator's handler_proxy.go does. */
+/** Proxies an authorized request with the user in headers, as kube-aggregator's handler_proxy.go does. */
 export async function proxyToRemote(registry: Deps, exchange: Exchange, remote: RemoteVersion): Promise<Response> {
   const cached = registry.strategy(apiServices).cache.get("", apiServiceName(remote));
   // Use the cached parse, because this runs for every proxied request.

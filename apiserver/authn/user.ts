@@ -6,6 +6,7 @@ export interface User {
   readonly groups: readonly string[];
   /** Further attributes from the credential, by key. */
   readonly extra?: Readonly<Record<string, readonly string[]>>;
+  /** The pod that a service account token is bound to. */
   readonly pod?: { readonly namespace: string; readonly name: string; readonly uid: string };
 }
 

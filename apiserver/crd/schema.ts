@@ -4,6 +4,7 @@ import type { Matcher, Patterns } from "../../api/cel/patterns.ts";
 
 /** One node of a structural schema, in the form that pruning, defaulting and validation walk. */
 export interface Schema {
+  /** The JSON type, or "" if any type is allowed. */
   readonly type: string;
   readonly nullable: boolean;
   readonly intOrString: boolean;
@@ -17,6 +18,7 @@ export interface Schema {
   readonly items: Schema | null;
   readonly listType: "atomic" | "set" | "map";
   readonly listKeys: readonly string[];
+  /** The default value, or undefined if there is none. */
   readonly fallback: unknown;
   /** Whether this node or a descendant has a default. Defaulting skips subtrees without one. */
   readonly hasDefaults: boolean;

@@ -110,6 +110,7 @@ interface OperationOptions {
   readonly parameters: Parameters;
   readonly body: string;
   readonly patch: boolean;
+  /** The response type, if it differs from the target's. */
   readonly answer: string;
 }
 

@@ -13,6 +13,7 @@ import { keyOf, readCurrent } from "../registry/write.ts";
 export interface ContainerLocation {
   readonly pod: KubeObject;
   readonly container: string;
+  /** Null if the pod is not scheduled yet. */
   readonly kubelet: Kubelet | null;
 }
 

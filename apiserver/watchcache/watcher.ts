@@ -13,6 +13,7 @@ export interface WatcherOptions {
   readonly sharedAs: string | undefined;
   /** Sent as ADDED before any change. */
   readonly initial: readonly CachedObject[];
+  /** Sent between `initial` and the first change. */
   readonly afterInitial: Uint8Array<ArrayBuffer> | null;
   /** The revision that the client has already seen. Changes up to it are skipped. */
   readonly after: number;

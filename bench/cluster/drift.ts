@@ -15,7 +15,7 @@ export interface Interval extends FailureCounts {
 const memoryGrowthMax = 1.25;
 const latencyGrowthMax = 1.5;
 
-/** Histories fill in the first third of a long run, so the last third is compared with the second. */
+/** Histories are still growing in a run's first third, so the last third is compared with the second. */
 export function violationsOf(stretches: readonly Interval[]): string[] {
   const last = stretches.at(-1);
   if (last === undefined) return ["nothing was measured"];

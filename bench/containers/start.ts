@@ -6,6 +6,7 @@ import { describeMachine, type Machine } from "../machine.ts";
 export interface ContainerStartResult {
   readonly benchmark: "containers";
   readonly machine: Machine;
+  /** From the call until the program runs. */
   readonly startMs: Summary;
   /** From the call until the program, `true`, has ended and its state is known. */
   readonly runMs: Summary;

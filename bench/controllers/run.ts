@@ -23,7 +23,7 @@ export interface Figure {
   readonly unit: string;
   /** One value per run, in run order. */
   readonly values: number[];
-  /** The CPU time of all the cluster's processes, with preparation. Other load changes this figure least. */
+  /** The CPU time of the cluster's processes, including set-up. It is the figure least affected by a busy machine. */
   readonly cpuSeconds: number[];
 }
 

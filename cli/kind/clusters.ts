@@ -28,6 +28,7 @@ export function nodesOf(cluster: KindCluster): string[] {
   return workersOf(cluster).map(({ node }) => node);
 }
 
+/** Formats a list as Go's `%q` does. */
 function quoted(names: readonly string[]): string {
   return `[${names.map((name) => JSON.stringify(name)).join(" ")}]`;
 }

@@ -13,6 +13,7 @@ import {
   selectContext,
 } from "./context.ts";
 
+/** A user's credentials. Missing ones are "". */
 export interface Credentials {
   readonly cert: string;
   readonly key: string;

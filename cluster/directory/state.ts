@@ -97,6 +97,7 @@ export function foreignDirectory(name: string): CliError {
   });
 }
 
+/** Returns the creation progress, or null if the cluster is complete. */
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
   const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.creation}`, disk);
   return text === null ? null : parseExact(text) as Creation;

@@ -19,7 +19,7 @@ const restartForgetMs = 10_000;
 /** The minimum delay before restarting a former leader, so that it does not compete for CPU with the standby. */
 const takeoverMs = 400;
 
-/** Deferred standbys start this long after the other clients are ready: the rest of `up` takes about as long. */
+/** A new cluster's standby schedulers and controller managers start this late, so that they do not slow `up` down. */
 export const standbyDelayMs = 500;
 
 /** Returns how long commands wait for deferred standbys. It scales with the others' startup time, for slow machines. */

@@ -31,6 +31,7 @@ export interface MountContext {
   readonly line: number;
   readonly disk: Disk;
   readonly cachesDirectory: string;
+  /** Returns the files of a stage or an image, or of the build context for "". */
   filesOf(from: string): Promise<SourceFiles>;
 }
 

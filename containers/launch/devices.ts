@@ -19,11 +19,12 @@ export const standardDevices = {
   zero: [1, 5],
 } as const;
 
-/** A rootless container never does: it could not open the devices, nor bind-mount /dev without its submounts. */
+/** False if rootless, even if privileged: it can neither open the devices nor bind-mount /dev without its submounts. */
 export function seesAllDevices({ privileged }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
   return privileged && isHostRoot;
 }
 
+/** Whether device nodes can be created. The kernel refuses mknod in a user namespace. */
 function canCreateNodes({ hasOwnUsers }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
   return isHostRoot && !hasOwnUsers;
 }

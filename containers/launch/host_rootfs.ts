@@ -3,7 +3,7 @@ import { type Disk, DiskError } from "../../platform/mod.ts";
 import type { MountSpec, RootSpec } from "./types.ts";
 
 const programDirectories = ["bin", "sbin", "lib", "lib32", "lib64", "libx32", "libexec", "share"];
-/** /opt, /usr/local/etc and /etc/ssl/private are not mounted: root in a container could read their private files. */
+/** These are bind-mounted. /opt, /usr/local/etc and /etc/ssl/private are not, because they hold private files. */
 const directories = [
   ...["", "usr/", "usr/local/"].flatMap((prefix) => programDirectories.map((name) => prefix + name)),
   "nix/store",

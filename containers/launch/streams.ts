@@ -25,6 +25,7 @@ export const lastOutputSeconds = 2;
 export interface Streams {
   /** Connects stdio. It runs in the container's process, after the root has changed. */
   connect(steps: Steps): void;
+  /** Starts the threads that copy the streams. It runs in the shim. */
   copy(steps: Steps): void;
   /** Waits for the remaining output. It runs in the shim, after the container has exited. */
   finish(steps: Steps): void;

@@ -2,7 +2,7 @@
 
 /** A program and its privileges (OCI `process`). */
 export interface ProgramSpec {
-  /** It must not be empty. A program name without a slash is looked up in PATH inside the container. */
+  /** The program and its arguments. A program name without a slash is looked up in PATH inside the container. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** The working directory inside the container. It is created if it is missing. */
@@ -116,7 +116,7 @@ export interface ContainerSpec extends ProgramSpec {
   readonly mounts: readonly MountSpec[];
   /** The PID of the sandbox, whose network, IPC and UTS namespaces the container joins. */
   readonly sandboxPid: number;
-  /** The sandbox is in the launcher's network namespace. Joining it is skipped, as only the host's root may. */
+  /** Set if the sandbox is in the launcher's network namespace, to skip a setns that only the host's root may call. */
   readonly keepsNetwork?: boolean;
   /** The PID namespace. `of` selects that of another container, by the PID of its process. */
   readonly pidNamespace: "own" | "sandbox" | "host" | { readonly of: number };

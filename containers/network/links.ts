@@ -36,7 +36,7 @@ export interface Link {
   readonly hardwareAddress: Uint8Array;
 }
 
-/** Fails with EEXIST. Without `exclusive` it would be a rename, which Linux before 6.2 refuses (EBUSY) if it is up. */
+/** Fails with EEXIST if the bridge exists. Without `exclusive`, Linux before 6.2 sees a rename and returns EBUSY. */
 export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,

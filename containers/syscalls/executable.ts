@@ -7,7 +7,7 @@ import { Call, encode } from "./program.ts";
 export const listAddress = 0x3000_0000;
 export const maxListBytes = 16 * 1024 * 1024;
 
-/** It maps the file `list` and jumps to it. A running executable could not be overwritten (ETXTBSY). */
+/** The boot program maps the file `list` and jumps to it. A running executable could not be overwritten (ETXTBSY). */
 export function bootProgram(processor: Processor): Uint8Array {
   const [read, write, isPrivate, isFixed] = [1, 2, 2, 16];
   const abort = new Call("exit_group", 126);

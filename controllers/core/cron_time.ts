@@ -23,6 +23,7 @@ export function due(cronJob: Readonly<CronJob>, schedule: Schedule, now: number)
   return latestBetween(schedule, deadline === undefined ? earliest : Math.max(earliest, now - deadline * 1000), now);
 }
 
+/** Milliseconds until the next start; undefined when there will be none. */
 export function untilNextRun(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): number | undefined {
   const next = schedule.next(latestBetween(schedule, earliestOf(cronJob, now), now).at ?? earliestOf(cronJob, now));
   const after = next !== undefined && next <= now ? schedule.next(now) : next;

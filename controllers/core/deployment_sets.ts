@@ -32,6 +32,7 @@ export interface Member {
 
 export interface Sets {
   readonly current: Member | null;
+  /** The other ReplicaSets, oldest first. */
   readonly olds: readonly Member[];
 }
 

@@ -112,7 +112,7 @@ function hasProgressed(before: DeploymentStatus, after: DeploymentStatus): boole
     number(after, "availableReplicas") > number(before, "availableReplicas");
 }
 
-/** Adds Progressing and ReplicaFailure to {@linkcode countedStatus}. `requeueAfterMs` is the progress deadline. */
+/** Adds Progressing and ReplicaFailure to {@linkcode countedStatus}, and requeues at the progress deadline. */
 export function rolloutStatus(
   deployment: Readonly<Deployment>,
   sets: Sets,

@@ -12,6 +12,7 @@ export interface PodGcView {
   readonly pods: readonly Readonly<Pod>[];
   /** The nodes that a delayed live lookup has confirmed to be deleted. */
   readonly absentNodes: ReadonlySet<string>;
+  /** The number of terminated pods to keep. */
   readonly threshold: number;
 }
 

@@ -48,7 +48,7 @@ function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): bool
   return ip !== undefined && ranges.some(({ spec }) => isInAnyCidr(ip, ...spec?.cidrs ?? []));
 }
 
-/** Only manual edits part a Service from its IPAddress, as one transaction writes both. `holders` have this IP. */
+/** Repairs a manually edited or deleted IPAddress. @param holders the Services that have this cluster IP */
 export function repairAddress(
   address: string,
   record: Readonly<IPAddress> | undefined,

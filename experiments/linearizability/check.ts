@@ -13,6 +13,7 @@ import { searchOneKey } from "./search.ts";
 export type * from "./history.ts";
 
 export interface CheckOptions {
+  /** The maximum number of search steps over all keys. */
   readonly stepsMax?: number;
   /** The values that a key may hold at first. By default it does not exist. */
   readonly initial?: (key: string) => readonly RegisterValue[];

@@ -6,7 +6,7 @@ import type { RegisterAction, RegisterOperation, RegisterValue } from "./history
  * one shortest valid order:
  *
  * - Values that are never read or expected are merged, because no response distinguishes them.
- * - A read or refusal that fits the state is taken at once, because taking it later is never better.
+ * - A read or failed conditional write that agrees with the state is taken at once, because later is never better.
  * - Among equivalent writes, the one that returns first goes first (unknown outcomes return at infinity), because they
  *   can be swapped in any other order.
  * - A value is not overwritten while an operation still has to observe it and no remaining write can restore it.
@@ -57,7 +57,7 @@ export function searchOneKey(
   }
 }
 
-/** A search node: the reads and refusals taken on arrival, the candidate writes, and the index of the next to try. */
+/** A search node: the reads and failed writes taken on arrival, the candidate writes, and the next one's index. */
 interface Choice {
   readonly state: number;
   readonly observed: Move[];
@@ -145,7 +145,7 @@ function conditionOf(
   }
 }
 
-/** Returns the writes worth trying, known outcomes first, when no available read or refusal fits `state`. */
+/** Returns the writes worth trying, known outcomes first, once `Timeline.observer` finds nothing for `state`. */
 function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   const available = timeline.available();
   const firstOfKind = new Map<string, Move>();
@@ -238,7 +238,7 @@ class Timeline {
     return this.#returns[this.#firstReturn]?.returnedAt ?? Infinity;
   }
 
-  /** Returns a read or refusal that fits the state and may come next. */
+  /** Returns a read or a failed conditional write that may come next, and whose result agrees with `state`. */
   observer(state: number): Move | null {
     const until = this.#until();
     for (let i = this.#firstCall; i < this.#moves.length; i++) {

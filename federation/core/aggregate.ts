@@ -52,6 +52,7 @@ export function isHelmRelease({ metadata }: Readonly<Template>): boolean {
   return metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm";
 }
 
+/** The template's new status, or undefined to leave it alone. */
 export function aggregate(aggregation: Aggregation): Json | undefined {
   const { kind, template, reports, now } = aggregation;
   if (!kind.info.subresources.includes("status")) return undefined;

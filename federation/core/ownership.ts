@@ -51,7 +51,10 @@ export function otherManagerOf(object: Readonly<KubeObject>, manifest: Readonly<
     : undefined;
 }
 
-/** @param namespacedKinds by `kindKey`. An owner of such a kind is in the same namespace and is checked instead. */
+/**
+ * Returns whether the object blocks its namespace's deletion.
+ * @param namespacedKinds by `kindKey`. An owner of such a kind is in the same namespace and is checked instead.
+ */
 export function holdsNamespace(
   object: Readonly<Template>,
   hubId: string,

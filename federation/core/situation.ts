@@ -14,6 +14,7 @@ export interface MemberView {
   /** See `Liveness`. Announced maintenance does not count as downtime. */
   readonly silentMs: number;
   readonly readyMs: number;
+  /** The number of additional replicas that fit on the member. */
   readonly room: number;
   /** The replica count at which the member reported healthy (0 for kinds without replicas); otherwise undefined. */
   readonly healthyAt: number | undefined;

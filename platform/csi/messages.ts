@@ -1,4 +1,6 @@
-/** The used fields of `csi.v1` and `pluginregistration`. Like messages share an entry; a map is a list of pairs. */
+/**
+ * The used fields of `csi.v1` and `pluginregistration`. Messages of one shape share an entry; maps are lists of pairs.
+ */
 export const schema = {
   Pair: { key: [1, "string"], value: [2, "string"] },
   Empty: {},

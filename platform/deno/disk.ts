@@ -16,7 +16,7 @@ import { SyncTimes } from "./sync_times.ts";
 
 /** Writes up to this size are synchronous: a thread pool round trip costs ten times the copy to the page cache. */
 const directWriteBytes = 256 * 1024;
-/** While the disk is fast, such an fsync runs on the main thread, at half the thread pool's cost (docs/adr/0020). */
+/** On a fast disk, an fsync of up to this many bytes runs on the main thread, at half the cost (docs/adr/0020). */
 const directSyncBytes = 256 * 1024;
 /**
  * Scratch files are flushed, one at a time, this long after a write. Otherwise the kernel writes back 30 s of data at

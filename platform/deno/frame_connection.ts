@@ -8,6 +8,7 @@ import type { Wire } from "./wire.ts";
 export interface FrameConnectionOptions {
   readonly peer: PeerIdentity | null;
   readonly remote: Address;
+  /** Called before the connection's own `onClose`. */
   readonly onClosed?: () => void;
   readonly monotonic?: () => number;
 }

@@ -1,5 +1,6 @@
 import type { Random } from "../mod.ts";
 
+/** The most bytes that getRandomValues fills in one call. */
 const maxFillBytes = 65_536;
 
 /** Returns a cryptographic random source. It buffers 256 words to amortize the cost of getRandomValues. */

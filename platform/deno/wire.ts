@@ -7,6 +7,7 @@ import { writeAll } from "./streams.ts";
 export interface Wire {
   /** Starts delivering data. `onEnd` is called once, without an error at a clean end of stream. */
   start(onData: (chunk: Uint8Array) => void, onEnd: (error?: Error) => void): void;
+  /** Resolves when the kernel has accepted all of `bytes`. */
   write(bytes: Uint8Array): Promise<void>;
   /** Closes gracefully, after all writes have completed. Idempotent. */
   close(): void;

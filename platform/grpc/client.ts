@@ -31,6 +31,7 @@ export interface GrpcClientCall {
   send(message: Uint8Array): void;
   /** Half-closes the call: no more messages will be sent. */
   end(): void;
+  /** Cancels the call without invoking `onEnd`. */
   cancel(): void;
 }
 

@@ -13,6 +13,7 @@ export interface LinkOptions {
   readonly bytesPerMs?: number;
 }
 
+/** Linux's minimal retransmission timeout. */
 const retransmitMs = 200;
 /** Linux's initial SYN timeout, and its maximum retransmission timeout. */
 export const synResendMs = 1_000;

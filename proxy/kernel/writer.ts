@@ -11,6 +11,7 @@ import { PolicyTable } from "./policy_table.ts";
 import { ServiceTable } from "./service_table.ts";
 
 export type WriterDeps = Pick<Platform, "clock" | "timers" | "log" | "metrics"> & {
+  /** The netfilter socket, which the writer closes when it stops, or the error from opening it. */
   readonly socket: NetfilterSocket | Error;
   /** Reports a problem to the user. An empty string clears it. */
   readonly report: (problem: string) => void;

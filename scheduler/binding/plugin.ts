@@ -16,6 +16,7 @@ export interface BindPlugin {
   readonly name: string;
   permit?(binding: Binding): Promise<unknown> | undefined;
   preBind?(binding: Binding): Promise<unknown> | undefined;
+  /** Resolves with true if this plugin bound the pod. */
   bind?(binding: Binding): Promise<boolean> | undefined;
   postBind?(binding: Binding): void;
 }

@@ -48,6 +48,7 @@ export interface ExtenderResult {
   readonly refused: ReadonlyMap<string, string>;
   /** The weighted score of each node that passed the extenders' filters. */
   readonly scores: ReadonlyMap<string, number>;
+  /** For an unschedulable pod: the node and victims that the extenders approved for preemption. */
   readonly preemption?: { readonly node: string; readonly victims: readonly PodInfo[] };
 }
 

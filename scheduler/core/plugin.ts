@@ -22,6 +22,7 @@ export interface Plugin {
   /** Looks for a way to fit an unschedulable pod, such as preemption. Null defers to the next plugin. */
   postFilter?(attempt: FailedAttempt): PostFilterResult | null;
   readonly score?: Score | ClusterScore;
+  /** Reserves resources for the pod on its node and returns a release function, or a failure message. */
   reserve?(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | string | null;
   /** The queueing hint (KEP-4247): whether `event` may help a pod that this plugin rejected. Defaults to true. */
   hint?(pod: PodInfo, event: ClusterEvent): boolean;
@@ -34,6 +35,7 @@ export type Release = (wasBound: boolean) => void;
 export type PreFilterResult = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
 
 export interface Filter {
+  /** Returns why the pod cannot run on the node, or an empty list if it can. */
   reject(pod: PodInfo, node: NodeInfo): readonly string[];
   /** If this returns false, the filter is skipped for the pod. */
   applies?(pod: PodInfo): boolean;
@@ -116,6 +118,7 @@ export type Rank = (nodes: readonly NodeInfo[]) => readonly number[];
 /** A score that needs cluster-wide state. It combines PreScore, Score and NormalizeScore. */
 export interface ClusterScore {
   readonly weight: number;
+  /** Returns the scoring function, or null if the plugin does not apply to the pod. */
   prepare(pod: PodInfo, cluster: Snapshot): Rank | null;
 }
 

@@ -128,6 +128,7 @@ export class Profile {
     return null;
   }
 
+  /** Returns a pod's queue rank. Higher ranks are popped first. */
   rank(pod: PodInfo): number {
     for (const plugin of this.#sorters) {
       const rank = plugin.queueSort?.(pod) ?? null;
@@ -201,6 +202,7 @@ export class Profile {
     return code >= firstBit ? this.#compiled?.by.words(code, pod) ?? null : null;
   }
 
+  /** Returns whether a code has the same messages on every node. */
   isPrecise(code: number, pod: PodInfo): boolean {
     if (code >= firstBit) return this.#compiled?.by.words(code, pod) !== null;
     return code === outsideCode || this.filterOf(code)?.sameWords === true;

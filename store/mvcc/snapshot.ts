@@ -115,6 +115,7 @@ export class SettledSnapshot {
     this.#writer = writeHeader({ revision, compactRevision: revision, leases: granted, alarms: [] });
   }
 
+  /** Adds a pair. Returns a part if one is full, and otherwise null. */
   add(kv: KeyValue): Uint8Array | null {
     writePair(this.#writer, kv);
     return this.#writer.length < partBytes ? null : takePart(this.#writer);

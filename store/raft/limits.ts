@@ -40,7 +40,7 @@ export const silencePerSave = 3;
 export const stalledDiskTicks = 4_800;
 /** The election timeout grows to at most this multiple of its minimum. */
 export const electionTimeoutCeiling = 8;
-/** How long a leader waits for its followers, in minimum election timeouts. */
+/** A leader counts a follower as unreachable after a silence of this many minimum election timeouts. */
 export const followerTimeoutFactor = 1.5;
 /** The length of the window for past silences. Each is remembered for one to two windows. */
 export const silenceWindowTicks = 400;

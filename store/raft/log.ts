@@ -52,6 +52,7 @@ type PendingSnapshot = SnapshotContent & { readonly point: SnapshotPoint };
 export class RaftLog {
   /** `#entries[i].index === #base.index + 1 + i`. */
   #entries: Entry[];
+  /** The last entry that was compacted away. */
   #base: SnapshotPoint;
   #committed: LogIndex;
   /** Entries up to here are on this member's disk. */

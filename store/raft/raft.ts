@@ -52,6 +52,7 @@ export class Raft {
     };
   }
 
+  /** Returns an entry's term, or null if it was compacted or is beyond the end. */
   termAt(index: LogIndex): Term | null {
     return this.#state.log.termAt(index);
   }
@@ -152,6 +153,7 @@ export class Raft {
     return ready(this.#state);
   }
 
+  /** Called when `save` is durable. */
   advance(save: Save): void {
     advance(this.#state, save);
   }

@@ -70,7 +70,7 @@ export class RaftState {
   uncommittedBytes = 0;
   /** No configuration change may be proposed until this entry is applied. */
   pendingChange: LogIndex = 0;
-  /** A leader that the pending change removes stops appending, or its log would beat the others' in votes. */
+  /** Set if the pending change removes this leader. It stops appending, or its longer log would block the election. */
   leaving = false;
   readonly reads = new ReadRounds();
   transferTarget: MemberId | null = null;

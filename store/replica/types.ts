@@ -30,7 +30,7 @@ export interface ReplicaTimers {
   readonly electionTicks: number;
   /** Sends followers outside the quorum only one append per tick. It is meant for members that share a machine. */
   readonly batchesAppends?: boolean;
-  /** Enables quiescence: with at most `maxRequests` per `ticks` (up to 255), the leader sends one heartbeat. */
+  /** Enables quiescence: up to `maxRequests` per `ticks` (at most 255), the leader sends one heartbeat per `ticks`. */
   readonly rest?: { readonly ticks: number; readonly maxRequests: number };
 }
 

@@ -101,7 +101,7 @@ async function replaySegments(
   replay: LogReplay,
 ): Promise<SegmentContent & { size: number }> {
   let chain: ChainPoint | null = null;
-  /** Garbage at the end of the previous segment is harmless recycled data if this segment continues it. */
+  /** The error for garbage at the previous segment's end. It is dropped if this segment continues that one. */
   let tornTailError: StoreError | null = null;
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1];

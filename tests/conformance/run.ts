@@ -14,6 +14,7 @@ export interface CheckResult {
 }
 
 export interface CatalogueOptions {
+  /** Part of a name; "" for all. */
   readonly only?: string;
   /** Names of checks that are left out. */
   readonly without?: ReadonlySet<string>;

@@ -20,6 +20,7 @@ export interface Upstream extends AsyncDisposable {
 }
 
 export interface UpstreamOptions {
+  /** The number of etcd members. Default 1. */
   readonly members?: number;
   readonly featureGates?: readonly string[];
   readonly apiServerFlags?: readonly string[];

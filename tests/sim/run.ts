@@ -67,7 +67,7 @@ export async function runSeed(seed: number, options: SimOptions = {}): Promise<S
   }
 }
 
-/** Faults make errors all the time, and their stack traces cost more than they do. A replayed seed has them. */
+/** Injected faults create many errors, whose stack traces are costly to capture. A replayed seed keeps them. */
 function withoutStackTraces(): Disposable {
   const before = Error.stackTraceLimit;
   Reflect.deleteProperty(Error, "stackTraceLimit"); // 0 would still call what formats it

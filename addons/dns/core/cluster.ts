@@ -249,7 +249,7 @@ export function answerReverse(
   return found(names.map((target) => pointerRecord(name, target, options.ttlSeconds)));
 }
 
-/** `publishNotReadyAddresses` makes all ready. @param byPodName names those without a hostname after their pod */
+/** Returns the ready endpoints. @param byPodName names those without a hostname after their pod, not their address */
 function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {
   return slices.flatMap(({ metadata, endpoints = [], ports }) =>
     (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((endpoint) =>

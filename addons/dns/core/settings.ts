@@ -2,6 +2,7 @@ import type { Name } from "./names.ts";
 
 export interface Settings {
   readonly blocks: readonly ServerBlock[];
+  /** The port that serves `/health`, or null if it is disabled. */
   readonly healthPort: number | null;
   readonly readyPort: number | null;
   readonly metricsPort: number | null;

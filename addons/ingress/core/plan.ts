@@ -19,6 +19,7 @@ export interface Lookup {
   namespaceLabels(name: string): Labels | undefined;
   /** @throws SyntaxError */
   compile(expression: string): RegExp;
+  /** The Service in front of the controller's own pods. */
   readonly own: Readonly<Service> | undefined;
   readonly nowMs: number;
 }

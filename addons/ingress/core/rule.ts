@@ -54,6 +54,7 @@ export interface Backend {
 export interface Target {
   /** The Service's `namespace/name`. */
   readonly service: string;
+  /** The port's name in the EndpointSlices. */
   readonly portName: string;
   readonly isHttp2: boolean;
   readonly isTls: boolean;

@@ -5,6 +5,7 @@ import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
 import type { RuleTable } from "./rule_table.ts";
 
 export interface Site {
+  /** The external port that clients connect to. */
   readonly port: number;
   readonly isTls: boolean;
   readonly wildcards: Wildcards;

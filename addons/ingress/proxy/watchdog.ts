@@ -2,6 +2,7 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { sweepMs } from "../limits.ts";
 
 export interface Watched {
+  /** The deadline on the watchdog's own clock. */
   readonly deadline: number;
   expire(): void;
 }

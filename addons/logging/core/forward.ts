@@ -12,6 +12,7 @@ export interface ForwardMessage {
   /** The [time, record] pairs, or their encoded bytes in the packed modes. */
   readonly events: readonly unknown[] | Uint8Array;
   readonly isCompressed: boolean;
+  /** The chunk ID that the sender wants acknowledged, or "". */
   readonly chunk: string;
 }
 

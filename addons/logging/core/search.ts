@@ -147,6 +147,7 @@ function readAfter(values: readonly unknown[], keys: readonly SortKey[], nowMs: 
   });
 }
 
+/** Returns the value that a line is sorted by: among several, the one that sorts first. */
 function rankOf(line: Line, { name, sign }: SortKey): Value | null {
   const field = wholeField(line.fields, name);
   const values = field === undefined ? [] : line.values(field);

@@ -21,6 +21,7 @@ export interface RouteContext {
 export interface Route {
   /** Space-separated HTTP methods. GET implies HEAD. */
   readonly methods: string;
+  /** The path pattern, with the named groups `index` and `name`. */
   readonly path: RegExp;
   readonly right: Permission;
   /** Returns a Response, or an object to send as JSON. @throws Refusal */

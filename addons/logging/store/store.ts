@@ -21,6 +21,7 @@ import { ClockSteps } from "../../../platform/clock_steps.ts";
 export interface StoreOptions {
   readonly directory: string;
   readonly maxBytes: number;
+  /** The retention of indices without a policy. */
   readonly retentionMs: number;
 }
 

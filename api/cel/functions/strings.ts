@@ -4,6 +4,7 @@ import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";
 import { textOf } from "./conversions.ts";
 import type { Functions } from "./types.ts";
 
+/** Splits text into code points, which is how CEL counts characters. */
 function codePoints(text: string): string[] {
   return [...text];
 }

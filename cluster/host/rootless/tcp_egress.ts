@@ -8,6 +8,7 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
  */
 
 const connectionsMax = 4_096;
+/** The size of `struct sockaddr_in`. */
 export const bytesOfAddress = 16;
 
 /** Dials the destination that each connection names. @param isDenied rejects forbidden destinations */

@@ -35,6 +35,7 @@ export interface Host {
   onChange?(): void;
   /** Called when a store member exits because it was removed from the store. It is not restarted. */
   onMemberRemoved?(instance: Instance): void;
+  /** Called when an instance exits unexpectedly. */
   onEnded?(instance: Instance): void;
 }
 

@@ -81,7 +81,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   }
 }
 
-/** Creates `draft` for `fill` to write the entries. It replaces `path` only when it is complete and durable. */
+/** Has `fill` write a backup to the new file `draft`, which replaces `path` only when it is complete and durable. */
 export async function replaceBackup<T>(disk: Disk, path: string, draft: string, fill: () => Promise<T>): Promise<T> {
   await disk.remove(draft);
   await disk.open(draft, { createNew: true }).then((file) => file.close(), (cause) => {

@@ -27,6 +27,7 @@ export interface ClusterMark {
   readonly network: string;
   /** Only the fields that the clean-up needs, and no secrets. */
   readonly spec: ClusterSpec;
+  /** The CA certificate, which identifies the cluster's context in a kubeconfig. */
   readonly ca: string;
 }
 

@@ -29,6 +29,7 @@ const diskFullBytes = 16 * 1024 * 1024;
 const diskPressureBytes = 1024 ** 3;
 /** Below this many free inodes, components cannot replace files and pods cannot start. */
 const diskFullInodes = 16;
+/** The kubelets' default threshold, as a share of all inodes. */
 const diskPressureInodes = 0.01;
 const responseMs = 3_000;
 

@@ -22,6 +22,7 @@ export interface MachineFacts {
   readonly programs: ReadonlySet<string>;
   /** Why rootless containers are limited to one user ID, with the fix, or null if they are not. */
   readonly idsProblem: string | null;
+  /** The per-user limit on inotify instances, or null if there is none. */
   readonly inotifyInstances: number | null;
   readonly openFiles: number | null;
   readonly disk: { readonly path: string; readonly freeBytes: number };

@@ -17,8 +17,11 @@ export interface ClusterOptions extends Partial<Omit<UpRequest, "name" | "port">
 /** A running cluster; disposing of it ends every process and removes every file. */
 export interface LiveCluster extends AsyncDisposable {
   readonly name: string;
+  /** The apiserver's URL, or the balancer's. */
   readonly url: string;
+  /** The path of the administrator's kubeconfig. */
   readonly kubeconfig: string;
+  /** The administrator's client. */
   readonly client: RestClient;
   /** Disposes of the cluster, for code that cannot use `await using`. */
   stop(): Promise<void>;

@@ -71,7 +71,7 @@ export async function awaitPodCidr(
   });
 }
 
-/** The machine controller then deletes the Node, unless a machine at another address has taken it over. */
+/** Marks the Node as leaving, so the machine controller deletes it unless another address has taken it over. */
 export async function announceLeaving(
   client: RestClient,
   { name, address }: { readonly name: string; readonly address: string | undefined },

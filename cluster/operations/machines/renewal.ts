@@ -5,7 +5,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { type JoinedMachine, leafValidityDays, renewalFraction } from "../../model/mod.ts";
 import type { RenewalResult } from "../../host/pki/mod.ts";
 
-/** A joined worker has no CA key, so it sends CSRs for the same keys. `directory` has them; `now` is epoch ms. */
+/** A joined worker has no CA key, so it renews the certificates in `directory` by CSRs. `now` is epoch ms. */
 export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
   { directory, now }: { readonly directory: string; readonly now: number },

@@ -46,7 +46,7 @@ export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec 
   return (spec) => spec.roster === undefined ? withMembers(spec, change) : spec;
 }
 
-/** Starts a learner and its gateway, and promotes it unless `learner` is set. The next call finishes a killed one. */
+/** Starts a learner and its gateway, and promotes it unless `learner` is set. A rerun finishes an interrupted call. */
 export async function addMember(
   control: ClusterControl,
   options: JoinOptions,

@@ -12,6 +12,7 @@ export type Controller = typeof version1Controllers[number] | typeof version2Con
 /** One cgroup hierarchy. Cgroup v1 has one per controller or group of co-mounted controllers. */
 export interface Hierarchy {
   readonly controllers: readonly Controller[];
+  /** The directory below which this process may create cgroups. */
   readonly base: string;
 }
 

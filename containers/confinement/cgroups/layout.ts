@@ -22,6 +22,7 @@ export function podCgroup({ cluster, node, pod, container }: CgroupOwner): strin
   return parts.join("/");
 }
 
+/** Returns the cgroup of a QoS class, or null for Guaranteed, which has none. */
 export function qosCgroup({ cluster, node }: { cluster: string; node: string }, qosClass: QosClass): string | null {
   return qosClass === "Guaranteed" ? null : `${podCgroup({ cluster, node })}/${qosClass.toLowerCase()}`;
 }

@@ -19,6 +19,7 @@ const ifAtLeast = 0x35;
 const and = 0x54;
 const ret = 0x06;
 
+/** The offsets of the fields of struct seccomp_data. */
 const numberOffset = 0;
 const architectureOffset = 4;
 const argumentsOffset = 16;

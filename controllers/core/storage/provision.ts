@@ -62,6 +62,7 @@ export function volumeNameFor(claim: Readonly<PersistentVolumeClaim>): string {
   return `pvc-${claim.metadata?.uid}`;
 }
 
+/** Builds the request for a new volume, or returns an error message. */
 export function buildVolumeRequest(view: ProvisionView): VolumeRequest | string {
   const { claim, storageClass, origin } = view;
   const { namespace = "", name = "", uid = "", annotations } = claim.metadata ?? {};

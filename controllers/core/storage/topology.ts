@@ -25,7 +25,7 @@ export function distinct(places: Iterable<StringMap>): StringMap[] {
   return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
 }
 
-/** Returns them preferred first, or an error message. @param spread stable for the claim, to spread volumes */
+/** Returns the preferred topology first, or an error message. @param spread stable for the claim, to spread volumes */
 export function allowedTopologies(
   places: ReadonlyMap<string, StringMap>,
   { allowedTopologies = [] }: Readonly<StorageClass>,

@@ -16,6 +16,7 @@ export interface Odds {
   readonly dropped: number;
   /** The odds that a change, a request or a response takes up to seconds. */
   readonly late: number;
+  /** The odds that a write is refused with 409. */
   readonly conflict: number;
   /** The odds that a request gets no response, whether or not it was carried out. */
   readonly unanswered: number;
