@@ -8,13 +8,13 @@ import { ownProgram } from "../cluster/directory/mod.ts";
 import { runInForeground } from "./foreground.ts";
 import { note, print } from "./output.ts";
 
-interface EnvtestRequest {
+interface EnvtestFlags {
   readonly mode: EnvtestMode;
   readonly dir: string | undefined;
   readonly command: readonly string[];
 }
 
-export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestRequest): Promise<number> {
+export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestFlags): Promise<number> {
   if (program === undefined && dir === undefined) {
     throw usageError("envtest needs a command or --dir", {
       hint: "for example: deno task cluster envtest -- go test ./...",

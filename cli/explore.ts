@@ -20,7 +20,7 @@ import { readScenario } from "../experiments/explore/scenario.ts";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import { note, ok, print, printFailure, progress, progressLine } from "./output.ts";
 
-interface ExploreRequest {
+interface ExploreFlags {
   readonly setup: string;
   readonly crds: string | undefined;
   readonly showIgnored: boolean;
@@ -41,7 +41,7 @@ interface ExploreRequest {
 const failureFormat = 1;
 const maskedShownMax = 5;
 
-export async function exploreOperator(request: ExploreRequest): Promise<number> {
+export async function exploreOperator(request: ExploreFlags): Promise<number> {
   const { runs, seed, jobs, mode, junit, save } = request;
   for (const flag of ["jobs", "rest", "settle", "wait"] as const) {
     if (request[flag] <= 0) throw usageError(`--${flag} must be above 0`);

@@ -8,7 +8,7 @@ import { runningApi } from "./addons.ts";
 import { kubectlFor } from "./kubectl.ts";
 import { note, print } from "./output.ts";
 
-export interface OpenRequest {
+export interface OpenFlags {
   readonly service: string;
   readonly namespace: string;
   readonly port: string | undefined;
@@ -17,7 +17,7 @@ export interface OpenRequest {
 
 const dialMs = 2_000;
 
-export async function openService(spec: ClusterSpec, request: OpenRequest): Promise<number> {
+export async function openService(spec: ClusterSpec, request: OpenFlags): Promise<number> {
   const { service: name, namespace } = request;
   const client = await runningApi(spec);
   const { items } = await client.list<Service>(services, { namespace });
@@ -54,7 +54,7 @@ function choosePort({ metadata, spec }: Service, wanted: string | undefined): Se
   });
 }
 
-async function requirePod({ service, namespace }: OpenRequest, client: RestClient): Promise<void> {
+async function requirePod({ service, namespace }: OpenFlags, client: RestClient): Promise<void> {
   const labelSelector = `kubernetes.io/service-name=${service}`;
   const { items } = await client.list<EndpointSlice>(endpointSlices, { namespace, labelSelector });
   const ready = items.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) =>

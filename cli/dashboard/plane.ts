@@ -32,7 +32,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
   /** The holder of the leader Lease, by kind of component. */
   readonly #leaseHolders = new Map<string, string | undefined>();
   #nextPollAt = 0;
-  #trial: RunningTrial | null = null;
+  #failoverTest: RunningTrial | null = null;
 
   constructor(spec: ClusterSpec, platform: Platform) {
     this.#spec = spec;
@@ -63,8 +63,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
         watches: this.#watches.get(name) ?? null,
       };
     });
-    const trial = this.#trial?.view() ?? null;
-    return { components, faults: describeFaults(table), scenarios: scenariosOf(all), trial };
+    const failoverTest = this.#failoverTest?.view() ?? null;
+    return { components, faults: describeFaults(table), scenarios: scenariosOf(all), trial: failoverTest };
   }
 
   async inject({ action, target }: Fault, user: string): Promise<void> {
@@ -79,8 +79,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
       const scenario = scenariosOf(all).find((each) => each === target);
       if (scenario === undefined) throw badRequest(`This cluster has no scenario "${target}"`);
       const { startChaosRun } = await import("./trial.ts");
-      if (this.#trial?.view().outcome === null) throw badRequest("A failover test is under way");
-      this.#trial = startChaosRun(spec, scenario, this.#platform);
+      if (this.#failoverTest?.view().outcome === null) throw badRequest("A failover test is under way");
+      this.#failoverTest = startChaosRun(spec, scenario, this.#platform);
     } else {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);
@@ -94,7 +94,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const injector of this.#faultInjectors) await injector.healAll();
-    await this.#trial?.stop();
+    await this.#failoverTest?.stop();
     this.#http.close();
   }
 

@@ -13,7 +13,7 @@ import { note, print } from "../output.ts";
 import { openContext } from "./context.ts";
 import { LocalPlane } from "./plane.ts";
 
-export interface DashboardRequest {
+export interface DashboardFlags {
   readonly name: string;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
@@ -24,7 +24,7 @@ export interface DashboardRequest {
 /** A fixed port is preferred, because browsers store the language and theme per origin. */
 const preferredPort = 8801;
 
-export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardRequest): Promise<void> {
+export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardFlags): Promise<void> {
   const platform = toolPlatform();
   const spec = kubeconfig === undefined && context === undefined ? await runningCluster(name, platform) : null;
   const path = spec === null ? kubeconfig : `${dataDirectory(spec.name)}/${layout.kubeconfig}`;

@@ -5,7 +5,7 @@ import { ImageError } from "../images/types.ts";
 import { TarError } from "../images/tar/types.ts";
 import { tarEnd, tarText } from "../images/tar/writer.ts";
 import { absolutePath, workingDirectoryOf } from "./config.ts";
-import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
+import { heredocOf, withoutLeadingTabs } from "./dockerfile/statements.ts";
 import type { CopyInstruction, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { IgnoreRules } from "./files/ignore.ts";
@@ -128,7 +128,7 @@ function sourcesIn(
     const name = heredocOf(word, "\\")?.name;
     const heredoc = heredocs.find((each) => each.name === name);
     if (heredoc !== undefined) {
-      const content = heredoc.chomp ? withoutTabs(heredoc.content) : heredoc.content;
+      const content = heredoc.chomp ? withoutLeadingTabs(heredoc.content) : heredoc.content;
       return [{
         name: heredoc.name,
         text: utf8(heredoc.expand ? stage.expand(content, line, { keepsQuotes: true }) : content),

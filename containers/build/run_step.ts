@@ -2,7 +2,7 @@ import type { Disk } from "../../platform/mod.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { workingDirectoryOf } from "./config.ts";
-import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
+import { heredocOf, withoutLeadingTabs } from "./dockerfile/statements.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { resolvedPathOf } from "./files/source.ts";
@@ -119,7 +119,7 @@ function commandOf({ command, heredocs }: Run): { readonly command: Command; rea
     const text = [command.text, ...heredocs.map(({ content, name }) => `${content}${name}`)].join("\n");
     return { command: { kind: "shell", text }, script: null };
   }
-  const content = first.chomp ? withoutTabs(first.content) : first.content;
+  const content = first.chomp ? withoutLeadingTabs(first.content) : first.content;
   if (content.startsWith("#!")) return { command: { kind: "exec", argv: [scriptPath] }, script: content };
   return { command: { kind: "shell", text: content }, script: null };
 }

@@ -27,6 +27,7 @@ export interface FrontOptions {
   readonly host: string;
   readonly port: number;
   readonly tls: TlsIdentity;
+  /** Whether clients are asked for a certificate. One without it may still connect. */
   readonly clientCertificates: boolean;
   /** The front proxy CA. Clients that it signed are reported as `proxyPeer`. */
   readonly proxyCa?: string;

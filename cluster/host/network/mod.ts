@@ -11,6 +11,14 @@ export { checkMappings, unavailableMappings, withHostPorts } from "./port_mappin
 export { applyMappings } from "./port_client.ts";
 export { withBestProxyMode } from "./proxy_mode.ts";
 export { checkRanges, overlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
-export { allSlices, claimGivenSlice, claimSlice, pickPort, recordSlice, releaseSlice, reserveSlice } from "./slices.ts";
+export {
+  claimGivenSlice,
+  claimSlice,
+  clusterSubnetOctets,
+  pickPort,
+  recordSlice,
+  releaseSlice,
+  reserveSlice,
+} from "./slices.ts";
 export { addressesForOthers, isFree, requireLoopback, withFreePort } from "./taken_addresses.ts";
 export { interfaceWith, whyNotFree, whyNotHoldable } from "./virtual_ip.ts";

@@ -7,7 +7,7 @@ import {
   serviceCidr,
 } from "../../model/addresses.ts";
 import { checkRanges, isClusterAddress, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
-import { allSlices as slices } from "./slices.ts";
+import { clusterSubnetOctets as slices } from "./slices.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
 
 const spec: ClusterSpec = {

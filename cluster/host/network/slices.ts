@@ -15,7 +15,8 @@ type SliceRegistry = Record<string, number>;
 /** Low slices are skipped, because 127.0.x.x is widely used and people often pick addresses such as 127.1.1.1. */
 const firstSlice = 64;
 const lastSlice = 250;
-export const allSlices: readonly number[] = Array.from(
+/** The values of x that a cluster may get for its subnets 127.x.0.0/16 and 10.x.0.0/16. */
+export const clusterSubnetOctets: readonly number[] = Array.from(
   { length: lastSlice - firstSlice + 1 },
   (_, i) => firstSlice + i,
 );

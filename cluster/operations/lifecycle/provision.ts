@@ -45,10 +45,10 @@ import {
 import { checkName, type Claims, layout, writeSpec } from "../../directory/mod.ts";
 import {
   addressesForOthers,
-  allSlices,
   checkMappings,
   checkRanges,
   claimSlice,
+  clusterSubnetOctets,
   isFree,
   pickPort,
   planOptionalRanges,
@@ -308,7 +308,9 @@ export async function provision(
   const port = pickPort(request.port);
   await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
-  const host = hasPodNetwork({ runtime }) ? { used: await readUsedCidrs(), slices: allSlices, isRootless } : null;
+  const host = hasPodNetwork({ runtime })
+    ? { used: await readUsedCidrs(), slices: clusterSubnetOctets, isRootless }
+    : null;
   const { notes, ...wantedRanges } = planOptionalRanges(request, request.optionalRanges ?? [], host);
   const ranges = host && planRanges(wantedRanges, host);
   const directory = await claims.directory();

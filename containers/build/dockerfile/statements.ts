@@ -141,7 +141,7 @@ export function heredocOf(word: string, escape: string): Omit<Heredoc, "content"
   return name === "" ? null : { name, chomp: dash === "-", expand: name === written };
 }
 
-export function withoutTabs(content: string): string {
+export function withoutLeadingTabs(content: string): string {
   return content.replaceAll(/^\t+/gm, "");
 }
 
