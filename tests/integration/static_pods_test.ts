@@ -78,7 +78,7 @@ Deno.test("a static pod runs without an API, is mirrored once there is one, and 
       ({ items }) => items.some(({ reason }) => reason === "InvalidStaticPod"),
     );
     const complaint = said.items.find(({ reason }) => reason === "InvalidStaticPod");
-    assert.match(complaint?.message ?? "", /broken\.yaml: couldn't parse as pod\(yaml: line 1: /);
+    assert.match(complaint?.message ?? "", /broken\.yaml: couldn't parse as pod\(yaml: line 2: /);
 
     await world.client.delete(pods, "web-worker-1", "default");
     const again = await until(
