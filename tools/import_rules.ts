@@ -48,6 +48,11 @@ export function isModel(path: string): boolean {
   return path.startsWith("cluster/model/") && !isTest(path);
 }
 
+/** Returns whether a file is one of the cluster's operations, whose effects go through a `Platform`. */
+export function isOperation(path: string): boolean {
+  return path.startsWith("cluster/operations/") && !isTest(path);
+}
+
 /** Package -> packages it may import besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   base: [],
@@ -126,6 +131,9 @@ function externalViolation({ from, to }: Edge): string | null {
     return `npm packages are imported only by tests, ${storeCodec.file} and ${npmImporters.join(", ")}`;
   }
   if (to.startsWith("node:")) {
+    if ((isModel(from) || isOperation(from)) && to !== "node:path" && to !== "node:crypto") {
+      return "of the node: modules, the cluster's model and operations import only path and crypto";
+    }
     if (isTest(from) || nodeImporters.some((prefix) => from.startsWith(prefix))) return null;
     return "node: modules are imported only by platform, cluster, cli, tools and tests";
   }

@@ -1,9 +1,9 @@
 /// <reference lib="deno.unstable" />
 /** This project's rules for `deno lint`; deno.json loads them. */
 import { retiredNames } from "./retired_names.ts";
-import { isCore, isPure, isTest } from "./import_rules.ts";
+import { isCore, isModel, isOperation, isPure, isTest } from "./import_rules.ts";
 
-/** Paths that may use the `Deno` namespace, except for `cluster/operations/`. Tests may use it too. */
+/** Paths that may use the `Deno` namespace, except for the cluster's model and operations. Tests may use it too. */
 const denoUsers: readonly string[] = [
   "platform/deno/",
   "cluster/",
@@ -38,13 +38,15 @@ const ambientMembers: readonly (readonly [string, string])[] = [
   ["Date", "now"],
   ["Math", "random"],
   ["performance", "now"],
+  ["crypto", "randomUUID"],
 ];
 
 const noAmbientEffect: Deno.lint.Rule = {
   create(context) {
-    if (!isPure(relative(context.filename))) return {};
+    const path = relative(context.filename);
+    if (!isPure(path) && !isModel(path) && !isOperation(path)) return {};
     const report = (node: Deno.lint.Node, what: string): void =>
-      context.report({ node, message: `${what} in a core`, hint: "Take time and chance as arguments" });
+      context.report({ node, message: `${what} is an ambient effect`, hint: "Take time and randomness as arguments" });
     return {
       MemberExpression(node) {
         for (const [object, property] of ambientMembers) {
@@ -86,7 +88,7 @@ const noAwaitInCore: Deno.lint.Rule = {
 const noDenoOutside: Deno.lint.Rule = {
   create(context) {
     const path = relative(context.filename);
-    const mayUseDeno = denoUsers.some((prefix) => path.startsWith(prefix)) && !path.startsWith("cluster/operations/");
+    const mayUseDeno = denoUsers.some((prefix) => path.startsWith(prefix)) && !isOperation(path) && !isModel(path);
     if (isTest(path) || mayUseDeno) return {};
     const report = (node: Deno.lint.Node): void =>
       context.report({
@@ -95,11 +97,8 @@ const noDenoOutside: Deno.lint.Rule = {
         hint: "Ask for the effect through platform/mod.ts",
       });
     return {
-      MemberExpression(node) {
-        if (isNamed(node.object, "Deno") || isMember(node, "globalThis", "Deno")) report(node);
-      },
-      TSQualifiedName(node) {
-        if (isNamed(node.left, "Deno")) report(node);
+      Identifier(node) {
+        if (node.name === "Deno") report(node);
       },
     };
   },

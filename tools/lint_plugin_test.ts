@@ -10,7 +10,15 @@ Deno.test("no-ambient-effect reports clocks and chance in cores and base, and le
   for (
     const source of ["Date.now()", "new Date()", "Date()", "Math.random()", `Math["random"]()`, "performance.now()"]
   ) {
-    for (const path of ["scheduler/core/cycle.ts", "store/raft/step.ts", "api/rules/pod.ts", "base/heap.ts"]) {
+    for (
+      const path of [
+        "scheduler/core/cycle.ts",
+        "store/raft/step.ts",
+        "base/heap.ts",
+        "cluster/model/a.ts",
+        "cluster/operations/a.ts",
+      ]
+    ) {
       deepEqual(found(path, source), ["no-ambient-effect"], `${path}: ${source}`);
     }
     deepEqual(found("store/replica.ts", source), []);
@@ -29,8 +37,8 @@ Deno.test("no-await-in-core reports every form of waiting in a core", () => {
 });
 
 Deno.test("no-deno-outside reports Deno as a value and as a type, except in the packages that may", () => {
-  for (const source of ["Deno.open('x')", "globalThis.Deno.pid", "let f: Deno.FsFile;"]) {
-    for (const path of ["apiserver/serve.ts", "cluster/operations/backup/save.ts"]) {
+  for (const source of ["Deno.open('x')", "globalThis.Deno.pid", "const { cwd } = Deno;", "let f: Deno.FsFile;"]) {
+    for (const path of ["apiserver/serve.ts", "cluster/model/spec.ts", "cluster/operations/backup/save.ts"]) {
       deepEqual(new Set(found(path, `function g() { ${source} }`)), new Set(["no-deno-outside"]), source);
     }
     for (const path of ["platform/deno/disk.ts", "cluster/main.ts", "tests/e2e/pod.ts", "store/replica_test.ts"]) {

@@ -61,9 +61,11 @@ function nextEventLoopTurn(): Promise<void> {
 const runMicrotasks = findRunMicrotasks();
 
 function findRunMicrotasks(): (() => void) | null {
-  const { internal } = Deno as unknown as { readonly internal?: symbol };
+  // deno-lint-ignore sauropod/no-deno-outside -- Only the runtime can drain the microtask queue synchronously.
+  const runtime = Deno as { readonly internal?: symbol };
+  const { internal } = runtime;
   if (internal === undefined) return null;
-  const { core } = (Reflect.get(Deno, internal) ?? {}) as { readonly core?: { readonly runMicrotasks?: unknown } };
+  const { core } = (Reflect.get(runtime, internal) ?? {}) as { readonly core?: { readonly runMicrotasks?: unknown } };
   const found = core?.runMicrotasks;
   return typeof found === "function" ? () => void Reflect.apply(found, core, []) : null;
 }

@@ -7,7 +7,7 @@ interface Proposal<R> {
   deadlineTick: number;
 }
 
-/** By Log Matching (paper §5.3), (index, term) is unique, so another member's entry never resolves one of ours. */
+/** (index, term) is unique (Log Matching, paper §5.3), so another member's entry never resolves one of ours. */
 export class ProposalWaiters<R> {
   readonly #byIndex = new Map<number, Proposal<R>>();
 

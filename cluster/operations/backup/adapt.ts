@@ -25,6 +25,7 @@ import {
   whyNotHoldable,
 } from "../../host/network/mod.ts";
 import { clusterNames, readSpec } from "../../directory/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { backupDirectory, scheduledBackups } from "../control/mod.ts";
 
 export interface Destination {
@@ -35,7 +36,11 @@ export interface Destination {
 }
 
 /** @throws CliError */
-export async function adaptSpec(saved: ClusterSpec, destination: Destination): Promise<ClusterSpec> {
+export async function adaptSpec(
+  saved: ClusterSpec,
+  destination: Destination,
+  { clock, random }: Platform,
+): Promise<ClusterSpec> {
   const { name, present } = destination;
   const listen = listenAddressFor(saved, destination);
   const isolated = omitUndefined({ ...saved, ...await isolationFor(saved) });
@@ -43,7 +48,7 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
     ...isolated,
     name,
     // A new store ID locks out any member of the old store that is still running.
-    storeId: crypto.randomUUID(),
+    storeId: random.uuid(),
     listen,
     // The restore decides this machine's address, and removes all other machines.
     addressChanges: undefined,
@@ -55,7 +60,7 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
   for (const each of [present, listen === undefined ? null : saved]) {
     if (each !== null) await requireOthersStopped(each, toolPlatform(), present?.listen);
   }
-  return asOnlyMachine(spec, storeIdOf(saved));
+  return asOnlyMachine(spec, storeIdOf(saved), clock.now());
 }
 
 /** Returns the settings that a restore does not copy unchanged from the backup (docs/backup-and-upgrade.md). */
@@ -119,13 +124,13 @@ async function virtualIpFor(spec: ClusterSpec, listen: string | undefined, { pre
 }
 
 /** Removes the other control-plane machines from the roster, as `recover` does. */
-function asOnlyMachine(spec: ClusterSpec, formerStoreId: string): ClusterSpec {
+function asOnlyMachine(spec: ClusterSpec, formerStoreId: string, now: number): ClusterSpec {
   const { roster, machineId = "", listen = "127.0.0.1", port } = spec;
   if (roster === undefined) return spec;
   const moved = withMachine(roster, machineId, { address: listen, apiPort: port });
   const { isRemoved: _, ...kept } = spec;
   const formerStoreIds = [...spec.formerStoreIds ?? [], formerStoreId];
-  return { ...kept, formerStoreIds, roster: recoveredRoster(moved, machineId, Date.now()) };
+  return { ...kept, formerStoreIds, roster: recoveredRoster(moved, machineId, now) };
 }
 
 /** Re-detects the isolation settings, because root may restore a rootless backup and vice versa. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../model/spec.ts";
 import { parseSpec } from "../../directory/spec_file.ts";
 import { ScratchHome, specText } from "../../testing.ts";
+import { toolPlatform } from "../../host/access/mod.ts";
 import { adaptSpec } from "./adapt.ts";
 
 Deno.test("adaptSpec() keeps the virtual IP unless the restored cluster is rootless, and cannot hold it", async () => {
@@ -14,7 +15,11 @@ Deno.test("adaptSpec() keeps the virtual IP unless the restored cluster is rootl
   for (const [isolation, expected] of [[{}, virtualIp], [{ enclosed: true }, undefined]] as const) {
     const saved = parseSpec(specText("a", { listen, virtualIp, ...isolation }), "");
     // In place, nothing is asked of the network.
-    const restored = await adaptSpec(saved, { name: "a", present: saved, listen: undefined, report() {} });
+    const restored = await adaptSpec(
+      saved,
+      { name: "a", present: saved, listen: undefined, report() {} },
+      toolPlatform(),
+    );
     assert.equal(restored.virtualIp, expected);
   }
 });
@@ -25,7 +30,8 @@ Deno.test("adaptSpec() keeps the backup schedule in force, and never resumes one
   const withKeep = (keep?: number) =>
     parseSpec(specText("a", { slice: 199, ...keep && { backupSchedule: { everyMs: 60_000, keep } } }), "");
   const keepAfter = async (saved: ClusterSpec, present: ClusterSpec | null) =>
-    (await adaptSpec(saved, { name: "a", present, listen: undefined, report() {} })).backupSchedule?.keep;
+    (await adaptSpec(saved, { name: "a", present, listen: undefined, report() {} }, toolPlatform())).backupSchedule
+      ?.keep;
   assert.equal(await keepAfter(withKeep(), withKeep(5)), 5);
   assert.equal(await keepAfter(withKeep(1), withKeep(5)), 5);
   assert.equal(await keepAfter(withKeep(1), withKeep()), undefined);
@@ -38,7 +44,11 @@ Deno.test("adaptSpec() keeps a cluster a member only of a hub that lists it, sin
   for (const members of [null, ["member1"], ["member1", "member2"]]) {
     const hub = members && { "hub/cluster.json": specText("hub", { federation: { role: "hub", members } }) };
     using _home = new ScratchHome(hub ?? {});
-    const restored = await adaptSpec(saved, { name: "member2", present: null, listen: undefined, report() {} });
+    const restored = await adaptSpec(
+      saved,
+      { name: "member2", present: null, listen: undefined, report() {} },
+      toolPlatform(),
+    );
     assert.deepEqual(restored.federation, members?.length === 2 ? federation : undefined);
   }
 });

@@ -285,7 +285,7 @@ async function findCni(
 export async function provision(
   request: UpRequest,
   claims: Claims,
-  { network, disk, report }: Pick<Platform, "network" | "disk"> & { readonly report: (line: string) => void },
+  { network, disk, random, report }: Platform & { readonly report: (line: string) => void },
 ): Promise<ClusterSpec> {
   await checkRequest(request);
   if (request.listen !== undefined) checkListen(request.listen, request.port);
@@ -329,7 +329,7 @@ export async function provision(
   const spec: ClusterSpec = omitUndefined({
     version: 1,
     name: request.name,
-    clusterId: crypto.randomUUID(),
+    clusterId: random.uuid(),
     controlPlanes: request.controlPlanes,
     workers: request.workers,
     workerNames: request.workerNames,

@@ -38,7 +38,7 @@ export async function waitReady(
   platform: Platform,
 ): Promise<void> {
   // The deadline starts now, because a first start's downloads have their own.
-  const deadline = performance.now() + options.waitMs;
+  const deadline = platform.clock.monotonic() + options.waitMs;
   await waitForComponents(spec, startedAt, deadline, options, platform);
   if (spec.storeOnly === true) return;
   const client = adminClient(spec, platform);
@@ -48,14 +48,18 @@ export async function waitReady(
   const isAwaited = ({ metadata }: Readonly<Node>) =>
     joined === undefined ? metadata?.annotations?.[machineAnnotation] === undefined : metadata?.name === joined.node;
   let ready = 0;
-  const isUsable = await poll(platform, { timeoutMs: deadline - performance.now(), intervalMs: pollMs }, async () => {
-    const list = await client.list<Node>(nodeResource).catch(() => null);
-    ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
-    // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
-    return ready >= expectedNodes &&
-      (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
-        await client.get(serviceAccounts, "default", "default").catch(() => null));
-  });
+  const isUsable = await poll(
+    platform,
+    { timeoutMs: deadline - platform.clock.monotonic(), intervalMs: pollMs },
+    async () => {
+      const list = await client.list<Node>(nodeResource).catch(() => null);
+      ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
+      // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
+      return ready >= expectedNodes &&
+        (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
+          await client.get(serviceAccounts, "default", "default").catch(() => null));
+    },
+  );
   if (isUsable === undefined) {
     const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease);
     const [missing, component] = ready < expectedNodes
@@ -65,7 +69,7 @@ export async function waitReady(
       hint: `see deno task cluster logs ${component}; ${waitHint(options)}`,
     });
   }
-  const elapsedMs = performance.now() - startedAt;
+  const elapsedMs = platform.clock.monotonic() - startedAt;
   options.onProgress({ kind: "ready", name: "nodes", detail: `${expectedNodes} of ${expectedNodes} Ready`, elapsedMs });
 }
 
@@ -88,13 +92,13 @@ async function waitForComponents(
     for (const component of components) {
       if (!component.ready || announced.has(component.name)) continue;
       announced.add(component.name);
-      const elapsedMs = performance.now() - startedAt;
+      const elapsedMs = platform.clock.monotonic() - startedAt;
       options.onProgress({ kind: "ready", name: component.name, detail: component.address, elapsedMs });
     }
     if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
     await requireUsableMembers(spec, components);
     const failedComponent = components.find((each) => !each.ready && each.restarts >= restartsMax);
-    if (failedComponent !== undefined || performance.now() > deadline) {
+    if (failedComponent !== undefined || platform.clock.monotonic() > deadline) {
       throw await notReady(spec, components, failedComponent?.name ?? null, options);
     }
     await platform.timers.sleep(pollMs);
