@@ -10,7 +10,7 @@ import { contextName } from "../cluster/host/kubeconfig/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { hasUserContext } from "../cluster/operations/lifecycle/mod.ts";
-import { megabytes, note, ok } from "./output.ts";
+import { fileSize, note, ok } from "./output.ts";
 import { withCliErrors } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";
 
@@ -27,7 +27,7 @@ export async function save({ name }: ClusterSpec, file: string, withImages: bool
   const { size } = await Deno.stat(path);
   const imagesNote = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;
   ok(
-    `Saved cluster "${name}" to ${path} (${size < 1e6 ? `${Math.ceil(size / 1e3)} kB` : megabytes(size)}${imagesNote})`,
+    `Saved cluster "${name}" to ${path} (${fileSize(size)}${imagesNote})`,
   );
 }
 

@@ -3,7 +3,7 @@ import { failedError, hostPlatform, usageError } from "../cluster/system/mod.ts"
 import { backupDirectory, liveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
-import { megabytes, ok, print, progress, table } from "./output.ts";
+import { fileSize, ok, print, progress, table } from "./output.ts";
 
 const minIntervalMs = 60_000;
 
@@ -59,7 +59,7 @@ export async function readBackups(
 export async function list(spec: ClusterSpec): Promise<void> {
   const rows = await Promise.all((await scheduledBackups(spec, hostPlatform.disk)).map(async ({ path, savedAtMs }) => [
     new Date(savedAtMs).toISOString(),
-    megabytes((await Deno.stat(path)).size),
+    fileSize((await Deno.stat(path)).size),
     path,
   ]));
   progress(describeSchedule(spec, spec.backupSchedule ?? null));

@@ -1,5 +1,6 @@
 import type { Sources } from "../cluster/model/mod.ts";
-import { clusterNames } from "../cluster/directory/mod.ts";
+import { clusterDirectories } from "../cluster/directory/mod.ts";
+import { hostPlatform } from "../cluster/system/mod.ts";
 
 /**
  * Returns the cluster that a non-destructive command applies to. Without `--name` that is `default` if it exists, else
@@ -7,7 +8,8 @@ import { clusterNames } from "../cluster/directory/mod.ts";
  */
 export async function chosenCluster(name: string, sources: Sources): Promise<string> {
   if (sources.has("name")) return name;
-  const names = await clusterNames();
+  // A damaged cluster counts too, or a command meant for it would silently apply to another.
+  const names = await clusterDirectories(hostPlatform.disk);
   if (names.includes(name)) return name;
   if (names.length === 0) {
     // Pick a running cluster whose directory is gone, so that the command can report that.

@@ -23,6 +23,17 @@ Deno.test("chosenCluster() takes what was named, else default, the only cluster,
   }
 });
 
+Deno.test("chosenCluster() does not pass over a cluster whose spec is damaged", async () => {
+  for (const damaged of ["default", "apps"]) {
+    using _home = new ScratchHome({
+      [`${damaged}/cluster.json`]: "{",
+      [`${damaged}/pki/sa.key`]: "",
+      "web/cluster.json": specText("web"),
+    });
+    assert.equal(await chosenCluster("default", new Map()), "default");
+  }
+});
+
 Deno.test("verbs that destroy something do not guess the cluster", async () => {
   using _home = homeWith(["apps"], "sauropod-apps");
   const destroying = leafVerbs().filter(({ words, verb }) =>

@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { removeCluster, stopCluster } from "../cluster/operations/lifecycle/mod.ts";
 import { DeadlineError } from "../cluster/system/mod.ts";
 import {
@@ -71,8 +72,8 @@ export async function list(output: "text" | "json"): Promise<void> {
   const platform = toolPlatform();
   const rows: ListedCluster[] = [];
   const displaced = displacements();
-  for (const name of await clusterNames()) {
-    const spec = await readSpec(name);
+  for (const name of await clusterDirectories(platform.disk)) {
+    const spec = await readSpec(name).catch((error) => (note(errorMessage(error)), null));
     if (spec === null) continue;
     const state = await askSettledStatus(name, platform).then((status): ListedCluster["state"] => {
       return status === null || spec.isRemoved

@@ -7,7 +7,7 @@ import {
   seedMembers,
 } from "../cluster/operations/backup/mod.ts";
 import { finishExchange } from "../cluster/operations/lifecycle/mod.ts";
-import { absolute, failedError } from "../cluster/system/mod.ts";
+import { absolute, failedError, requireWritableFile } from "../cluster/system/mod.ts";
 import { withStore } from "../cluster/operations/reshape/mod.ts";
 import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
 import { DiskError } from "../platform/mod.ts";
@@ -35,6 +35,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   await requireRunning(spec.name, platform);
   const path = absolute(file);
   await requireOutsideCluster(path, spec.name, platform.disk);
+  await requireWritableFile(path);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
   const summary = await withCliErrors(() =>
     withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform))

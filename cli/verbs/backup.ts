@@ -39,7 +39,13 @@ const schedule = clusterVerb({
   summary: "save backups at an interval while the cluster runs, and remove the oldest",
   destroys: true,
   flags: {
-    every: { value: "<duration>", help: "the interval", parse: duration, default: 12 * 3_600_000, defaultText: "12h" },
+    every: {
+      value: "<duration>",
+      help: "the interval, 1m or more",
+      parse: duration,
+      default: 12 * 3_600_000,
+      defaultText: "12h",
+    },
     keep: { value: "<n>", help: "how many backups stay", parse: atMost(1_000), max: 1_000, default: 5 },
     off: { help: "save no more; the files stay" },
   },

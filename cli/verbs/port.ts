@@ -35,6 +35,7 @@ const portRemove = clusterVerb({
   name: "remove",
   summary: "remove port mappings and close their connections",
   onWorkers: true,
+  destroys: true,
   takes: { ports: { help: "[ADDRESS:]HOSTPORT[/udp], as port list shows it", many: true } },
   run: async (cluster, { ports }) => (await import("../port.ts")).portRemove(cluster, ports),
 });

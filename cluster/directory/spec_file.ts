@@ -3,6 +3,7 @@ import { toDnsLabel } from "../../base/values/mod.ts";
 import { readText, writeText } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import {
+  type CliError,
   entriesOf,
   failedError,
   hostPlatform,
@@ -38,11 +39,25 @@ export function checkName(name: string): string {
   return name;
 }
 
+/** Returns null if there is no spec. @throws CliError if it is damaged, or belongs to a cluster of another name */
 export async function readSpec(name: string, disk?: Disk): Promise<ClusterSpec | null> {
+  const spec = await readSpecFile(name, disk);
+  if (spec === null || spec.name === name) return spec;
+  throw misnamedDirectory(name, spec);
+}
+
+/** A copied or renamed directory is refused, because commands go on with `spec.name` and would change the original. */
+export function misnamedDirectory(name: string, spec: ClusterSpec): CliError {
+  return failedError(`${dataDirectory(name)}/${layout.spec} belongs to cluster "${spec.name}", and is left alone`, {
+    hint: `the directory works only as ${dataDirectory(spec.name)}; backup restore --name makes a copy of a cluster`,
+  });
+}
+
+/** Like {@linkcode readSpec}, but accepts the spec of a cluster of another name. */
+export async function readSpecFile(name: string, disk?: Disk): Promise<ClusterSpec | null> {
   const path = `${dataDirectory(name)}/${layout.spec}`;
   const text = await readTextIfPresent(path, disk);
-  if (text === null) return null;
-  return parseSpec(text, path);
+  return text === null ? null : parseSpec(text, path);
 }
 
 /** Reads the spec from the working directory. For use in a cluster's own processes. */
@@ -96,7 +111,10 @@ export function parseSpec(text: string, path: string): ClusterSpec {
   try {
     value = JSON.parse(text.replace(/^\ufeff/, ""));
   } catch (cause) {
-    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, { cause });
+    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, {
+      cause,
+      hint: "deno task cluster doctor says what to do",
+    });
   }
   if (!isSpec(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
   const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;

@@ -12,7 +12,7 @@ import {
   readTextIfPresent,
 } from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
-import { isClusterName } from "./spec_file.ts";
+import { isClusterName, misnamedDirectory, readSpecFile } from "./spec_file.ts";
 
 /**
  * Tracks the lifecycle of a cluster's directory. A command may be killed at any point, so the files alone must show
@@ -38,7 +38,7 @@ export type DirectoryState =
   | "cluster"
   /** Left by an `up` that was interrupted before anything ran, or by an interrupted `down`. */
   | "discardable"
-  /** Not created by Sauropod, and therefore never modified or removed. */
+  /** Not created by Sauropod under this name, and therefore never modified or removed. */
   | "foreign";
 
 /** These files are removed last, so that a half-removed directory is still recognized. */
@@ -48,13 +48,16 @@ export async function directoryState(name: string, disk: Disk): Promise<Director
   const entries = await entriesOf(dataDirectory(name), disk);
   if (entries === null) return "absent";
   const has = (entry: string) => entries.includes(entry);
+  const spec = await readSpecFile(name, disk).catch(() => null);
+  if (spec !== null && spec.name !== name) return "foreign";
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
   // Check for logs too, because an older release ignores the marker and may have started the cluster.
-  if (!has(layout.logs) && (await readCreation(name, disk))?.step === "prepare") return "discardable";
+  if (!has(layout.logs) && (await readCreation(name, disk).catch(() => null))?.step === "prepare") return "discardable";
   const hasPki = await entriesOf(`${dataDirectory(name)}/${layout.pki}`, disk).then((files) =>
     files?.includes("sa.key")
   );
-  return has(layout.spec) || markers.some(has) || hasPki === true ? "cluster" : "foreign";
+  // An unreadable cluster.json proves nothing, because other programs use that name too.
+  return spec !== null || markers.some(has) || hasPki === true ? "cluster" : "foreign";
 }
 
 function isScratch(entry: string): boolean {
@@ -81,7 +84,7 @@ export function lockLifecycle(name: string, platform: Platform, waitMs = default
 /** Checks that a new cluster can use this name, without changing anything. @throws CliError if it cannot */
 export async function requireUnusedName(name: string, disk: Disk): Promise<void> {
   const state = await directoryState(name, disk);
-  if (state === "foreign") throw foreignDirectory(name);
+  if (state === "foreign") throw await foreignDirectory(name, disk);
   if (state !== "cluster") return;
   const isUnfinished = await readCreation(name, disk) !== null;
   throw failedError(`A cluster named "${name}" already exists`, {
@@ -91,7 +94,9 @@ export async function requireUnusedName(name: string, disk: Disk): Promise<void>
   });
 }
 
-export function foreignDirectory(name: string): CliError {
+export async function foreignDirectory(name: string, disk: Disk): Promise<CliError> {
+  const spec = await readSpecFile(name, disk).catch(() => null);
+  if (spec !== null) return misnamedDirectory(name, spec);
   return failedError(`${dataDirectory(name)} is not the directory of a cluster, and is left alone`, {
     hint: "choose another --name, or another SAUROPOD_HOME",
   });
@@ -99,8 +104,14 @@ export function foreignDirectory(name: string): CliError {
 
 /** Returns the creation progress, or null if the cluster is complete. */
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
-  const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.creation}`, disk);
-  return text === null ? null : parseExact(text) as Creation;
+  const path = `${dataDirectory(name)}/${layout.creation}`;
+  const text = await readTextIfPresent(path, disk);
+  try {
+    return text === null ? null : parseExact(text) as Creation;
+  } catch (cause) {
+    const hint = `delete it if the cluster has been in use; otherwise deno task cluster down --name ${name}`;
+    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, { hint, cause });
+  }
 }
 
 /** Records the creation progress. Null marks the cluster as complete. */

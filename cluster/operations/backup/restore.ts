@@ -78,7 +78,11 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   const { name } = options;
   // Addresses held by an interrupted command's leftovers count as this cluster's own.
   const present = await readSpec(name, platform.disk).catch(() => null);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, report: loggerOf(options) });
+  const spec = await adaptSpec(
+    backup.spec,
+    { name, present, listen: options.listen, report: loggerOf(options) },
+    platform,
+  );
   await requireMergeable(name, null, spec.kindName);
   await ensureHome();
   const cleanUp = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
@@ -103,7 +107,11 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   await finishExchange(name, platform);
   const present = await readSpec(name, platform.disk).catch(() => null);
   await requireReplaceable(backup, present, options, platform);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, report: loggerOf(options) });
+  const spec = await adaptSpec(
+    backup.spec,
+    { name, present, listen: options.listen, report: loggerOf(options) },
+    platform,
+  );
   await requireMergeable(name, null, spec.kindName);
   const wasRunning = await queryStatus(name, platform).then((status) => status !== null, () => true);
   const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
@@ -149,7 +157,8 @@ async function requireReplaceable(
     });
   }
   if (present?.clusterId !== backup.spec.clusterId && !replace) {
-    throw failedError(`Cluster "${name}" is not the one that ${backup.path} was taken of`, {
+    const verdict = present === null ? "has no readable cluster.json, so it may not be" : "is not";
+    throw failedError(`Cluster "${name}" ${verdict} the one that ${backup.path} was taken of`, {
       hint: "--replace deletes its objects and volumes, and restores the backup in their place",
     });
   }

@@ -13,6 +13,7 @@ import {
 } from "../../directory/mod.ts";
 import { exists, failedError, notReadyError, systemFailure, usageError } from "../../system/mod.ts";
 import { openImageStore } from "../../host/images/mod.ts";
+import { requireIntactPki } from "../../host/pki/mod.ts";
 import { liveControl, queryStatus } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { latestLog, withStore } from "../reshape/mod.ts";
@@ -52,6 +53,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   const spec = await requireSpec(name, disk);
   await requireSavable(spec, platform);
   requireKeys(spec);
+  await requireIntactPki(name, disk);
   // The name is fixed per cluster, so the next save overwrites a killed one's leftovers. The lock prevents clashes.
   const tempPath = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
   const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;

@@ -28,6 +28,15 @@ Deno.test("saveCluster() refuses a cluster whose restore was interrupted, which 
   await assert.rejects(saveCluster(request, toolPlatform()), /restore of cluster "a" was interrupted/);
 });
 
+Deno.test("saveCluster() refuses a cluster with a damaged key, whose backup could not be restored", async () => {
+  const pki = ["ca.crt", "ca.key", "etcd-ca.crt", "etcd-ca.key", "sa.key", "sa.pub"].map((
+    file,
+  ) => [`a/pki/${file}`, ""]);
+  using home = new ScratchHome({ "a/cluster.json": specText("a"), ...Object.fromEntries(pki) });
+  const request = { name: "a", path: `${home.path}/backup`, withImages: false };
+  await assert.rejects(saveCluster(request, toolPlatform()), /damaged: pki\/ca.crt, pki\/ca.key/);
+});
+
 Deno.test("a killed save leaves the earlier backup or the new one, whole, and the next save succeeds", () => {
   const path = `${homeDirectory()}/backup`;
   const save = ({ disk }: Platform, savedAt: string) =>

@@ -3,8 +3,10 @@ import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 
 export interface ClusterFacts {
   readonly name: string;
-  /** `broken`: its spec is missing or unreadable. `orphaned`: its processes run without a supervisor. */
+  /** `broken`: its spec or a key is missing or unreadable. `orphaned`: its processes run without a supervisor. */
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
+  /** The unreadable files of a broken cluster. The default is its spec. */
+  readonly damaged?: readonly string[];
   readonly notReady: readonly string[];
   /** Describes the firewall rule that blocks traffic between its pods, with the remedy; null if there is none. */
   readonly firewall: string | null;
@@ -21,10 +23,14 @@ const renewedBeforeDays = 100;
 export const clusterChecks: readonly Check<ClusterFacts>[] = [
   {
     name: "health",
-    judge({ name, state, notReady, problems = [] }): readonly Finding[] {
+    judge({ name, state, notReady, problems = [], damaged = ["cluster.json"] }): readonly Finding[] {
       switch (state) {
         case "broken":
-          return missing("It has no cluster.json that could be read", `deno task cluster down --name ${name}`);
+          return missing(
+            `It has no ${damaged.join(", ")} that could be read`,
+            `put a copy back, or deno task cluster backup restore --replace --name ${name} FILE; ` +
+              `deno task cluster down --name ${name} deletes the cluster and its data`,
+          );
         case "stopped":
           return ok("stopped");
         case "orphaned":

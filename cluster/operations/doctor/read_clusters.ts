@@ -5,6 +5,7 @@ import { currentUid, DeadlineError, isAlive } from "../../system/mod.ts";
 import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import { askSettledStatus, recordedProcesses } from "../control/mod.ts";
 import { findFirewallFor } from "../../host/network/mod.ts";
+import { damagedPki } from "../../host/pki/mod.ts";
 import { type ClusterSpec, hasPodNetwork, isRootless } from "../../model/mod.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 import { hostProblems } from "./host_problems.ts";
@@ -18,6 +19,8 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
   const spec = await readSpec(name, platform.disk).catch(() => null);
   const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
+  const damaged = await damagedPki(name, platform.disk);
+  if (damaged.length > 0) return { ...facts, state: "broken", damaged };
   const status = await askSettledStatus(name, platform).catch((error) => {
     if (error instanceof DeadlineError) return "unresponsive" as const;
     throw error;

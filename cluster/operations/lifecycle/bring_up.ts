@@ -56,7 +56,7 @@ import {
 } from "../../model/mod.ts";
 import { reserveSlice, unavailableMappings, withFreePort } from "../../host/network/mod.ts";
 import { provision, type UpRequest } from "./provision.ts";
-import { renewCertificates } from "../../host/pki/mod.ts";
+import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, waitReady } from "./wait_ready.ts";
 
@@ -107,7 +107,7 @@ async function create(
   options: CreateOptions & { readonly mergeKubeconfig: boolean },
   platform: Platform,
 ): Promise<ClusterSpec> {
-  const startedAt = performance.now();
+  const startedAt = platform.clock.monotonic();
   scaleDeadlines(options.waitMs);
   requireInPlace(checkName(name));
   using resources = new DisposableStack();
@@ -220,7 +220,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
 
 /** {@linkcode resumeCluster} for a caller that holds the lifecycle lock. */
 export async function resumeLocked(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
-  const startedAt = performance.now();
+  const startedAt = platform.clock.monotonic();
   using held = new DisposableStack();
   let spec = await requireSpec(name, platform.disk);
   const creation = await readCreation(name, platform.disk);
@@ -232,6 +232,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   if (runningClustersOf(name).original !== null) requireInPlace(name);
   // A moved cluster is restarted too, because its processes still use the old path.
   if (displacementOf(name) !== null || await queryStatus(name, platform) === null) {
+    await requireIntactPki(name, platform.disk);
     await requireContainers(spec);
     await stopProcesses(name, platform);
     await requireOwnAddress(spec, options, platform);
@@ -307,7 +308,7 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
   if (running !== undefined) await restoreFromMark(running, platform.disk);
   if (await directoryState(name, platform.disk) === "foreign") {
     if (running !== undefined) await stopProcesses(name, platform);
-    throw foreignDirectory(name);
+    throw await foreignDirectory(name, platform.disk);
   }
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   const problems = await removeLocked(name, platform);

@@ -46,7 +46,7 @@ Deno.test("createCluster() leaves a cluster alone whose spec is damaged or lost"
 });
 
 Deno.test("createCluster() and removeCluster() do not touch a directory that is not a cluster's", async () => {
-  const files = { "a/thesis.tex": "mine" };
+  const files = { "a/thesis.tex": "mine", "a/cluster.json": '{"my": "config"}' };
   using home = new ScratchHome(files);
   await assert.rejects(createCluster(request, options, toolPlatform()), /not the directory of a cluster/);
   await assert.rejects(removeCluster("a", toolPlatform()), /not the directory of a cluster/);
@@ -77,4 +77,26 @@ Deno.test("removeCluster() keeps the context of another home's cluster of the sa
   using home = new ScratchHome({ ...stopped, "a/pki/ca.crt": "ours", kubeconfig });
   await removeCluster("a", toolPlatform());
   assert.deepEqual(home.files(), { kubeconfig });
+});
+
+Deno.test("a copy of a cluster's directory under another name is refused, because its files name the original", async () => {
+  const copy = Object.entries(stopped).map(([path, text]) => [path.replace("a/", "copy/"), text]);
+  const files = { ...stopped, ...Object.fromEntries(copy) };
+  using home = new ScratchHome(files);
+  const reason = /copy\/cluster.json belongs to cluster "a"/;
+  await assert.rejects(resumeCluster("copy", options, toolPlatform()), reason);
+  await assert.rejects(removeCluster("copy", toolPlatform()), reason);
+  await assert.rejects(createCluster({ ...request, name: "copy" }, options, toolPlatform()), /left alone/);
+  assert.deepEqual(home.files(), files);
+});
+
+Deno.test("resumeCluster() names a damaged file, and removeCluster() removes the cluster all the same", async () => {
+  for (
+    const [file, reason] of [["creation.json", /Cannot read .*creation.json/], ["pki/a.crt", /pki\/a.crt/]] as const
+  ) {
+    using home = new ScratchHome({ ...stopped, [`a/${file}`]: "" });
+    await assert.rejects(resumeCluster("a", options, toolPlatform()), reason);
+    await removeCluster("a", toolPlatform());
+    assert.deepEqual(home.files(), {});
+  }
 });
