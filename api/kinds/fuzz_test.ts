@@ -25,8 +25,9 @@ function draw(random: Prng, type: FieldType, depth: number): unknown {
     case "bytes":
       return "YQ==";
     case "time":
-    case "microtime":
       return "2023-11-14T22:13:20Z";
+    case "microtime":
+      return "2023-11-14T22:13:20.000000Z";
     case "quantity":
       return quantities[random.int(quantities.length)];
     case "int-or-string":
