@@ -139,17 +139,12 @@ Deno.test("HTTP/2 responses of one turn leave in one write, however many microta
   let toServer = (_: Uint8Array) => {};
   let onEnd = () => {};
   let writes = 0;
-  const client = new Http2Connection({
-    role: "client",
-    write: (bytes) => Promise.resolve().then(() => toServer(bytes)),
-    end: () => {},
-    now: () => 0,
-  });
+  const settingsSent = Promise.withResolvers<void>();
   const released = Promise.withResolvers<void>();
   let requests = 0;
   serveRequests({
     start: (receive, ended) => void ([toServer, onEnd] = [receive, ended]),
-    write: (bytes) => Promise.resolve().then(() => (writes++, client.receive(bytes))),
+    write: (bytes) => Promise.resolve().then(() => (writes++, settingsSent.resolve(), client.receive(bytes))),
     close: () => {},
     destroy: () => {},
   }, async () => {
@@ -158,7 +153,15 @@ Deno.test("HTTP/2 responses of one turn leave in one write, however many microta
     await settle(microtasks);
     return new Response(null, { status: 204 });
   }, { clock: createClock(), timers: createTimers() });
+  const client = new Http2Connection({
+    role: "client",
+    write: (bytes) => Promise.resolve().then(() => toServer(bytes)),
+    end: () => {},
+    now: () => 0,
+  });
   const answers = [0, 1].map(() => new Promise((resolve) => client.open(requestFields, true).onHeaders = resolve));
+  // On a busy machine, the timer alone would fire before the tick that writes the settings.
+  await settingsSent.promise;
   await new Promise((resolve) => setTimeout(resolve));
   writes = 0;
   released.resolve();
