@@ -8,6 +8,7 @@ import {
   replaceListedMember,
   replaceMember,
   reshape,
+  withReshapeLock,
 } from "../cluster/operations/reshape/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { ok, print, table } from "./output.ts";
@@ -29,17 +30,17 @@ export async function memberList(spec: ClusterSpec, output: "text" | "json"): Pr
 }
 
 export async function memberAdd(spec: ClusterSpec, options: JoinOptions): Promise<void> {
-  const { name, endpoint } = await addMember(liveControl(spec.name), options);
+  const { name, endpoint } = await withReshapeLock(liveControl(spec.name), (it) => addMember(it, options));
   ok(`added ${name}${options.learner ? ", a learner" : ""}; its etcd endpoint is ${endpoint}`);
 }
 
 export async function memberPromote(spec: ClusterSpec, name: string): Promise<void> {
-  await promoteMember(liveControl(spec.name), name);
+  await withReshapeLock(liveControl(spec.name), (it) => promoteMember(it, name));
   ok(`${name} votes now`);
 }
 
 export async function memberRemove(spec: ClusterSpec, name: string): Promise<void> {
-  await removeMember(liveControl(spec.name), name);
+  await withReshapeLock(liveControl(spec.name), (it) => removeMember(it, name));
   ok(`removed ${name}; its data stay in data/${name}`);
 }
 

@@ -91,6 +91,10 @@ Deno.test({
     await cluster("member", "remove", "store-2");
     assert.deepEqual((await names()).filter((name) => /^(store|etcd)-/.test(name)), ["store-1", "etcd-1"]);
     await healthy(1);
+
+    // The store takes one learner at a time, so the second command has to wait for the first.
+    await Promise.all([cluster("member", "add"), cluster("member", "add")]);
+    await healthy(3);
   },
 });
 

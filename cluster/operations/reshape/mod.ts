@@ -14,7 +14,7 @@ export {
 } from "./members.ts";
 export { addWorkers, drainNodes, freeWorkerNumbers, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
 export { latestLog, recoverStore } from "./recover.ts";
-export { applySpecChange, reshape, type ReshapeContext, waitFor } from "./reshaping.ts";
+export { applySpecChange, reshape, type ReshapeContext, waitFor, withReshapeLock } from "./reshaping.ts";
 export { reserveRevision } from "./revision.ts";
 export { configureSchedulers } from "./schedulers.ts";
 export { openToControlPlanes, replaceListedMember } from "./several_machines.ts";

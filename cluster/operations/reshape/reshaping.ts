@@ -24,13 +24,21 @@ export async function reshape<T>(
   change: (reshaping: ReshapeContext) => Promise<T>,
 ): Promise<T> {
   const control = liveControl(name, options.platform);
-  await control.status();
-  return await withLock(`${control.directory}/${layout.reshapeLock}`, async () => {
+  return await withReshapeLock(control, async () => {
     await applySpec(control, options.waitMs); // Finish any earlier interrupted change.
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
     return await change({ ...options, ...control, spec, client });
-  }, control.platform);
+  });
+}
+
+/** Serializes the commands that change a running cluster's nodes and members. @throws CliError if it is not running */
+export async function withReshapeLock<T>(
+  control: ClusterControl,
+  change: (control: ClusterControl) => Promise<T>,
+): Promise<T> {
+  await control.status();
+  return await withLock(`${control.directory}/${layout.reshapeLock}`, () => change(control), control.platform);
 }
 
 /** @throws CliError if the running version does not support reconfiguration */
