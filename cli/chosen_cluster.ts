@@ -1,5 +1,5 @@
 import type { Sources } from "../cluster/model/mod.ts";
-import { clusterDirectories } from "../cluster/directory/mod.ts";
+import { clusterDirectories, directoryState } from "../cluster/directory/mod.ts";
 import { hostPlatform } from "../cluster/system/mod.ts";
 
 /**
@@ -9,8 +9,9 @@ import { hostPlatform } from "../cluster/system/mod.ts";
 export async function chosenCluster(name: string, sources: Sources): Promise<string> {
   if (sources.has("name")) return name;
   // A damaged cluster counts too, or a command meant for it would silently apply to another.
+  const state = await directoryState(name, hostPlatform.disk).catch(() => "unreadable");
+  if (state !== "absent" && state !== "discardable") return name;
   const names = await clusterDirectories(hostPlatform.disk);
-  if (names.includes(name)) return name;
   if (names.length === 0) {
     // Pick a running cluster whose directory is gone, so that the command can report that.
     return (await import("../cluster/operations/control/mod.ts")).displacements()[0]?.name ?? name;

@@ -34,6 +34,11 @@ Deno.test("chosenCluster() does not pass over a cluster whose spec is damaged", 
   }
 });
 
+Deno.test("chosenCluster() does not pass over a renamed directory named default", async () => {
+  using _home = new ScratchHome({ "default/cluster.json": specText("apps"), "web/cluster.json": specText("web") });
+  assert.equal(await chosenCluster("default", new Map()), "default");
+});
+
 Deno.test("verbs that destroy something do not guess the cluster", async () => {
   using _home = homeWith(["apps"], "sauropod-apps");
   const destroying = leafVerbs().filter(({ words, verb }) =>

@@ -51,13 +51,13 @@ export async function directoryState(name: string, disk: Disk): Promise<Director
   const spec = await readSpecFile(name, disk).catch(() => null);
   if (spec !== null && spec.name !== name) return "foreign";
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
+  const creation = await readCreation(name, disk).catch(() => null);
   // Check for logs too, because an older release ignores the marker and may have started the cluster.
-  if (!has(layout.logs) && (await readCreation(name, disk).catch(() => null))?.step === "prepare") return "discardable";
-  const hasPki = await entriesOf(`${dataDirectory(name)}/${layout.pki}`, disk).then((files) =>
-    files?.includes("sa.key")
-  );
-  // An unreadable cluster.json proves nothing, because other programs use that name too.
-  return spec !== null || markers.some(has) || hasPki === true ? "cluster" : "foreign";
+  if (!has(layout.logs) && creation?.step === "prepare") return "discardable";
+  // Only the content of cluster.json and creation.json is proof, because other programs use those names too.
+  if (spec !== null || creation !== null || has(layout.lifecycleLock)) return "cluster";
+  const pki = await entriesOf(`${dataDirectory(name)}/${layout.pki}`, disk).catch(() => null);
+  return pki?.includes("sa.key") ? "cluster" : "foreign";
 }
 
 function isScratch(entry: string): boolean {
@@ -106,11 +106,14 @@ export async function foreignDirectory(name: string, disk: Disk): Promise<CliErr
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
   const path = `${dataDirectory(name)}/${layout.creation}`;
   const text = await readTextIfPresent(path, disk);
+  if (text === null) return null;
   try {
-    return text === null ? null : parseExact(text) as Creation;
+    const creation = parseExact(text) as Creation;
+    if (creation.step === "prepare" || creation.step === "start") return creation;
+    throw new Error("no step");
   } catch (cause) {
     const hint = `delete it if the cluster has been in use; otherwise deno task cluster down --name ${name}`;
-    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, { hint, cause });
+    throw failedError(`Cannot read ${path}: it is damaged`, { hint, cause });
   }
 }
 

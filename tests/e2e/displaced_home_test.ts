@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { processesUnder, run, succeeded, TestHome } from "./harness.ts";
 
+const mainPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
 const small = ["--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none"];
 
 Deno.test("cluster: down ends a cluster whose home was deleted, and spares its namesake in another home", async () => {
@@ -18,6 +19,19 @@ Deno.test("cluster: down ends a cluster whose home was deleted, and spares its n
   assert.deepEqual(await processesUnder(test.home), []);
   assert.doesNotMatch(await Deno.readTextFile(test.kubeconfig), /sauropod-default/);
   await other.clusterOk("status");
+});
+
+Deno.test({
+  name: "cluster: doctor prints its findings on a full disk",
+  ignore: Deno.uid() !== 0,
+  async fn() {
+    await using test = await TestHome.make();
+    const script = 'mount -t tmpfs -o size=4k none "$0" && echo x >"$0/fill" && SAUROPOD_HOME="$0" exec "$@"';
+    const doctor = [Deno.execPath(), "run", "--allow-all", "--no-check", mainPath, "doctor"];
+    const { code, stdout } = await run("unshare", ["--mount", "sh", "-c", script, test.home, ...doctor]);
+    assert.match(stdout, /free some space/);
+    assert.equal(code, 3);
+  },
 });
 
 Deno.test("cluster: a copy of a home does not touch the original, and a moved one is resumed by start", async () => {

@@ -10,15 +10,22 @@ const parsers: Readonly<Record<string, (pem: string) => unknown>> = {
   ".pub": createPublicKey,
 };
 
-/** Returns the paths, within the cluster's directory, of the keys and certificates that cannot be parsed. */
+/** Deno's parsers refuse text around a PEM block, which its TLS accepts. */
+const pemBlock = /-----BEGIN [^]*?-----END [A-Z ]+-----/;
+
+/** Returns the paths, within the cluster's directory, of its own keys and certificates that cannot be read or parsed. */
 export async function damagedPki(name: string, disk: Disk): Promise<string[]> {
   const directory = `${dataDirectory(name)}/${layout.pki}`;
+  const files = await entriesOf(directory, disk).catch(() => undefined);
+  if (files === undefined) return [layout.pki];
   const damaged: string[] = [];
-  for (const file of (await entriesOf(directory, disk) ?? []).sort()) {
+  // The files for an external etcd are the user's, and may hold a key and a certificate together.
+  for (const file of (files ?? []).filter((each) => !each.startsWith("external-etcd")).sort()) {
     const parse = parsers[extname(file)];
-    const pem = parse === undefined ? null : await readTextIfPresent(`${directory}/${file}`, disk);
+    if (parse === undefined) continue;
     try {
-      if (pem !== null) parse?.(pem);
+      const text = await readTextIfPresent(`${directory}/${file}`, disk);
+      if (text !== null) parse(pemBlock.exec(text)?.[0] ?? "");
     } catch {
       damaged.push(`${layout.pki}/${file}`);
     }
@@ -30,7 +37,7 @@ export async function damagedPki(name: string, disk: Disk): Promise<string[]> {
 export async function requireIntactPki(name: string, disk: Disk): Promise<void> {
   const damaged = await damagedPki(name, disk);
   if (damaged.length === 0) return;
-  throw failedError(`In ${dataDirectory(name)}, these files are damaged: ${damaged.join(", ")}`, {
-    hint: `put them back, or deno task cluster backup restore --name ${name} FILE`,
+  throw failedError(`In ${dataDirectory(name)}, these files are unreadable or damaged: ${damaged.join(", ")}`, {
+    hint: `check their owner and mode, put copies back, or deno task cluster backup restore --name ${name} FILE`,
   });
 }

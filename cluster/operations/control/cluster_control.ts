@@ -1,7 +1,7 @@
-import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { notReadyError } from "../../system/mod.ts";
+import { failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
 import { layout } from "../../directory/mod.ts";
 import type { ClusterSpec, Instance } from "../../model/mod.ts";
 import type { ControlResponse } from "../../host/supervisor/mod.ts";
@@ -82,5 +82,10 @@ export async function readRecord<T>(
   file: string,
 ): Promise<T | null> {
   const path = `${directory}/${file}`;
-  return await disk.stat(path) === null ? null : JSON.parse(fromUtf8(await disk.readFile(path)));
+  const text = await readTextIfPresent(path, disk);
+  try {
+    return text === null ? null : JSON.parse(text);
+  } catch (cause) {
+    throw failedError(`Cannot read ${path}: it is damaged`, { hint: "delete it, and repeat the command", cause });
+  }
 }

@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { shellWord } from "../../../base/shell.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk } from "../../../platform/mod.ts";
-import { entriesOf, fieldsOf, isSameFile, notReadyError, tryRead, withoutLinks } from "../../system/mod.ts";
+import { entriesOf, exists, fieldsOf, isSameFile, notReadyError, tryRead, withoutLinks } from "../../system/mod.ts";
 import { dataDirectory, layout, writeSpec } from "../../directory/mod.ts";
 import { type MarkedCluster, markedClusters, workingDirectories } from "./cluster_mark.ts";
 
@@ -104,9 +104,9 @@ function wasLastIn(cluster: MarkedCluster, directory: string): boolean {
 }
 
 function isIn({ spec }: MarkedCluster, directory: string): boolean {
-  const text = tryRead(`${directory}/${layout.spec}`);
-  // A damaged spec is a different problem, with a message of its own.
-  return text !== null && (fieldsOf(text).clusterId ?? spec.clusterId) === spec.clusterId;
+  // A damaged or unreadable spec is a different problem, with a message of its own.
+  return exists(`${directory}/${layout.spec}`) &&
+    (specFieldsIn(directory).clusterId ?? spec.clusterId) === spec.clusterId;
 }
 
 function specFieldsIn(directory: string): Readonly<Record<string, unknown>> {

@@ -46,7 +46,7 @@ Deno.test("createCluster() leaves a cluster alone whose spec is damaged or lost"
 });
 
 Deno.test("createCluster() and removeCluster() do not touch a directory that is not a cluster's", async () => {
-  const files = { "a/thesis.tex": "mine", "a/cluster.json": '{"my": "config"}' };
+  const files = { "a/thesis.tex": "mine", "a/cluster.json": '{"my": "config"}', "a/creation.json": "{}" };
   using home = new ScratchHome(files);
   await assert.rejects(createCluster(request, options, toolPlatform()), /not the directory of a cluster/);
   await assert.rejects(removeCluster("a", toolPlatform()), /not the directory of a cluster/);
