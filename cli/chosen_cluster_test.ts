@@ -34,9 +34,12 @@ Deno.test("chosenCluster() does not pass over a cluster whose spec is damaged", 
   }
 });
 
-Deno.test("chosenCluster() does not pass over a renamed directory named default", async () => {
-  using _home = new ScratchHome({ "default/cluster.json": specText("apps"), "web/cluster.json": specText("web") });
-  assert.equal(await chosenCluster("default", new Map()), "default");
+Deno.test("chosenCluster() does not pass over a renamed or half-removed directory named default", async () => {
+  for (const spec of ["default/cluster.json", "default/cluster.json.removed"]) {
+    const kubeconfig = "current-context: sauropod-web\n";
+    using _home = new ScratchHome({ [spec]: specText("apps"), "web/cluster.json": specText("web"), kubeconfig });
+    assert.equal(await chosenCluster("default", new Map()), "default");
+  }
 });
 
 Deno.test("verbs that destroy something do not guess the cluster", async () => {

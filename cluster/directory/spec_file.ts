@@ -49,7 +49,7 @@ export async function readSpec(name: string, disk?: Disk): Promise<ClusterSpec |
 /** A copied or renamed directory is refused, because commands go on with `spec.name` and would change the original. */
 export function misnamedDirectory(name: string, spec: ClusterSpec): CliError {
   return failedError(`${dataDirectory(name)}/${layout.spec} belongs to cluster "${spec.name}", and is left alone`, {
-    hint: `the directory works only as ${dataDirectory(spec.name)}; snapshot restore --name makes a copy of a cluster`,
+    hint: `the directory works only as ${dataDirectory(spec.name)}; snapshot save and restore copy objects`,
   });
 }
 

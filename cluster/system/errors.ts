@@ -55,7 +55,11 @@ export function systemFailure(cause: unknown): SystemFailure {
   if (/No space left|[Qq]uota exceeded/.test(reason)) return { reason, path, way: "make room on the disk" };
   if (/Too many open files/.test(reason)) return { reason, path, way: "raise the limit: ulimit -n 65536" };
   if (/Not a directory/.test(reason)) return { reason, path, way: "move the file that is in the way" };
-  return { reason, path, way: /Permission denied/.test(reason) ? "check its owner and mode" : "make it writable" };
+  return {
+    reason,
+    path,
+    way: /Permission denied/.test(reason) ? "check the owner and mode of it and its directory" : "make it writable",
+  };
 }
 
 /** Returns whether the error came from the operating system, rather than from a bug in this program. */

@@ -11,7 +11,7 @@ const parsers: Readonly<Record<string, (pem: string) => unknown>> = {
 };
 
 /** Deno's parsers refuse text around a PEM block, which its TLS accepts. */
-const pemBlock = /-----BEGIN [^]*?-----END [A-Z ]+-----/;
+const pemBlock = /-----BEGIN (?!EC PARAMETERS)[^]*?-----END [A-Z ]+-----/;
 
 /** Returns the paths, within the cluster's directory, of its own keys and certificates that cannot be read or parsed. */
 export async function damagedPki(name: string, disk: Disk): Promise<string[]> {

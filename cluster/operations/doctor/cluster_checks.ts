@@ -3,7 +3,7 @@ import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 
 export interface ClusterFacts {
   readonly name: string;
-  /** `broken`: its spec is lost, or it or a key is unreadable. `orphaned`: its processes run without a supervisor. */
+  /** `broken`: its spec is missing, or its spec or a key is unreadable. `orphaned`: its processes run without a supervisor. */
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
   /** The unreadable files of a broken cluster. The default is its spec. */
   readonly damaged?: readonly string[];
@@ -27,8 +27,9 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       switch (state) {
         case "broken":
           return missing(
-            `It has no ${damaged.join(", ")} that could be read`,
-            `check its owner and mode, put a copy back, or deno task cluster backup restore --replace --name ${name} FILE; ` +
+            `Cannot read ${damaged.join(", ")}`,
+            "check the file's owner and mode, put a copy back, " +
+              `or deno task cluster backup restore --replace --name ${name} FILE; ` +
               `deno task cluster down --name ${name} deletes the cluster and its data`,
           );
         case "stopped":
