@@ -26,6 +26,7 @@ export interface JoinOptions {
   readonly controlPlane: boolean;
   readonly certificateKey: string | undefined;
   readonly nodeName: string | undefined;
+  readonly vxlan: boolean;
   readonly name: string;
   readonly waitMs: number;
   readonly output: "text" | "json";
@@ -35,8 +36,8 @@ export interface JoinOptions {
 /** Implements `cluster join`. Like `up`, it prints one progress line per component. */
 export async function join(options: JoinOptions): Promise<void> {
   const startedAt = performance.now();
-  const { name, waitMs, retain, nodeName = Deno.hostname().toLowerCase() } = options;
-  const request = { ...readTarget(options), name, nodeName };
+  const { name, waitMs, retain, vxlan, nodeName = Deno.hostname().toLowerCase() } = options;
+  const request = { ...readTarget(options), name, nodeName, vxlan };
   const platform = toolPlatform();
   const { onClaimed, disarm } = undoOnInterrupt(retain, "Interrupted: leaving the cluster again");
   const spec = await joinCluster(request, { waitMs, retain, onProgress: show, onClaimed }, platform).finally(disarm);

@@ -110,11 +110,15 @@ async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<
   return holders;
 }
 
-export async function statusJson(spec: ClusterSpec, platform: Platform): Promise<ClusterStatus> {
+export async function statusJson(
+  spec: ClusterSpec,
+  platform: Platform,
+  { probes = false } = {},
+): Promise<ClusterStatus> {
   const supervisor = await askSettledStatus(spec.name, platform);
   const [components, problems] = await Promise.all([
     withLeaders(spec, supervisor, platform),
-    hostProblems(spec, supervisor, platform),
+    hostProblems(spec, supervisor, platform, { probes }),
   ]);
   return {
     ...(problems.length === 0 ? {} : { problems }),

@@ -16,6 +16,7 @@ export const join = verb({
     controlPlane: { help: "also run a store member, apiserver, scheduler and controller manager here" },
     certificateKey: { value: "<key>", help: "key that decrypts the cluster's keys, for --control-plane" },
     nodeName: { value: "<name>", help: "name of this machine's Node", defaultText: "its hostname" },
+    vxlan: { help: "send pod traffic through VXLAN, even where direct routes work" },
     name: { ...nameFlag, help: "local name for the cluster" },
     wait: waitFlag,
     output: outputFlag,

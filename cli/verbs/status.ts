@@ -18,7 +18,7 @@ export const status = clusterVerb({
     if (cluster.isRemoved) (await import("../../cluster/operations/lifecycle/mod.ts")).requireMembership(cluster);
     (await import("../../cluster/operations/control/mod.ts")).requireInPlace(cluster.name);
     if (watch) await (await import("../watch_status.ts")).watchStatus(cluster, platform);
-    const state = await statusJson(cluster, platform);
+    const state = await statusJson(cluster, platform, { probes: true });
     if (output === "json") print(JSON.stringify(state, null, 2));
     else {
       const { text } = await statusTable(cluster, platform);

@@ -63,6 +63,8 @@ export const layout = {
   control: "run/control.sock",
   /** The working directory for changes to the whole cluster's network. */
   network: "run/network",
+  /** The files of the firewall probe, and one empty file for each firewall of the host that has been given rules. */
+  firewall: "run/firewall",
   /** A JSON list of the address ranges of other machines that may connect to pods. */
   peers: "run/peers.json",
   /** In a federation's hub, the list of its members on this machine, whose pods may connect to one another. */

@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
-import { findFirewallFor, workerNetworkOf } from "../host/network/pod_network.ts";
+import { workerNetworkOf } from "../host/network/pod_network.ts";
 import type { Entry } from "./_entry.ts";
 
 /** How often the pod network is reconciled. Firewall reloads and network managers silently delete rules and routes. */
@@ -21,8 +21,6 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return null;
   for (const warning of (await network.setUp()).lacking) log.warn(warning);
-  // Only one worker checks, because all share the machine's firewall.
-  if ((instance.number === 1 || spec.joined !== undefined) && spec.cni === undefined) void lookForFirewall(entry);
   let timer: Timer;
   let stopped = false;
   const scheduleReconcile = () => {
@@ -39,18 +37,4 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
       timer.cancel();
     },
   };
-}
-
-/** Checks in the background whether a firewall blocks pod traffic, and reports it in the log and `cluster status`. */
-async function lookForFirewall({ spec, instance, platform, dataDirectory, reportRole }: Entry): Promise<void> {
-  const { log } = platform;
-  try {
-    const paths = { directory: `${dataDirectory}/data/${instance.name}/firewall`, owner: dataDirectory };
-    const found = await findFirewallFor(spec, paths, platform);
-    if (found === null) return;
-    log.warn(found);
-    reportRole("", `a firewall is in the way of pods: deno task cluster logs ${instance.name}`);
-  } catch (error) {
-    log.info("cannot check whether a firewall blocks pod traffic", { error: String(error) });
-  }
 }

@@ -1,3 +1,4 @@
+import { must } from "../../base/assert.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout } from "../directory/home.ts";
@@ -5,6 +6,7 @@ import { writeTextAtomic } from "../system/files.ts";
 import { liveControl } from "../operations/control/processes.ts";
 import type { PodRoutes } from "../operations/machines/controller.ts";
 import { followRoster } from "../operations/machines/follower.ts";
+import { ownAddressOf } from "../operations/machines/readdress.ts";
 import type { VirtualIp } from "../operations/machines/virtual_ip.ts";
 import { topologyOf, workersOf } from "../model/topology.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../host/network/pod_network.ts";
@@ -54,16 +56,18 @@ function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRou
     async open(neighbour, joinedFrom) {
       const { LaunchError, addPeerRoute, addTunnelRoute } = await import("../../containers/mod.ts");
       const deps = { launcher: await launcher() };
-      const machine = joinedFrom ?? spec.listen;
+      const machine = must(ownAddressOf(spec) ?? joinedFrom, "a machine with neighbours has an address");
+      const tunnel = () => addTunnelRoute(neighbour, { machine, nodeAddress: workersOf(spec)[0]?.address }, deps);
       try {
-        await addPeerRoute(neighbour, deps).catch((error) => {
-          if (!(error instanceof LaunchError) || machine === undefined) throw error;
-          return addTunnelRoute(neighbour, { machine, nodeAddress: workersOf(spec)[0]?.address }, deps);
-        });
+        // The kernel refuses a direct route to a machine behind a router.
+        await (neighbour.needsVxlan ? tunnel() : addPeerRoute(neighbour, machine, deps).catch((error) => {
+          if (!(error instanceof LaunchError)) throw error;
+          return tunnel();
+        }));
         return null;
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
-        return `pods of ${neighbour.node} are unreachable: ${neighbour.machine} is behind a router, and VXLAN failed (${error.message})`;
+        return `pods of ${neighbour.node} are unreachable: the way to ${neighbour.machine} needs VXLAN, which failed (${error.message})`;
       }
     },
     async close(neighbour) {

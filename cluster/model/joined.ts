@@ -12,3 +12,6 @@ export interface JoinedMachine {
 
 /** A machine that leaves puts this on its Node, which the `machines` component then deletes. */
 export const leavingAnnotation = "sauropod.dev/leaving";
+
+/** If this is "true" on a joined machine's Node, all pod traffic to and from that machine uses VXLAN. */
+export const vxlanAnnotation = "sauropod.dev/vxlan";

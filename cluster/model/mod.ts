@@ -62,7 +62,7 @@ export {
 } from "./extras.ts";
 export type { Flag, Flags, Parsed, Sources } from "./flag_types.ts";
 export { hubControllers } from "./hub.ts";
-export { type JoinedMachine, leavingAnnotation } from "./joined.ts";
+export { type JoinedMachine, leavingAnnotation, vxlanAnnotation } from "./joined.ts";
 export {
   caValidityDays,
   leafValidityDays,

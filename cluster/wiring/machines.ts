@@ -3,20 +3,13 @@ import type { Certificates, Component } from "../../platform/mod.ts";
 import { storeAccess } from "../host/store_client/mod.ts";
 import {
   holdVirtualIp,
+  machineIdentity,
   type PodRoutes,
   runMembershipController,
   startMachineController,
   type VirtualIp,
 } from "../operations/machines/mod.ts";
-import {
-  apiNames,
-  type ClusterSpec,
-  hasControlPlane,
-  isWorkerOnly,
-  ownMachine,
-  podPrefix,
-  topologyOf,
-} from "../model/mod.ts";
+import { apiNames, isWorkerOnly, ownMachine } from "../model/mod.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
@@ -62,11 +55,10 @@ export function startMachinesInstance(
   }, { ...platform, client: componentClient("machines", electionTransport(context, tls)) });
   const controller = startMachineController({
     identity: {
-      podPrefix: podPrefix(spec),
+      ...machineIdentity(spec),
       get homeAddress() {
-        return firstMachineAddress(currentSpec());
+        return machineIdentity(currentSpec()).homeAddress;
       },
-      joinedAs,
     },
     routes,
     apiNames: apiNames(spec),
@@ -83,11 +75,4 @@ export function startMachinesInstance(
       await controller.stop();
     },
   };
-}
-
-function firstMachineAddress(spec: ClusterSpec): string | null {
-  const first = spec.roster === undefined
-    ? topologyOf(spec).machines.find(hasControlPlane)
-    : spec.roster.machines.find(({ isFirst }) => isFirst);
-  return first?.address ?? null;
 }

@@ -4,18 +4,18 @@ import { ipv4Bytes } from "./addresses.ts";
 import type { ClusterNetworkConfig, NetworkDeps } from "./cluster_network.ts";
 import { createPodNetwork } from "./pod_network.ts";
 
-/** The numbers of two pod CIDRs that no node uses. */
-const testWorkers = [238, 239] as const;
+/** No node has this /24. Unlike in the cluster's other reserved blocks, only its first address is local to the host. */
+const probeBlock = 238;
+/** A refused connection proves the path, so nothing has to listen here. */
 const port = 9;
-
-/** The two probes detect any firewall that drops packets, whether Docker, ufw, firewalld or manual rules. */
-const labels = { machine: "connect to the host", pod: "connect to another pod" } as const;
+const labels = { host: "connect to the host", pod: "connect to another pod" } as const;
 
 /**
- * Tests whether a host firewall blocks pods from Services or from each other. It sends packets instead of reading
- * rules, since there are many kinds of firewall. It takes milliseconds if they pass, and three seconds if not.
- * @param directory a temporary directory for the test sandboxes
- * @return a sentence with the problem and its remedy, or null if there is none
+ * Tests whether a host firewall blocks pods, in a cluster network that is set up. It sends packets from a sandbox instead
+ * of reading rules, since there are many kinds of firewall. It takes milliseconds if they pass, and three seconds if not.
+ * One probe of a cluster may run at a time.
+ * @param config.directory a temporary directory for the sandboxes
+ * @return the first destination that a pod could not reach, or null
  */
 export async function findFirewall(
   config: ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">,
@@ -23,50 +23,37 @@ export async function findFirewall(
     readonly launcher: Pick<Launcher, "runSandbox" | "signal">;
     readonly disk: Pick<Disk, "remove">;
   },
-): Promise<string | null> {
+): Promise<keyof typeof labels | null> {
   const { clusterCidr, directory, marks } = config;
-  const prefix = clusterCidr.split(".").slice(0, 2).join(".");
-  const [near, far] = testWorkers.map((worker) => {
-    return createPodNetwork({ ...config, podCidr: `${prefix}.${worker}.0/24` }, deps);
-  });
-  if (near === undefined || far === undefined) return null;
-  const [asker, asked] = [near, far].map((network) => network.nodeAddress.replace(/1$/, "2"));
+  const block = `${clusterCidr.split(".", 2).join(".")}.${probeBlock}`;
+  const network = createPodNetwork({ ...config, podCidr: `${block}.0/24` }, deps);
+  const [client, server] = [`${block}.2`, `${block}.3`];
   const sandboxes: { readonly pid: number; readonly ended: Promise<void> }[] = [];
-  const run = async (name: string, network: readonly NetworkCall[]) => {
-    const { launcher } = deps;
-    sandboxes.push(await launcher.runSandbox({ ...bareSandbox, directory: `${directory}/${name}`, network, marks }));
+  const run = async (address: string, calls: readonly NetworkCall[]) => {
+    const spec = { directory: `${directory}/${address}`, network: [...network.callsFor(address), ...calls], marks };
+    sandboxes.push(await deps.launcher.runSandbox({ ...bareSandbox, ...spec }));
+  };
+  const cleanUp = async () => {
+    await Promise.all([network.release(client), network.release(server)]);
+    await deps.disk.remove(directory, { recursive: true });
   };
   try {
-    await near.setUp();
-    await far.setUp();
-    await run("asked", far.callsFor(asked ?? ""));
-    await run("asker", [
-      ...near.callsFor(asker ?? ""),
-      { side: "sandbox", kind: "reach", label: labels.machine, address: socketAddress(near.nodeAddress, port) },
-      { side: "sandbox", kind: "reach", label: labels.pod, address: socketAddress(asked ?? "", port) },
+    await cleanUp(); // An earlier probe may have been killed.
+    await run(server, []);
+    await run(client, [
+      { side: "sandbox", kind: "reach", label: labels.host, address: socketAddress(network.nodeAddress, port) },
+      { side: "sandbox", kind: "reach", label: labels.pod, address: socketAddress(server, port) },
     ]);
     return null;
   } catch (error) {
-    if (!(error instanceof LaunchError)) throw error;
-    if (error.step === labels.machine) return explain("Services", clusterCidr);
-    if (error.step === labels.pod) return explain("each other and other networks", clusterCidr);
+    if (error instanceof LaunchError && error.step === labels.host) return "host";
+    if (error instanceof LaunchError && error.step === labels.pod) return "pod";
     throw error;
   } finally {
     await deps.launcher.signal(sandboxes.map((sandbox) => sandbox.pid), "SIGKILL");
     await Promise.all(sandboxes.map((sandbox) => sandbox.ended));
-    // In parallel, because each waits for the kernel to release its links and tables.
-    await Promise.all([near.tearDown(), far.tearDown()]);
-    await deps.disk.remove(directory, { recursive: true });
+    await cleanUp();
   }
-}
-
-function explain(whom: string, range: string): string {
-  return `A firewall of this machine keeps pods from ${whom}. Let ${range} pass: ` +
-    `ufw allow from ${range} && ufw route allow from ${range}; ` +
-    `or firewall-cmd --zone=trusted --add-source=${range}; ` +
-    `or, with Docker's rules, iptables -I FORWARD -s ${range} -j ACCEPT && iptables -I FORWARD -d ${range} -j ACCEPT; ` +
-    `or, in a table of nftables, nft insert rule inet filter forward ip saddr ${range} accept, the same with daddr, ` +
-    `and the first also for the chain input`;
 }
 
 const bareSandbox = {

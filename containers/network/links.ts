@@ -76,15 +76,18 @@ function pairMessage(
 }
 
 /** Creates a VXLAN device (RFC 7348) with address learning disabled. Fails with EEXIST if it exists. */
-export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: number }): Uint8Array<ArrayBuffer> {
-  const vxlan = { id: 1, learning: 7, port: 15 } as const;
+export function vxlanMessage(
+  link: Link,
+  { source, port, mtu }: { source: Uint8Array; port: number; mtu: number },
+): Uint8Array<ArrayBuffer> {
+  const vxlan = { id: 1, local: 4, learning: 7, port: 15 } as const;
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
     head: linkHeader(link.index),
     attributes: [...identityAttributes(link), [linkAttribute.mtu, mtu], [linkAttribute.info, [
       [infoAttribute.kind, "vxlan"],
-      [infoAttribute.data, [[vxlan.id, 1], [vxlan.learning, Uint8Array.of(0)], [
+      [infoAttribute.data, [[vxlan.id, 1], [vxlan.local, source], [vxlan.learning, Uint8Array.of(0)], [
         vxlan.port,
         Uint8Array.of(port >> 8, port),
       ]]],

@@ -4,8 +4,10 @@ export {
   type ClusterNetwork,
   type ClusterNetworkConfig,
   createClusterNetwork,
+  linkPrefixOf,
   type NetworkCapabilities,
   type NetworkDeps,
+  ownCidrs,
 } from "./cluster_network.ts";
 export { type ClusterLink, createClusterLink } from "./cluster_link.ts";
 export { findFirewall } from "./firewall.ts";

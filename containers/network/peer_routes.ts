@@ -1,4 +1,3 @@
-import type { NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
 import { type NetworkDeps, removal, routeCall } from "./cluster_network.ts";
 import {
@@ -24,9 +23,18 @@ export interface PeerRoute {
   readonly machine: string;
 }
 
-/** Idempotent. @throws {LaunchError} ENETUNREACH if a router, which has no route to the pods, is in between */
-export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
-  await launcher.changeNetwork([callFor(peer, routeCall, routeMessage)]);
+/**
+ * Idempotent.
+ * @param own this host's address in the cluster. The peer admits no other, though the link may have several.
+ * @throws {LaunchError} ENETUNREACH if a router, which has no route to the pods, is in between
+ */
+export async function addPeerRoute(
+  peer: PeerRoute,
+  own: string,
+  { launcher }: Pick<NetworkDeps, "launcher">,
+): Promise<void> {
+  const message = routeMessage({ ...routeTo(peer), source: ipv4Bytes(own) });
+  await launcher.changeNetwork([routeCall(`route ${peer.podCidr} via ${peer.machine}`, message)]);
 }
 
 export interface TunnelEnd {
@@ -41,18 +49,15 @@ export async function addTunnelRoute(
   own: TunnelEnd,
   { launcher }: Pick<NetworkDeps, "launcher">,
 ): Promise<void> {
-  const to = parseRange(peer.podCidr);
-  const gateway = ipv4Bytes(peer.machine);
+  const { to, gateway } = routeTo(peer);
   // MAC addresses are derived from the hosts' IP addresses, so no learning or exchange is needed.
   const link = { ...tunnelLink(to.address), hardwareAddress: hardwareAddress("host", ipv4Bytes(own.machine)) };
   const { index, name } = link;
   const entry = { index, address: gateway, hardwareAddress: hardwareAddress("host", gateway) };
   const source = own.nodeAddress === undefined ? [] : [{ address: ipv4Bytes(own.nodeAddress), bits: 32 }];
+  const device = vxlanMessage(link, { source: ipv4Bytes(own.machine), port: tunnelPort(to.address), mtu: tunnelMtu });
   await launcher.changeNetwork([
-    {
-      ...routeCall(`add ${name}`, vxlanMessage(link, { port: tunnelPort(to.address), mtu: tunnelMtu })),
-      unless: ["EEXIST"],
-    },
+    { ...routeCall(`add ${name}`, device), unless: ["EEXIST"] },
     ...source.map((each) => routeCall(`give ${name} its address`, addressMessage(index, each))),
     routeCall(`let ${name} forward`, forwardingMessage(index)),
     routeCall(`set ${name} up`, linkUpMessage(index)),
@@ -64,14 +69,9 @@ export async function addTunnelRoute(
 
 /** Removes a direct or VXLAN route. It is idempotent. */
 export async function removePeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
-  await launcher.changeNetwork([callFor(peer, removal, deleteRouteMessage)]);
+  await launcher.changeNetwork([removal(`remove the route to ${peer.podCidr}`, deleteRouteMessage(routeTo(peer)))]);
 }
 
-function callFor(
-  { podCidr, machine }: PeerRoute,
-  call: (label: string, message: Uint8Array) => NetworkCall,
-  encode: (route: Route) => Uint8Array,
-): NetworkCall {
-  const route = { kind: "gateway", to: parseRange(podCidr), gateway: ipv4Bytes(machine) } as const;
-  return call(`change the route to ${podCidr} via ${machine}`, encode(route));
+function routeTo({ podCidr, machine }: PeerRoute): Route & { readonly kind: "gateway" } {
+  return { kind: "gateway", to: parseRange(podCidr), gateway: ipv4Bytes(machine) };
 }

@@ -1,5 +1,5 @@
 /** The part of machine_network_test.ts that runs in its own network namespace. */
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";
@@ -179,7 +179,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   );
   await inNetworkOf(Deno.pid, "ip link set uplink0 mtu 1400");
   await withPeers(`${peer.machine}/32`, peer.podCidr);
-  await rejects(addPeerRoute(peer, { launcher }));
+  await rejects(addPeerRoute(peer, machine, { launcher }));
   for (let i = 0; i < 2; i++) await addTunnelRoute(peer, { machine, nodeAddress: "10.64.1.1" }, { launcher });
   equal(await ask(far, "10.64.9.5"), "10.64.2.7", "a pod behind the tunnel sees the pod's own address");
   equal(await askFromMachine("10.64.9.5"), "10.64.1.1");
@@ -197,7 +197,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await test(), null);
   const dropped = [{ hook: "forward", expressions: drop() }] as const;
   await launcher.changeNetwork([tableCall("drop all", replaceTableMessage("other", dropped))]);
-  match(await test() ?? "", /keeps pods from each other .* 10\.64\.0\.0\/16 -j ACCEPT/);
+  equal(await test(), "pod");
   await launcher.changeNetwork([tableCall("forget the other firewall", deleteTableMessage("other"))]);
 
   // These addresses have no owner: one in a bridge's range, one of a removed worker, and one of a Service.

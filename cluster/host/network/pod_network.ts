@@ -60,7 +60,7 @@ export async function workerNetworkOf(
  * Returns the cluster's network configuration. All processes must use the same one, as they overwrite each other's
  * rules.
  */
-function networkConfigOf(spec: ClusterSpec): ClusterNetworkConfig {
+export function networkConfigOf(spec: ClusterSpec): ClusterNetworkConfig {
   const relay = relayOf(spec);
   return {
     clusterCidr: clusterCidr(spec),
@@ -102,22 +102,6 @@ export async function readMachine(spec: ClusterSpec): Promise<Machine> {
   // The hostNetwork pods of an isolated node send from the first address of its range.
   const namespaces = spec.isolateNodes === true ? nodes.map((node) => node.podCidr.replace("/24", "")) : [];
   return { nodes, others: [...others, ...namespaces], linkedClusters: await readLinkedRanges(spec) };
-}
-
-/**
- * Tests whether another firewall on this machine blocks pod traffic.
- * @param owner the marker by which `cluster stop` finds any leftovers
- * @return a description of the problem and its fix, or null if there is none
- */
-export async function findFirewallFor(
-  spec: ClusterSpec,
-  { directory, owner }: { readonly directory: string; readonly owner: string },
-  platform: NetworkPlatform,
-): Promise<string | null> {
-  const { findFirewall } = await import("../../../containers/mod.ts");
-  const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
-  const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
-  return await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
 }
 
 /** Runs CNI DEL for the remaining pods, while their network namespaces still exist. */

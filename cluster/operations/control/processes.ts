@@ -59,7 +59,7 @@ import { inHelperScope, supervisorPlacement } from "../../host/runtime/mod.ts";
 import { readProcessTable, removeRuntimeState, sweepContainers } from "./cleanup.ts";
 import { markEnvironment } from "./cluster_mark.ts";
 import { currentDirectoryOf, holdsOnlyRemains, runningClustersOf, wasStartedIn } from "./displaced.ts";
-import { clusterNetworkOf, disconnectPods, releaseSlice } from "../../host/network/mod.ts";
+import { clusterNetworkOf, disconnectPods, releaseSlice, removeFirewallRules } from "../../host/network/mod.ts";
 import type { ClusterControl } from "./cluster_control.ts";
 
 /** Starts, queries and stops a cluster's processes from outside. The CLI and the SDK share this. */
@@ -340,11 +340,12 @@ async function networkOf(spec: ClusterSpec | null, platform: Platform): Promise<
     : await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${layout.network}`, platform);
 }
 
-/** Removes the unreachable routes that keep a stopped cluster's traffic from leaving this machine. Idempotent. */
+/** Removes the firewall rules, and the routes that keep a stopped cluster's traffic on this machine. Idempotent. */
 export async function removeRoutes(name: string, platform: Platform): Promise<void> {
   if (runningClustersOf(name).original !== null) return;
   const spec = await readSpec(name, platform.disk).catch(() => null);
   await cleanUp("the route to pods", (await networkOf(spec, platform))?.removeUnreachableRoutes(), platform);
+  if (spec !== null) await cleanUp("the firewall's rules", removeFirewallRules(spec, platform), platform);
 }
 
 /** Removes the cluster's files and frees its addresses. Its processes must have exited. Idempotent. */

@@ -35,7 +35,6 @@ const cluster: ClusterFacts = {
   name: "demo",
   state: "running",
   notReady: [],
-  firewall: null,
   certificate: { file: "pki/admin.crt", endsAt: now + 200 * day },
   now,
 };
@@ -113,7 +112,7 @@ const machineCases: readonly Case<MachineFacts>[] = [
   { check: "kubectl", lacks: { kubectl: "v1.30.2" }, state: "limited", says: /from 1\.35 to 1\.37/ },
 ];
 const clusterCases: readonly Case<ClusterFacts>[] = [
-  ...(["clock", "address", "disk", "certificates", "backups"] as const).map((check) => {
+  ...(["clock", "address", "disk", "certificates", "backups", "firewall"] as const).map((check) => {
     const problems = [{ check, cause: "the cause", cure: "the cure" }];
     return { check, lacks: { problems }, state: "missing", says: /the cause the cure/ } as const;
   }),
@@ -122,7 +121,6 @@ const clusterCases: readonly Case<ClusterFacts>[] = [
   { check: "health", lacks: { state: "unresponsive" }, state: "missing", says: /stop --name demo/ },
   { check: "health", lacks: { state: "stopped" }, state: "ok", says: /stopped/ },
   { check: "health", lacks: { notReady: ["store-1"] }, state: "missing", says: /logs --name demo store-1/ },
-  { check: "firewall", lacks: { firewall: "ufw allow" }, state: "missing", says: /ufw allow/ },
   {
     check: "certificates",
     lacks: { certificate: { file: "pki/etcd.crt", endsAt: now + 9 * day } },

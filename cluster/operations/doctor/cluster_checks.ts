@@ -8,8 +8,6 @@ export interface ClusterFacts {
   /** The unreadable files of a broken cluster. The default is its spec. */
   readonly damaged?: readonly string[];
   readonly notReady: readonly string[];
-  /** Describes the firewall rule that blocks traffic between its pods, with the remedy; null if there is none. */
-  readonly firewall: string | null;
   /** The certificate that expires first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;
   readonly problems?: readonly HostProblem[];
@@ -50,14 +48,10 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
-  ...(["clock", "address", "disk", "backups"] as const).map((name): Check<ClusterFacts> => ({
+  ...(["clock", "address", "disk", "backups", "firewall"] as const).map((name): Check<ClusterFacts> => ({
     name,
     judge: ({ problems = [] }) => findingsOf(problems, name),
   })),
-  {
-    name: "firewall",
-    judge: ({ firewall }) => firewall === null ? [] : missing("Another firewall is in the way of pods", firewall),
-  },
   {
     name: "certificates",
     judge({ name, state, certificate, now, problems = [] }) {

@@ -1,4 +1,4 @@
-/** Detects problems of the host's clock, address, disk and backup directory, for `status` and `doctor`. */
+/** Detects problems of the host's clock, address, disk, firewall and backups, for `status` and `doctor`. */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Lease, Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -12,9 +12,10 @@ import { backupProblem, runningClustersOf, type SupervisorStatus } from "../cont
 import { addressProblem } from "../machines/mod.ts";
 import { type ClusterSpec, hasOtherMachines, isWorkerOnly, topologyOf, workersOf } from "../../model/mod.ts";
 import { invalidCertificate } from "../../host/pki/mod.ts";
+import { networkProblems } from "./network_problems.ts";
 
 export interface HostProblem {
-  readonly check: "clock" | "address" | "disk" | "certificates" | "backups" | "supervisor";
+  readonly check: "clock" | "address" | "disk" | "certificates" | "backups" | "firewall" | "supervisor";
   readonly cause: string;
   readonly cure: string;
 }
@@ -33,11 +34,12 @@ const diskFullInodes = 16;
 const diskPressureInodes = 0.01;
 const responseMs = 3_000;
 
-/** @param status null if the cluster is not running */
+/** @param status null if the cluster is not running @param options.probes whether to send packets between pods */
 export async function hostProblems(
   spec: ClusterSpec,
   status: SupervisorStatus | null,
   platform: Platform,
+  { probes = false } = {},
 ): Promise<HostProblem[]> {
   const addressIssue = addressProblem(spec);
   const found: (HostProblem | null)[] = [
@@ -56,6 +58,10 @@ export async function hostProblems(
         () => null,
       );
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
+    }
+    // The probe writes files, and would only repeat what a lost address or a stopped component explains.
+    if (probes && !found.some(Boolean) && status.components.every(({ ready }) => ready)) {
+      found.push(...await networkProblems(spec, platform));
     }
     if (spec.backupSchedule && !isWorkerOnly(spec)) {
       const problem = await backupProblem(spec, platform.disk);

@@ -1,12 +1,10 @@
 import { X509Certificate } from "node:crypto";
 import { readText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { currentUid, DeadlineError, isAlive } from "../../system/mod.ts";
+import { DeadlineError, isAlive } from "../../system/mod.ts";
 import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import { askSettledStatus, recordedProcesses } from "../control/mod.ts";
-import { findFirewallFor } from "../../host/network/mod.ts";
 import { damagedPki } from "../../host/pki/mod.ts";
-import { type ClusterSpec, hasPodNetwork, isRootless } from "../../model/mod.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 import { hostProblems } from "./host_problems.ts";
 
@@ -17,7 +15,7 @@ export async function readClusters(platform: Platform): Promise<ClusterFacts[]> 
 
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
   const spec = await readSpec(name, platform.disk).catch(() => null);
-  const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
+  const facts = { name, notReady: [], certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
   const damaged = await damagedPki(name, platform.disk);
   if (damaged.length > 0) return { ...facts, state: "broken", damaged };
@@ -26,7 +24,7 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     throw error;
   });
   if (status === "unresponsive") return { ...facts, state: status };
-  const problems = await hostProblems(spec, status, platform);
+  const problems = await hostProblems(spec, status, platform, { probes: true });
   if (status === null) {
     const isOrphaned = problems.some(({ check }) => check === "supervisor") ||
       (await recordedProcesses(dataDirectory(name))).some(isAlive);
@@ -37,17 +35,8 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     problems,
     state: "running",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
-    firewall: await findFirewall(spec, platform),
     certificate: await firstToExpire(`${dataDirectory(name)}/${layout.pki}`, platform),
   };
-}
-
-/** Rootless clusters are skipped, because their network namespace has no other firewall. */
-async function findFirewall(spec: ClusterSpec, platform: Platform): Promise<string | null> {
-  if (!hasPodNetwork(spec) || isRootless(spec) || currentUid() !== 0) return null;
-  const directory = `${dataDirectory(spec.name)}/${layout.run}/doctor`;
-  return await findFirewallFor(spec, { directory, owner: dataDirectory(spec.name) }, platform)
-    .catch(() => null); // A kubelet that just started may be running the same test.
 }
 
 async function firstToExpire(directory: string, { disk }: Platform): Promise<ClusterFacts["certificate"]> {

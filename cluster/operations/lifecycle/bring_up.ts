@@ -55,6 +55,7 @@ import {
   processesOf,
 } from "../../model/mod.ts";
 import { reserveSlice, unavailableMappings, withFreePort } from "../../host/network/mod.ts";
+import { requirePodTraffic } from "./pod_traffic.ts";
 import { provision, type UpRequest } from "./provision.ts";
 import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
@@ -133,7 +134,8 @@ async function create(
     await writeCreation(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform, options);
-    await waitReady(spec, startedAt, options, platform);
+    const ready = waitReady(spec, startedAt, options, platform);
+    await requirePodTraffic(spec, { ...options, ready, isNew: true }, platform);
     await warnAboutHost(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
   } catch (error) {
@@ -260,11 +262,12 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
   );
-  await withNodeLeasesRenewed(
+  const ready = withNodeLeasesRenewed(
     nodes,
     { ...platform, client: adminClient(spec, platform) },
     () => waitReady(spec, startedAt, options, platform),
   );
+  await requirePodTraffic(spec, { ...options, ready, isNew: creation !== null }, platform);
   await warnAboutHost(spec, options, platform);
   await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);

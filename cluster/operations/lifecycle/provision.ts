@@ -59,7 +59,6 @@ import {
   readUsedCidrs,
   requireLoopback,
   whyNotFree,
-  withBestProxyMode,
   withHostPorts,
 } from "../../host/network/mod.ts";
 import { writeIdentities } from "../../host/pki/mod.ts";
@@ -354,7 +353,7 @@ export async function provision(
     cni,
     hollowNodes: request.hollowNodes,
     addOns: unlessEmpty(addOns),
-    proxyMode: request.proxyMode,
+    proxyMode: request.proxyMode ?? (choice.hasNftables && hasOwnPodNetwork({ runtime, cni }) ? "nft" : undefined),
     advertisesToPods: hasPodNetwork({ runtime }) || undefined,
     schedulerProfiles: request.schedulerProfiles,
     timers: request.timers,
@@ -381,10 +380,8 @@ export async function provision(
   if (apiServer.files.size > 0) await disk.mkdir(`${directory}/${layout.config}`);
   for (const [file, text] of apiServer.files) await writeText(disk, `${directory}/${layout.config}/${file}`, text);
   await writeSpec(directory, spec, disk);
-  // Run both concurrently, as the firewall test mostly waits. Both must settle before a failure removes the directory.
-  const steps = [withBestProxyMode(spec, choice.hasNftables), writeIdentities(spec)] as const;
-  await Promise.allSettled(steps);
-  return (await Promise.all(steps))[0];
+  await writeIdentities(spec);
+  return spec;
 }
 
 function unlessEmpty<T extends object>(value: T): T | undefined {

@@ -11,15 +11,7 @@ import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { unseal, writeConfiguration } from "./key_distribution.ts";
 import { failedError, notReadyError, sourceAddressFor, usageError } from "../../system/mod.ts";
 import { type Claims, layout, writeSpec } from "../../directory/mod.ts";
-import {
-  claimGivenSlice,
-  isFree,
-  overlap,
-  pickPort,
-  readUsedCidrs,
-  whyNotHoldable,
-  withBestProxyMode,
-} from "../../host/network/mod.ts";
+import { claimGivenSlice, isFree, overlap, pickPort, readUsedCidrs, whyNotHoldable } from "../../host/network/mod.ts";
 import { clusterCidr, type ClusterSpec } from "../../model/mod.ts";
 import type { MachineControl } from "./control.ts";
 import {
@@ -33,7 +25,7 @@ import { discoverCa, type JoinTarget, requireClockWithin, unknownToken } from ".
 import { prepareMembers, rosterAt, withRoster } from "./follower.ts";
 import { directClient, type PublishedRoster } from "./roster_object.ts";
 import { fetchKeys, installKeys } from "./shared_keys.ts";
-import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
+import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
 
@@ -42,6 +34,8 @@ export interface JoinRequest extends JoinTarget {
   readonly nodeName: string;
   /** If set, the machine joins as a control plane. */
   readonly certificateKey?: string | undefined;
+  /** Uses VXLAN from the start, without trying direct routes. */
+  readonly vxlan?: boolean;
 }
 
 /** The allowed clock skew between control planes, which accept each other's certificates, tokens and deadlines. */
@@ -60,7 +54,7 @@ export async function provisionJoined(
   control: MachineControl,
 ): Promise<ClusterSpec> {
   const { platform } = control;
-  const { name, nodeName, server, token, certificateKey } = request;
+  const { name, nodeName, server, token, certificateKey, vxlan = false } = request;
   checkNodeName(nodeName);
   const { hasNftables } = await requireIsolation();
   const discovered = await discoverCa(request, { ...platform, callHttps });
@@ -111,21 +105,25 @@ export async function provisionJoined(
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
-  const number = await registerNode({ ...candidate, server, ca, directory }, tokenClient, platform);
+  const number = await registerNode({ ...candidate, server, ca, directory, vxlan }, tokenClient, platform);
   const localSpec = {
     ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
     ...controlPlane,
+    ...hasNftables && { proxyMode: "nft" as const },
   };
   const spec = published === null ? localSpec : withRoster(localSpec, published);
   await prepareMembers(control, [], spec);
   await writeSpec(directory, spec, platform.disk);
   onFailure.move(); // From here on, removing the directory also deregisters the machine.
-  return await withBestProxyMode(spec, hasNftables);
+  return spec;
 }
 
 /** Creates the Node, and gets its certificates. @returns the worker's number */
 async function registerNode(
-  { name: node, address, server, ca, directory }: Candidate & Record<"server" | "ca" | "directory", string>,
+  { name: node, address, server, ca, directory, vxlan }:
+    & Candidate
+    & Record<"server" | "ca" | "directory", string>
+    & { readonly vxlan: boolean },
   tokenClient: RestClient,
   platform: Platform,
 ): Promise<number> {
@@ -142,6 +140,7 @@ async function registerNode(
   using client = directClient([server], { tls: { ca, ...own } }, platform);
   await makeNode(client, { name: node, address }, platform.timers);
   try {
+    await setVxlan(client, node, vxlan);
     const podCidr = await awaitPodCidr(client, node, platform);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
     const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);

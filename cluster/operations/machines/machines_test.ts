@@ -6,7 +6,7 @@ import { authorityHash } from "./authority_hash.ts";
 import { discoverCa, requireClockWithin } from "./discovery.ts";
 import { sharedSpec } from "./join_objects.ts";
 import { hasOwnRange, highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
-import { leavingAnnotation } from "../../model/joined.ts";
+import { leavingAnnotation, vxlanAnnotation } from "../../model/joined.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
 
@@ -30,13 +30,13 @@ Deno.test("planMachines() gives each machine that joins a range of its own, and 
     node("d", undefined, "192.168.1.4"),
     node("gone", "10.64.9.0/24", "192.168.1.5", true),
   ];
-  const b = { node: "b", podCidr: "10.64.237.0/24", machine: "192.168.1.2" };
+  const b = { node: "b", podCidr: "10.64.237.0/24", machine: "192.168.1.2", needsVxlan: false };
   assert.deepEqual(planMachines(nodes, first), {
     assignments: [{ node: "c", podCidr: "10.64.236.0/24" }, { node: "d", podCidr: "10.64.235.0/24" }],
     leaving: ["gone"],
     neighbours: [b],
   });
-  const home = { node: "worker-1", podCidr: "10.64.1.0/24", machine: "192.168.1.1" };
+  const home = { node: "worker-1", podCidr: "10.64.1.0/24", machine: "192.168.1.1", needsVxlan: false };
   assert.deepEqual(planMachines(nodes, { ...first, joinedAs: "b" }), {
     assignments: planMachines(nodes, first).assignments,
     leaving: ["gone"],
@@ -45,6 +45,18 @@ Deno.test("planMachines() gives each machine that joins a range of its own, and 
   assert.deepEqual(planMachines(nodes, { ...first, homeAddress: null, joinedAs: "b" }).neighbours, []);
   const asC = planMachines([...nodes, node("c", "10.64.236.0/24", "192.168.1.3")], { ...first, joinedAs: "c" });
   assert.deepEqual(asC.neighbours, [home, b]);
+});
+
+Deno.test("planMachines() uses VXLAN at both ends of each pair of machines in which one asks for it", () => {
+  const b = node("b", "10.64.237.0/24", "192.168.1.2");
+  const asking = {
+    ...b,
+    metadata: { name: "b", annotations: { ...b.metadata.annotations, [vxlanAnnotation]: "true" } },
+  };
+  const nodes = [node("worker-1", "10.64.1.0/24"), asking, node("c", "10.64.236.0/24", "192.168.1.3")];
+  const tunnelsOf = (joinedAs: string | null) =>
+    planMachines(nodes, { ...first, joinedAs }).neighbours.flatMap((each) => each.needsVxlan ? [each.node] : []);
+  assert.deepEqual([null, "b", "c"].map(tunnelsOf), [["b"], ["worker-1", "c"], ["b"]]);
 });
 
 Deno.test("planMachines() routes nothing to a Node whose address or range would harm the other machines", () => {

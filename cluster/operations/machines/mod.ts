@@ -8,6 +8,8 @@ export { type JoinRequest, provisionJoined } from "./join.ts";
 export { clusterInfo, joinConfig, joinedSpec, joinObjects, sharedSpec } from "./join_objects.ts";
 export { applyConfiguration, machinesBehind, readConfiguration, seal } from "./key_distribution.ts";
 export { runMembershipController } from "./membership_controller.ts";
+export { machineIdentity } from "./neighbours.ts";
+export { connectToMachines, unreachableMachines } from "./pod_traffic.ts";
 export { awaitPodCidr, makeNode, workerNumberOf } from "./node.ts";
 export { faultToleranceText, type MachineRow, machineRows, readOverview, requireOthersStopped } from "./overview.ts";
 export { addressProblem, isPublishing, ownAddressOf, withAddresses } from "./readdress.ts";

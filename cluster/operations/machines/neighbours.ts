@@ -1,6 +1,13 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { isIpv4 } from "../../../api/names.ts";
-import { leavingAnnotation } from "../../model/mod.ts";
+import {
+  type ClusterSpec,
+  hasControlPlane,
+  leavingAnnotation,
+  podPrefix as podPrefixOf,
+  topologyOf,
+  vxlanAnnotation,
+} from "../../model/mod.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
 export interface MachineIdentity {
@@ -18,6 +25,8 @@ export interface Neighbour {
   /** A /24, such as `10.64.237.0/24`. */
   readonly podCidr: string;
   readonly machine: string;
+  /** Whether either end asks for VXLAN. Both ends read this from the same Nodes, and so agree. */
+  readonly needsVxlan: boolean;
 }
 
 export interface MachinePlan {
@@ -40,6 +49,7 @@ export function planMachines(
   const assignments: { node: string; podCidr: string }[] = [];
   const leaving: string[] = [];
   const neighbours: Neighbour[] = [];
+  const tunnelled = new Set(nodes.filter(asksForVxlan).map(({ metadata }) => metadata?.name ?? ""));
   for (const { metadata, spec } of nodes) {
     const node = metadata?.name ?? "";
     const podCidr = spec?.podCIDR ?? "";
@@ -50,7 +60,8 @@ export function planMachines(
       // the Service range, to hijack traffic.
       if (!isNodeRange(podCidr, podPrefix) || node === joinedAs || owners.get(podCidr) !== node) continue;
       const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
-      if (machine !== null && isMachineAddress(machine, podPrefix)) neighbours.push({ node, podCidr, machine });
+      if (machine === null || !isMachineAddress(machine, podPrefix)) continue;
+      neighbours.push({ node, podCidr, machine, needsVxlan: tunnelled.has(node) || tunnelled.has(joinedAs ?? "") });
     } else if (joinedFrom !== undefined) {
       const number = firstFree((each) => usedCidrs.has(rangeOf(each)));
       if (number === null) continue;
@@ -59,6 +70,18 @@ export function planMachines(
     }
   }
   return { assignments, leaving, neighbours };
+}
+
+export function asksForVxlan({ metadata }: Readonly<Node>): boolean {
+  return metadata?.annotations?.[vxlanAnnotation] === "true";
+}
+
+/** Derives this machine's identity from its current spec. */
+export function machineIdentity(spec: ClusterSpec): MachineIdentity {
+  const first = spec.roster === undefined
+    ? topologyOf(spec).machines.find(hasControlPlane)
+    : spec.roster.machines.find(({ isFirst }) => isFirst);
+  return { podPrefix: podPrefixOf(spec), homeAddress: first?.address ?? null, joinedAs: spec.joined?.node ?? null };
 }
 
 function isNodeRange(podCidr: string, podPrefix: string): boolean {

@@ -6,7 +6,7 @@ import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform, Timers } from "../../../platform/mod.ts";
 import { failedError, notReadyError } from "../../system/mod.ts";
-import { isReady, leavingAnnotation } from "../../model/mod.ts";
+import { isReady, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
 type NodeObject = Node & KubeObject;
@@ -51,6 +51,11 @@ export async function makeNode(
     }
     await timers.sleep(pollIntervalMs);
   }
+}
+
+export async function setVxlan(client: RestClient, name: string, isUsed: boolean): Promise<void> {
+  const annotations = { [vxlanAnnotation]: isUsed ? "true" : null };
+  await client.patch(nodes, { name }, "merge", { metadata: { annotations } });
 }
 
 /** Returns the worker number of a pod CIDR, such as 237 for `10.64.237.0/24`. */

@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
+import { createDenoPlatform } from "../../../platform/deno/mod.ts";
+import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { parseSpec } from "../../directory/mod.ts";
+import { findOnPath, runCommand } from "../../system/mod.ts";
+import { ScratchHome, specText } from "../../testing.ts";
+import { allowPodTraffic, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
+import { clusterNetworkOf } from "./pod_network.ts";
+
+inOwnNetwork(import.meta.url, () => {
+  const name = "allowPodTraffic() overrides a DROP policy but no explicit rule, and its rules are removed exactly";
+  Deno.test(skipIf(requires("iptables"), name), async () => {
+    const platform = createDenoPlatform({ component: "test", logLevel: "error" });
+    const spec = { ...parseSpec(specText("demo"), "spec"), runtime: "container" } as const;
+    using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
+    const home = scratch.path;
+    // Hide firewall-cmd, which would reach the host's daemon from this namespace.
+    await Deno.symlink(await findOnPath("iptables") ?? "", `${home}/iptables`);
+    Deno.env.set("PATH", home);
+    const iptables = async (line: string) => {
+      const { code, stdout, stderr } = await runCommand({ program: "iptables", args: line.split(" ") }, platform);
+      assert.equal(code, 0, stderr);
+      return stdout;
+    };
+    try {
+      assert.equal(await allowPodTraffic(spec, platform), null);
+      assert.doesNotMatch(await iptables("-S"), /sauropod/);
+
+      await iptables("-P FORWARD DROP");
+      const likeDocker = await iptables("-S");
+      assert.equal(await allowPodTraffic(spec, platform), null);
+      assert.equal((await iptables("-S")).match(/^-A FORWARD .*sauropod/gm)?.length, 2);
+      assert.doesNotMatch(await iptables("-S INPUT"), /sauropod/);
+      await removeFirewallRules(spec, platform);
+      assert.equal(await iptables("-S"), likeDocker);
+
+      await iptables("-P INPUT DROP");
+      assert.equal(await allowPodTraffic(spec, platform), null);
+      await iptables("-I FORWARD -j REJECT --reject-with icmp-host-prohibited");
+      const before = await iptables("-S");
+      assert.match((await allowPodTraffic(spec, platform))?.cause ?? "", /keeps pods from each other/);
+      assert.equal(await iptables("-S"), before);
+      await iptables("-I INPUT -j REJECT --reject-with icmp-host-prohibited");
+      assert.match((await probeFirewall(spec, platform))?.cause ?? "", /keeps pods from Services/);
+    } finally {
+      await (await clusterNetworkOf(spec, `${home}/network`, platform))?.tearDown();
+    }
+  });
+});

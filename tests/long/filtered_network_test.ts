@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import { type Machine, shell, subnet } from "../../experiments/machines.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { eventually, makeNetwork } from "../machines/network.ts";
+
+/** Drops what a machine sends, as a cloud's network does. @param match an nftables expression */
+function dropFrom({ name }: Machine, match: string): Promise<string> {
+  return shell(`nft -f - <<EOF
+    table netdev cloud { chain ${name} { type filter hook ingress device port-${name} priority 0; ${match} drop; }; }
+EOF`);
+}
+
+asRootInOwnNetwork(import.meta.url, () => {
+  const name = "join falls back to VXLAN where pods' addresses are dropped, and status notices when that fails too";
+  Deno.test(skipIf(requires("nft", "iptables"), name), async () => {
+    await using network = await makeNetwork();
+    const [a, b] = [await network.add("filtered-a"), await network.add("filtered-b")];
+    // The cluster's address is the link's second one, which the kernel would not choose as a source.
+    a.address = `${subnet}.100`;
+    await shell(`${a.enter} sh -ec 'ip address add ${a.address}/24 dev cable; iptables -P FORWARD DROP'`);
+    await a.up("--control-planes", "1", "--workers", "1", "--addons", "none");
+    await dropFrom(b, `ip saddr != ${b.address}`);
+    assert.match(await b.join(await a.invite()), /by a direct route: trying VXLAN/);
+    for (const machine of [a, b]) assert.match(await shell(`${machine.enter} ip route`), /via \S+ dev sp-x/);
+    await eventually("a to report no problem", async () => (await a.run(["status"])).code === 0);
+
+    await dropFrom(b, "ip protocol udp");
+    const { code, stdout } = await a.run(["status"]);
+    assert.equal(code, 3);
+    assert.match(stdout, /does not pass between this machine and filtered-b .*\n.*UDP port 85\d\d/);
+    await b.ok("leave");
+    const refused = await b.run([...await a.invite(), "--node-name", "again", "--vxlan", "--wait", "20s"]);
+    assert.match(refused.stderr, /does not pass between this machine and worker-1/);
+    assert.equal(refused.code, 3);
+
+    await a.ok("down");
+    assert.doesNotMatch(await shell(`${a.enter} iptables -S`), /sauropod/);
+  });
+});
