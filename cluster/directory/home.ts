@@ -63,7 +63,7 @@ export const layout = {
   control: "run/control.sock",
   /** The working directory for changes to the whole cluster's network. */
   network: "run/network",
-  /** The files of the firewall probe, and one empty file for each firewall of the host that has been given rules. */
+  /** The files of the firewall probe, and the record of a change to firewalld. */
   firewall: "run/firewall",
   /** A JSON list of the address ranges of other machines that may connect to pods. */
   peers: "run/peers.json",

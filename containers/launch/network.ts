@@ -18,7 +18,7 @@ export function openSockets(steps: Steps, calls: readonly NetworkCall[], side: N
     if (call.side !== side || sockets.has(kindOf(call))) continue;
     const [family, type, protocol] = call.kind === "netlink"
       ? [AF.NETLINK, SOCK.RAW, call.family]
-      : [call.kind === "packet" ? AF.PACKET : AF.INET, call.kind === "reach" ? SOCK.STREAM : SOCK.DGRAM, 0];
+      : [call.kind === "packet" ? AF.PACKET : AF.INET, isTcp(call) ? SOCK.STREAM : SOCK.DGRAM, 0];
     const label = `open a socket in the ${side}'s network`;
     const socket = steps.must(label, "socket", family, type | SOCK.CLOEXEC, protocol);
     steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_RCVTIMEO, words(ackTimeoutSeconds, 0), 16);
@@ -33,9 +33,11 @@ export function addNetworkCalls(steps: Steps, calls: readonly NetworkCall[], soc
     const socket = sockets.get(kindOf(call));
     if (socket === undefined) throw new RangeError(`${call.label}: there is no ${call.side} here`);
     if (call.kind === "ioctl") steps.must(call.label, "ioctl", socket, call.request, call.argument);
-    else if (call.kind === "reach") {
-      steps.must(call.label, "connect", socket, call.address, call.address.length);
-      steps.unless("ECONNREFUSED");
+    else if (call.kind === "reach") steps.must(call.label, "connect", socket, call.address, call.address.length);
+    else if (call.kind === "listen") {
+      steps.must(call.label, "bind", socket, call.address, call.address.length);
+      steps.unless("EADDRINUSE"); // The program that has the port accepts the connection just as well.
+      steps.must(call.label, "listen", socket, 1);
     } else if (call.kind === "packet") {
       const { message, address } = call;
       steps.must(call.label, "sendto", socket, message, message.length, 0, address, address.length);
@@ -54,8 +56,12 @@ function sendMessage(steps: Steps, socket: Call, { label, message }: NetworkCall
   steps.mustBeZero(label, addressOf(answer, errorOffset));
 }
 
-/** Returns the key under which calls share a socket. A call that connects gets its own. */
+/** Returns the key under which calls share a socket. A TCP call gets its own. */
 function kindOf(call: NetworkCall): string {
-  const own = call.kind === "netlink" ? call.family : call.kind === "reach" ? call.label : "";
+  const own = call.kind === "netlink" ? call.family : isTcp(call) ? call.label : "";
   return `${call.side} ${call.kind} ${own}`;
+}
+
+function isTcp({ kind }: NetworkCall): boolean {
+  return kind === "reach" || kind === "listen";
 }

@@ -87,11 +87,17 @@ function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoo
 
 function configureNetwork(steps: Steps, self: Call, { network }: SandboxSpec): void {
   if (network.length === 0) return;
-  const hostSockets = openSockets(steps, network, "host");
+  const sockets = [...openSockets(steps, network, "host")];
+  for (const call of network) {
+    if (call.kind !== "listen" || call.networkOf === undefined) continue;
+    steps.must(call.label, "setns", openFile(steps, `/proc/${call.networkOf}/ns/net`, O.RDONLY), CLONE.NEWNET);
+    sockets.push(...openSockets(steps, [call], "sandbox"));
+  }
   const namespace = openFile(steps, "ns/net", O.RDONLY, self);
   steps.must("open the sandbox's network namespace", "dup3", namespace, sandboxNetworkFd, O.CLOEXEC);
   steps.must("enter the sandbox's network", "setns", sandboxNetworkFd, CLONE.NEWNET);
-  addNetworkCalls(steps, network, new Map([...hostSockets, ...openSockets(steps, network, "sandbox")]));
+  const own = network.filter((call) => !("networkOf" in call));
+  addNetworkCalls(steps, network, new Map([...sockets, ...openSockets(steps, own, "sandbox")]));
 }
 
 function sysctlPath(name: string): string {

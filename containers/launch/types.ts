@@ -31,8 +31,10 @@ export type NetworkCall =
     /** A netlink message that requests an ack. `family` is 0 for NETLINK_ROUTE or 12 for NETLINK_NETFILTER. */
     | { readonly kind: "netlink"; readonly family: number; readonly message: Uint8Array }
     | { readonly kind: "ioctl"; readonly request: number; readonly argument: Uint8Array }
-    /** A TCP connect to a struct sockaddr_in, to test reachability. A refused connection counts as success. */
+    /** A TCP connect to a struct sockaddr_in, to test reachability. */
     | { readonly kind: "reach"; readonly address: Uint8Array }
+    /** Listens for `reach` until the last call. On the sandbox side, `networkOf` names another sandbox by its PID. */
+    | { readonly kind: "listen"; readonly address: Uint8Array; readonly networkOf?: number }
     /** One link-layer frame, without its header, to a struct sockaddr_ll. */
     | { readonly kind: "packet"; readonly address: Uint8Array; readonly message: Uint8Array }
   );

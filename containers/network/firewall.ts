@@ -6,7 +6,6 @@ import { createPodNetwork } from "./pod_network.ts";
 
 /** No node has this /24. Unlike in the cluster's other reserved blocks, only its first address is local to the host. */
 const probeBlock = 238;
-/** A refused connection proves the path, so nothing has to listen here. */
 const port = 9;
 const labels = { host: "connect to the host", pod: "connect to another pod" } as const;
 
@@ -31,7 +30,9 @@ export async function findFirewall(
   const sandboxes: { readonly pid: number; readonly ended: Promise<void> }[] = [];
   const run = async (address: string, calls: readonly NetworkCall[]) => {
     const spec = { directory: `${directory}/${address}`, network: [...network.callsFor(address), ...calls], marks };
-    sandboxes.push(await deps.launcher.runSandbox({ ...bareSandbox, ...spec }));
+    const sandbox = await deps.launcher.runSandbox({ ...bareSandbox, ...spec });
+    sandboxes.push(sandbox);
+    return sandbox.pid;
   };
   const cleanUp = async () => {
     await Promise.all([network.release(client), network.release(server)]);
@@ -39,10 +40,14 @@ export async function findFirewall(
   };
   try {
     await cleanUp(); // An earlier probe may have been killed.
-    await run(server, []);
+    const networkOf = await run(server, []);
+    const [host, pod] = [socketAddress(network.nodeAddress, port), socketAddress(server, port)];
+    // Both targets listen, because a refusal could also come from a firewall's REJECT.
     await run(client, [
-      { side: "sandbox", kind: "reach", label: labels.host, address: socketAddress(network.nodeAddress, port) },
-      { side: "sandbox", kind: "reach", label: labels.pod, address: socketAddress(server, port) },
+      { side: "host", kind: "listen", label: "listen on the host", address: host },
+      { side: "sandbox", kind: "listen", label: "listen in another pod", address: pod, networkOf },
+      { side: "sandbox", kind: "reach", label: labels.host, address: host },
+      { side: "sandbox", kind: "reach", label: labels.pod, address: pod },
     ]);
     return null;
   } catch (error) {
@@ -64,6 +69,7 @@ const bareSandbox = {
   sysctls: {},
   users: null,
   cgroups: [],
+  endsWithLauncher: true,
 } as const;
 
 /** struct sockaddr_in */

@@ -37,7 +37,8 @@ function testInChild(file: string, reason: string | null): void {
     const flags = ["--allow-all", "--no-check", "--quiet", "--unstable-net"];
     const { success, stdout, stderr } = await new Deno.Command("unshare", {
       args: unshareArgs(Deno.execPath(), "test", ...flags, new URL(file).pathname),
-      env: { [ownNetworkVariable]: "own", NO_COLOR: "1" },
+      // D-Bus crosses network namespaces, so firewall-cmd would change the host's firewall.
+      env: { [ownNetworkVariable]: "own", NO_COLOR: "1", DBUS_SYSTEM_BUS_ADDRESS: "unix:path=/nonexistent" },
     }).output();
     const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("\n");
     if (!success || !ranToItsEnd(output)) throw new Error(output);

@@ -5,11 +5,12 @@
 import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
-import { clusterCidr, type ClusterSpec, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
+import { clusterCidr, type ClusterSpec, hasOtherMachines, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
 import { exists, findOnPath, runCommand } from "../../system/mod.ts";
 import { clusterNetworkOf, createNetworkLauncher, networkConfigOf } from "./pod_network.ts";
 
 export interface FirewallProblem {
+  readonly blocked: "host" | "pod";
   readonly cause: string;
   readonly cure: string;
 }
@@ -25,13 +26,13 @@ export async function probeFirewall(spec: ClusterSpec, platform: Platform): Prom
   const owner = await platform.disk.realPath(dataDirectory(spec.name));
   const directory = `${owner}/${layout.firewall}`;
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
-  // With this mark, `stop` finds the sandboxes of a probe that was killed.
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
   const blocked = await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
   if (blocked === null) return null;
   const range = clusterCidr(spec);
   const [whom, chain] = blocked === "host" ? ["Services and nodes", "input"] : ["each other", "forward"];
   return {
+    blocked,
     cause: `A firewall of this machine keeps pods from ${whom}`,
     cure: `let ${range} pass its ${chain} chain, such as by nft insert rule inet filter ${chain} ip saddr ${range} ` +
       `accept, and the same with daddr; an ordinary user's cluster needs no rule`,
@@ -45,76 +46,67 @@ export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Pr
   await (await clusterNetworkOf(spec, `${directory}/launcher`, platform))?.setUp();
   const problem = await probeFirewall(spec, platform);
   if (problem === null) return null;
-  let hasChanged = false;
-  for (const firewall of firewalls) {
-    for (const rule of await firewall.rules(spec)) {
-      if (!await firewall.lacks(rule, platform)) continue;
-      // The record comes first, so that `down` finds the rule even if this command is killed.
-      await writeText(platform.disk, recordOf(spec, firewall), "");
-      hasChanged = await run(firewall.program, firewall.add(rule), platform) !== null || hasChanged;
-    }
-  }
-  return hasChanged ? await probeFirewall(spec, platform) : problem;
+  const added = [await addIptablesRules(spec, platform), await trustInFirewalld(spec, platform)];
+  return added.includes(true) ? await probeFirewall(spec, platform) : problem;
 }
 
-/** Removes what {@linkcode allowPodTraffic} added, and runs no program if it added nothing. Idempotent. */
+/** Removes what {@linkcode allowPodTraffic} added. Idempotent. */
 export async function removeFirewallRules(spec: ClusterSpec, platform: Platform): Promise<void> {
-  for (const firewall of firewalls.filter((each) => exists(recordOf(spec, each)))) {
-    for (const rule of await firewall.rules(spec)) await run(firewall.program, firewall.remove(rule), platform);
-    await platform.disk.remove(recordOf(spec, firewall));
+  if (!isBehindHostFirewall(spec)) return;
+  const present = await iptables(["-S"], platform) ?? "";
+  for (const rule of (await iptablesRules(spec)).filter((each) => hasRule(present, each))) {
+    if (await iptables(["-D", ...rule], platform) !== null) continue;
+    platform.log.error(`cannot remove a firewall rule; try iptables -D ${rule.join(" ")}`);
   }
-}
-
-type Rule = readonly string[];
-
-interface Firewall {
-  readonly program: string;
-  rules(spec: ClusterSpec): Promise<Rule[]>;
-  /** Returns whether this firewall is active, and does not have the rule. */
-  lacks(rule: Rule, platform: Platform): Promise<boolean>;
-  add(rule: Rule): Rule;
-  remove(rule: Rule): Rule;
+  if (!exists(firewalldRecord(spec))) return;
+  await run("firewall-cmd", ["--zone=trusted", `--remove-source=${clusterCidr(spec)}`], platform);
+  await platform.disk.remove(firewalldRecord(spec));
 }
 
 /** Docker and ufw set a chain's policy to DROP. The rules are appended, so all explicit rules stay in force. */
-const iptables: Firewall = {
-  program: "iptables",
-  async rules(spec) {
-    const { linkPrefixOf, ownCidrs, parseRange } = await import("../../../containers/mod.ts");
-    const links = `${linkPrefixOf(parseRange(clusterCidr(spec)))}+`;
-    // The cluster's own table still rejects connections from outside the cluster.
-    const inputs = ownCidrs(networkConfigOf(spec)).map((cidr) => ["INPUT", "-d", cidr]);
-    return [["FORWARD", "-i", links], ["FORWARD", "-o", links], ...inputs]
-      .map((match) => [...match, "-m", "comment", "--comment", "sauropod", "-j", "ACCEPT"]);
-  },
-  async lacks(rule, platform) {
-    const chain = await run("iptables", ["-w", "-S", ...rule.slice(0, 1)], platform);
-    return /^-P \w+ DROP$/m.test(chain ?? "") && await run("iptables", ["-w", "-C", ...rule], platform) === null;
-  },
-  add: (rule) => ["-w", "-A", ...rule],
-  remove: (rule) => ["-w", "-D", ...rule],
-};
+async function addIptablesRules(spec: ClusterSpec, platform: Platform): Promise<boolean> {
+  const present = await iptables(["-S"], platform) ?? "";
+  const missing = (await iptablesRules(spec))
+    .filter((rule) => present.includes(`-P ${rule[0]} DROP\n`) && !hasRule(present, rule));
+  for (const rule of missing) await iptables(["-A", ...rule], platform);
+  return missing.length > 0;
+}
 
-/** Only the runtime configuration changes, so a reload or a reboot drops the rule, and `start` adds it again. */
-const firewalld: Firewall = {
-  program: "firewall-cmd",
-  rules: (spec) => Promise.resolve([[clusterCidr(spec)]]),
-  async lacks([range], platform) {
-    return await run("firewall-cmd", ["--state"], platform) !== null &&
-      await run("firewall-cmd", [`--get-zone-of-source=${range}`], platform) === null;
-  },
-  add: ([range]) => ["--zone=trusted", `--add-source=${range}`],
-  remove: ([range]) => ["--zone=trusted", `--remove-source=${range}`],
-};
+/** Returns the rules as `iptables -S` prints them. Their comment proves that they are ours. */
+async function iptablesRules(spec: ClusterSpec): Promise<string[][]> {
+  const { linkPrefixOf, ownCidrs, parseRange } = await import("../../../containers/mod.ts");
+  const links = `${linkPrefixOf(parseRange(clusterCidr(spec)))}+`;
+  // Other machines' traffic arrives by any link. The cluster's own table rejects it from all but the cluster's machines.
+  const from = hasOtherMachines(spec) ? [] : ["-i", links];
+  const inputs = ownCidrs(networkConfigOf(spec)).map((cidr) => ["INPUT", "-d", cidr, ...from]);
+  return [["FORWARD", "-i", links], ["FORWARD", "-o", links], ...inputs]
+    .map((match) => [...match, "-m", "comment", "--comment", "sauropod", "-j", "ACCEPT"]);
+}
 
-const firewalls = [iptables, firewalld];
+function hasRule(listing: string, rule: readonly string[]): boolean {
+  return listing.includes(`-A ${rule.join(" ")}\n`);
+}
 
-function recordOf({ name }: ClusterSpec, { program }: Firewall): string {
-  return `${dataDirectory(name)}/${layout.firewall}/${program}`;
+function iptables(args: readonly string[], platform: Platform): Promise<string | null> {
+  return run("iptables", ["--wait", "5", ...args], platform);
+}
+
+/** Only the runtime configuration changes, so a reload or a reboot drops the source, and `start` adds it again. */
+async function trustInFirewalld(spec: ClusterSpec, platform: Platform): Promise<boolean> {
+  const range = clusterCidr(spec);
+  const zones = await run("firewall-cmd", ["--get-active-zones"], platform);
+  if (zones === null || zones.split(/\s+/).includes(range)) return false;
+  // The record tells this source from the user's own. It comes first, so that `down` finds it after a kill.
+  await writeText(platform.disk, firewalldRecord(spec), "");
+  return await run("firewall-cmd", ["--zone=trusted", `--add-source=${range}`], platform) !== null;
+}
+
+function firewalldRecord({ name }: ClusterSpec): string {
+  return `${dataDirectory(name)}/${layout.firewall}/firewalld`;
 }
 
 /** Returns the program's output, or null if it fails or is not installed. */
-async function run(name: string, args: Rule, platform: Platform): Promise<string | null> {
+async function run(name: string, args: readonly string[], platform: Platform): Promise<string | null> {
   // `su` and cron leave /usr/sbin out of root's PATH.
   const program = await findOnPath(name) ?? `/usr/sbin/${name}`;
   if (!exists(program)) return null;

@@ -3,7 +3,7 @@ import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import { parseSpec } from "../../directory/mod.ts";
-import { findOnPath, runCommand } from "../../system/mod.ts";
+import { runCommand } from "../../system/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { allowPodTraffic, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
 import { clusterNetworkOf } from "./pod_network.ts";
@@ -15,9 +15,6 @@ inOwnNetwork(import.meta.url, () => {
     const spec = { ...parseSpec(specText("demo"), "spec"), runtime: "container" } as const;
     using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
     const home = scratch.path;
-    // Hide firewall-cmd, which would reach the host's daemon from this namespace.
-    await Deno.symlink(await findOnPath("iptables") ?? "", `${home}/iptables`);
-    Deno.env.set("PATH", home);
     const iptables = async (line: string) => {
       const { code, stdout, stderr } = await runCommand({ program: "iptables", args: line.split(" ") }, platform);
       assert.equal(code, 0, stderr);
@@ -37,12 +34,15 @@ inOwnNetwork(import.meta.url, () => {
 
       await iptables("-P INPUT DROP");
       assert.equal(await allowPodTraffic(spec, platform), null);
-      await iptables("-I FORWARD -j REJECT --reject-with icmp-host-prohibited");
+      await iptables("-I FORWARD -j REJECT");
       const before = await iptables("-S");
       assert.match((await allowPodTraffic(spec, platform))?.cause ?? "", /keeps pods from each other/);
       assert.equal(await iptables("-S"), before);
-      await iptables("-I INPUT -j REJECT --reject-with icmp-host-prohibited");
+      await iptables("-I INPUT -p tcp -j REJECT --reject-with tcp-reset");
       assert.match((await probeFirewall(spec, platform))?.cause ?? "", /keeps pods from Services/);
+      await Deno.remove(`${home}/demo/run`, { recursive: true });
+      await removeFirewallRules(spec, platform);
+      assert.doesNotMatch(await iptables("-S"), /sauropod/);
     } finally {
       await (await clusterNetworkOf(spec, `${home}/network`, platform))?.tearDown();
     }

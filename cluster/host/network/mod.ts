@@ -1,9 +1,14 @@
 /** A cluster's address ranges, pod network, port mappings and virtual IP. */
 export { clusterNetworkOf, disconnectPods, readRoutedCidrs, readUsedCidrs, workerNetworkOf } from "./pod_network.ts";
-export { allowPodTraffic, isBehindHostFirewall, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
+export {
+  allowPodTraffic,
+  type FirewallProblem,
+  isBehindHostFirewall,
+  probeFirewall,
+  removeFirewallRules,
+} from "./host_firewall.ts";
 export { checkMappings, unavailableMappings, withHostPorts } from "./port_mappings.ts";
 export { applyMappings } from "./port_client.ts";
-export { tryConnection } from "./reach.ts";
 export { checkRanges, overlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 export {
   claimGivenSlice,

@@ -10,7 +10,14 @@ import { adminClient } from "../../host/access/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
 import { backupProblem, runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
-import { type ClusterSpec, hasOtherMachines, isWorkerOnly, topologyOf, workersOf } from "../../model/mod.ts";
+import {
+  type ClusterSpec,
+  definitionOf,
+  hasOtherMachines,
+  isWorkerOnly,
+  topologyOf,
+  workersOf,
+} from "../../model/mod.ts";
 import { invalidCertificate } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 
@@ -60,9 +67,8 @@ export async function hostProblems(
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
     }
     // The probe writes files, and would only repeat what a lost address or a stopped component explains.
-    if (probes && !found.some(Boolean) && status.components.every(({ ready }) => ready)) {
-      found.push(...await networkProblems(spec, platform));
-    }
+    const isServing = status.components.every((each) => each.ready || definitionOf(each).isOptional);
+    if (probes && isServing && !found.some(Boolean)) found.push(...await networkProblems(spec, platform));
     if (spec.backupSchedule && !isWorkerOnly(spec)) {
       const problem = await backupProblem(spec, platform.disk);
       found.push(problem && { check: "backups", ...problem });

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { lockLifecycle } from "../../directory/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
@@ -15,9 +16,14 @@ const lockWaitMs = 5_000;
 export async function networkProblems(spec: ClusterSpec, platform: Platform): Promise<HostProblem[]> {
   if (!isBehindHostFirewall(spec) || currentUid() !== 0) return [];
   const found = await Promise.all([
-    firewallProblem(spec, platform),
+    firewallProblem(spec, platform).catch((error) => ({
+      cause: `Cannot check whether pod traffic flows: ${errorMessage(error)}`,
+      cure: `deno task cluster start --name ${spec.name}`,
+    })),
     // An API that does not respond has a finding of its own.
-    hasOtherMachines(spec) ? unreachableMachines(spec, adminClient(spec, platform)).catch(() => null) : null,
+    hasOtherMachines(spec)
+      ? unreachableMachines(spec, { ...platform, client: adminClient(spec, platform) }).catch(() => null)
+      : null,
   ]);
   return found.flatMap((problem) => problem === null ? [] : [{ check: "firewall", ...problem }]);
 }
@@ -31,5 +37,5 @@ async function firewallProblem(spec: ClusterSpec, platform: Platform): Promise<O
   if (lock === null || await queryStatus(spec.name, platform) === null) return null;
   const problem = await probeFirewall(spec, platform);
   const start = `deno task cluster start --name ${spec.name} adds rules for Docker, ufw and firewalld`;
-  return problem && { ...problem, cure: `${start}; otherwise ${problem.cure}` };
+  return problem && { cause: problem.cause, cure: `${start}; otherwise ${problem.cure}` };
 }

@@ -54,7 +54,13 @@ import {
   otherMachines,
   processesOf,
 } from "../../model/mod.ts";
-import { reserveSlice, unavailableMappings, withFreePort } from "../../host/network/mod.ts";
+import {
+  allowPodTraffic,
+  type FirewallProblem,
+  reserveSlice,
+  unavailableMappings,
+  withFreePort,
+} from "../../host/network/mod.ts";
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provision, type UpRequest } from "./provision.ts";
 import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
@@ -114,8 +120,10 @@ async function create(
   using resources = new DisposableStack();
   let lock: FileLock | undefined;
   let rollbackPromise: Promise<void> | undefined;
+  let firewall: Promise<FirewallProblem | null> | undefined;
   const undo = () =>
     rollbackPromise ??= (async () => {
+      await firewall?.catch(() => {}); // It would add links and rules after their removal.
       if (await lock?.isCurrent()) await removeLocked(name, platform);
     })();
   async function directory(): Promise<string> {
@@ -134,8 +142,9 @@ async function create(
     await writeCreation(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform, options);
+    firewall = allowPodTraffic(spec, platform);
     const ready = waitReady(spec, startedAt, options, platform);
-    await requirePodTraffic(spec, { ...options, ready, isNew: true }, platform);
+    await requirePodTraffic(spec, { ...options, firewall, ready, isNew: true }, platform);
     await warnAboutHost(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
   } catch (error) {
@@ -267,7 +276,8 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     { ...platform, client: adminClient(spec, platform) },
     () => waitReady(spec, startedAt, options, platform),
   );
-  await requirePodTraffic(spec, { ...options, ready, isNew: creation !== null }, platform);
+  const firewall = allowPodTraffic(spec, platform);
+  await requirePodTraffic(spec, { ...options, firewall, ready, isNew: creation !== null }, platform);
   await warnAboutHost(spec, options, platform);
   await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);

@@ -1,34 +1,45 @@
 import { errorMessage } from "../../../base/errors.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { allowPodTraffic } from "../../host/network/mod.ts";
+import type { FirewallProblem } from "../../host/network/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
-import { notReadyError } from "../../system/mod.ts";
+import { failedError, notReadyError } from "../../system/mod.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 
-/**
- * Proves with packets that the pod network of a starting cluster works.
- * @param ready resolves when the nodes are Ready. The local probe runs meanwhile, so it seldom adds time.
- * @param isNew a new cluster fails if traffic is blocked; an existing one still starts, with a warning
- */
+export interface TrafficCheck {
+  /** The result of `allowPodTraffic`. It runs while the components start, so it seldom adds time. */
+  readonly firewall: Promise<FirewallProblem | null>;
+  /** Resolves when the nodes are Ready. */
+  readonly ready: Promise<void>;
+  /** A new cluster fails if traffic is blocked. An existing one still starts, with a warning. */
+  readonly isNew: boolean;
+}
+
+/** Proves with packets that the pod network of a starting cluster works. */
 export async function requirePodTraffic(
   spec: ClusterSpec,
-  { ready, isNew, waitMs, onProgress }: BringUpOptions & { readonly ready: Promise<void>; readonly isNew: boolean },
+  { firewall, ready, isNew, waitMs, onProgress }: BringUpOptions & TrafficCheck,
   platform: Platform,
 ): Promise<void> {
   const report = (line: string) => onProgress({ kind: "log", line });
-  const probe = allowPodTraffic(spec, platform).catch((error) => {
-    report(`Cannot check whether pod traffic flows: ${errorMessage(error)}`);
+  await Promise.allSettled([firewall, ready]);
+  await ready;
+  const problem = await firewall.catch((cause) => {
+    const message = `Cannot check whether pod traffic flows: ${errorMessage(cause)}`;
+    if (isNew) throw failedError(message, { cause });
+    report(message);
     return null;
   });
-  // The probe must have ended before a failure removes the cluster's network.
-  await Promise.allSettled([probe, ready]);
-  await ready;
-  const problem = await probe;
   if (problem !== null) {
-    // The userspace proxy is the documented way to use Services behind such a firewall.
-    if (isNew && spec.proxyMode !== "userspace") throw notReadyError(problem.cause, { hint: problem.cure });
-    report(`${problem.cause}: ${problem.cure}`);
+    const { blocked, cause, cure } = problem;
+    // The userspace proxy is the documented way to use Services while forwarded packets are dropped.
+    const workaround = blocked === "pod" && spec.joined === undefined
+      ? "; with --proxy-mode userspace, Services work anyway"
+      : "";
+    if (isNew && (blocked === "host" || spec.proxyMode !== "userspace")) {
+      throw notReadyError(cause, { hint: cure + workaround });
+    }
+    report(`${cause}: ${cure}`);
   }
   if (!isNew || spec.joined === undefined) return;
   const { connectToMachines } = await import("../machines/mod.ts");

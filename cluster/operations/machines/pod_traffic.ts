@@ -5,9 +5,8 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import type { RestClient } from "../../../client/types.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import { abortAfter, poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { tryConnection } from "../../host/network/mod.ts";
 import { clusterCidr, type ClusterSpec, isReady, kubeletPort, vxlanAnnotation, workersOf } from "../../model/mod.ts";
 import { notReadyError, scaledTimeout } from "../../system/mod.ts";
 import { asksForVxlan, machineIdentity, type Neighbour, planMachines } from "./neighbours.ts";
@@ -16,20 +15,43 @@ import { setVxlan } from "./node.ts";
 /** The other machines add their routes while this one starts, so a direct path needs little more time. */
 const directMs = 5_000;
 
-interface ProbeResult extends Neighbour {
-  readonly result: Awaited<ReturnType<typeof tryConnection>>;
-}
+/** This leaves time for TCP's first retransmission, which comes after one second. */
+const connectMs = 2_000;
+/** Both ends change their routes as soon as they see the annotation. */
+const routeChangeMs = 1_000;
+
+type ProbeDeps = Pick<Platform, "clock" | "timers" | "network"> & { readonly client: RestClient };
 
 /** Probes one Ready node of each other machine. */
-async function probe(spec: ClusterSpec, client: RestClient): Promise<ProbeResult[]> {
-  const { items } = await client.list<Node>(nodes);
+async function probe(spec: ClusterSpec, deps: ProbeDeps): Promise<{ reached: Neighbour[]; failed: Neighbour[] }> {
+  const { items } = await deps.client.list<Node>(nodes);
   const ready = new Set(items.filter(isReady).map(({ metadata }) => metadata?.name));
   const neighbours = planMachines(items, machineIdentity(spec)).neighbours.filter(({ node }) => ready.has(node));
-  const from = workersOf(spec)[0]?.address;
-  return await Promise.all([...new Map(neighbours.map((each) => [each.machine, each])).values()].map(async (each) => {
-    const host = each.podCidr.replace(/0\/24$/, "1");
-    return { ...each, result: await tryConnection({ from, host, port: kubeletPort }) };
-  }));
+  const machines = [...new Map(neighbours.map((each) => [each.machine, each])).values()];
+  // The apiserver and the proxy send from the address that the route chooses, which a firewall may treat differently.
+  const sources = [{}, ...workersOf(spec).slice(0, 1).map(({ address }) => ({ from: address }))];
+  const results = await Promise.all(machines.map(({ podCidr }) =>
+    Promise.all(sources.map(async (source) => {
+      using expiry = abortAfter(deps.timers, connectMs);
+      const target = `tcp:${podCidr.replace(/0\/24$/, "1")}:${kubeletPort}`;
+      const connection = await deps.network.streams.dial(target, { ...source, signal: expiry.signal }).catch(() =>
+        null
+      );
+      connection?.close();
+      return connection !== null;
+    }))
+  ));
+  const reached = machines.filter((_, i) => results[i]?.every(Boolean));
+  return { reached, failed: machines.filter((each) => !reached.includes(each)) };
+}
+
+/** Repeats the probe until it passes or the time is up, and returns its last result. */
+async function probeWithin(spec: ClusterSpec, timeoutMs: number, deps: ProbeDeps): ReturnType<typeof probe> {
+  const passed = await poll(deps, { timeoutMs, intervalMs: 250 }, async () => {
+    const result = await probe(spec, deps).catch(() => null);
+    return result?.failed.length === 0 && result;
+  });
+  return passed ?? await probe(spec, deps);
 }
 
 function describe(failed: readonly Neighbour[]): string {
@@ -40,16 +62,15 @@ function describe(failed: readonly Neighbour[]): string {
 
 function firewallAdvice(spec: ClusterSpec): string {
   const udpPort = 8500 + Number(clusterCidr(spec).split(".")[1]);
-  return `if that machine is on, let UDP port ${udpPort} (VXLAN) pass between the two, in their firewalls and the network's`;
+  return `if that machine is on, let UDP port ${udpPort} (VXLAN), or else TCP port ${kubeletPort} and the pods' range, pass all firewalls between the two`;
 }
 
 /** Reports the Ready machines whose pods cannot be reached, for `status` and `doctor`. */
 export async function unreachableMachines(
   spec: ClusterSpec,
-  client: RestClient,
+  deps: ProbeDeps,
 ): Promise<{ readonly cause: string; readonly cure: string } | null> {
-  // A refusal comes from a kubelet that is restarting, and proves the path too.
-  const lost = (await probe(spec, client)).filter(({ result }) => result === "lost");
+  const { failed: lost } = await probeWithin(spec, 0, deps);
   const direct = lost.find(({ needsVxlan }) => !needsVxlan);
   if (lost.length === 0) return null;
   const annotate = `if the network drops pods' addresses, use VXLAN: kubectl annotate node ${
@@ -65,24 +86,18 @@ export async function unreachableMachines(
 export async function connectToMachines(
   spec: ClusterSpec,
   { node, waitMs, report }: { readonly node: string; readonly waitMs: number; readonly report: (line: string) => void },
-  deps: Pick<Platform, "clock" | "timers"> & { readonly client: RestClient },
+  deps: ProbeDeps,
 ): Promise<void> {
   const { client } = deps;
-  let results: ProbeResult[] = [];
-  const failed = () => results.filter(({ result }) => result !== "accepted");
-  const connectsWithin = (timeoutMs: number) =>
-    poll(deps, { timeoutMs, intervalMs: 250 }, async () => {
-      results = await probe(spec, client);
-      return failed().length === 0;
-    });
-  if (await connectsWithin(scaledTimeout(directMs))) return;
-  const failedDirectly = failed().map(({ machine }) => machine);
+  const direct = await probeWithin(spec, scaledTimeout(directMs), deps);
+  if (direct.failed.length === 0) return;
   const wasForced = asksForVxlan(await client.get<Node>(nodes, node));
-  if (!wasForced) report(`${describe(failed())} by a direct route: trying VXLAN`);
+  if (!wasForced) report(`${describe(direct.failed)} by a direct route: trying VXLAN`);
   await setVxlan(client, node, true);
-  if (!await connectsWithin(waitMs)) throw notReadyError(describe(failed()), { hint: firewallAdvice(spec) });
+  await deps.timers.sleep(scaledTimeout(routeChangeMs));
+  const { reached, failed } = await probeWithin(spec, waitMs, deps);
+  if (failed.length > 0) throw notReadyError(describe(failed), { hint: firewallAdvice(spec) });
   // If those machines have become NotReady since, they were off, and the direct routes were not at fault.
-  if (!wasForced && !results.some(({ machine }) => failedDirectly.includes(machine))) {
-    await setVxlan(client, node, false);
-  }
+  const hasHelped = reached.some(({ machine }) => direct.failed.some((each) => each.machine === machine));
+  if (!wasForced && !hasHelped) await setVxlan(client, node, false);
 }
