@@ -11,6 +11,15 @@ export interface HostFacts {
   readonly info: Omit<NodeSystemInfo, "containerRuntimeVersion">;
 }
 
+/** The machine's size and architecture, for hosts without /proc. */
+export interface MachineFacts {
+  readonly cpus: number;
+  readonly memoryBytes: number;
+  readonly isArm: boolean;
+}
+
+const defaultMachine: MachineFacts = { cpus: 1, memoryBytes: 4 * 2 ** 30, isArm: false };
+
 async function text(disk: Disk, path: string): Promise<string> {
   return (await readTextOrEmpty(disk, path)).trim();
 }
@@ -19,7 +28,7 @@ async function text(disk: Disk, path: string): Promise<string> {
  * Reads the host's capacity and system info from /proc, /sys and /etc, with defaults for missing files.
  * @param storage a path on the disk that pods use
  */
-export async function readHostFacts(disk: Disk, storage: string): Promise<HostFacts> {
+export async function readHostFacts(disk: Disk, storage: string, fallback = defaultMachine): Promise<HostFacts> {
   const [cpuInfo, memory, release, kernel, machineId, bootId, version] = await Promise.all([
     text(disk, "/proc/cpuinfo"),
     text(disk, "/proc/meminfo"),
@@ -29,9 +38,9 @@ export async function readHostFacts(disk: Disk, storage: string): Promise<HostFa
     text(disk, "/proc/sys/kernel/random/boot_id"),
     text(disk, "/proc/version"),
   ]);
-  const cpus = cpuInfo.match(/^processor\s*:/gm)?.length ?? 1;
-  const kilobytes = /^MemTotal:\s+(\d+) kB/m.exec(memory)?.[1] ?? "4194304";
-  const isArm = /aarch64|arm64/.test(version) || /^CPU implementer/m.test(cpuInfo);
+  const cpus = cpuInfo.match(/^processor\s*:/gm)?.length ?? fallback.cpus;
+  const kilobytes = /^MemTotal:\s+(\d+) kB/m.exec(memory)?.[1] ?? Math.floor(fallback.memoryBytes / 1024);
+  const isArm = fallback.isArm || /aarch64|arm64/.test(version) || /^CPU implementer/m.test(cpuInfo);
   return {
     capacity: {
       cpu: String(cpus),
@@ -61,7 +70,7 @@ async function hugePages(disk: Disk): Promise<Record<string, string>> {
     const kilobytes = Number(/^hugepages-(\d+)kB$/.exec(name)?.[1] ?? 0);
     if (kilobytes === 0) continue;
     const pages = Number(await text(disk, `${directory}/${name}/nr_hugepages`)) || 0;
-    const size = kilobytes >= 2 ** 20 ? `${kilobytes / 2 ** 20}Gi` : `${kilobytes / 2 ** 10}Mi`;
+    const size = formatQuantity(quantityFromInteger(kilobytes * 1024, "BinarySI"));
     found[`hugepages-${size}`] = pages === 0 ? "0" : `${pages * kilobytes}Ki`;
   }
   return found;

@@ -16,7 +16,7 @@ import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import { measureStorage } from "./eviction/pod_storage.ts";
 import { defaultPidsLimit, readSignals } from "./eviction/signals.ts";
 import type { HandlerDeps } from "./handlers.ts";
-import { allocatableOf, readHostFacts } from "./host_facts.ts";
+import { allocatableOf, type MachineFacts, readHostFacts } from "./host_facts.ts";
 import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
@@ -61,6 +61,8 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly timers: KubeletTimers;
   /** Overrides of the detected capacity, such as `cpu`, `memory` or `pods`. */
   readonly capacity?: Readonly<Record<string, string>>;
+  /** The facts that the Node shows where /proc does not have them. */
+  readonly machine?: MachineFacts;
   /** The part of the capacity that pods cannot request. */
   readonly reserved?: NodeSize | undefined;
   readonly labels?: Readonly<Record<string, string>>;
@@ -306,7 +308,7 @@ class Kubelet {
 
   async #describe(runtime: ContainerRuntime, port: number): Promise<NodeDescription> {
     const { nodeName, nodeAddress, labels = {}, podCidr, dataDirectory, taints = [] } = this.#config;
-    const facts = await readHostFacts(this.#deps.disk, dataDirectory);
+    const facts = await readHostFacts(this.#deps.disk, dataDirectory, this.#config.machine);
     const capacity = {
       ...facts.capacity,
       pods: String(limits.maxPods),

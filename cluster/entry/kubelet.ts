@@ -45,6 +45,11 @@ export async function kubelet(entry: Entry): Promise<Component> {
     ...containers && { containers },
     ...(usesCriSocket ? { cri: { ...criOf(spec), builtIn } } : {}),
     programs: addOnPrograms,
+    machine: {
+      cpus: navigator.hardwareConcurrency,
+      memoryBytes: Deno.systemMemoryInfo().total,
+      isArm: Deno.build.arch === "aarch64",
+    },
     hasOneUser: idsOf(spec) === "one",
     denoPath: Deno.execPath(),
     owner: dataDirectory, // `cluster stop` finds containers by this owner.
