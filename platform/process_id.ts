@@ -8,7 +8,7 @@ interface ProcReader {
 /** Identifies a process. The start time tells it from a later process that reuses the pid. */
 export interface ProcessId {
   readonly pid: number;
-  /** Clock ticks since boot (field 22 of /proc/PID/stat), or "" if unknown. */
+  /** Clock ticks since boot (field 22 of /proc/PID/stat), milliseconds since the epoch without /proc, or "" if unknown. */
   readonly startTime: string;
 }
 

@@ -3,6 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { drainMs, lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
 import type { TlsIdentity } from "../mod.ts";
 import { type Caller, type ClientIdentities, identifyBy } from "./authorities.ts";
+import { hasLoopbackRange } from "./loopback.ts";
 import { RequestSplitter } from "./request_splitter.ts";
 import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
@@ -52,8 +53,7 @@ export type Upgrading = InitialBytes & { readonly upgrade: NonNullable<InitialBy
  * Picks a random source address in 127/8, all of which is loopback on Linux. Another local process cannot predict it,
  * and so cannot queue a request that appears to come from the connection we are about to open.
  */
-function sourceHost(): string {
-  if (Deno.build.os !== "linux") return "127.0.0.1";
+function randomSourceHost(): string {
   const [a, b, c] = crypto.getRandomValues(new Uint8Array(3));
   return `127.${a}.${b}.${Math.min(254, Math.max(1, c ?? 1))}`;
 }
@@ -73,6 +73,7 @@ class TlsFront {
   readonly #quarantine = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
   readonly #http2 = new Map<TLSSocket, { announceEnd(): void }>();
+  readonly #hasLoopbackRange = hasLoopbackRange();
   #draining = false;
   #closed = false;
 
@@ -156,7 +157,7 @@ class TlsFront {
 
   #dialBackend(client: Client, triesLeft: number, begun: Uint8Array): void {
     const { socket } = client;
-    const localAddress = sourceHost();
+    const localAddress = this.#hasLoopbackRange ? randomSourceHost() : "127.0.0.1";
     const backend = connect({ port: this.#options.backPort, host: "127.0.0.1", localAddress, allowHalfOpen: true });
     this.#track(backend);
     const onEarlyClose = (): void => void backend.destroy();

@@ -45,7 +45,9 @@ export function createProcesses(): Processes {
             Deno.kill(ownGroup ? -child.pid : child.pid, signal);
           } catch (error) {
             // ESRCH: the whole group has gone. Deno reports it as NotFound, or as a TypeError in some versions.
+            // Darwin reports EPERM for a group that has only zombies.
             const gone = error instanceof Deno.errors.NotFound ||
+              (Deno.build.os === "darwin" && error instanceof Deno.errors.PermissionDenied) ||
               (error instanceof Error && /ESRCH|No such process/i.test(error.message));
             if (!gone) {
               throw new ProcessError("other", `Cannot signal ${ownGroup ? "group" : "process"} ${child.pid}`, {

@@ -75,6 +75,14 @@ async function dial(address: Address, signal?: AbortSignal): Promise<Deno.Conn> 
   }
 }
 
+function disableNagle(conn: Deno.Conn): void {
+  try {
+    if ("setNoDelay" in conn) (conn as Deno.TcpConn).setNoDelay(true);
+  } catch {
+    // Darwin's setsockopt(2) fails once the peer has reset the connection. The first read reports that.
+  }
+}
+
 /** Creates byte streams on Deno's sockets. With node:net, throughput and connection rate are a third lower. */
 export function createStreams(): Streams {
   return {
@@ -102,7 +110,7 @@ export function createStreams(): Streams {
             if (!closing) await new Promise((resolve) => setTimeout(resolve, 5));
             continue;
           }
-          if ("setNoDelay" in conn) (conn as Deno.TcpConn).setNoDelay(true);
+          disableNagle(conn);
           const connection = byteConnection(conn, () => open.delete(connection));
           open.add(connection);
           accept(connection);
