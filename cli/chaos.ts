@@ -1,5 +1,5 @@
 import { notReadyError, signalProcess } from "../cluster/system/mod.ts";
-import { type ComponentStatus, isStopped, pauseProcess, resumeProcess } from "../cluster/host/supervisor/mod.ts";
+import { type ComponentStatus, isPaused, pauseProcess, resumeProcess } from "../cluster/host/supervisor/mod.ts";
 import { dataDirectory } from "../cluster/directory/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
@@ -51,9 +51,10 @@ export async function chaosPause(spec: ClusterSpec, target: string, leader: bool
 export async function chaosResume(spec: ClusterSpec, target: string | null): Promise<void> {
   const all = await componentStatuses(spec, toolPlatform());
   const chosen = target === null ? all : [selectComponent(all, target, false)];
+  const directory = dataDirectory(spec.name);
   for (const { name, pid } of chosen) {
-    if (pid === null || (target === null && !isStopped(pid))) continue;
-    resumeProcess({ directory: dataDirectory(spec.name), name, pid });
+    if (pid === null || (target === null && !isPaused({ directory, name, pid }))) continue;
+    resumeProcess({ directory, name, pid });
     ok(`resumed ${name}, pid ${pid}`);
   }
 }

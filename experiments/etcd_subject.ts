@@ -2,7 +2,7 @@ import type { FaultRecord } from "./notes.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { CliError, exitCode } from "../cluster/system/errors.ts";
-import { endProcesses, identify, signalProcess } from "../cluster/system/processes.ts";
+import { signalProcess } from "../cluster/system/processes.ts";
 import { type EtcdMember, etcdMembers } from "../store/etcd/test_etcd.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "./etcd_registers.ts";
 import type { Scenario } from "./scenarios.ts";
@@ -24,7 +24,6 @@ interface Member extends EtcdMember {
 
 /** The restart delay, which is near zero like that of Sauropod's supervisor. */
 const restartMs = 20;
-const graceMs = 2_000;
 
 /** Starts three etcd processes on loopback in a temporary directory, accessed through their JSON gateways. */
 export async function etcdSubject(title: string, timers: EtcdTimers, platform: Platform): Promise<Subject> {
@@ -72,12 +71,16 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
     }, null);
 
   async function close(): Promise<void> {
-    for (const member of paused) if (member.process !== null) signalProcess(member.process.pid, "SIGCONT");
     for (const member of members) member.stopped = true;
-    await endProcesses(
-      members.flatMap((each) => each.process === null ? [] : identify(each.process.pid) ?? []),
-      graceMs,
-    );
+    await Promise.all(members.map(async ({ process }) => {
+      // SIGKILL also ends a paused member, and the data is about to be deleted.
+      try {
+        process?.kill("SIGKILL");
+      } catch {
+        // The member has exited already.
+      }
+      await process?.status;
+    }));
     await Deno.remove(directory, { recursive: true }).catch(() => {});
   }
 

@@ -7,12 +7,11 @@ import { FaultInjector } from "../../experiments/fault_injector.ts";
 import { isStoreScenario, type Scenario, scenarios } from "../../experiments/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls } from "../../cluster/host/access/mod.ts";
-import { type ComponentStatus, isStopped } from "../../cluster/host/supervisor/mod.ts";
+import { type ComponentStatus, isPaused, resumeProcess } from "../../cluster/host/supervisor/mod.ts";
 import { describeFaults, type FaultTable } from "../../cluster/host/faults/mod.ts";
 import { type ClusterSpec, definitionOf, electionLeases, isRootless } from "../../cluster/model/mod.ts";
 import { requestFaults } from "../../cluster/operations/control/mod.ts";
-import { signalProcess } from "../../cluster/system/mod.ts";
-import { requireSpec } from "../../cluster/directory/mod.ts";
+import { dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
 import { chaosHeal } from "../chaos_faults.ts";
 import { note } from "../output.ts";
 import type { RunningTrial } from "./trial.ts";
@@ -50,7 +49,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
     const components = all.map((each): PlaneComponent => {
       const { name, kind, role, restarts } = each;
       const raft = raftOf(each);
-      const state = stateOf(each, all, table);
+      const state = stateOf(each, all, table, dataDirectory(this.#spec.name));
       const isLeader = state === "ready" &&
         (definitionOf(each).isRaftMember ? role === "leader" : this.#leaseHolders.get(kind) === name);
       return {
@@ -72,7 +71,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
     const faultInjector = new FaultInjector(spec, this.#platform);
     const all = await faultInjector.components();
     if (action === "heal") {
-      for (const { pid } of all) if (pid !== null) signalProcess(pid, "SIGCONT");
+      const directory = dataDirectory(spec.name);
+      for (const { name, pid } of all) if (pid !== null) resumeProcess({ directory, name, pid });
       await chaosHeal(spec);
       this.#faultInjectors.length = 0;
     } else if (action === "trial") {
@@ -127,9 +127,10 @@ function stateOf(
   { name, kind, pid, ready }: ComponentStatus,
   all: readonly ComponentStatus[],
   { links }: FaultTable,
+  directory: string,
 ): PlaneComponent["state"] {
   if (pid === null) return "down";
-  if (Deno.build.os === "linux" && isStopped(pid)) return "paused";
+  if (isPaused({ directory, name, pid })) return "paused";
   const peers = all.filter((each) => each.kind === kind && each.name !== name);
   const isPartitioned = (peer: ComponentStatus) =>
     links.some(({ from, to, cut }) => cut && from === name && to === peer.name);

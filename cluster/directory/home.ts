@@ -1,18 +1,6 @@
-import { resolve } from "node:path";
-import { failedError, systemFailure } from "../system/mod.ts";
+import { failedError, homeDirectory, systemFailure } from "../system/mod.ts";
 
-/** Returns `$SAUROPOD_HOME` or `~/.sauropod`, which holds one directory per cluster and the address slice registry. */
-export function homeDirectory(): string {
-  const explicit = Deno.env.get("SAUROPOD_HOME");
-  if (explicit !== undefined && explicit !== "") return resolve(explicit);
-  const home = Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE");
-  if (home === undefined || home === "") {
-    throw failedError("Cannot find a home directory: neither SAUROPOD_HOME nor HOME is set", {
-      hint: "export SAUROPOD_HOME=/a/writable/directory",
-    });
-  }
-  return resolve(home, ".sauropod");
-}
+export { homeDirectory };
 
 export function dataDirectory(name: string): string {
   return `${homeDirectory()}/${name}`;

@@ -8,7 +8,7 @@ import {
 } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../system/files.ts";
-import { onSignals } from "../system/processes.ts";
+import { onSignals, registerProcess } from "../system/processes.ts";
 import { callControl } from "../host/supervisor/control.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
@@ -32,6 +32,7 @@ export type Entry = InstanceContext;
 
 /** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
+  registerProcess();
   holdOwnBundle();
   const name = Deno.args[0] ?? "";
   const spec = readOwnSpec();

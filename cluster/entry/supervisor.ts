@@ -8,7 +8,7 @@ import { layout } from "../directory/home.ts";
 import { instancesOfKind, processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../host/network/cluster_links.ts";
 import { clusterNetworkOf } from "../host/network/pod_network.ts";
-import { identify, onSignals, recordProcess } from "../system/processes.ts";
+import { identify, onSignals, recordProcess, registerProcess } from "../system/processes.ts";
 import { holdOwnBundle } from "../directory/own_bundle.ts";
 import { denoRun, ownProgram } from "../directory/program.ts";
 import type { renewCertificates } from "../host/pki/renewal.ts";
@@ -23,6 +23,7 @@ import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 // The supervisor process. `cluster up` and `cluster start` launch it detached, and a `shutdown` request stops it. argv:
 // the data directory, and optionally --defer-standbys.
 const dataDirectory = Deno.args[0] ?? "";
+registerProcess();
 Deno.chdir(dataDirectory);
 holdOwnBundle();
 const spec = readOwnSpec();

@@ -18,8 +18,8 @@ export type ProxyMode = "nft" | "userspace";
  * (`topology.ts`).
  */
 export interface ClusterSpec extends StoredOptions, RosterFields {
-  /** The file format version. It is 2 with a roster, so that single-machine releases reject the file. */
-  readonly version: 1 | 2;
+  /** The file format version. It is 2 with a roster and 3 with `firstPort`, so that earlier releases reject the file. */
+  readonly version: 1 | 2 | 3;
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
   readonly clusterId: string;
@@ -104,6 +104,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly ports?: readonly PortMapping[];
   /** The balancer's port on 127.0.0.1: the one address in the kubeconfig. */
   readonly port: number;
+  /** The start of a portable cluster's block of ports (`port_block.ts`). It may change while the cluster is stopped. */
+  readonly firstPort?: number;
   /** The cluster was created on another machine, and this one has joined it. */
   readonly joined?: JoinedMachine;
 }
@@ -138,6 +140,7 @@ const machineFields = [
   "registryPort",
   "ports",
   "port",
+  "firstPort",
   "listen",
   "joined",
   "roster",
@@ -204,6 +207,11 @@ export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" |
 /** Whether the whole cluster runs in an ordinary user's own user, mount and network namespaces (docs/rootless.md). */
 export function isRootless({ enclosed }: Pick<ClusterSpec, "enclosed">): boolean {
   return enclosed === true;
+}
+
+/** Whether the cluster uses no address but 127.0.0.1, and so simulates its pods and has no proxies (docs/macos.md). */
+export function isPortable({ firstPort }: Pick<ClusterSpec, "firstPort">): boolean {
+  return firstPort !== undefined;
 }
 
 export type FederationRole =

@@ -19,6 +19,7 @@ export { fieldsOf } from "./json.ts";
 export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
 export { type FileLock, lockFile, withLock } from "./locks.ts";
 export * from "./processes.ts";
+export { linuxHint, requireLinux, requireUnix, whyPortable } from "./requirements.ts";
 export { type Account, accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "./sudo.ts";
 export {
   absolute,

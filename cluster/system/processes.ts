@@ -1,10 +1,22 @@
 import { record } from "../../api/json_value.ts";
-import { type ProcessId, runningProcessOf } from "../../platform/mod.ts";
-import { exists, readTextIfPresent, tryRead, writeTextAtomic } from "./files.ts";
+import { signalProcess } from "../../platform/deno/local/mod.ts";
+import type { ProcessId } from "../../platform/mod.ts";
+import { readTextIfPresent, tryRead, writeTextAtomic } from "./files.ts";
+import { hostSystem } from "./host.ts";
 import { fieldsOf } from "./json.ts";
 import type { Command } from "./command.ts";
 
 /** Finds and stops processes by PID, guarding against PID reuse. */
+
+export { signalProcess };
+
+/** The variable in which each process of a cluster describes it (`operations/control/cluster_mark.ts`). */
+export const markVariable = "SAUROPOD_CLUSTER";
+
+/** Makes this process of a cluster identifiable to others. It comes first in every entry. */
+export function registerProcess(): void {
+  hostSystem.processes.register([markVariable]);
+}
 
 /** Starts a detached process in its own group, with its stdout and stderr appended to `log`. */
 export function spawnDetached(
@@ -13,34 +25,24 @@ export function spawnDetached(
   options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
 ): Deno.ChildProcess {
   // The shell opens the log with O_APPEND and execs the program, so crash traces are kept after the parent exits.
-  return new Deno.Command("sh", {
+  return hostSystem.processes.spawn("sh", {
     args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
     ...options,
     stdin: "null",
     stdout: "null",
     stderr: "null",
     detached: true,
-  }).spawn();
+  });
 }
 
-/** The process with this pid, or null when there is none (or only a zombie). */
+/** The process with this pid, or null if there is none. Without /proc, only the processes of clusters are found. */
 export function identify(pid: number): ProcessId | null {
-  try {
-    return runningProcessOf(pid, Deno.readTextFileSync(`/proc/${pid}/stat`));
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound && exists("/proc/self/stat")) return null;
-  }
-  return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
+  return hostSystem.processes.identify(pid);
 }
 
-/** Returns the PIDs of all other processes, or none if there is no /proc. */
+/** Returns the PIDs of all other processes that {@linkcode identify} finds. */
 export function runningPids(): number[] {
-  try {
-    return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
-      .filter((pid) => Number.isSafeInteger(pid) && pid !== Deno.pid);
-  } catch {
-    return [];
-  }
+  return hostSystem.processes.pids();
 }
 
 /** Parses a result of {@linkcode identify} from JSON. */
@@ -72,17 +74,6 @@ export async function killProcessOnly(process: ProcessId, withinMs: number): Pro
 export function isAlive(process: ProcessId): boolean {
   const now = identify(process.pid);
   return now !== null && (process.startTime === "" || now.startTime === process.startTime);
-}
-
-/** Sends a signal. Returns false if the process is gone. A negative pid means a group, and signal 0 only probes. */
-export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
-  try {
-    // Deno's types allow only signal names, but its runtime accepts 0 as kill(2) does.
-    Deno.kill(pid, signal as Deno.Signal);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Sends SIGTERM to each process's group, and SIGKILL to those that remain after `graceMs`. */

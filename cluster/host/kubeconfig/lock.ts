@@ -1,5 +1,12 @@
 import { dirname, resolve } from "node:path";
-import { identify, isAlive, makeCallersDirectory, parseProcess, scaledTimeout } from "../../system/mod.ts";
+import {
+  identify,
+  isAlive,
+  makeCallersDirectory,
+  parseProcess,
+  scaledTimeout,
+  signalProcess,
+} from "../../system/mod.ts";
 import { cannotChange } from "./files.ts";
 
 const waitMs = 3_000;
@@ -34,7 +41,7 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
 /** Creates the lock as a symlink, which records the holder atomically. It blocks kubectl just as a file does. */
 async function create(lock: string): Promise<void> {
   try {
-    await Deno.symlink(JSON.stringify(identify(Deno.pid)), lock);
+    await Deno.symlink(JSON.stringify(identify(Deno.pid) ?? { pid: Deno.pid, startTime: "" }), lock);
   } catch {
     // The filesystem may not support symlinks. Any other error recurs here.
     (await Deno.open(lock, { write: true, createNew: true, mode: 0o600 })).close();
@@ -45,7 +52,8 @@ async function create(lock: string): Promise<void> {
 function removeIfStale(lock: string): boolean {
   try {
     const holder = parseProcess(Deno.readLinkSync(lock));
-    if (holder === null || isAlive(holder)) return false;
+    // Without /proc a command has no start time, so any process with its pid counts as the holder.
+    if (holder === null || (holder.startTime === "" ? signalProcess(holder.pid, 0) : isAlive(holder))) return false;
     Deno.removeSync(lock);
     return true;
   } catch (error) {

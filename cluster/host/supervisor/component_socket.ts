@@ -1,8 +1,7 @@
 import { utf8 } from "../../../base/bytes.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
+import { hostSystem } from "../../system/mod.ts";
 
-/** sockaddr_un.sun_path less the final NUL. */
-const unixPathBytesMax = 107;
 /** A timeout is needed because a paused process accepts the connection but never responds. */
 const responseTimeoutMs = 10_000;
 
@@ -14,7 +13,7 @@ export async function atSocket<T>(cluster: string, socket: string, use: (path: s
 
 /** If this is false, {@linkcode atSocket} changes the working directory, so clusters must be handled one at a time. */
 export function hasAbsoluteSocketPath(cluster: string, socket: string): boolean {
-  return utf8(`${dataDirectory(cluster)}/${socket}`).length <= unixPathBytesMax;
+  return utf8(`${dataDirectory(cluster)}/${socket}`).length <= hostSystem.socketPathBytesMax;
 }
 
 /** Changes the working directory for the duration of `work`. */

@@ -1,7 +1,7 @@
 import type { ProcessId } from "../../../platform/mod.ts";
 import { decodeTable, isEmpty } from "../faults/mod.ts";
 import { layout } from "../../directory/mod.ts";
-import { ageMs, isStopped } from "./process_state.ts";
+import { ageMs, isPaused } from "./process_state.ts";
 import { isAlive } from "../../system/mod.ts";
 
 /** Results are cached because thousands of simulated nodes share one process and may miss heartbeats together. */
@@ -32,7 +32,7 @@ function readAges(directory: string): Map<string, number> {
     const { components }: { components: readonly (ProcessId & { name: string })[] } = JSON.parse(
       Deno.readTextFileSync(`${directory}/${layout.state}`),
     );
-    const running = components.filter((each) => isAlive(each) && !isStopped(each.pid));
+    const running = components.filter((each) => isAlive(each) && !isPaused({ directory, ...each }));
     return new Map(running.map((each) => [each.name, ageMs(each)]));
   } catch {
     return new Map(); // No supervisor has written these files.

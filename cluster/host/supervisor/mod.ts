@@ -4,5 +4,5 @@ export { callControl, type ComponentStatus, type ControlRequest, type ControlRes
 export { writeHandover } from "./handover.ts";
 export { releaseLeaseOf } from "./lease_release.ts";
 export { InstancePool } from "./pool.ts";
-export { isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
+export { isPaused, isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
 export { ownVersions, type Versions } from "./versions.ts";

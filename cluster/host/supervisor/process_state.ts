@@ -1,7 +1,7 @@
 import { procStatField } from "../../../base/proc_stat.ts";
 import type { ProcessId } from "../../../platform/mod.ts";
 import { layout } from "../../directory/mod.ts";
-import { signalProcess, tryRead } from "../../system/mod.ts";
+import { hostSystem, signalProcess, tryRead } from "../../system/mod.ts";
 import type { ThreadSample } from "./watchdog.ts";
 
 /** Reads a component's process state from /proc, and pauses it without triggering the supervisor's watchdog. */
@@ -32,19 +32,29 @@ export function resumeProcess(process: ComponentProcess): void {
   if (tryRead(pauseMarker(process)) !== null) Deno.removeSync(pauseMarker(process));
 }
 
-/** Returns whether the process is stopped by a signal. Without /proc, it returns true. */
+/** Returns whether the process is stopped by a signal, or has exited. It needs /proc. */
 export function isStopped(pid: number): boolean {
   const stat = tryRead(`/proc/${pid}/stat`);
   return stat === null || procStatField(stat, 3) === "T";
 }
 
-/** Samples the main thread's state. Returns null if the process has exited or there is no /proc. */
+/** Like {@linkcode isStopped}, but without /proc it knows of the pauses that {@linkcode pauseProcess} made. */
+export function isPaused(process: ComponentProcess): boolean {
+  return hostSystem.hasProcfs ? isStopped(process.pid) : hasPauseMarker(process);
+}
+
+function hasPauseMarker(process: ComponentProcess): boolean {
+  return tryRead(pauseMarker(process)) === String(process.pid);
+}
+
+/** Samples the main thread's state, or returns null if it has exited. Without /proc, it counts as blocked. */
 export function sampleMainThread(process: ComponentProcess): ThreadSample | null {
+  if (!hostSystem.hasProcfs) return { state: "S", cpuMs: 0, isPaused: hasPauseMarker(process) };
   const stat = tryRead(`/proc/${process.pid}/task/${process.pid}/stat`);
   if (stat === null) return null;
   const state = procStatField(stat, 3);
   const cpuMs = (Number(procStatField(stat, 14)) + Number(procStatField(stat, 15))) * msPerTick;
-  return { state, cpuMs, isPaused: state === "T" && tryRead(pauseMarker(process)) === String(process.pid) };
+  return { state, cpuMs, isPaused: state === "T" && hasPauseMarker(process) };
 }
 
 /** Returns the main thread's wait channel and system call, since another process's JavaScript stack is unreadable. */
@@ -53,7 +63,6 @@ export function kernelPosition(pid: number): { waitChannel: string; systemCall: 
 }
 
 /** Returns the process's age, or 0 if it is unknown. */
-export function ageMs({ startTime }: ProcessId): number {
-  const uptime = tryRead("/proc/uptime");
-  return uptime === null || startTime === "" ? 0 : parseFloat(uptime) * 1000 - Number(startTime) * msPerTick;
+export function ageMs(process: ProcessId): number {
+  return hostSystem.processes.ageMs(process);
 }

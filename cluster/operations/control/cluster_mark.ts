@@ -8,15 +8,14 @@ import { dataDirectory, homeDirectory, layout, parseSpec } from "../../directory
 import {
   currentUid,
   hostEnvironment,
+  hostSystem,
   identify,
+  markVariable,
   procLink,
   readTextIfPresent,
   runningPids,
-  tryRead,
 } from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
-
-const variable = "SAUROPOD_CLUSTER";
 
 export interface ClusterMark {
   /** The directory in which the cluster was started, with symlinks unresolved. */
@@ -38,24 +37,24 @@ export interface MarkedCluster extends ClusterMark {
 /** The environment for a process that a command starts for the cluster. Its children inherit the mark. */
 export async function markEnvironment(full: ClusterSpec, disk: Disk): Promise<Record<string, string>> {
   const { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port } = full;
-  const { podCidr, serviceCidr, enclosed, criAddress, cni, kindName } = full;
+  const { podCidr, serviceCidr, enclosed, criAddress, cni, kindName, firstPort } = full;
   const required = { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port };
   const namedDirectory = dataDirectory(name);
   const mark: ClusterMark = {
     namedDirectory,
     directory: await disk.realPath(namedDirectory),
     network: procLink("self/ns/net"),
-    spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName }) },
+    spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName, firstPort }) },
     ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`, disk) ?? "",
   };
   // Pass an absolute SAUROPOD_HOME, because components run in the cluster's directory.
-  return { [variable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
+  return { [markVariable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
 }
 
 /** This process's mark, for children that do not inherit its environment. */
 export function ownMark(): Record<string, string> {
-  const mark = hostEnvironment()[variable];
-  return mark === undefined ? {} : { [variable]: mark };
+  const mark = hostEnvironment()[markVariable];
+  return mark === undefined ? {} : { [markVariable]: mark };
 }
 
 /**
@@ -66,11 +65,11 @@ export function markedClusters(): MarkedCluster[] {
   const [pids, network] = [procLink("self/ns/pid"), procLink("self/ns/net")];
   const found = new Map<string, MarkedCluster>();
   for (const pid of runningPids()) {
-    const entry = tryRead(`/proc/${pid}/environ`)?.split("\0").find((each) => each.startsWith(`${variable}=`));
-    const mark = entry === undefined ? null : parseMark(entry.slice(variable.length + 1));
+    const entry = hostSystem.processes.variable(pid, markVariable);
+    const mark = entry === null ? null : parseMark(entry);
     if (mark === null || mark.network !== network || procLink(`${pid}/ns/pid`) !== pids) continue;
     const process = identify(pid);
-    if (process === null || realUidOf(pid) !== currentUid()) continue;
+    if (process === null || hostSystem.processes.uid(pid) !== currentUid()) continue;
     const key = `${mark.spec.clusterId} ${mark.directory}`;
     found.getOrInsertComputed(key, () => ({ ...mark, processes: [] })).processes.push(process);
   }
@@ -86,12 +85,8 @@ function parseMark(text: string): ClusterMark | null {
   try {
     const { namedDirectory, directory, network, spec, ca } = JSON.parse(text);
     if (![namedDirectory, directory, network, ca].every((each) => typeof each === "string")) return null;
-    return { namedDirectory, directory, network, ca, spec: parseSpec(JSON.stringify(spec), variable) };
+    return { namedDirectory, directory, network, ca, spec: parseSpec(JSON.stringify(spec), markVariable) };
   } catch {
     return null;
   }
-}
-
-function realUidOf(pid: number): number {
-  return Number(/^Uid:\s+(\d+)/m.exec(tryRead(`/proc/${pid}/status`) ?? "")?.[1]);
 }
