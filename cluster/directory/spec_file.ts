@@ -18,6 +18,7 @@ import {
   maxControlPlanes,
   maxHollowNodes,
   maxWorkers,
+  portBlockSize,
   storeBugs,
   workerRuntimes,
 } from "../model/mod.ts";
@@ -128,7 +129,10 @@ export function parseSpec(text: string, path: string): ClusterSpec {
 function isSpec(value: unknown): value is ClusterSpec {
   const fields = record(value);
   const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
-  return (fields.version === 1 || fields.version === 2) && typeof fields.name === "string" &&
+  const isKnownVersion = fields.version === 3
+    ? isCount("firstPort") && Number(fields.firstPort) + portBlockSize <= 65_536
+    : (fields.version === 1 || fields.version === 2) && fields.firstPort === undefined;
+  return isKnownVersion && typeof fields.name === "string" &&
     typeof fields.clusterId === "string" &&
     ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
     (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&

@@ -1,4 +1,4 @@
-import { type ClusterSpec, isRootless } from "./spec.ts";
+import { type ClusterSpec, isPortable, isRootless } from "./spec.ts";
 import { ownMachine } from "./roster.ts";
 import { hasCniNetwork, hasPodNetwork } from "./runtimes.ts";
 
@@ -93,12 +93,17 @@ export function balancerUrl(spec: ClusterSpec): string {
   return `https://127.0.0.1:${spec.port}`;
 }
 
+/** Returns an address of the cluster's 127.S.0.0/16 by its last two octets, or 127.0.0.1 in a portable cluster. */
+export function loopbackHost(spec: ClusterSpec, third: number, fourth: number): string {
+  return isPortable(spec) ? "127.0.0.1" : `127.${spec.slice}.${third}.${fourth}`;
+}
+
 export function apiServerHost(spec: ClusterSpec, index: number): string {
-  return `127.${spec.slice}.0.${firstApiServerHost + index}`;
+  return loopbackHost(spec, 0, firstApiServerHost + index);
 }
 
 export function etcdHost(spec: ClusterSpec, index: number): string {
-  return `127.${spec.slice}.0.${firstEtcdHost + index}`;
+  return loopbackHost(spec, 0, firstEtcdHost + index);
 }
 
 /** Returns the gateway's certificate name under `pki/`. The initial members share one, and later ones do not. */
@@ -126,7 +131,7 @@ export function podPrefix({ slice, podCidr }: Pick<ClusterSpec, "slice" | "podCi
 /** @param index the worker's zero-based index */
 export function nodeAddress(spec: ClusterSpec, index: number): string {
   if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.1`;
-  return `127.${spec.slice}.1.${firstWorkerHost + index}`;
+  return loopbackHost(spec, 1, firstWorkerHost + index);
 }
 
 export function podCidr(spec: ClusterSpec, index: number): string {
@@ -149,7 +154,7 @@ export function hostAddress(spec: Pick<ClusterSpec, "slice" | "podCidr">): strin
 
 /** Returns the address of the kubelet server that all hollow nodes share. */
 export function hollowNodesHost(spec: ClusterSpec): string {
-  return `127.${spec.slice}.2.1`;
+  return loopbackHost(spec, 2, 1);
 }
 
 /** Returns a simulated node's pod CIDR, a /24 of 100.64.0.0/10 (RFC 6598). These addresses are never dialed. */

@@ -13,6 +13,7 @@ import {
   hollowNodesHost,
   kubeletPort,
   kubernetesServiceAddress,
+  loopbackHost,
   nodeAddress,
   podFacingHost,
   proxyMetricsPort,
@@ -23,8 +24,9 @@ import {
   workerNumbers,
 } from "./addresses.ts";
 import { maxControlPlanes } from "./limits.ts";
+import { type PortName, portOf } from "./port_block.ts";
 import { ownMachine } from "./roster.ts";
-import { type ClusterSpec, isHub } from "./spec.ts";
+import { type ClusterSpec, isHub, isPortable } from "./spec.ts";
 
 /** The component kinds, in start and listing order. */
 export const componentKinds = [
@@ -130,13 +132,23 @@ export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
 const federationPort = 10262;
 
-const apiServerUrl = onControlPlane(apiServerPort);
-const kubeletUrl: Endpoint = (spec, number) => `https://${nodeAddress(spec, number - 1)}:${kubeletPort}`;
-const hollowNodesUrl: Endpoint = (spec) => `https://${hollowNodesHost(spec)}:${kubeletPort}`;
+const apiServerUrl = onControlPlane(apiServerPort, "apiServer");
+const kubeletUrl: Endpoint = (spec, number) =>
+  `https://${nodeAddress(spec, number - 1)}:${portOf(spec, kubeletPort, "kubelet", number)}`;
+const hollowNodesUrl: Endpoint = (spec) =>
+  `https://${hollowNodesHost(spec)}:${portOf(spec, kubeletPort, "hollowNodes")}`;
 
 /** Each control plane has one address, as if it were a machine. */
-function onControlPlane(port: number): Endpoint {
-  return (spec, number) => `https://${apiServerHost(spec, number)}:${port}`;
+function onControlPlane(port: number, name: PortName): Endpoint {
+  return (spec, number) => `https://${apiServerHost(spec, number)}:${portOf(spec, port, name, number)}`;
+}
+
+function onStoreMember(scheme: "http" | "https", port: number, name: PortName): Endpoint {
+  return (spec, number) => `${scheme}://${etcdHost(spec, number)}:${portOf(spec, port, name, number)}`;
+}
+
+function onMachine(port: number, name: PortName): Endpoint {
+  return (spec) => `http://${loopbackHost(spec, 0, 1)}:${portOf(spec, port, name)}`;
 }
 
 /** Returns the control-plane addresses. With a roster it lists all, because any may lead to any apiserver. */
@@ -160,7 +172,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     dials: ["store"],
     address: (_, number) => `unix:run/store-${number}.sock`,
     peerAddress: (_, number) => `unix:run/store-${number}.peer.sock`,
-    metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${storeMetricsPort}`,
+    metricsOrigin: onStoreMember("http", storeMetricsPort, "storeMetrics"),
     ports: [storeMetricsPort],
     certificates: memberCertificates,
     wave: "servers",
@@ -188,7 +200,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     per: "machine",
     dials: ["apiserver"],
     address: balancerUrl,
-    metricsOrigin: ({ slice }) => `http://127.${slice}.0.1:${balancerMetricsPort}`,
+    metricsOrigin: onMachine(balancerMetricsPort, "balancerMetrics"),
     ports: [balancerMetricsPort],
     wave: "servers",
     upgrade: "on request",
@@ -196,7 +208,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   "controller-manager": {
     per: "control plane",
     dials: ["apiserver"],
-    metricsOrigin: onControlPlane(controllerManagerPort),
+    metricsOrigin: onControlPlane(controllerManagerPort, "controllerManager"),
     ports: [controllerManagerPort],
     certificates: (spec) => [
       serving(client("controller-manager", "system:kube-controller-manager"), ...controlPlaneHosts(spec)),
@@ -208,7 +220,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     per: "control plane",
     isEnabled: (spec) => !isHub(spec),
     dials: ["apiserver"],
-    metricsOrigin: onControlPlane(schedulerPort),
+    metricsOrigin: onControlPlane(schedulerPort, "scheduler"),
     ports: [schedulerPort],
     certificates: (spec) => [serving(client("scheduler", "system:kube-scheduler"), ...controlPlaneHosts(spec))],
     lease: "kube-scheduler",
@@ -218,7 +230,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     per: "control plane",
     isEnabled: isHub,
     dials: ["apiserver"],
-    metricsOrigin: onControlPlane(federationPort),
+    metricsOrigin: onControlPlane(federationPort, "federation"),
     // It reads objects of every kind, and the members' credentials.
     certificates: (spec) =>
       isHub(spec)
@@ -232,7 +244,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     per: "cluster",
     isEnabled: (spec) => spec.cloud !== undefined,
     dials: ["apiserver"],
-    metricsOrigin: onControlPlane(cloudPort),
+    metricsOrigin: onControlPlane(cloudPort, "cloud"),
     wave: "clients",
     isUnbundled: true,
   },
@@ -254,6 +266,8 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   },
   proxy: {
     per: "worker",
+    // A proxy listens at each Service's own address.
+    isEnabled: (spec) => !isPortable(spec),
     dials: ["apiserver"],
     metricsOrigin: (spec, number) => `http://${nodeAddress(spec, number - 1)}:${proxyMetricsPort}`,
     ports: [proxyMetricsPort],
@@ -285,15 +299,15 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     isEnabled: (spec) => spec.registryPort !== undefined,
     dials: [],
     address: (spec) => `http://127.0.0.1:${spec.registryPort}`,
-    metricsOrigin: ({ slice }) => `http://127.${slice}.0.1:${registryMetricsPort}`,
+    metricsOrigin: onMachine(registryMetricsPort, "registryMetrics"),
     wave: "late",
     isUnbundled: true,
   },
   etcd: {
     per: "store member",
     dials: ["store"],
-    address: (spec, number) => `https://${etcdHost(spec, number)}:${etcdPort}`,
-    metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${gatewayMetricsPort}`,
+    address: onStoreMember("https", etcdPort, "etcd"),
+    metricsOrigin: onStoreMember("http", gatewayMetricsPort, "gatewayMetrics"),
     ports: [etcdPort, gatewayMetricsPort],
     certificates: etcdCertificates,
     wave: "late",

@@ -72,6 +72,7 @@ export {
   renewalFraction,
 } from "./limits.ts";
 export { memoryCheckMs, type MemoryGrowth, MemoryHistory } from "./memory_growth.ts";
+export { portBlockSize } from "./port_block.ts";
 export { isReady } from "./ready.ts";
 export { alignNodes, defaultOrigin, resolve, type ResolvedSettings, settingsByName } from "./resolve_flags.ts";
 export {
@@ -108,6 +109,7 @@ export {
   type ClusterSpec,
   type ExternalStore,
   isHub,
+  isPortable,
   isRootless,
   isWorkerOnly,
   type PortMapping,

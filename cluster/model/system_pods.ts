@@ -2,7 +2,7 @@
  * How pods see the components: the addresses at which they reach the control plane, and the mirror pods in kube-system
  * (ADR 58).
  */
-import { apiServerPort, podFacingHost } from "./addresses.ts";
+import { podFacingHost } from "./addresses.ts";
 import type { ComponentKind } from "./components.ts";
 import { maxControlPlanes } from "./limits.ts";
 import { hasPodNetwork } from "./runtimes.ts";
@@ -85,7 +85,7 @@ function controlPlanePodsOf(spec: ClusterSpec, worker: Worker): SystemPod[] {
           labels: { component, tier: "control-plane" },
           instance,
           address: podFacingHost(spec, host),
-          ports: [{ name: port === apiServerPort ? "https" : "metrics", port }],
+          ports: [{ name: instance.kind === "apiserver" ? "https" : "metrics", port }],
         }];
       })
     );

@@ -1,7 +1,7 @@
 import { isControllerEnabled } from "../../api/controller_names.ts";
 import { kindsWith } from "../../api/kinds/gated.ts";
 import type { ApiServerConfig } from "../../apiserver/mod.ts";
-import { isHub, podFacingHost, serviceCidr, simulatedRange, tcpEndpoint } from "../model/mod.ts";
+import { isHub, isPortable, podFacingHost, serviceCidr, simulatedRange, tcpEndpoint } from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** Derives an apiserver's configuration from the topology and the spec. @param keys the ServiceAccount token keys */
@@ -15,7 +15,11 @@ export function apiServerConfig(
     name: instance.name,
     kinds: kindsWith(spec.featureGates),
     address,
-    advertise: { address: spec.advertisesToPods === true ? podFacingHost(spec, host) : host, port },
+    advertise: {
+      address: spec.advertisesToPods === true ? podFacingHost(spec, host) : host,
+      // All endpoints of default/kubernetes have one port, so apiservers that differ in it advertise the balancer's.
+      port: isPortable(spec) ? spec.port : port,
+    },
     tls: identity("apiserver"),
     kubeletClient: identity("apiserver-kubelet-client"),
     serviceAccount: { ...keys, issuer: "https://kubernetes.default.svc.cluster.local" },

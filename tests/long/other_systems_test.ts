@@ -33,13 +33,13 @@ const oneAddress = "ip link set lo up && ip route del table local 127.0.0.0/8";
 const canPlay = (await run("sh", ["-c", `unshare --net sh -c '${oneAddress}'`])).code === 0;
 
 Deno.test({
-  name: `up says so where the loopback has one address${canPlay ? "" : " (skipped: needs root and ip)"}`,
+  name: `up refuses real pods where the loopback has one address${canPlay ? "" : " (skipped: needs root and ip)"}`,
   ignore: !canPlay,
 }, async () => {
   await using test = await TestHome.make();
   const up = [Deno.execPath(), "task", "--quiet", "cluster", "up"];
   const ran = await run("unshare", ["--net", "sh", "-c", `${oneAddress} && exec "$@"`, "sh", ...up], { env: test.env });
   assert.equal(ran.code, 1);
-  assert.match(ran.stderr, /does not answer at 127\.64\.0\.10/);
+  assert.match(ran.stderr, /--runtime process cannot work, because this machine's loopback lacks/);
   assert.equal((await test.clusterOk("list", "-o", "json")).trim(), "[]");
 });

@@ -8,7 +8,15 @@ import { type Component, NetworkError, parseAddress, type Platform, type Streams
 import { inRanges, startProxy } from "../../../proxy/mod.ts";
 import { layout } from "../../directory/mod.ts";
 import { writeTextAtomic } from "../../system/mod.ts";
-import { balancerUrl, clusterCidr, type ClusterSpec, isRootless, runtimeOf, simulatedRange } from "../../model/mod.ts";
+import {
+  balancerUrl,
+  clusterCidr,
+  type ClusterSpec,
+  isPortable,
+  isRootless,
+  runtimeOf,
+  simulatedRange,
+} from "../../model/mod.ts";
 import { dialPod } from "../rootless/mod.ts";
 import { callControl } from "../supervisor/mod.ts";
 import { type LocalMember, readLocalMembers, readLocalSpecs } from "./linked_clusters.ts";
@@ -43,7 +51,7 @@ export function withHubNetwork(
     isSimulated = inRanges(
       local.filter((spec) => runtimeOf(spec).images === "none").map(({ slice }) => `127.${slice}.0.0/16`),
     );
-    if (!isStopped) {
+    if (!isStopped && !isPortable(hub)) {
       proxy ??= startProxy({ nodeName: "", ...simulatedRange(hub), timers: {} }, {
         ...platform,
         client,

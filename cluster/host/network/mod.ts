@@ -8,6 +8,7 @@ export {
   removeFirewallRules,
 } from "./host_firewall.ts";
 export { checkMappings, unavailableMappings, withHostPorts } from "./port_mappings.ts";
+export { reservePortBlock } from "./port_blocks.ts";
 export { applyMappings } from "./port_client.ts";
 export { checkRanges, overlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 export {
@@ -19,5 +20,5 @@ export {
   releaseSlice,
   reserveSlice,
 } from "./slices.ts";
-export { addressesForOthers, isFree, requireLoopback, withFreePort } from "./taken_addresses.ts";
+export { addressesForOthers, isFree, withFreePort } from "./taken_addresses.ts";
 export { interfaceWith, whyNotFree, whyNotHoldable } from "./virtual_ip.ts";

@@ -159,7 +159,7 @@ export function reserveSlice(slice: number): SliceClaim | null {
   try {
     listener = Deno.listen({ hostname: `127.${slice}.0.1`, port: reservationPort });
   } catch (error) {
-    // Other errors mean that the machine lacks the address, which `requireLoopback` explains.
+    // Other errors mean that the machine lacks the address. Its clusters are portable, and reserve ports instead.
     if (error instanceof Deno.errors.AddrInUse) return null;
   }
   // Check several ports, because a component may be restarting and a cluster may lack an apiserver or store.

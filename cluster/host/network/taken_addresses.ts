@@ -32,20 +32,6 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
   return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
 }
 
-/** @throws CliError if loopback has only one address, as on macOS, because each component needs its own */
-export function requireLoopback(hostname: string): void {
-  try {
-    Deno.listen({ hostname, port: 0 }).close();
-  } catch (cause) {
-    throw failedError(`This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`, {
-      hint: Deno.build.os === "linux"
-        ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
-        : "use a virtual machine with Linux; Cluster.sim() needs no address",
-      cause,
-    });
-  }
-}
-
 /** Returns false only if the port is in use. An address that this machine lacks counts as free. */
 export function isFree(hostname: string, port: number): boolean {
   try {

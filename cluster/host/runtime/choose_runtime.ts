@@ -1,4 +1,4 @@
-import { readTextIfPresent, usageError } from "../../system/mod.ts";
+import { readTextIfPresent, usageError, whyPortable } from "../../system/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
 import { type HostProbeResult, probeHost } from "./trial.ts";
 import { type WorkerRuntime, workerRuntimes } from "../../model/mod.ts";
@@ -22,9 +22,14 @@ export interface Isolation {
 /** This variable sets the runtime that `auto` means. If it is absent or empty, the best available one is chosen. */
 const preferenceVariable = "SAUROPOD_RUNTIME";
 
-/** Resolves `up --runtime`. `auto` picks isolated containers if the machine supports them. */
+/** Resolves `up --runtime`. `auto` picks isolated containers if the machine supports them, and simulated ones without Linux. */
 export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
   const requested = requestedRuntime(asked);
+  const reason = requested === null ? whyPortable() : null;
+  if (reason !== null) {
+    const obstacles = [`Containers cannot run, because ${reason}`];
+    return { runtime: "hollow", isFallback: true, obstacles, isRootless: false, hasNftables: false };
+  }
   const isolation = await readIsolation({
     os: Deno.build.os,
     read: readTextIfPresent,

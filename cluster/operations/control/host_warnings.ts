@@ -1,7 +1,7 @@
 /** The warnings about the host that `up` and `start` print. */
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, endsAtLogout, readClusterCgroup, unenforcedSizes } from "../../host/runtime/mod.ts";
-import { controllersOf, delegationProblems, exists, failedError, probeCgroup } from "../../system/mod.ts";
+import { controllersOf, delegationProblems, exists, failedError, linuxHint, probeCgroup } from "../../system/mod.ts";
 import { findEgressProblem, findIdsProblem } from "../../host/rootless/mod.ts";
 import { readRoutedCidrs, shadowedRangeWarnings } from "../../host/network/mod.ts";
 import { type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
@@ -63,9 +63,13 @@ export async function requireContainers({ name, runtime }: ClusterSpec): Promise
   });
 }
 
-/** Returns the closing notice of `up` and `start` for a cluster that can run only built-in images. */
+/** Returns the closing notice of `up` and `start` for a cluster that cannot run every image. */
 export function fallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
-  if (runtimeOf({ runtime }).images !== "built-in" || workers === 0) return [];
+  const { images } = runtimeOf({ runtime });
+  if (images === "none" && workers > 0 && containerObstacle !== undefined) {
+    return [`${containerObstacle}, so the nodes are simulated (runtime hollow).`, `For real pods, ${linuxHint}.`];
+  }
+  if (images !== "built-in" || workers === 0) return [];
   if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
   return [
     "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",

@@ -27,6 +27,7 @@ import {
 } from "../control/mod.ts";
 import {
   type Bootstrap,
+  changeSpec,
   checkName,
   type Claims,
   dataDirectory,
@@ -49,6 +50,7 @@ import {
   balancerUrl,
   type ClusterSpec,
   components,
+  isPortable,
   isRootless,
   isWorkerOnly,
   otherMachines,
@@ -57,6 +59,7 @@ import {
 import {
   allowPodTraffic,
   type FirewallProblem,
+  reservePortBlock,
   reserveSlice,
   unavailableMappings,
   withFreePort,
@@ -248,6 +251,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     await stopProcesses(name, platform);
     await requireOwnAddress(spec, options, platform);
     held.use(reserveSlice(spec.slice)); // If the slice is taken, `withFreePort` reports the conflicting address.
+    if (isPortable(spec)) spec = await withPortBlock(spec, held.use(reservePortBlock(spec)).firstPort, options);
     // The certificates may have expired while the cluster was stopped.
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
     spec = await withCurrentRoster(spec, options, platform);
@@ -282,6 +286,13 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
+}
+
+async function withPortBlock(spec: ClusterSpec, firstPort: number, options: BringUpOptions): Promise<ClusterSpec> {
+  if (firstPort === spec.firstPort) return spec;
+  const line = `Another program uses the ports from ${spec.firstPort}: the components' ports start at ${firstPort} now`;
+  options.onProgress({ kind: "log", line });
+  return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, firstPort }));
 }
 
 /** Checks that the machine still has its address. Its loss is fatal only with a roster, and otherwise a warning. */

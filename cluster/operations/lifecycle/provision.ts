@@ -13,7 +13,7 @@ import {
   withAbsoluteMounts,
   withResolvedMounts,
 } from "../../host/runtime/mod.ts";
-import { failedError, hostBuild, usageError } from "../../system/mod.ts";
+import { failedError, linuxHint, requireUnix, usageError, whyPortable } from "../../system/mod.ts";
 import {
   type AddOn,
   type ClusterSpec,
@@ -25,14 +25,12 @@ import {
   maxWorkers,
   needsOwnRoot,
   type NodeSettings,
-  numberedInstance,
   optionsOfWorker,
   type PortMapping,
   type ProxyMode,
   reservationProblem,
   runtimeOf,
   type StoreBug,
-  tcpEndpoint,
   type TimerProfile,
   type WorkerOptions,
   type WorkerRuntime,
@@ -57,7 +55,7 @@ import {
   planOptionalRanges,
   planRanges,
   readUsedCidrs,
-  requireLoopback,
+  reservePortBlock,
   whyNotFree,
   withHostPorts,
 } from "../../host/network/mod.ts";
@@ -182,6 +180,20 @@ function checkFitsRuntime(
   return addOns;
 }
 
+/** Refuses the options that need real pods. @throws CliError */
+function checkPortable({ runtime: asked, registry, ports = [] }: UpRequest, reason: string): void {
+  const runtime = requestedRuntime(asked);
+  const [option] = [
+    ...runtime !== null && runtimeOf({ runtime }).images !== "none" ? [`--runtime ${runtime}`] : [],
+    ...registry !== undefined ? ["--registry"] : [],
+    ...ports.length > 0 ? ["A port mapping"] : [],
+  ];
+  if (option === undefined) return;
+  throw failedError(`${option} cannot work, because ${reason}`, {
+    hint: `--runtime hollow simulates pods; for real ones, ${linuxHint}`,
+  });
+}
+
 export function checkListen(address: string, port: number | undefined): void {
   const others = addressesForOthers();
   if (others.includes(address)) {
@@ -293,15 +305,13 @@ export async function provision(
   claims: Claims,
   { network, disk, random, report }: Platform & { readonly report: (line: string) => void },
 ): Promise<ClusterSpec> {
+  requireUnix("A cluster");
   await checkRequest(request);
+  const portableReason = whyPortable();
+  if (portableReason !== null) checkPortable(request, portableReason);
   if (request.listen !== undefined) checkListen(request.listen, request.port);
   const ports = await withHostPorts(request.ports ?? [], network);
   const cloud = readCloudRequest(request);
-  if (hostBuild.os === "windows") {
-    throw failedError("A cluster's processes need unix sockets and signals, which Deno lacks on Windows", {
-      hint: "run it in WSL 2; Cluster.sim() needs neither",
-    });
-  }
   warmUpEntropy();
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
@@ -334,7 +344,7 @@ export async function provision(
   }
   const claim = await claimSlice(request.name, ranges?.otherUse);
   claims.hold(claim);
-  const spec: ClusterSpec = omitUndefined({
+  let spec: ClusterSpec = omitUndefined({
     version: 1,
     name: request.name,
     clusterId: random.uuid(),
@@ -374,7 +384,11 @@ export async function provision(
     ...ranges?.rangesFor(claim.slice),
     port,
   });
-  requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
+  if (portableReason !== null) {
+    const block = reservePortBlock(spec);
+    claims.hold(block);
+    spec = { ...spec, version: 3, firstPort: block.firstPort };
+  }
   await disk.mkdir(`${directory}/${layout.pki}`);
   for (const [file, text] of external?.files ?? []) await writeText(disk, `${directory}/${layout.pki}/${file}`, text);
   if (apiServer.files.size > 0) await disk.mkdir(`${directory}/${layout.config}`);

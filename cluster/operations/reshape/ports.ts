@@ -2,7 +2,7 @@
 import type { Platform } from "../../../platform/mod.ts";
 import { changeSpec, dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
 import { applyMappings, checkMappings, withHostPorts } from "../../host/network/mod.ts";
-import { type ClusterSpec, hostEndOf, type PortMapping, workersOf } from "../../model/mod.ts";
+import { type ClusterSpec, hostEndOf, isPortable, type PortMapping, workersOf } from "../../model/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { queryStatus } from "../control/mod.ts";
 
@@ -14,6 +14,7 @@ export async function addMappings(
 ): Promise<PortMapping[]> {
   using _lock = await lockLifecycle(name, platform);
   const spec = await requireSpec(name, platform.disk);
+  if (isPortable(spec)) throw failedError(`Cluster "${name}" has only simulated pods, which serve no traffic`);
   const { ports: before = [] } = spec;
   const keyOf = (mapping: PortMapping) => `${hostEndOf(mapping)} ${mapping.node} ${mapping.nodePort}`;
   const known = new Set(before.map(keyOf));
