@@ -71,7 +71,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
         return obstacles.length === 0 ? ok(message) : obstacles.flatMap((each) => missing(cannotIsolate, each));
       }
       if (obstacles.length === 0) return ok(`${message}, as asked for; container would isolate any image here`);
-      if (choice.isFallback) {
+      if (choice.isFallback && runtimeOf(choice).images !== "none") {
         return obstacles.flatMap((each) => missing(`${cannotIsolate}; only built-in ones run`, each));
       }
       return [...ok(message), ...obstacles.flatMap((each) => limited(cannotIsolate, each))];
