@@ -1,4 +1,5 @@
 import { procStatField } from "../base/proc_stat.ts";
+import { hostSystem } from "../cluster/system/host.ts";
 
 /** The machine that a benchmark ran on, which is needed to interpret its figures. */
 export interface Machine {
@@ -43,8 +44,9 @@ async function commit(): Promise<string> {
   }
 }
 
-/** Returns a process's user plus system CPU seconds, or 0 if it has exited. */
+/** Returns a process's user plus system CPU seconds, 0 if it has exited, or NaN (null in JSON) without /proc. */
 export function cpuSeconds(pid: number): number {
+  if (!hostSystem.hasProcfs) return NaN;
   try {
     const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
     return (Number(procStatField(stat, 14)) + Number(procStatField(stat, 15))) / clockTicksPerSecond;

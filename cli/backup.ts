@@ -5,7 +5,7 @@ import {
   verifyBackup,
   waitForPods,
 } from "../cluster/operations/backup/mod.ts";
-import { absolute, mayExist, notReadyError, usageError } from "../cluster/system/mod.ts";
+import { absolute, mayExist, notReadyError, requireLinux, usageError } from "../cluster/system/mod.ts";
 import { contextName } from "../cluster/host/kubeconfig/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
@@ -17,6 +17,7 @@ import { fetchImages, onInterrupt, show } from "./up.ts";
 /** Implements `cluster backup`, which saves a whole cluster to one file and restores it. */
 
 export async function save({ name }: ClusterSpec, file: string, withImages: boolean): Promise<void> {
+  requireLinux("A backup");
   const path = absolute(file);
   let tempFile: string | undefined;
   const removeInterruptHandler = onInterrupt(async () =>
@@ -37,6 +38,7 @@ export async function restore(
     name: string | undefined;
   },
 ): Promise<void> {
+  requireLinux("A backup");
   const platform = toolPlatform();
   if (!await mayExist(file)) throw usageError(`There is no file ${file}`);
   const backup = await verifyBackup(platform.disk, absolute(file));

@@ -1,5 +1,5 @@
 /** Implements `cluster backup schedule` and `cluster backup list`. */
-import { failedError, hostPlatform, usageError } from "../cluster/system/mod.ts";
+import { failedError, hostPlatform, requireLinux, usageError } from "../cluster/system/mod.ts";
 import { backupDirectory, liveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
@@ -28,6 +28,7 @@ function describeSchedule(spec: ClusterSpec, schedule: BackupSchedule | null): s
 /** Sets the backup schedule. Null turns scheduled backups off. */
 export async function schedule(spec: ClusterSpec, backupSchedule: BackupSchedule | null): Promise<void> {
   if (backupSchedule !== null) {
+    requireLinux("A backup");
     if (backupSchedule.everyMs < minIntervalMs) throw usageError("--every must be at least 1m");
     if (spec.store !== undefined) throw failedError(`The store of cluster "${spec.name}" is an external etcd`);
   }

@@ -3,7 +3,7 @@ import { pathToFileURL } from "node:url";
 import { shellWord } from "../base/shell.ts";
 import { type Assets, writeAssets } from "../cluster/compat/envtest/mod.ts";
 import { type EnvtestMode, modeVariable } from "../cluster/model/mod.ts";
-import { exitCode, findOnPath, readTextIfPresent, usageError } from "../cluster/system/mod.ts";
+import { exitCode, findOnPath, readTextIfPresent, requireUnix, usageError } from "../cluster/system/mod.ts";
 import { ownProgram } from "../cluster/directory/mod.ts";
 import { runInForeground } from "./foreground.ts";
 import { note, print } from "./output.ts";
@@ -15,6 +15,7 @@ interface EnvtestFlags {
 }
 
 export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestFlags): Promise<number> {
+  requireUnix("envtest");
   if (program === undefined && dir === undefined) {
     throw usageError("envtest needs a command or --dir", {
       hint: "for example: deno task cluster envtest -- go test ./...",

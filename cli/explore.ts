@@ -8,6 +8,7 @@ import {
   exitCode,
   onSignals,
   readUserFile,
+  requireUnix,
   requireWritableFile,
   usageError,
   writeUserFile,
@@ -42,6 +43,7 @@ const failureFormat = 1;
 const maskedShownMax = 5;
 
 export async function exploreOperator(request: ExploreFlags): Promise<number> {
+  requireUnix("explore");
   const { runs, seed, jobs, mode, junit, save } = request;
   for (const flag of ["jobs", "rest", "settle", "wait"] as const) {
     if (request[flag] <= 0) throw usageError(`--${flag} must be above 0`);

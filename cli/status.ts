@@ -24,7 +24,7 @@ import {
   isWorkerOnly,
   processesOf,
 } from "../cluster/model/mod.ts";
-import { residentBytes } from "../cluster/system/mod.ts";
+import { hostSystem, residentBytes } from "../cluster/system/mod.ts";
 import type { ScheduledBackups } from "./backup_schedule.ts";
 import { megabytes, table } from "./output.ts";
 
@@ -192,7 +192,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     each.state === "ready" ? "Ready" : each.state,
     each.role,
     each.pid === null ? "-" : String(each.pid),
-    megabytes(resident[i] ?? 0),
+    hostSystem.hasProcfs ? megabytes(resident[i] ?? 0) : "-",
     String(each.restarts),
     each.address,
     each.detail,
@@ -210,6 +210,6 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
       ...(faults.length > 0 ? ["", "BROKEN ON PURPOSE (deno task cluster chaos heal ends it):"] : []),
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),
-    memory: megabytes(total),
+    memory: hostSystem.hasProcfs ? megabytes(total) : "memory not measured",
   };
 }

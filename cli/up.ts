@@ -1,4 +1,4 @@
-import { exitCode, failedError, onSignals } from "../cluster/system/mod.ts";
+import { exitCode, failedError, onSignals, requireLinux, requireUnix } from "../cluster/system/mod.ts";
 import {
   type BringUpOptions,
   createCluster,
@@ -39,6 +39,7 @@ export interface UpOptions extends UpRequest {
 
 /** Implements `cluster up`: prints one progress line per component, then the status table. */
 export async function up(options: UpOptions): Promise<void> {
+  requireUnix("A cluster");
   const startedAt = performance.now();
   const platform = toolPlatform();
   const { nodes, ports, images, manifests } = options.extras ?? noExtras;
@@ -63,6 +64,7 @@ export async function up(options: UpOptions): Promise<void> {
 /** Loads and pulls images, in a user namespace where that is needed. */
 export async function fetchImages(images: readonly ImageSource[]): Promise<void> {
   if (images.length === 0) return;
+  requireLinux("Loading an image");
   const [{ reexecInUserNamespace }, { sourceOf, withImages }] = await Promise.all([
     import("../cluster/host/rootless/mod.ts"),
     import("./image.ts"),

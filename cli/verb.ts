@@ -1,4 +1,4 @@
-import { usageError } from "../cluster/system/mod.ts";
+import { requireLinux, usageError } from "../cluster/system/mod.ts";
 import { type ClusterSpec, type Flags, isWorkerOnly, type Parsed, type Sources } from "../cluster/model/mod.ts";
 import { requireSpec } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
@@ -30,6 +30,7 @@ export interface VerbGroup {
 
 /** Re-executes the command in a user namespace, because image and container files may be owned by subordinate UIDs. */
 export async function rerunInUserNamespace(args: readonly string[]): Promise<number | null> {
+  requireLinux("Working with images and containers");
   return (await import("../cluster/host/rootless/mod.ts")).reexecInUserNamespace(args);
 }
 

@@ -119,5 +119,9 @@ async function tar(processes: Processes, PATH: string, args: readonly string[]):
   const { code } = await child.exited;
   // GNU tar exits with 1, and here prints nothing, if a file changed while it was being read.
   if (code === 0 || (code === 1 && stderrText === "")) return;
+  // The tar of macOS and that of BusyBox reject the options above.
+  if (/Option \S+ is not supported|unrecognized option/.test(stderrText)) {
+    throw new Error("copying a volume needs GNU tar");
+  }
   throw new Error(`tar ended with ${code}: ${stderrText.trim()}`);
 }

@@ -124,7 +124,9 @@ export const scheduling = verb({
         line("queue", result.queueMs, "ms"),
         line("decision", result.decisionUs, "us"),
         line("bind", result.bindMs, "ms"),
-        `CPU ${(result.cpu.secondsPerPod * 1_000).toFixed(2)} ms/pod: ${JSON.stringify(result.cpu.msPerPodByKind)}`,
+        Number.isNaN(result.cpu.secondsPerPod)
+          ? "CPU is not measured without /proc"
+          : `CPU ${(result.cpu.secondsPerPod * 1_000).toFixed(2)} ms/pod: ${JSON.stringify(result.cpu.msPerPodByKind)}`,
         `spread ${JSON.stringify(result.spread)}`,
         `load average before: ${result.machine.loadAverage.join(" ")}, commit ${result.machine.commit}`,
       ].join("\n");

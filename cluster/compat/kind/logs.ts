@@ -2,12 +2,13 @@
 import { loadArchives } from "../../../platform/deno/mod.ts";
 import { DiskError } from "../../../platform/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
-import { exists, writeAll } from "../../system/mod.ts";
+import { exists, requireLinux, writeAll } from "../../system/mod.ts";
 import { type ClusterSpec, workersOf } from "../../model/mod.ts";
 
 const maxRetries = 10;
 
 export async function exportLogs(spec: ClusterSpec, target: string): Promise<void> {
+  requireLinux("Exporting logs");
   const root = dataDirectory(spec.name);
   await copyFiles(`${root}/${layout.logs}`, `${target}/components`);
   for (const { node } of workersOf(spec)) {
