@@ -11,6 +11,10 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "macos.md": `
+    signal only processes that hold => tests/e2e/portable_test.ts => no stranger that has a recorded pid
+    which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
+  `,
   "nodes.md": `
     never delete, change or copy the host's files => tests/long/node_options.ts => leave the host's files as they are
     read-only in every container, privileged ones too => tests/long/node_options.ts => a privileged one cannot change
