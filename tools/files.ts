@@ -1,5 +1,13 @@
-/** Separate Deno projects, so that their dependencies are downloaded only when needed (ADR 47). */
-export const sideProjects: readonly string[] = ["addons/dashboard/page", "tests/browser"];
+/**
+ * Separate Deno projects, so that their dependencies are downloaded only when needed (ADR 47). `deno task` downloads
+ * every package of the root's lock file before it runs anything, whatever the task imports.
+ */
+export const sideProjects: readonly string[] = [
+  "addons/dashboard/page",
+  "asm/compiler",
+  "tests/browser",
+  "tools/package/declarations",
+];
 
 /**
  * Repo-relative paths of the TypeScript files under `root`, sorted; hidden directories, test data, node_modules, dist and

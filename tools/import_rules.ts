@@ -108,7 +108,6 @@ const npmImporters: readonly string[] = [
   "bench/",
   "experiments/",
   "tools/",
-  "asm/build.ts",
 ];
 /** The one file of the store that knows the wire's encoding. */
 const storeCodec = { file: "store/wire.ts", npm: "npm:@msgpack/msgpack" };
@@ -121,7 +120,6 @@ const nodeImporters: readonly string[] = [
   "bench/",
   "experiments/",
   "tools/",
-  "asm/build.ts",
 ];
 
 function externalViolation({ from, to }: Edge): string | null {

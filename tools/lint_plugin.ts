@@ -13,7 +13,6 @@ const denoUsers: readonly string[] = [
   "experiments/",
   "tests/",
   "examples/",
-  "asm/build.ts",
   "kubelet/images/", // programs that run in containers, not parts of the kubelet
 ];
 

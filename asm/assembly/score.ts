@@ -1,5 +1,5 @@
 // deno-fmt-ignore-file: the formatter drops the decorators that AssemblyScript needs.
-// @ts-nocheck: AssemblyScript, compiled by asm/build.ts; its types (usize, v128, ...) are not TypeScript's.
+// @ts-nocheck: AssemblyScript, compiled by asm/compiler; its types (usize, v128, ...) are not TypeScript's.
 // Filter and score over columns, four nodes at a time. Every amount is a float64 that holds an integer below 2^53, so sums,
 // differences and comparisons are exact. Scores are estimated in float32, and computed again in float64 or int64 wherever the
 // estimate's error could change them, so they are those of kube-scheduler, bit for bit. The loops avoid the instructions

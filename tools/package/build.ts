@@ -51,7 +51,9 @@ async function build(root: string): Promise<string> {
     if (path.endsWith(".ts")) await write(path.replace(/ts$/, "js"), compiled(read(path)));
     else await write(path, await Deno.readFile(`${root}/${path}`));
   }
-  for (const [path, text] of declarationsOf(libraries, read)) await write(path.replace(/ts$/, "d.ts"), rewritten(text));
+  for (const [path, text] of await declarationsOf(libraries, root)) {
+    await write(path.replace(/ts$/, "d.ts"), rewritten(text));
+  }
   for (const [name, gzipped] of await buildPage()) await write(`${builtPageDirectory}/${name}.gz`, gzipped);
   await writeExplanations(write);
   const imports = runtimeImports(settings, from(files));

@@ -44,15 +44,19 @@ Deno.test("package.json needs the version of deno.json, and its pins of what the
   assert.equal(packageProblems(wrong, settings, edges).length, 4);
 });
 
-Deno.test("declarationsOf() follows what declarations mention, and wants the types of what is exported", () => {
+Deno.test("declarationsOf() follows what declarations mention, and wants the types of what is exported", async () => {
   const files: Record<string, string> = {
     "mod.ts":
       `import { inner } from "./used/inner.ts"; import type { A } from "./used/a.ts"; export const a = (): A => inner();`,
     "used/a.ts": "export interface A { readonly x: number }",
     "used/inner.ts": `export const inner = made();`,
   };
-  const made = declarationsOf(["mod.ts"], (path) => files[path] ?? assert.fail(path));
+  const directory = Deno.makeTempDirSync();
+  using _cleanup = { [Symbol.dispose]: () => Deno.removeSync(directory, { recursive: true }) };
+  Deno.mkdirSync(`${directory}/used`);
+  for (const [path, text] of Object.entries(files)) Deno.writeTextFileSync(`${directory}/${path}`, text);
+  const made = await declarationsOf(["mod.ts"], directory);
   assert.deepEqual([...made.keys()], ["mod.ts", "used/a.ts"]);
   assert.match(made.get("mod.ts") ?? "", /export declare const a: \(\) => A;/);
-  assert.throws(() => declarationsOf(["used/inner.ts"], (path) => files[path] ?? ""), /used\/inner\.ts:1: .*explicit/);
+  await assert.rejects(declarationsOf(["used/inner.ts"], directory), /used\/inner\.ts:1: .*explicit/);
 });

@@ -4,10 +4,10 @@
  */
 import asc from "assemblyscript/asc";
 
-const root = new URL(".", import.meta.url);
+const root = new URL("..", import.meta.url);
 const target = new URL("score.wasm", root);
 
-export async function compile(): Promise<Uint8Array> {
+async function compile(): Promise<Uint8Array> {
   const out = new Map<string, Uint8Array>();
   const { error, stderr } = await asc.main([
     "score.ts",
@@ -63,4 +63,4 @@ async function main(args: readonly string[]): Promise<number> {
   return same ? 0 : 1;
 }
 
-if (import.meta.main) Deno.exit(await main(Deno.args));
+Deno.exit(await main(Deno.args));
