@@ -35,9 +35,18 @@ function bundledEntries(test: (definition: ComponentDefinition) => boolean): str
   return componentKinds.filter((kind) => !components[kind].isUnbundled && test(components[kind])).map(entryOf);
 }
 
-/** Builds the bundle for the current sources unless it exists. Returns whether a bundle is available. */
-export function makeBundle(program: Program): Promise<boolean> {
-  return makeNamed(program, "", parts);
+/**
+ * Builds the bundle for the current sources unless it exists. Returns whether a bundle is available.
+ * @param report receives a line for each part that has been built
+ */
+export function makeBundle(program: Program, report: (line: string) => void = () => {}): Promise<boolean> {
+  let built = 0;
+  const reporting = parts.map((make): Part => async (program, into) => {
+    const isBuilt = await make(program, into);
+    if (isBuilt) report(`Bundled the components: part ${++built} of ${parts.length}`);
+    return isBuilt;
+  });
+  return makeNamed(program, "", reporting);
 }
 
 /** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */

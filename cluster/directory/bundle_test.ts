@@ -34,7 +34,9 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   using program = smallCheckout();
   const bundles = () => [...Deno.readDirSync(program.file(".cache"))].map(({ name }) => program.file(`.cache/${name}`));
   program.say('"one"');
-  assert.equal(await makeBundle(program), true);
+  const lines: string[] = [];
+  for (let i = 0; i < 2; i++) assert.equal(await makeBundle(program, (line) => lines.push(line)), true);
+  assert.deepEqual(lines, [1, 2, 3].map((part) => `Bundled the components: part ${part} of 3`));
   assert.equal(started(program), "one from a bundle");
   using supervisor = new EntryFiles(program);
   const held = supervisor.of("store");

@@ -3,10 +3,13 @@ import { makeBundle, type Program } from "../../directory/mod.ts";
 import { downloadMs, failedError, outputWithin } from "../../system/mod.ts";
 import { componentKinds, entryOf } from "../../model/mod.ts";
 
-/** Bundles or caches the npm packages once, before twenty processes would each try. It is cheap if they are there. */
-export async function fetchDependencies(program: Program): Promise<void> {
+/**
+ * Bundles or caches the npm packages once, before twenty processes would each try. It is cheap if they are there.
+ * @param report receives a line for each step that had something to do
+ */
+export async function fetchDependencies(program: Program, report?: (line: string) => void): Promise<void> {
   // The npm package has them inside.
-  if (isCompiled() || await makeBundle(program)) return;
+  if (isCompiled() || await makeBundle(program, report)) return;
   const { code, stderr } = await outputWithin("npm packages to be downloaded", downloadMs, program.deno, {
     args: [
       "cache",
