@@ -162,9 +162,10 @@ async function create(
 /** Copies and bundles the program. This is slow only on a version's first start, when it prints a notice. */
 async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
   const line = "Preparing the components: this version has not run here before";
-  const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
+  const report = (line: string) => onProgress({ kind: "log", line });
+  const timer = timers.schedule(1_000, () => report(line));
   try {
-    await fetchDependencies(await installProgram(name));
+    await fetchDependencies(await installProgram(name), report);
   } finally {
     timer.cancel();
   }
