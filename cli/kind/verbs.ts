@@ -1,13 +1,13 @@
 /** Defines the commands and flags of kind 0.33. */
 import { failedError } from "../../cluster/system/mod.ts";
 import type { Flag } from "../../cluster/model/mod.ts";
-import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
+import { declaredVersion, ownProgram } from "../../cluster/directory/mod.ts";
 import { duration, names, path } from "../flags.ts";
 import { print, quietVariable } from "../output.ts";
 import { type Verb, verb, type VerbGroup } from "../verb.ts";
 
 /** Tools compare this as a semantic version, which ignores the build metadata after the plus sign. */
-export const kindVersion = `0.33.0+sauropod.${ownVersions.sauropod}`;
+export const kindVersion = `0.33.0+sauropod.${declaredVersion(ownProgram).split("+")[0]}`;
 
 export function versionLine(): string {
   const architecture = Deno.build.arch === "aarch64" ? "arm64" : "amd64";

@@ -12,11 +12,16 @@ export const upgrade = clusterVerb({
     "control planes first.",
   async run({ name, controlPlanes, allInOne = false, joined, roster }, { all, wait }) {
     const { reshape, upgrade } = await import("../../cluster/operations/reshape/mod.ts");
-    await reshape(name, { waitMs: wait, report: ok }, (reshaping) => {
+    const { ownVersion } = await import("../../cluster/directory/mod.ts");
+    await reshape(name, { waitMs: wait, report: ok }, async (reshaping) => {
+      const running = (await reshaping.status()).versions?.sauropod ?? "an older version";
+      // The supervisor is replaced first, so its version does not prove that an interrupted upgrade was completed.
+      if (running === ownVersion()) note(`The supervisor already runs ${running}; restarting the components anyway`);
+      else progress(`Upgrading from ${running} to ${ownVersion()}`);
       if (joined === undefined && (roster?.machines.length ?? 1) === 1 && (controlPlanes === 1 || allInOne)) {
         note("There is only one apiserver, so the API will be briefly unavailable");
       }
-      return upgrade(reshaping, { all });
+      return await upgrade(reshaping, { all });
     });
     progress(`Cluster "${name}" runs this version`);
     if (!all && !allInOne) {

@@ -9,6 +9,7 @@ import { isCompiled, packagedEnvtestBundle } from "../../platform/program/mod.ts
 import { downloadMs, exists, outputWithin } from "../system/mod.ts";
 import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
+import { scanSources, sourceVersion, versionFile } from "./sources.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "../model/mod.ts";
 
 /** Writes one part of a bundle into its directory. Resolves to false if the bundler fails. */
@@ -23,8 +24,6 @@ const parts: readonly Part[] = [
 ];
 /** These files are copied next to the output, because the bundler does not support `import source`. */
 const copiedFiles = ["score_module.js", "score.wasm"];
-const packages =
-  "addons api apiserver asm base cli client cluster containers controllers federation kubelet platform proxy scheduler store";
 const cache = ".cache";
 /** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
 const minAgeMs = 600_000;
@@ -46,7 +45,12 @@ export function makeBundle(program: Program, report: (line: string) => void = ()
     if (isBuilt) report(`Bundled the components: part ${++built} of ${parts.length}`);
     return isBuilt;
   });
-  return makeNamed(program, "", reporting);
+  return makeNamed(program, "", [...reporting, writeVersion]);
+}
+
+async function writeVersion(program: Program, into: string): Promise<boolean> {
+  await Deno.writeTextFile(`${into}/${versionFile}`, sourceVersion(program));
+  return true;
 }
 
 /** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
@@ -131,21 +135,13 @@ function bundleOf(program: Program, suffix = ""): string | null {
   if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
   // Skip the scan in a process just started from a bundle, because its parent has just done it.
   if (suffix === "" && ownBundle !== null && performance.now() < freshMs) return ownBundle;
-  const root = program.file("");
   const lines = [Deno.version.deno];
-  function note(path: string): void {
-    const { isDirectory, size, mtime } = Deno.statSync(root + path);
-    if (!isDirectory) return void lines.push(`${path} ${size} ${mtime?.getTime()}`);
-    for (const { name } of Deno.readDirSync(root + path)) {
-      if (!/^\.|_test\.ts$|^(tests|testdata|node_modules)$/.test(name)) note(`${path}/${name}`);
-    }
-  }
   try {
-    for (const path of ["deno.json", "deno.lock", ...packages.split(" ")]) note(path);
+    for (const [path, { size, mtime }] of scanSources(program)) lines.push(`${path} ${size} ${mtime?.getTime()}`);
   } catch {
     return null; // The sources changed during the scan.
   }
-  return `${root}${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`;
+  return program.file(`${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`);
 }
 
 function removeUnused(parent: string): void {

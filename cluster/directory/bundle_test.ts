@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { EntryFiles, findBundled, makeBundle } from "./bundle.ts";
 import { denoRun, ownProgram, type Program } from "./program.ts";
+import { sourceVersion } from "./sources.ts";
 
 /** A checkout with this one's packages and entry files, each of which prints a word of `base/word.ts`. */
 function smallCheckout(): Program & Disposable & { say(source: string): void } {
@@ -14,7 +15,7 @@ function smallCheckout(): Program & Disposable & { say(source: string): void } {
     Deno.writeTextFileSync(file(`cluster/entry/${name}`), 'import word from "../../base/word.ts"; console.log(word);');
   }
   for (const name of ["deno.lock", "asm/score.wasm", "asm/score_module.js"]) Deno.writeTextFileSync(file(name), "");
-  Deno.writeTextFileSync(file("deno.json"), '{ "lock": false }');
+  Deno.writeTextFileSync(file("deno.json"), '{ "version": "1.2.3", "lock": false }');
   return {
     deno: Deno.execPath(),
     file,
@@ -42,6 +43,7 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   const held = supervisor.of("store");
   assert.equal(findBundled(program, "store"), held);
   assert.match(Deno.readTextFileSync(held.replace("store.js", "dns.bundle.js")), /"one"/);
+  assert.equal(Deno.readTextFileSync(held.replace("store.js", "version.txt")), sourceVersion(program));
 
   program.say('"two"');
   assert.equal(started(program), "two from the sources");
@@ -59,4 +61,16 @@ Deno.test("only a bundle's modules are read when they are first needed: sources 
   const isLazy = (entry: string) => denoRun(ownProgram, [], entry).args.includes("--unstable-lazy-dynamic-imports");
   const entries = ["/a/.cache/1f.entry/store.js", "/a/cluster/entry/store.ts", "/a/program/1/cluster/entry/store.js"];
   assert.deepEqual(entries.map(isLazy), [true, false, false]);
+});
+
+Deno.test("sourceVersion() is the same for two clones, and changes with the code but not with tests or docs", () => {
+  using one = smallCheckout();
+  using other = smallCheckout();
+  one.say('"one"');
+  other.say('"one"');
+  for (const name of ["README.md", "word_test.ts", "word.ts~"]) Deno.writeTextFileSync(other.file(`base/${name}`), "x");
+  assert.match(sourceVersion(one), /^1\.2\.3\+[0-9a-f]{8}$/);
+  assert.equal(sourceVersion(other), sourceVersion(one));
+  other.say('"two"');
+  assert.notEqual(sourceVersion(other), sourceVersion(one));
 });

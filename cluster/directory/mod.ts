@@ -3,7 +3,9 @@ export { EntryFiles, holdEnvtestBundle, makeBundle } from "./bundle.ts";
 export * from "./federation_names.ts";
 export { dataDirectory, ensureHome, homeDirectory, imageDirectory, layout, requireWritable } from "./home.ts";
 export { ownBundle } from "./own_bundle.ts";
+export { ownVersion } from "./own_version.ts";
 export * from "./program.ts";
+export { declaredVersion } from "./sources.ts";
 export {
   changeSpec,
   checkName,

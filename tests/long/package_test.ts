@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
@@ -87,6 +88,10 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     );
     await sauropod(project, "config", "scheduler", profiles); // a verb that loads the scheduler's .wasm
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
+  });
+
+  await t.step("it has the version of the checkout that it was built from", async () => {
+    assert.equal(JSON.parse(await sauropod(project, "version", "-o", "json")).client.sauropod, ownVersion());
   });
 
   await t.step("its dashboard has its page", async () => {

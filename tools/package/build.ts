@@ -10,6 +10,7 @@ import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/host
 import { bundle, envtestEntries } from "../../cluster/directory/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildFile, ownProgram } from "../../cluster/directory/program.ts";
+import { sourceVersion } from "../../cluster/directory/sources.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { compiled, filesOf, rewritten } from "./compile.ts";
@@ -58,7 +59,7 @@ async function build(root: string): Promise<string> {
   await writeExplanations(write);
   const imports = runtimeImports(settings, from(files));
   const vendored = {
-    version: settings.version,
+    version: sourceVersion(ownProgram),
     nodeModulesDir: "none",
     lock: false,
     imports: await vendor(root, target, imports),

@@ -1,5 +1,5 @@
 import { kubernetesVersion } from "../../../api/version.ts";
-import { programFile } from "../../../platform/program/mod.ts";
+import { ownVersion } from "../../directory/mod.ts";
 
 export interface Versions {
   readonly sauropod: string;
@@ -7,10 +7,10 @@ export interface Versions {
   readonly deno: string;
 }
 
-const manifest: { version: string } = JSON.parse(Deno.readTextFileSync(programFile("deno.json")));
-
 export const ownVersions: Versions = {
-  sauropod: manifest.version,
+  get sauropod() {
+    return ownVersion();
+  },
   kubernetes: kubernetesVersion,
   deno: Deno.version.deno,
 };
