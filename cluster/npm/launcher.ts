@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { engineFlags } from "../model/mod.ts";
-import { readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { findDeno } from "./find_deno.ts";
 
 /** The npm package's `sauropod` executable, which runs the CLI on the Deno that npm installed. */
@@ -21,7 +21,7 @@ function denoOrExit(): string {
 const file = (name: string) => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const flags = ["run", "--allow-all", "--no-prompt", "--quiet", "--no-check", `--config=${file("deno.json")}`];
 const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
-  stdio: "inherit",
+  stdio: stdioFor(process.argv.slice(2)),
   env: {
     DENO_NO_UPDATE_CHECK: "1",
     ...process.env,
@@ -36,6 +36,16 @@ child.on("error", (error) => {
   process.exit(1);
 });
 child.on("exit", (code) => process.exit(code ?? 1));
+
+/**
+ * Passes on the standard streams, and the descriptors that arguments name, as `-f <(...)` does. Node closes inherited
+ * descriptors with low numbers, such as zsh's, when it starts a child, and Deno then opens its own in their place.
+ */
+function stdioFor(args: readonly string[]): ("ignore" | number)[] {
+  const named = args.map((each) => Number(/\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(each)?.[1] ?? 0));
+  const passed = [0, 1, 2, ...named.filter((fd) => existsSync(`/dev/fd/${fd}`))];
+  return Array.from({ length: Math.max(...passed) + 1 }, (_, fd) => passed.includes(fd) ? fd : "ignore");
+}
 
 /**
  * Returns the command that the user would type to run this again: `sauropod` if it is on the PATH, or else `npx` with

@@ -94,6 +94,12 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.equal(JSON.parse(await sauropod(project, "version", "-o", "json")).client.sauropod, ownVersion());
   });
 
+  await t.step("it reads a descriptor with a low number, as zsh makes for -f <(...)", async () => {
+    const script = `printf 'kind: Cluster\\napiVersion: kind.x-k8s.io/v1alpha4\\nname: piped\\n' |
+      node_modules/.bin/sauropod config view -f /dev/fd/9 9<&0 </dev/null`;
+    assert.match(await inside(project, "sh", "-c", script), /piped/);
+  });
+
   await t.step("its dashboard has its page", async () => {
     await using dashboard = await serveDashboard([], offline, [`${project}/node_modules/.bin/sauropod`]);
     assert.match(await (await fetch(new URL("main.js", dashboard.link))).text(), /Live map/);
