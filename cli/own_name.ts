@@ -9,14 +9,14 @@ const commandPattern = /deno task (--quiet )?cluster\b/g;
 /** The command name used in shell completion and help. */
 export const programName = isCompiled() ? "sauropod" : "cluster";
 
-/** Returns the command by which the user invokes the CLI, such as `npx sauropod` or `deno task cluster`. */
+/** Returns the command by which the user invokes the CLI, such as `sauropod` or `deno task cluster`. */
 export function ownCommand(
   env: { get(name: string): string | undefined } = Deno.env,
   module = import.meta.url,
 ): string {
   const fromLauncher = env.get(commandVariable);
   if (fromLauncher !== undefined && fromLauncher !== "") return fromLauncher;
-  if (isCompiled(module)) return "npx sauropod";
+  if (isCompiled(module)) return "sauropod";
   // npx sets this variable. In that case Deno is not on the user's PATH.
   return env.get("npm_command") === "exec" ? "npx -y deno task cluster" : "deno task cluster";
 }

@@ -10,9 +10,9 @@ Deno.test("messages name the command as it was started: by Deno, by npx, from th
   assert.equal(started({ npm_command: "exec" }), "npx -y deno task cluster stop && npx -y deno task cluster start");
   assert.equal(
     started({ npm_command: "exec" }, "file:///cli/own_name.js"),
-    "npx sauropod stop && npx sauropod start",
+    "sauropod stop && sauropod start",
   );
-  assert.equal(started({ SAUROPOD_COMMAND: "sauropod" }), "sauropod stop && sauropod start");
+  assert.equal(started({ SAUROPOD_COMMAND: "npx ./a.tgz" }), "npx ./a.tgz stop && npx ./a.tgz start");
 });
 
 Deno.test("what a shell evaluates stays quiet", () => {
@@ -21,6 +21,6 @@ Deno.test("what a shell evaluates stays quiet", () => {
     withOwnCommand(line, "npx -y deno task cluster"),
     'eval "$(npx -y deno task --quiet cluster completion bash)"',
   );
-  assert.equal(withOwnCommand(line, "npx sauropod"), 'eval "$(npx sauropod completion bash)"');
-  assert.equal(withOwnCommand("deno task clusters", "npx sauropod"), "deno task clusters");
+  assert.equal(withOwnCommand(line, "sauropod"), 'eval "$(sauropod completion bash)"');
+  assert.equal(withOwnCommand("deno task clusters", "sauropod"), "deno task clusters");
 });

@@ -57,7 +57,8 @@ function invocationCommand(directory: string, env: Readonly<Record<string, strin
   const [project, inside] = directory.split(/[\\/]node_modules[\\/]/);
   const asked = project === undefined || inside === undefined ? undefined : npxPackageArgument(project);
   if (asked !== undefined) return `npx ${/[\s"'$&|;<>()*?#]/.test(asked) ? `'${asked}'` : asked}`;
-  return isOnPath(directory, env["PATH"] ?? "") ? "sauropod" : "npx sauropod";
+  // The name on npm's registry is not ours, and without this flag npx would install it outside the project.
+  return isOnPath(directory, env["PATH"] ?? "") ? "sauropod" : "npx --no-install sauropod";
 }
 
 function npxPackageArgument(project: string): string | undefined {
