@@ -23,7 +23,7 @@ inputs:
     description: Whether to install the programs and create no cluster.
     default: "false"
   prepare_host:
-    description: Whether to run "sauropod doctor --fix --yes", which uses sudo to allow user namespaces.
+    description: Whether to run "sauropod doctor --fix --yes --system-wide", which uses sudo to allow user namespaces.
     default: "true"
   package:
     description: The package to install, as npm takes it. By default it is built from this action's repository.

@@ -33,7 +33,10 @@ export PATH=$bin:$PATH
 kind version
 
 # What remains wrong is either harmless, or reported by the creation of the cluster.
-if [ "$INPUT_PREPARE_HOST" = true ]; then sauropod doctor --fix --yes || true; fi
+# An older package, which the input "package" may name, has no --system-wide, and does the same without it.
+if [ "$INPUT_PREPARE_HOST" = true ]; then
+  sauropod doctor --fix --yes --system-wide || sauropod doctor --fix --yes || true
+fi
 if [ "$INPUT_INSTALL_ONLY" = true ]; then exit; fi
 
 if [ "$INPUT_REGISTRY" = true ]; then

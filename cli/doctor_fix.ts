@@ -1,19 +1,25 @@
-import { type Fix, planFixes } from "../cluster/operations/doctor/mod.ts";
+import { type Fix, type FixOptions, planFixes } from "../cluster/operations/doctor/mod.ts";
 import { accountOf, type ExitCode, exitCode, failedError, findOnPath, sudoCaller } from "../cluster/system/mod.ts";
 import { hasSystemd } from "../cluster/host/runtime/mod.ts";
 import { ok, print, printFailure, progress } from "./output.ts";
 
 /** Implements `cluster doctor --fix`: shows the changes it would make as root, and applies them if confirmed. */
-export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): Promise<ExitCode> {
+export async function fix(
+  { isConfirmed, ...options }: FixOptions & { readonly isConfirmed: boolean },
+): Promise<ExitCode> {
   if (Deno.build.os !== "linux") throw failedError("doctor --fix is for Linux");
   const uid = Deno.uid() ?? 0;
   const user = uid === 0 ? sudoCaller() : accountOf(uid);
-  const fixes = await planFixes({
-    read: (path) => Deno.readTextFile(path).catch(() => null),
-    list: (directory) => Array.fromAsync(Deno.readDir(directory), ({ name }) => name).catch(() => []),
-    has: async (program) => await findOnPath(program) !== null,
-    hasSystemd: hasSystemd(),
-  }, user);
+  const fixes = await planFixes(
+    {
+      read: (path) => Deno.readTextFile(path).catch(() => null),
+      list: (directory) => Array.fromAsync(Deno.readDir(directory), ({ name }) => name).catch(() => []),
+      has: async (program) => await findOnPath(program) !== null,
+      hasSystemd: hasSystemd(),
+    },
+    user,
+    options,
+  );
   if (user === null) progress("Id ranges and lingering are set for one user: run this from that user's account.");
   if (fixes.length === 0) {
     ok("Nothing to change");

@@ -1,4 +1,5 @@
 import type { Command } from "../../system/mod.ts";
+import { findExemptUnshare, unshareProgram } from "../runtime/mod.ts";
 import type { IdMappings } from "./ids.ts";
 
 /**
@@ -24,13 +25,17 @@ export function inOwnNetwork(command: Command, ids: IdMappings | null): Command 
 /** Runs a command in the namespaces that {@linkcode inOwnNetwork} created for process `pid`. */
 export function inNamespacesOf({ program, args }: Command, pid: number): Command {
   const enter = ["--target", String(pid), "--user", "--net", "--mount", "--preserve-credentials"];
-  return { program: "nsenter", args: [...enter, program, ...args] };
+  const exempt = findExemptUnshare();
+  if (exempt === null) return { program: "nsenter", args: [...enter, program, ...args] };
+  // Without options, unshare only passes on its AppArmor profile, which the processes already there have too.
+  return { program: exempt, args: ["nsenter", ...enter, program, ...args] };
 }
 
 function inNamespaces(more: readonly string[], { program, args }: Command, ids: IdMappings | null): Command {
-  if (ids === null) return { program: "unshare", args: ["--user", "--map-root-user", ...more, program, ...args] };
+  const unshare = unshareProgram();
+  if (ids === null) return { program: unshare, args: ["--user", "--map-root-user", ...more, program, ...args] };
   const [uids, gids] = [ids.uids.join(" "), ids.gids.join(" ")];
-  return { program: "sh", args: ["-c", enterWithIds, "sh", uids, gids, more.join(" "), program, ...args] };
+  return { program: "sh", args: ["-c", enterWithIds, "sh", unshare, uids, gids, more.join(" "), program, ...args] };
 }
 
 /**
@@ -39,7 +44,7 @@ function inNamespaces(more: readonly string[], { program, args }: Command, ids: 
  * last. If newuidmap fails, its error is printed and only the user's own ID is mapped.
  */
 const enterWithIds = `
-uids=$1 gids=$2 kinds=$3; shift 3
+unshare=$1 uids=$2 gids=$3 kinds=$4; shift 4
 outside=$(readlink /proc/self/ns/user)
 giveIds() {
   while kill -0 $$ 2>/dev/null; do
@@ -55,7 +60,7 @@ giveIds() {
   done
 }
 (giveIds </dev/null >/dev/null &)
-exec unshare --user $kinds sh -c '
+exec "$unshare" --user $kinds sh -c '
   tries=0
   until read -r _ </proc/self/gid_map; do
     tries=$((tries + 1))

@@ -5,6 +5,14 @@ export { criOf } from "./cri.ts";
 export { unitMarker, unitName, unitText } from "./service_unit.ts";
 export { endsAtLogout, findDelegatedService, hasSystemd, isLingering, managerCommand, probeScopes } from "./systemd.ts";
 export { nearestDirectory, oldestTestedKernel } from "./trial.ts";
-export { findNamespaceObstacle, namespaceSysctls, sysctlPath } from "./user_namespaces.ts";
+export {
+  appArmorSysctl,
+  exemptUnsharePath,
+  findExemptUnshare,
+  findNamespaceObstacle,
+  namespaceSysctls,
+  sysctlPath,
+  unshareProgram,
+} from "./user_namespaces.ts";
 export { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "./node_mounts.ts";
 export { unenforcedSizes } from "./node_sizes.ts";

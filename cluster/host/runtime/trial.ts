@@ -2,7 +2,7 @@ import type { TrialResult } from "../../../containers/mod.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { DiskError, ProcessError } from "../../../platform/mod.ts";
 import { isDiskFull } from "../../system/mod.ts";
-import { explainNamespaceFailure, noUnshare } from "./user_namespaces.ts";
+import { explainNamespaceFailure, noUnshare, unshareProgram } from "./user_namespaces.ts";
 
 /** The oldest kernel that `deno task test:vm` has passed on. */
 export const oldestTestedKernel = [6, 1] as const;
@@ -21,7 +21,7 @@ export async function probeHost(
 ): Promise<HostProbeResult> {
   const { tryContainers } = await import("../../../containers/mod.ts");
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
-  const [program, args] = ["unshare", ["--user", "--map-root-user"]];
+  const [program, args] = [unshareProgram(), ["--user", "--map-root-user"]];
   const wrapper = isRootless ? { wrapper: { program, args, path: Deno.env.get("PATH") ?? "" } } : {};
   // Fall back to the system's temporary directory. An unwritable home is reported later.
   const directory = await Deno.makeTempDir({ dir: await nearestDirectory(home), prefix: ".sauropod-trial-" })

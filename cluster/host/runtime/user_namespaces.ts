@@ -1,3 +1,5 @@
+import { exists } from "../../system/mod.ts";
+
 /** A sysctl by which a distribution or an administrator denies user namespaces to ordinary users. */
 export interface NamespaceSysctl {
   readonly name: string;
@@ -6,13 +8,16 @@ export interface NamespaceSysctl {
   readonly cause: string;
 }
 
+/** Ubuntu's restriction, which exempts programs whose AppArmor profile has a `userns` rule. */
+export const appArmorSysctl: NamespaceSysctl = {
+  name: "kernel.apparmor_restrict_unprivileged_userns",
+  denies: "1",
+  allows: "0",
+  cause: "AppArmor denies user namespaces to ordinary users",
+};
+
 export const namespaceSysctls: readonly NamespaceSysctl[] = [
-  {
-    name: "kernel.apparmor_restrict_unprivileged_userns",
-    denies: "1",
-    allows: "0",
-    cause: "AppArmor denies user namespaces to ordinary users",
-  },
+  appArmorSysctl,
   {
     name: "kernel.unprivileged_userns_clone",
     denies: "0",
@@ -24,8 +29,26 @@ export const namespaceSysctls: readonly NamespaceSysctl[] = [
 
 type Read = (path: string) => Promise<string | null>;
 
-export function sysctlPath({ name }: NamespaceSysctl): string {
-  return `/proc/sys/${name.replace(".", "/")}`;
+export function sysctlPath({ name }: Pick<NamespaceSysctl, "name">): string {
+  return `/proc/sys/${name.replaceAll(".", "/")}`;
+}
+
+/**
+ * Returns where `doctor --fix` installs the copy of `unshare` that its AppArmor profile exempts.
+ * @param owner a user's ID, `all` for the copy that every user may run, or `*` for the profile's pattern
+ */
+export function exemptUnsharePath(owner: number | "all" | "*"): string {
+  return `/usr/local/libexec/sauropod/${owner}/unshare`;
+}
+
+/** Returns this user's exempt copy of `unshare`, or null if there is none. Its descendants inherit the exemption. */
+export function findExemptUnshare(): string | null {
+  return [exemptUnsharePath(Deno.uid() ?? "all"), exemptUnsharePath("all")].find(exists) ?? null;
+}
+
+/** Returns the program that creates user namespaces. */
+export function unshareProgram(): string {
+  return findExemptUnshare() ?? "unshare";
 }
 
 /** Explains why entering a user namespace failed, and how to fix it. @param detail the system's error message */
@@ -36,7 +59,9 @@ export async function explainNamespaceFailure(detail: string, read: Read): Promi
     return `This user may not create user namespaces (${detail}): use sudo, ` +
       "or, inside a container, make that container privileged";
   }
-  return `${sysctl.cause} (${sysctl.name}=${sysctl.denies}): deno task cluster doctor --fix allows them, through sudo`;
+  // If the exempt copy was denied too, its profile is not in force, and a plain --fix would find nothing to do.
+  const flags = sysctl === appArmorSysctl && findExemptUnshare() !== null ? "--fix --system-wide" : "--fix";
+  return `${sysctl.cause} (${sysctl.name}=${sysctl.denies}): deno task cluster doctor ${flags} allows them, through sudo`;
 }
 
 export const noUnshare = "The program unshare is missing, which rootless clusters need: install util-linux";
@@ -45,7 +70,7 @@ export const noUnshare = "The program unshare is missing, which rootless cluster
 export async function findNamespaceObstacle(): Promise<string | null> {
   try {
     const args = ["--user", "--map-root-user", "--mount", "true"];
-    const { success, stderr } = await new Deno.Command("unshare", { args, stdin: "null" }).output();
+    const { success, stderr } = await new Deno.Command(unshareProgram(), { args, stdin: "null" }).output();
     return success ? null : await explainNamespaceFailure(new TextDecoder().decode(stderr).trim(), Deno.readTextFile);
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return noUnshare;

@@ -1,8 +1,9 @@
 /** Plans the `doctor --fix` changes that make rootless clusters work, including after a reboot. It writes nothing. */
+import { basename, dirname } from "node:path";
 import { shellWord } from "../../../base/shell.ts";
 import { defaultIdCount, freeRange, parseRanges } from "../../host/rootless/mod.ts";
 import type { Account } from "../../system/mod.ts";
-import { namespaceSysctls, sysctlPath } from "../../host/runtime/mod.ts";
+import { appArmorSysctl, exemptUnsharePath, namespaceSysctls, sysctlPath } from "../../host/runtime/mod.ts";
 import { installCommand, managerPrograms } from "./packages.ts";
 
 export interface Fix {
@@ -21,30 +22,82 @@ export interface FixMachine {
 /** If files have the same name, the one in the last directory wins. See sysctl.d(5). */
 const sysctlDirectories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/etc/sysctl.d"];
 
-/** @param user null to plan only the system-wide fixes */
-export async function planFixes(machine: FixMachine, user: Pick<Account, "name" | "uid"> | null): Promise<Fix[]> {
-  const fixes = await namespaceFixes(machine);
-  return user === null ? fixes : [...fixes, ...await idFixes(machine, user), ...await lingerFixes(machine, user.name)];
+/** The changes that are made only when they are asked for, because they affect every user. */
+export interface FixOptions {
+  /** Turns AppArmor's restriction of user namespaces off, instead of exempting one program. */
+  readonly systemWide?: boolean;
+  /** Lets ordinary users listen on ports 80 and 443. */
+  readonly lowPorts?: boolean;
 }
 
-async function namespaceFixes(machine: FixMachine): Promise<Fix[]> {
+type User = Pick<Account, "name" | "uid" | "gid">;
+
+/** @param user null to plan only the fixes that are not for one user */
+export async function planFixes(machine: FixMachine, user: User | null, options: FixOptions = {}): Promise<Fix[]> {
   const atBoot = await readSysctlConfiguration(machine);
   const fixes: Fix[] = [];
   for (const sysctl of namespaceSysctls) {
     const { name, denies, allows } = sysctl;
     const now = (await machine.read(sysctlPath(sysctl)))?.trim();
     if (now === undefined || (now !== denies && atBoot.get(name) !== denies)) continue;
-    fixes.push({
-      purpose: "Allow user namespaces, for every user of this machine, now and after a reboot",
-      commands: [
-        "mkdir -p /etc/sysctl.d",
-        // The `zz-` prefix makes the file apply last.
-        `echo '${name} = ${allows}' > /etc/sysctl.d/zz-sauropod-${name}.conf`,
-        `echo ${allows} > ${sysctlPath(sysctl)}`,
-      ],
-    });
+    if (sysctl === appArmorSysctl && !options.systemWide) fixes.push(...await appArmorFixes(machine, user));
+    else fixes.push(sysctlFix("Allow user namespaces", name, allows));
   }
-  return fixes;
+  if (options.lowPorts) fixes.push(...await lowPortFixes(machine, atBoot));
+  return user === null ? fixes : [...fixes, ...await idFixes(machine, user), ...await lingerFixes(machine, user.name)];
+}
+
+function sysctlFix(purpose: string, name: string, value: string): Fix {
+  return {
+    purpose: `${purpose}, for every user of this machine, now and after a reboot`,
+    commands: [
+      "mkdir -p /etc/sysctl.d",
+      // The `zz-` prefix makes the file apply last.
+      `echo '${name} = ${value}' > /etc/sysctl.d/zz-sauropod-${name}.conf`,
+      `echo ${value} > ${sysctlPath({ name })}`,
+    ],
+  };
+}
+
+const profilePath = "/etc/apparmor.d/sauropod-unshare";
+
+/** The profile confines nothing, and only grants user namespaces, like those that Ubuntu ships for container tools. */
+const profileLines = [
+  "abi <abi/4.0>,",
+  `profile sauropod-unshare ${exemptUnsharePath("*")} flags=(unconfined) {`,
+  "  userns,",
+  "}",
+];
+
+/**
+ * Exempts a copy of `unshare` from AppArmor's restriction. Whoever can run the copy can run anything in a user
+ * namespace, so only the user's group may, unless root asks for no user in particular.
+ */
+async function appArmorFixes({ read, list }: FixMachine, user: User | null): Promise<Fix[]> {
+  const program = exemptUnsharePath(user?.uid ?? "all");
+  const isInstalled = async (path: string) => (await list(dirname(path))).includes(basename(path));
+  const hasProgram = await isInstalled(program) || await isInstalled(exemptUnsharePath("all"));
+  if (hasProgram && await read(profilePath) !== null) return [];
+  const access = user === null ? "-g 0 -m 755" : `-g ${user.gid} -m 750`;
+  return [{
+    purpose: `Let ${user?.name ?? "every user"} create user namespaces through one program, with an AppArmor profile`,
+    commands: [
+      `printf '%s\\n' ${profileLines.map(shellWord).join(" ")} > ${profilePath}`,
+      `apparmor_parser --replace ${profilePath}`,
+      // The program comes last, so that it exists only if the profile was accepted.
+      `install -D -o 0 ${access} /usr/bin/unshare ${program}`,
+    ],
+  }];
+}
+
+async function lowPortFixes({ read }: FixMachine, atBoot: ReadonlyMap<string, string>): Promise<Fix[]> {
+  const name = "net.ipv4.ip_unprivileged_port_start";
+  const [httpPort, kernelDefault] = [80, 1024];
+  const starts = [await read(sysctlPath({ name })), atBoot.get(name)].map((value) => Number(value ?? kernelDefault));
+  if (starts.every((start) => start <= httpPort)) return [];
+  // A port that is already open stays open.
+  const start = Math.min(httpPort, ...starts.filter(Number.isInteger));
+  return [sysctlFix(`Allow listening on ports from ${start} on`, name, String(start))];
 }
 
 async function readSysctlConfiguration({ list, read }: FixMachine): Promise<Map<string, string>> {
@@ -62,7 +115,7 @@ async function readSysctlConfiguration({ list, read }: FixMachine): Promise<Map<
   return values;
 }
 
-async function idFixes({ read, has }: FixMachine, { name, uid }: Pick<Account, "name" | "uid">): Promise<Fix[]> {
+async function idFixes({ read, has }: FixMachine, { name, uid }: User): Promise<Fix[]> {
   const fixes: Fix[] = [];
   for (const path of ["/etc/subuid", "/etc/subgid"]) {
     const text = await read(path) ?? "";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type FixMachine, planFixes } from "./fixes.ts";
+import { type FixMachine, type FixOptions, planFixes } from "./fixes.ts";
 
-const ada = { name: "ada", uid: 1001 };
+const ada = { name: "ada", uid: 1001, gid: 1002 };
 const apparmor = "kernel.apparmor_restrict_unprivileged_userns";
 const apparmorPath = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
 const healthy = {
@@ -21,21 +21,73 @@ function machineWith(files: Readonly<Record<string, string>>, programs = ["newui
   };
 }
 
-async function commandsFor(machine: FixMachine, user = ada): Promise<string[]> {
-  return (await planFixes(machine, user)).flatMap(({ commands }) => commands);
+async function commandsFor(
+  machine: FixMachine,
+  user: typeof ada | null = ada,
+  options?: FixOptions,
+): Promise<string[]> {
+  return (await planFixes(machine, user, options)).flatMap(({ commands }) => commands);
 }
 
 Deno.test("planFixes() changes nothing on a machine that lacks nothing", async () => {
   assert.deepEqual(await commandsFor(machineWith(healthy)), []);
 });
 
-Deno.test("planFixes() lifts Ubuntu's restriction for good, also when `sysctl -w` has lifted it until the reboot", async () => {
-  const ubuntu = { ...healthy, "/usr/lib/sysctl.d/10-apparmor.conf": `# comment\n${apparmor} = 1\n` };
+const ubuntu = { ...healthy, "/usr/lib/sysctl.d/10-apparmor.conf": `# comment\n${apparmor} = 1\n` };
+const profile = "/etc/apparmor.d/sauropod-unshare";
+
+Deno.test("planFixes() exempts one program from Ubuntu's restriction, for one user, and sets no sysctl", async () => {
+  const [write = "", ...others] = await commandsFor(machineWith({ ...ubuntu, [apparmorPath]: "1\n" }));
+  assert.deepEqual(others, [
+    `apparmor_parser --replace ${profile}`,
+    "install -D -o 0 -g 1002 -m 750 /usr/bin/unshare /usr/local/libexec/sauropod/1001/unshare",
+  ]);
+  const [print = "", target] = write.split(" > ");
+  assert.equal(target, profile);
+  assert.equal(
+    new TextDecoder().decode((await new Deno.Command("sh", { args: ["-c", print] }).output()).stdout),
+    "abi <abi/4.0>,\nprofile sauropod-unshare /usr/local/libexec/sauropod/*/unshare flags=(unconfined) {\n  userns,\n}\n",
+  );
+});
+
+Deno.test("planFixes() repeats the exemption only for another user, or if a part of it is missing", async () => {
+  const copy = (owner: string) => ({ [`/usr/local/libexec/sauropod/${owner}/unshare`]: "" });
+  const count = async (files: Record<string, string>) =>
+    (await planFixes(machineWith({ ...ubuntu, ...files }), ada)).length;
+  for (const owner of ["1001", "all"]) assert.equal(await count({ [profile]: "", ...copy(owner) }), 0);
+  for (const files of [{ [profile]: "" }, copy("1001"), { [profile]: "", ...copy("1003") }]) {
+    assert.equal(await count(files), 1);
+  }
+});
+
+Deno.test("planFixes() installs the program for every user when root names none", async () => {
+  assert.match((await commandsFor(machineWith(ubuntu), null)).at(-1) ?? "", /-g 0 -m 755 .*\/all\/unshare$/);
+});
+
+Deno.test("planFixes() lifts Ubuntu's restriction on request, also when `sysctl -w` has lifted it until the reboot", async () => {
+  const planned = (files: Record<string, string>) =>
+    commandsFor(machineWith({ ...ubuntu, ...files }), ada, { systemWide: true });
   const file = `/etc/sysctl.d/zz-sauropod-${apparmor}.conf`;
   const commands = ["mkdir -p /etc/sysctl.d", `echo '${apparmor} = 0' > ${file}`, `echo 0 > ${apparmorPath}`];
-  assert.deepEqual(await commandsFor(machineWith({ ...ubuntu, [apparmorPath]: "1\n" })), commands);
-  assert.deepEqual(await commandsFor(machineWith(ubuntu)), commands);
-  assert.deepEqual(await commandsFor(machineWith({ ...ubuntu, [file]: `${apparmor} = 0\n` })), []);
+  assert.deepEqual(await planned({ [apparmorPath]: "1\n" }), commands);
+  assert.deepEqual(await planned({}), commands);
+  const lifted = { [file]: `${apparmor} = 0\n` };
+  assert.deepEqual(await planned(lifted), []);
+  assert.deepEqual(await commandsFor(machineWith({ ...ubuntu, ...lifted })), []);
+});
+
+Deno.test("planFixes() opens port 80 only on request, and closes no lower one", async () => {
+  const name = "net.ipv4.ip_unprivileged_port_start";
+  const [path, file] = ["/proc/sys/net/ipv4/ip_unprivileged_port_start", `/etc/sysctl.d/zz-sauropod-${name}.conf`];
+  const planned = (files: Record<string, string>) =>
+    commandsFor(machineWith({ ...healthy, ...files }), ada, { lowPorts: true });
+  const setting = (
+    port: number,
+  ) => ["mkdir -p /etc/sysctl.d", `echo '${name} = ${port}' > ${file}`, `echo ${port} > ${path}`];
+  assert.deepEqual(await commandsFor(machineWith({ ...healthy, [path]: "1024\n" })), []);
+  assert.deepEqual(await planned({ [path]: "1024\n" }), setting(80));
+  assert.deepEqual(await planned({ [path]: "53\n" }), setting(53));
+  assert.deepEqual(await planned({ [path]: "80\n", [file]: `${name} = 80\n` }), []);
 });
 
 Deno.test("planFixes() takes ids that no other user has, and keeps a last line without a newline whole", async () => {
@@ -50,7 +102,10 @@ Deno.test("planFixes() takes ids that no other user has, and keeps a last line w
 
 Deno.test("planFixes() enables lingering where there is systemd, and a user's name stays text", async () => {
   const machine = machineWith(healthy);
-  const commands = await commandsFor(machine, { name: "a'$(b)", uid: 1001 });
+  const commands = await commandsFor(machine, { ...ada, name: "a'$(b)" });
   assert.equal(commands.at(-1), "loginctl enable-linger 'a'\\''$(b)'");
-  assert.doesNotMatch((await commandsFor({ ...machine, hasSystemd: false }, { name: "b", uid: 1 })).join(), /linger/);
+  assert.doesNotMatch(
+    (await commandsFor({ ...machine, hasSystemd: false }, { name: "b", uid: 1, gid: 1 })).join(),
+    /linger/,
+  );
 });

@@ -1,7 +1,7 @@
 /** The checks of `doctor`, and its fixes. */
 export { clusterChecks } from "./cluster_checks.ts";
 export { type NamedFinding, runChecks } from "./finding.ts";
-export { type Fix, planFixes } from "./fixes.ts";
+export { type Fix, type FixOptions, planFixes } from "./fixes.ts";
 export { type HostProblem, hostProblems } from "./host_problems.ts";
 export { machineChecks } from "./machine_checks.ts";
 export { readClusters } from "./read_clusters.ts";
