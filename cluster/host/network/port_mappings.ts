@@ -74,10 +74,10 @@ function bindError(mapping: PortMapping, cause: unknown): Error {
   if (cause instanceof NetworkError && cause.addressInUse) return failure("it is in use", another);
   if (!/permission denied|EACCES/i.test(errorMessage(cause))) return failure(errorMessage(cause), another);
   const setting = `net.ipv4.ip_unprivileged_port_start=${mapping.hostPort}`;
+  const lasting = mapping.hostPort >= 80 ? "deno task cluster doctor --fix --low-ports" : "a file in /etc/sysctl.d";
   return failure(
     "this machine keeps such low ports for root",
-    `sudo sysctl -w ${setting} gives all users the ports from there on, and that setting in a file of /etc/sysctl.d ` +
-      `keeps it after a reboot; or ${another}`,
+    `${lasting} opens them to all users for good, and sudo sysctl -w ${setting} until the next reboot; or ${another}`,
   );
 }
 
