@@ -12,7 +12,7 @@ import {
   unitText,
 } from "../cluster/host/runtime/mod.ts";
 import { kubeconfigPaths } from "../cluster/host/kubeconfig/mod.ts";
-import { engineFlags } from "../cluster/model/mod.ts";
+import { type ClusterSpec, engineFlags, runtimeOf } from "../cluster/model/mod.ts";
 import { note, ok, print, progress } from "./output.ts";
 
 const isUserUnit = Deno.uid() !== 0;
@@ -24,7 +24,7 @@ function unitDirectory(): string {
   return `${Deno.env.get("XDG_CONFIG_HOME") || `${Deno.env.get("HOME")}/.config`}/systemd/user`;
 }
 
-function textFor(name: string): string {
+function textFor(name: string, usesCriSocket = false): string {
   const home = resolve(homeDirectory());
   const inherited = ["HOME", "PATH", "XDG_CACHE_HOME", "DENO_DIR"].map((key) => [key, Deno.env.get(key)]).filter((
     [, value],
@@ -36,6 +36,7 @@ function textFor(name: string): string {
     command: denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts")),
     environment: { ...Object.fromEntries(inherited), KUBECONFIG, SAUROPOD_HOME: home, DENO_NO_UPDATE_CHECK: "1" },
     isUsers: isUserUnit,
+    usesCriSocket,
   });
 }
 
@@ -55,8 +56,9 @@ async function requireOwnUnit(name: string): Promise<boolean> {
   throw failedError(`${path} was not written for this cluster, and is left alone`);
 }
 
-export async function install(name: string, onlyPrint: boolean): Promise<void> {
-  const text = textFor(name);
+export async function install(spec: ClusterSpec, onlyPrint: boolean): Promise<void> {
+  const { name } = spec;
+  const text = textFor(name, runtimeOf(spec).usesCriSocket);
   if (onlyPrint) return print(text.trimEnd());
   if (!hasSystemd()) {
     throw failedError("systemd does not run this machine", {

@@ -6,7 +6,7 @@ const install = clusterVerb({
   summary: "write and enable a systemd unit that starts the cluster now and at boot",
   onWorkers: true,
   flags: { print: { help: "print the unit, and change nothing" } },
-  run: async ({ name }, { print }) => (await import("../service.ts")).install(name, print),
+  run: async (spec, { print }) => (await import("../service.ts")).install(spec, print),
 });
 
 const uninstall = verb({

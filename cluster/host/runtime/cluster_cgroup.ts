@@ -12,7 +12,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { type Command, exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
 import { cgroupNameOf, type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
-import { cgroupMount, findDelegatedService, isLingering, probeScopes } from "./systemd.ts";
+import { cgroupMount, findDelegatedService, ifAccepted, isLingering, probeScopes } from "./systemd.ts";
 
 /** A script that records its cgroup once and moves into a child, because only leaves may hold processes. */
 const enterLeaf = `
@@ -64,7 +64,11 @@ export async function supervisorPlacement(
   // A user can move processes only within their systemd manager's tree, and login sessions are outside it.
   if (await readClusterCgroup(name) !== null) return (command) => scopes.wrap(inLeaf(command));
   const options = [...unitOptions(name, ""), "--property=TasksMax=infinity"];
-  if (!isRootless(spec)) return (command) => scopes.wrap(command, options);
+  if (!isRootless(spec)) {
+    // Since systemd 253, one OOM kill stops a whole scope unless it is delegated. Earlier versions refuse the property.
+    options.push(...await ifAccepted(scopes.wrap, "--property=OOMPolicy=continue"));
+    return (command) => scopes.wrap(command, options);
+  }
   return isTakeover ? unchanged : (command) => scopes.wrap(inLeaf(command), [...options, "--property=Delegate=yes"]);
 }
 

@@ -13,6 +13,8 @@ export interface UnitSettings {
   readonly environment: Readonly<Record<string, string>>;
   /** True for a user unit, which cannot depend on system targets. */
   readonly isUsers: boolean;
+  /** True if the kubelets need a CRI runtime on the host. */
+  readonly usesCriSocket: boolean;
 }
 
 export function unitName(name: string): string {
@@ -20,7 +22,7 @@ export function unitName(name: string): string {
 }
 
 /** @throws CliError if a path or value contains control characters */
-export function unitText({ name, specPath, command, environment, isUsers }: UnitSettings): string {
+export function unitText({ name, specPath, command, environment, isUsers, usesCriSocket }: UnitSettings): string {
   // systemd expands variables in arguments, but not in the program path.
   const run = (...verb: string[]) =>
     [
@@ -34,6 +36,8 @@ export function unitText({ name, specPath, command, environment, isUsers }: Unit
     `Description=Sauropod cluster ${name}`,
     `ConditionPathExists=${withoutSpecifiers(specPath)}`,
     ...isUsers ? [] : ["Wants=network-online.target", "After=network-online.target"],
+    // An ordering on a unit that is not installed has no effect.
+    ...usesCriSocket ? ["After=containerd.service crio.service"] : [],
     "",
     "[Service]",
     "Type=oneshot",
@@ -43,6 +47,8 @@ export function unitText({ name, specPath, command, environment, isUsers }: Unit
     "LimitNOFILE=524288",
     '# 3 is "not ready yet", as on the first of several machines to boot. Its processes must go on.',
     "SuccessExitStatus=3",
+    // The runtime may have another unit, or none. At this interval systemd's start limit never ends the retries.
+    ...usesCriSocket ? ["Restart=on-failure", "RestartSec=10"] : [],
     ...Object.entries(environment).map(([key, value]) => `Environment=${quoted(`${key}=${value}`)}`),
     `ExecStart=${run("start")}`,
     `ExecStop=${run("stop")}`,

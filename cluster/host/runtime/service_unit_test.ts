@@ -10,6 +10,7 @@ const settings = {
   command: { program: "/bin/true", args: [odd] },
   environment: { SAUROPOD_HOME: odd },
   isUsers: false,
+  usesCriSocket: true,
 };
 
 Deno.test(
@@ -25,7 +26,14 @@ Deno.test(
         .output();
       assert.ok(success, fromUtf8(stderr));
       assert.doesNotMatch(fromUtf8(stderr), /sauropod-demo\.service:\d+:/);
-      for (const line of [`Environment: SAUROPOD_HOME=${odd}\n`, "/a b%n/cluster.json", "Delegate: yes"]) {
+      for (
+        const line of [
+          `Environment: SAUROPOD_HOME=${odd}\n`,
+          "/a b%n/cluster.json",
+          "Delegate: yes",
+          "After: containerd.service",
+        ]
+      ) {
         assert.ok(fromUtf8(stdout).includes(line), `${line} in ${fromUtf8(stdout)}`);
       }
     } finally {
@@ -36,4 +44,9 @@ Deno.test(
 
 Deno.test("unitText() refuses a line break, which would begin another setting", () => {
   assert.throws(() => unitText({ ...settings, environment: { PATH: "/bin\nUser=x" } }), /cannot hold/);
+});
+
+Deno.test("unitText() waits for a runtime and retries only for a cri cluster", () => {
+  assert.match(unitText(settings), /^\[Service\]$[^[]*^Restart=on-failure$/m);
+  assert.doesNotMatch(unitText({ ...settings, usesCriSocket: false }), /Restart|containerd/);
 });

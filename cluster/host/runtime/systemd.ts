@@ -32,6 +32,11 @@ export async function probeScopes(): Promise<Scopes | null> {
   return controllers === null ? null : { wrap, controllers: controllers.split(" ") };
 }
 
+/** Returns `[option]` if systemd creates a scope with it, and `[]` if not. Its version would not tell of backports. */
+export async function ifAccepted(wrap: InScope, option: string): Promise<string[]> {
+  return await outputOf(wrap({ program: "true", args: [] }, [option])) === null ? [] : [option];
+}
+
 /** Returns the cgroup of this process's service if it has `Delegate=yes`, and null otherwise. */
 export async function findDelegatedService(): Promise<string | null> {
   const service = serviceOf(await ownCgroup());
