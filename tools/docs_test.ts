@@ -51,3 +51,9 @@ Deno.test("every source file that a page names by its whole path exists", () => 
   );
   assert.deepEqual(missing, []);
 });
+
+Deno.test("the pages name the file that `npm pack` makes", () => {
+  const { name, version } = JSON.parse(Deno.readTextFileSync(join(root, "package.json")));
+  const named = pages.flatMap((page) => Deno.readTextFileSync(page).match(/sauropod-[\d.]+\.tgz/g) ?? []);
+  assert.deepEqual([...new Set(named)], [`${name}-${version}.tgz`]);
+});
