@@ -1,5 +1,6 @@
 import { kebabCase } from "../base/values/mod.ts";
 import type { Flag } from "../cluster/model/mod.ts";
+import { withOwnCommand } from "./own_name.ts";
 import type { Argument, Verb, VerbGroup } from "./verb.ts";
 
 /** The parts of the man page that do not come from the verbs. */
@@ -84,9 +85,9 @@ export function choicesText(choices: readonly string[] | undefined): string {
   return choices === undefined ? "" : ` (${choices.join(", ")})`;
 }
 
-/** Escapes backslashes and dashes for roff, which may render a plain dash as a typographic hyphen. */
+/** Names the installed command, and escapes backslashes and dashes, which roff may render as typographic hyphens. */
 function escaped(text: string): string {
-  return text.replaceAll("\\", "\\e").replaceAll("-", "\\-");
+  return withOwnCommand(text, "sauropod").replaceAll("\\", "\\e").replaceAll("-", "\\-");
 }
 
 /** Escapes running text. A line that starts with a dot or quote would otherwise be a roff request. */

@@ -2,6 +2,7 @@
 import { kebabCase } from "../base/values/mod.ts";
 import { argumentSyntax, choicesText, helpOf } from "../cli/man.ts";
 import { manualText } from "../cli/man_words.ts";
+import { withOwnCommand } from "../cli/own_name.ts";
 import type { Verb } from "../cli/verb.ts";
 import { verbs } from "../cli/verbs/mod.ts";
 
@@ -10,7 +11,7 @@ export const referenceFile = new URL("../docs/reference.md", import.meta.url);
 export function referencePage(): string {
   const sections = [
     "# Command reference",
-    "`deno task gen` makes this page from the definitions of the verbs. In a clone, write `deno task cluster` for `sauropod`.",
+    "`deno task gen` makes this page from the definitions of the verbs.",
     ...verbs.flatMap((each) =>
       "verbs" in each ? each.verbs.flatMap((verb) => section(verb, `${each.name} `)) : section(each, "")
     ),
@@ -21,7 +22,7 @@ export function referencePage(): string {
     "## Files",
     table("path", manualText.files),
   ];
-  return `${sections.join("\n\n")}\n`;
+  return withOwnCommand(`${sections.join("\n\n")}\n`, "sauropod");
 }
 
 function section({ name, summary, takes, flags, notes }: Verb, group: string): string[] {

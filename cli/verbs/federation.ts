@@ -150,7 +150,7 @@ const kubeconfig = hubVerb({
   name: "kubeconfig",
   summary: "print one kubeconfig with the context `hub` and a context for each member",
   flags: { path: { help: "write it to a file in the hub's directory, and print the path" }, member: memberFlag },
-  examples: ["export KUBECONFIG=$(deno task -q cluster federation kubeconfig --path)"],
+  examples: ["export KUBECONFIG=$(deno task --quiet cluster federation kubeconfig --path)"],
   run: async (hub, given) => (await import("../federation/membership.ts")).kubeconfig(hub, given),
 });
 

@@ -63,7 +63,8 @@ const imagePush = verb({
   examples: [
     "deno task cluster image tag app:1 localhost:5000/app:1 && deno task cluster image push localhost:5000/app:1",
   ],
-  notes: "Credentials come from ~/.docker/config.json. `cluster up --registry 5000` runs a registry at localhost:5000.",
+  notes:
+    "Credentials come from ~/.docker/config.json. `deno task cluster up --registry 5000` runs a registry at localhost:5000.",
   run: async ({ image }) => (await import("../image.ts")).push(image),
 });
 

@@ -17,7 +17,10 @@ async function followPage(page: string): Promise<void> {
   const steps = stepsOf(await Deno.readTextFile(`${root}${page}`));
   // One shell, because later commands use the variables of earlier ones.
   const separator = "-- next command --";
-  const script = ["set -e", ...steps.map(({ command }) => `${command}\necho; echo '${separator}'`)].join("\n");
+  const sauropod = 'sauropod() { SAUROPOD_COMMAND=sauropod deno task cluster "$@"; }';
+  const script = ["set -e", sauropod, ...steps.map(({ command }) => `${command}\necho; echo '${separator}'`)].join(
+    "\n",
+  );
   const PATH = [dirname(Deno.execPath()), dirname(await findKubectl()), Deno.env.get("PATH")].join(":");
   const ran = await run("bash", ["-c", script], { env: { ...test.env, PATH }, timeoutMs: 300_000 });
   succeeded(ran);
