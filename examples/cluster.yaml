@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
-# deno task cluster up -f examples/cluster.yaml
+# sauropod up -f examples/cluster.yaml
 # Every flag of up is a field by its name: --control-planes is controlPlanes. docs/configuration.md has the rest.
 apiVersion: sauropod.dev/v1alpha1
 kind: Cluster

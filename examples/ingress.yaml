@@ -1,5 +1,5 @@
 # The Service of hello.yaml from outside, in both ways: by an Ingress, and by a Gateway with a route.
-# deno task cluster addons enable ingress
+# sauropod addons enable ingress
 # kubectl apply -f examples/hello.yaml -f examples/ingress.yaml
 # kubectl get ingress,gateway       # each has an ADDRESS: curl http://ADDRESS/hello
 apiVersion: networking.k8s.io/v1

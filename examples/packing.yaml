@@ -1,4 +1,4 @@
-# Fills a node before it begins the next.   deno task cluster replay --scheduler-config examples/packing.yaml
+# Fills a node before it begins the next.   sauropod replay --scheduler-config examples/packing.yaml
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:

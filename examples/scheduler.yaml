@@ -1,5 +1,5 @@
 # Beside the usual profile one that fills a node before it begins the next: pods ask for it by `schedulerName: packing`.
-#   deno task cluster config scheduler examples/scheduler.yaml      # or: up --scheduler-config
+#   sauropod config scheduler examples/scheduler.yaml      # or: up --scheduler-config
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:

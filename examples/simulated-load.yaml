@@ -1,5 +1,5 @@
 # An autoscaler that follows a load which is only said: up and down every minute, and no processor is busy.
-# deno task cluster up --hollow-nodes 3 --addons metrics
+# sauropod up --hollow-nodes 3 --addons metrics
 # kubectl apply -f examples/simulated-load.yaml && kubectl get hpa --watch
 apiVersion: apps/v1
 kind: Deployment

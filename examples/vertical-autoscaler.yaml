@@ -1,4 +1,4 @@
-# deno task cluster up --addons metrics,vpa
+# sauropod up --addons metrics,vpa
 # kubectl create deployment web --image=sauropod.dev/echo:1
 apiVersion: autoscaling.k8s.io/v1
 kind: VerticalPodAutoscaler

@@ -57,3 +57,11 @@ Deno.test("the pages name the file that `npm pack` makes", () => {
   const named = pages.flatMap((page) => Deno.readTextFileSync(page).match(/sauropod-[\d.]+\.tgz/g) ?? []);
   assert.deepEqual([...new Set(named)], [`${name}-${version}.tgz`]);
 });
+
+Deno.test("the manual spells the command one way, and never has npx fetch a package of its name", () => {
+  const manual = ["docs", "examples"].flatMap(pagesIn).filter((page) => !page.endsWith("/getting-started.md"));
+  const matching = (among: string[], pattern: RegExp) =>
+    among.filter((page) => pattern.test(Deno.readTextFileSync(page)));
+  assert.deepEqual(matching(manual, /deno task (-\S+ )?cluster\b/), []);
+  assert.deepEqual(matching(pages, /npx (-y )?sauropod|npm:sauropod/), []);
+});

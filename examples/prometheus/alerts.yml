@@ -35,7 +35,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} pods wait for a node: `cluster why POD` says why"
+          summary: "{{ $value }} pods wait for a node: `sauropod why POD` says why"
       - alert: ComponentDown
         expr: up{job=~"sauropod|sauropod-plain"} == 0
         for: 2m

@@ -1,4 +1,4 @@
-# deno task cluster config scheduler examples/scheduler-plugin/config.yaml
+# sauropod config scheduler examples/scheduler-plugin/config.yaml
 # kubectl annotate node worker-1 example.com/price=9
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
