@@ -1,6 +1,6 @@
 /** Creates and removes the network namespaces that serve as machines in `chaos run machine-loss`. */
 import { resolve } from "node:path";
-import { failedError, findOnPath, onSignals } from "../cluster/system/mod.ts";
+import { failedError, findOnPath, onSignals, requireLinux } from "../cluster/system/mod.ts";
 import { denoRun, ensureHome, ownProgram } from "../cluster/directory/mod.ts";
 import { engineFlags } from "../cluster/model/mod.ts";
 import { Network, removeMachines } from "../experiments/machines.ts";
@@ -19,7 +19,8 @@ function ownNetwork(): string {
  * @returns the child's exit code, or null when called in the child
  */
 export async function reexecInOwnNetwork(): Promise<number | null> {
-  if (Deno.build.os !== "linux" || Deno.uid() !== 0) {
+  requireLinux("machine-loss");
+  if (Deno.uid() !== 0) {
     throw failedError("machine-loss makes machines of network namespaces, which needs root on Linux", {
       hint: "use sudo; the other scenarios need no root",
     });

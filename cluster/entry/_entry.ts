@@ -21,6 +21,7 @@ import { parseSpec, readOwnSpec } from "../directory/spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
+import { hostSystem } from "../system/host.ts";
 import { components } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
 
@@ -33,6 +34,8 @@ export type Entry = InstanceContext;
 /** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
   registerProcess();
+  // `stop` or a new supervisor could not see this process, and has gone on without it.
+  if (hostSystem.processes.wasOrphaned()) Deno.exit(1);
   holdOwnBundle();
   const name = Deno.args[0] ?? "";
   const spec = readOwnSpec();

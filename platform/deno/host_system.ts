@@ -16,19 +16,27 @@ export interface HostSystem {
 /** @param lockDirectory returns the directory in which processes register where there is no /proc */
 export function createHostSystem(lockDirectory: () => string): HostSystem {
   const isLinux = Deno.build.os === "linux";
-  const hasProcfs = isLinux && isProcMounted();
+  const lockTable = createLockTable(lockDirectory);
+  // The check is lazy, so that importing the package needs no permission.
+  let found: boolean | undefined;
+  const hasProcfs = () => found ??= isLinux && isProcMounted();
   return {
-    hasProcfs,
+    get hasProcfs() {
+      return hasProcfs();
+    },
     hasLoopbackRange,
     socketPathBytesMax: isLinux ? 107 : 103,
-    processes: hasProcfs ? procfsTable : createLockTable(lockDirectory),
+    get processes() {
+      return hasProcfs() ? procfsTable : lockTable;
+    },
   };
 }
 
 function isProcMounted(): boolean {
   try {
     return Deno.statSync("/proc/self/stat").isFile;
-  } catch {
-    return false;
+  } catch (error) {
+    // A program that may not read /proc starts children that can, and all must use the same table.
+    return !(error instanceof Deno.errors.NotFound);
   }
 }

@@ -9,6 +9,7 @@ import type { ProcessTable } from "./process_table.ts";
 
 /** The parent chooses the start time, in milliseconds since the epoch, so that it and the child agree on it. */
 const startVariable = "SAUROPOD_STARTED_AT";
+const parentVariable = "SAUROPOD_STARTED_BY";
 
 export function createLockTable(directory: () => string): ProcessTable {
   /** A child keeps its pid until this process has reaped it, so it needs no lock yet. */
@@ -54,12 +55,13 @@ export function createLockTable(directory: () => string): ProcessTable {
     ageMs: ({ startTime }) => startTime === "" ? 0 : Math.max(0, Date.now() - Number(startTime)),
     spawn(program, options) {
       const startTime = String(Date.now());
-      const env = { ...options.env, [startVariable]: startTime };
+      const env = { ...options.env, [startVariable]: startTime, [parentVariable]: String(Deno.pid) };
       const child = new Deno.Command(program, { ...options, env }).spawn();
       children.set(child.pid, { pid: child.pid, startTime });
       void child.status.then(() => children.delete(child.pid));
       return child;
     },
+    wasOrphaned: () => (Deno.env.get(parentVariable) ?? String(Deno.ppid)) !== String(Deno.ppid),
     register(variables) {
       if (ownLock !== undefined) return;
       Deno.mkdirSync(directory(), { recursive: true, mode: 0o700 });

@@ -16,6 +16,8 @@ export interface ProcessTable {
   spawn(program: string, options: Deno.CommandOptions): Deno.ChildProcess;
   /** Lists this process in the table until it exits. @param variables those that others may read */
   register(variables: readonly string[]): void;
+  /** Right after `register`, returns whether the parent exited while only it could identify this process. */
+  wasOrphaned(): boolean;
 }
 
 /** /proc counts time in USER_HZ, which is 100 on every architecture that Deno runs on. */
@@ -52,6 +54,7 @@ export const procfsTable: ProcessTable = {
   spawn: (program, options) => new Deno.Command(program, options).spawn(),
   // The kernel lists every process by itself.
   register() {},
+  wasOrphaned: () => false,
 };
 
 /** Sends a signal. Returns false if the process is gone. A negative pid means a group, and signal 0 only probes. */

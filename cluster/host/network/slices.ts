@@ -178,6 +178,9 @@ export function pickPort(wanted?: number): number {
     listener.close();
     return port;
   } catch (cause) {
+    if (cause instanceof Deno.errors.AddrNotAvailable) {
+      throw failedError("This machine does not answer at 127.0.0.1", { hint: "ip link set lo up", cause });
+    }
     const reason = cause instanceof Deno.errors.AddrInUse ? "it is in use" : errorMessage(cause);
     throw failedError(`Cannot listen on 127.0.0.1:${wanted}: ${reason}`, {
       hint: "choose another with --port, or leave it out to take a free one",

@@ -87,7 +87,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "kernel",
     judge({ os, kernel }) {
-      if (os !== "linux") return [];
+      if (os !== "linux" || kernel === "") return [];
       const [major = 0, minor = 0] = kernel.split(".").map((part) => parseInt(part, 10));
       const [testedMajor, testedMinor] = oldestTestedKernel;
       if (major > testedMajor || (major === testedMajor && minor >= testedMinor)) return ok(`Linux ${kernel}`);
