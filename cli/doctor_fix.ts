@@ -9,7 +9,7 @@ export async function fix(
 ): Promise<ExitCode> {
   if (Deno.build.os !== "linux") throw failedError("doctor --fix is for Linux");
   const uid = Deno.uid() ?? 0;
-  const user = uid === 0 ? sudoCaller() : accountOf(uid);
+  const user = uid === 0 ? sudoCaller() : accountOf(uid) ?? { name: String(uid), uid, gid: Deno.gid() ?? uid };
   const fixes = await planFixes(
     {
       read: (path) => Deno.readTextFile(path).catch(() => null),

@@ -36,6 +36,8 @@ export function unitText({ name, specPath, command, environment, isUsers, usesCr
     `Description=Sauropod cluster ${name}`,
     `ConditionPathExists=${withoutSpecifiers(specPath)}`,
     ...isUsers ? [] : ["Wants=network-online.target", "After=network-online.target"],
+    // `start` probes the firewall, so its rules must be loaded by then.
+    ...isUsers ? [] : ["After=docker.service ufw.service firewalld.service"],
     // An ordering on a unit that is not installed has no effect.
     ...usesCriSocket ? ["After=containerd.service crio.service"] : [],
     "",

@@ -80,10 +80,13 @@ async function appArmorFixes({ read, list }: FixMachine, user: User | null): Pro
   if (hasProgram && await read(profilePath) !== null) return [];
   const access = user === null ? "-g 0 -m 755" : `-g ${user.gid} -m 750`;
   return [{
-    purpose: `Let ${user?.name ?? "every user"} create user namespaces through one program, with an AppArmor profile`,
+    purpose: `Let ${
+      user === null ? "every user" : `the group of ${user.name} (${user.gid})`
+    } create user namespaces through one program, with an AppArmor profile`,
     commands: [
       `printf '%s\\n' ${profileLines.map(shellWord).join(" ")} > ${profilePath}`,
-      `apparmor_parser --replace ${profilePath}`,
+      // A rejected profile would make AppArmor fail at every boot.
+      `apparmor_parser --replace ${profilePath} || { rm ${profilePath}; echo 'Try --system-wide' >&2; exit 1; }`,
       // The program comes last, so that it exists only if the profile was accepted.
       `install -D -o 0 ${access} /usr/bin/unshare ${program}`,
     ],

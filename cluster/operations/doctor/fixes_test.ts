@@ -39,7 +39,7 @@ const profile = "/etc/apparmor.d/sauropod-unshare";
 Deno.test("planFixes() exempts one program from Ubuntu's restriction, for one user, and sets no sysctl", async () => {
   const [write = "", ...others] = await commandsFor(machineWith({ ...ubuntu, [apparmorPath]: "1\n" }));
   assert.deepEqual(others, [
-    `apparmor_parser --replace ${profile}`,
+    `apparmor_parser --replace ${profile} || { rm ${profile}; echo 'Try --system-wide' >&2; exit 1; }`,
     "install -D -o 0 -g 1002 -m 750 /usr/bin/unshare /usr/local/libexec/sauropod/1001/unshare",
   ]);
   const [print = "", target] = write.split(" > ");
