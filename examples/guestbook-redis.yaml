@@ -1,5 +1,5 @@
 # The guestbook on images that people know: Redis keeps the entries, Node serves the page.
-# Needs isolated containers: cluster up --runtime container
+# Needs isolated containers: sauropod up --runtime container
 #
 #   kubectl apply -f examples/guestbook-redis.yaml
 #   kubectl rollout status deploy/guestbook

@@ -1,4 +1,4 @@
-# nginx from Docker Hub, three times, with a page of your own. Needs isolated containers: cluster up --runtime container
+# nginx from Docker Hub, three times, with a page of your own. Needs isolated containers: sauropod up --runtime container
 # kubectl apply -f examples/nginx.yaml && kubectl port-forward svc/page 8080:80
 apiVersion: v1
 kind: ConfigMap

@@ -1,4 +1,4 @@
-# PostgreSQL, with a first table, and data that outlives its pod. Needs isolated containers: cluster up --runtime container
+# PostgreSQL, with a first table, and data that outlives its pod. Needs isolated containers: sauropod up --runtime container
 #
 #   kubectl apply -f examples/postgres.yaml
 #   kubectl rollout status statefulset/postgres

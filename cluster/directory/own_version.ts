@@ -10,5 +10,10 @@ let version: string | undefined;
 export function ownVersion(): string {
   if (isCompiled()) return version ??= declaredVersion(ownProgram);
   if (ownBundle !== null) return version ??= Deno.readTextFileSync(`${ownBundle}/${versionFile}`);
-  return version ??= sourceVersion(ownProgram);
+  try {
+    return version ??= sourceVersion(ownProgram);
+  } catch {
+    // A dangling link or a checkout in progress must not fail every status response.
+    return version = declaredVersion(ownProgram);
+  }
 }

@@ -57,7 +57,7 @@ export async function requireAdmissible(
     throw failedError(
       `This is Sauropod ${ownVersions.sauropod}, and the cluster's control planes run ${clusterVersions}`,
       {
-        hint: "join with the cluster's version, or upgrade the cluster first",
+        hint: "install the same commit or package file here, or upgrade the cluster first",
       },
     );
   }

@@ -21,7 +21,6 @@ import {
   withMachine,
   withSettings,
 } from "../../model/mod.ts";
-import { ownVersions } from "../../host/supervisor/mod.ts";
 import { isPublishing, publishAddress } from "./readdress.ts";
 import { changeRoster, directClient, type PublishedRoster, readRoster } from "./roster_object.ts";
 
@@ -117,7 +116,7 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
       if (!isReloadDue) return;
       await control.reload();
       await replaceOldBalancer(control);
-      await publishVersion(await control.readSpec(), client);
+      await publishVersion(control, client);
       isReloadDue = false;
     });
   }
@@ -164,9 +163,10 @@ async function replaceOldBalancer(control: MachineControl): Promise<void> {
   if (balancer?.inherited) await control.replace(balancer.name);
 }
 
-async function publishVersion(spec: ClusterSpec, client: RestClient): Promise<void> {
-  const own = ownMachine(spec);
-  const version = ownVersions.sauropod;
-  if (own === undefined || own.version === version) return;
+/** Publishes the supervisor's version. This process runs from the sources, which may be newer than what runs. */
+async function publishVersion(control: MachineControl, client: RestClient): Promise<void> {
+  const own = ownMachine(await control.readSpec());
+  const version = (await control.status()).versions?.sauropod;
+  if (own === undefined || version === undefined || own.version === version) return;
   await changeRoster(client, ({ roster }) => ({ roster: withMachine(roster, own.id, { version }) }));
 }
