@@ -102,7 +102,7 @@ export const promises: Readonly<Record<string, string>> = {
   "several-machines.md": `
     any one of them may lose power => tests/long/machines_test.ts => loses the first without losing a write
     Settings come from the cluster => tests/machines/soak.ts => settings reach the other machine
-    join compares version numbers => tests/machines/soak.ts => another version
+    join compares versions => tests/machines/soak.ts => another version
     clocks within a minute => tests/machines/soak.ts => a clock that is off
     at most 24 => tests/long/machines_test.ts => at most 24h
     and only then sends the token => cluster/operations/machines/machines_test.ts => shows nobody the token
