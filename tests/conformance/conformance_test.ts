@@ -49,7 +49,7 @@ Deno.test("the catalogue passes against an apiserver and a controller manager in
       const lines: string[] = [];
       report(outcomes, (line) => lines.push(line));
       assert.deepEqual(outcomes.filter((it) => it.state === "failed"), [], lines.join("\n"));
-      assert.ok(outcomes.filter((it) => it.state === "passed").length > 130, lines.at(-1));
+      assert.ok(outcomes.filter((it) => it.state === "passed").length > 130, lines.at(-1) ?? "");
     } finally {
       await manager.stop();
     }

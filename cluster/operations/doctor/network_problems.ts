@@ -7,13 +7,20 @@ import { type ClusterSpec, hasOtherMachines } from "../../model/mod.ts";
 import { currentUid, DeadlineError } from "../../system/mod.ts";
 import { queryStatus } from "../control/mod.ts";
 import { unreachableMachines } from "../machines/mod.ts";
-import type { HostProblem } from "./host_problems.ts";
+
+interface Problem {
+  readonly cause: string;
+  readonly cure: string;
+}
 
 /** This is longer than another command's probe takes when packets are dropped. */
 const lockWaitMs = 5_000;
 
 /** Repeats the probes of `up` and `join` on a cluster whose components are ready. */
-export async function networkProblems(spec: ClusterSpec, platform: Platform): Promise<HostProblem[]> {
+export async function networkProblems(
+  spec: ClusterSpec,
+  platform: Platform,
+): Promise<(Problem & { readonly check: "firewall" })[]> {
   if (!isBehindHostFirewall(spec) || currentUid() !== 0) return [];
   const found = await Promise.all([
     firewallProblem(spec, platform).catch((error) => ({
@@ -28,7 +35,7 @@ export async function networkProblems(spec: ClusterSpec, platform: Platform): Pr
   return found.flatMap((problem) => problem === null ? [] : [{ check: "firewall", ...problem }]);
 }
 
-async function firewallProblem(spec: ClusterSpec, platform: Platform): Promise<Omit<HostProblem, "check"> | null> {
+async function firewallProblem(spec: ClusterSpec, platform: Platform): Promise<Problem | null> {
   // The lock keeps `stop` from removing the network during the probe. Its holder is starting or stopping the cluster.
   using lock = await lockLifecycle(spec.name, platform, lockWaitMs).catch((error) => {
     if (error instanceof DeadlineError) return null;

@@ -9,7 +9,7 @@ export interface MachineControl {
   readSpec(): Promise<ClusterSpec>;
   changeSpec(change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec>;
   issueCertificates(spec: ClusterSpec): Promise<void>;
-  status(): Promise<{ readonly components: readonly ComponentStatus[] }>;
+  status(): Promise<{ readonly components: readonly ComponentStatus[]; readonly versions?: { sauropod: string } }>;
   reload(): Promise<void>;
   replace(component: string): Promise<void>;
   inDirectory<T>(work: () => Promise<T>): Promise<T>;
