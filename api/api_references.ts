@@ -35,7 +35,7 @@ const resourcesByVolumeType: Readonly<Record<string, string>> = {
   ephemeral: "persistentvolumeclaims (via ephemeral volumes)",
 };
 
-/** Returns a resource that the pod references, as upstream's HasAPIObjectReference names it, or null if none. */
+/** Returns a referenced kind that static pods may not use, as upstream's HasAPIObjectReference names it, or null. */
 export function referencedApiKind({ spec }: Readonly<Pod>): string | null {
   if (spec === undefined) return null;
   if ((spec.serviceAccountName ?? "") !== "") return "serviceaccounts";

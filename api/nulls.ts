@@ -78,7 +78,7 @@ function rewriteEach(collection: unknown, plan: Plan, change: Rewrite): unknown 
   return Object.fromEntries(Object.entries(collection).map(([key, item]) => [key, rewrite(item, plan, change)]));
 }
 
-/** Caches the plans, which depend only on the generated schemas. */
+/** Caches each schema's plan for handling nulls, which depends only on the generated schemas. */
 const plans = new Map<string, Plan>();
 const noNulls: Plan = { own: [], nested: [] };
 

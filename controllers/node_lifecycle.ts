@@ -35,6 +35,7 @@ interface NodeRecord {
   seenAt: number;
   /** The Lease's renewTime when it was last read from the API. */
   liveRenewTime?: string | undefined;
+  /** The multiplier for this node's grace period. */
   slowness: number;
   /** The node is unhealthy or tainted, and so is checked in every period. */
   isTroubled: boolean;

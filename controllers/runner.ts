@@ -66,7 +66,7 @@ export interface ControllerRunner {
   lead(leadership: AbortSignal): Promise<void>;
 }
 
-/** The runner works only while leading. Keys enqueued on standby are dropped, because a new leader syncs all keys. */
+/** The runner subscribes at once but works only while leading. It drops earlier keys, as a new leader syncs all. */
 export function createRunner(controller: Controller, deps: ControllerDeps): ControllerRunner {
   let queue: WorkQueue<string> | null = null;
   const metrics = createWorkQueueMetrics(controller.queueName ?? controller.name, deps);

@@ -123,6 +123,7 @@ export function maxItems(list: readonly unknown[] | undefined, max: number, path
   return list !== undefined && list.length > max ? [tooMany(path, list.length, max)] : [];
 }
 
+/** The returned function is true for a key that it has seen before. */
 export function duplicateDetector(): (key: string | number) => boolean {
   const seen = new Set<string | number>();
   return (key) => seen.size === seen.add(key).size;

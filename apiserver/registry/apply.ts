@@ -210,7 +210,7 @@ export function mergeApplyConfig(
   return object;
 }
 
-/** Returns whether all conflicting fields match the last-applied annotation, so kubectl need not force the apply. */
+/** Whether all conflicts match the last-applied annotation, so kubectl may switch to server-side apply unforced. */
 function ownsByAnnotation(
   live: KubeObject,
   type: ReturnType<typeof applyTypeFor>,

@@ -3,7 +3,7 @@ import type { Store } from "../../store/types.ts";
 
 const probeKey = utf8("/registry/health");
 
-/** Batches linearizable reads of the store revision. Calls that arrive during a read share the next read. */
+/** Batches linearizable revision reads. Calls during a read share the next one, as the current one may be stale. */
 export class RevisionReadBatcher {
   readonly #readRevision: () => Promise<number>;
   #running: Promise<number> | null = null;

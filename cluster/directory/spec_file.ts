@@ -90,6 +90,7 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
   return spec;
 }
 
+/** Writes the spec atomically. */
 export async function writeSpec(directory: string, spec: ClusterSpec, disk = hostPlatform.disk): Promise<void> {
   await writeText(disk, `${directory}/${clusterPaths.spec}`, JSON.stringify(spec, null, 2) + "\n");
 }

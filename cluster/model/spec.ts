@@ -188,6 +188,7 @@ function fieldsWhere(from: object, isWanted: (field: string) => boolean): object
   return Object.fromEntries(Object.entries(from).filter(([field]) => isWanted(field)));
 }
 
+/** Returns the part of a spec that may be published. */
 export function sharedSettingsOf(spec: SharedClusterSettings): SharedClusterSettings {
   return fieldsWhere(spec, (field) => sharedFields.some((each) => each === field)) as SharedClusterSettings;
 }

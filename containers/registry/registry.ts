@@ -42,6 +42,7 @@ class Registry {
     this.#repositories = repositories;
   }
 
+  /** Removes blobs that no manifest references. */
   async sweep(): Promise<void> {
     const referencedBlobs = new Set<Digest>();
     for (const name of await this.#repositories.names()) {

@@ -15,6 +15,7 @@ export function hasTrackingFinalizer(pod: Readonly<Pod>): boolean {
 export interface IndexedJobState {
   readonly completions: number;
   readonly succeeded: ReadonlySet<number>;
+  /** The indexes that failed permanently. */
   readonly failed: ReadonlySet<number>;
   /** The last failed pod of each index to retry. It keeps its finalizer until a new pod inherits its failure count. */
   readonly delayed: ReadonlyMap<number, Readonly<Pod>>;

@@ -55,7 +55,7 @@ export function taintText(taint: Readonly<Taint>): string {
   return `${taint.key}=${taint.value ?? ""}:${taint.effect}`;
 }
 
-/** Updates conditions, taints and pods in separate syncs, in that order. `now` is used only for timestamps. */
+/** Plans conditions, taints, then pods, each once the informers see the previous write. `now` is for timestamps. */
 export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): Decision {
   const { node, silentForMs } = view;
   if (node.metadata?.deletionTimestamp !== undefined) return makeDecision([]);

@@ -22,7 +22,7 @@ export interface VolumeContext {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-/** The restrictions on a path of an isolated node, which also bind the kubelet. */
+/** Restrictions that the kubelet itself must obey when it accesses a path of an isolated node. */
 export interface PathRestrictions {
   /** The path is in a read-only mount of the node, so the kubelet may not write there either. */
   readonly isImmutable?: boolean;

@@ -28,7 +28,7 @@ const valuesPerPause = 8;
 /** The most keys scanned per part. Keys without an old version take time but add no bytes. */
 const keysPerPart = 4_096;
 
-/** A snapshot that can be encoded while commands are applied. No version is freed until the caller closes it. */
+/** Versions are immutable, so this can be encoded while commands apply. Close it, or no version is ever freed. */
 export class MvccSnapshot {
   readonly #mvcc: Mvcc;
   readonly #revision: Revision;

@@ -7,7 +7,7 @@ interface Proposal<R> {
   deadlineTick: number;
 }
 
-/** Tracks pending proposals. Each is matched by (index, term), which is unique (Log Matching, paper §5.3). */
+/** Matches proposals by (index, term), which is unique (paper §5.3), so another member's entry never resolves one. */
 export class ProposalWaiters<R> {
   readonly #byIndex = new Map<number, Proposal<R>>();
 

@@ -25,7 +25,7 @@ import { allOf, anyOf, type Filter, limitDepth, matchAll, matchNone, not } from 
 import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
 import { compileWildcard, wordsOf } from "./words.ts";
 
-/** Compiles a query for one index. Nothing is scored, so boosts are ignored. @throws ElasticsearchError */
+/** Compiles Query DSL to a filter on one index. Nothing is scored, so boosts are ignored. @throws ElasticsearchError */
 export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
   let clauses = 0;
   function countClauses(more: number): void {

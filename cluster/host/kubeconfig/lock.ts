@@ -5,7 +5,7 @@ import { cannotEditError } from "./files.ts";
 const waitMs = 3_000;
 const pollMs = 30;
 
-/** Runs `body` holding `PATH.lock`, as kubectl and kind do. If the directory is unwritable, no lock is needed. */
+/** Runs `body` holding `PATH.lock`, as kubectl and kind do. An unwritable directory has no other writer to lock out. */
 export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
   const deadline = performance.now() + scaledTimeout(waitMs);

@@ -19,6 +19,7 @@ export async function readLocalMembers(hub: string): Promise<LocalMember[]> {
     .map(({ member, name, clusterId }) => ({ member: text(member), name: text(name), clusterId: text(clusterId) }));
 }
 
+/** Returns the specs of all clusters in this home, skipping unreadable ones. */
 export async function readLocalSpecs(): Promise<ClusterSpec[]> {
   const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
   return specs.filter((spec) => spec !== null);

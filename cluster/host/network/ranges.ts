@@ -96,7 +96,7 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
   const usedRanges = [...used, ...Object.values(services)];
   if (slices.some((slice) => avoiding(usedRanges).otherUse(slice) === null)) return avoiding(usedRanges);
   const spareCidrs = sparePodCidrs.filter((range) => !usedRanges.some((each) => cidrsOverlap(each, range)));
-  // The spare CIDR is chosen by the slice, which is unique on the machine, so concurrent `up` commands differ.
+  // The slice, which is unique on the machine, selects the CIDR, so clusters created concurrently get different ones.
   if (spareCidrs.length > 0) return fixed((slice) => spareCidrs[(slice - (slices[0] ?? 0)) % spareCidrs.length]);
   return avoiding(isRootless ? Object.values(services) : usedRanges);
 }

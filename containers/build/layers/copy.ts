@@ -19,7 +19,7 @@ export interface CopyPlan {
   /** Null keeps the source's owner. */
   readonly owner: Owner | null;
   readonly mode: ModeChange | null;
-  /** Whether to skip a file. It is called with the file's full path, and with its path relative to the source. */
+  /** Whether to skip a file. It is tried on the path in the source's files, then on the path below the source. */
   readonly isExcluded: (path: string) => boolean;
 }
 

@@ -67,7 +67,7 @@ const byCapability: Readonly<Record<string, string>> = {
 const namespaceCloneFlags = 0x7e02_0000n;
 /** The allowed arguments of personality(2): PER_LINUX, PER_LINUX32, each of them with UNAME26, and the query value. */
 const personalities = [0x0n, 0x8n, 0x2_0000n, 0x2_0008n, 0xffff_ffffn];
-/** These socket families are denied, as they bypass namespaces to reach the kernel's crypto API or other VMs. */
+/** These socket families are denied: they bypass namespaces to reach kernel crypto, the hypervisor or its guests. */
 const AF_ALG = 38n;
 const AF_VSOCK = 40n;
 
