@@ -82,6 +82,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
 
   /** Masks the fields that vary in more runs without faults. */
   async function maskRaces(): Promise<void> {
+    onProgress("Running the scenario again without faults, to look for races", true);
     // A run that ended before the operator had finished would mask real failures, so these wait as long as a failure does.
     const control = () => run("quiet", [], null, Math.max(settings.restMs, settings.settleMs)).catch(() => null);
     for (const result of await mapLimit(Array.from({ length: controlRuns }), settings.jobs, control)) {
@@ -126,7 +127,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     for (const fault of faults) {
       const reducedFaults = faults.filter((each) => each !== fault);
       for (let tries = 0; tries < shrinkTries && reducedFaults.length > 0 && faults !== reducedFaults; tries++) {
-        const shrunkResult = await run("shrink", reducedFaults, baseline);
+        const shrunkResult = await runPastRaces("shrink", reducedFaults);
         if (shrunkResult.failure !== null) [faults, result] = [reducedFaults, shrunkResult];
       }
     }
