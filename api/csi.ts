@@ -2,7 +2,7 @@
 import type { PersistentVolumeClaim, PersistentVolumeClaimCondition, PersistentVolumeSpec } from "./gen/types.ts";
 import { formatTime } from "./time.ts";
 
-export const csiMarkers = {
+export const csiMetadataKeys = {
   /** On a CSIDriver: the controller manager calls this socket, in place of the driver's sidecars. */
   controllerSocket: "sauropod.dev/controller-socket",
   /** Set on a Node whose kubelet waits for VolumeAttachments. */
@@ -27,7 +27,10 @@ export interface VolumeCapability {
 
 const accessMode = { oneNode: 1, manyReaders: 3, manyWriters: 5, oneWriter: 6, writersOnOneNode: 7 } as const;
 
-/** Uses the access mode with the most writers. @param options.countsWriters if the driver knows ReadWriteOncePod */
+/**
+ * Builds a CSI capability with the access mode that allows the most writers.
+ * @param options.countsWriters whether the driver supports ReadWriteOncePod
+ */
 export function volumeCapability(
   { accessModes = [], volumeMode, mountOptions = [], csi }: Readonly<PersistentVolumeSpec>,
   options: { readonly countsWriters: boolean; readonly group?: number | undefined },
@@ -51,7 +54,7 @@ const conditionsOf = {
 };
 
 /** Replaces one operation's conditions on a claim, for a merge patch. @param wanted messages by type */
-export function claimConditions(
+export function replaceClaimConditions(
   claim: Readonly<PersistentVolumeClaim>,
   operation: keyof typeof conditionsOf,
   wanted: Readonly<Record<string, string>>,

@@ -17,12 +17,12 @@ interface Plan {
 type Rewrite = (value: Json, own: Plan["own"]) => Json;
 
 /** Adds Go's nulls, sharing unchanged parts with `object`. @param type full name; custom resources get no nulls */
-export function withNulls<T>(object: T, type: string): T {
+export function withGoNulls<T>(object: T, type: string): T {
   return rewrite(object, planOf(type), addNulls) as T;
 }
 
 /** Removes Go's nulls from a built-in object or list. Other values are returned unchanged. */
-export function withoutNulls(object: unknown): unknown {
+export function withoutGoNulls(object: unknown): unknown {
   const type = isRecord(object) ? types.get(object.apiVersion)?.get(object.kind) : undefined;
   return type === undefined ? object : rewrite(object, planOf(type), removeNulls);
 }
@@ -78,7 +78,7 @@ function rewriteEach(collection: unknown, plan: Plan, change: Rewrite): unknown 
   return Object.fromEntries(Object.entries(collection).map(([key, item]) => [key, rewrite(item, plan, change)]));
 }
 
-/** Caches the plans, which depend only on the generated schemas. */
+/** Caches each schema's plan for handling nulls, which depends only on the generated schemas. */
 const plans = new Map<string, Plan>();
 const noNulls: Plan = { own: [], nested: [] };
 

@@ -8,7 +8,6 @@ export interface ManualText {
   readonly name: string;
   readonly summary: string;
   readonly version: string;
-  /** The paragraphs of the DESCRIPTION section. */
   readonly description: readonly string[];
   readonly files: readonly (readonly [path: string, what: string])[];
   readonly environment: readonly (readonly [variable: string, what: string])[];
@@ -56,7 +55,7 @@ function verbSection({ name, summary, takes, flags, examples, notes }: Verb, gro
     ]),
     ...Object.entries(flags).flatMap((
       [flag, definition],
-    ) => [".TP", flagSyntax(flag, definition), line(helpOf(definition))]),
+    ) => [".TP", flagSyntax(flag, definition), line(flagHelpText(definition))]),
     ...notes === undefined ? [] : [".PP", line(notes.trim())],
     ...examples.length === 0 ? [] : [".PP", ".nf", ".RS 4", ...examples.map(line), ".RE", ".fi"],
   ];
@@ -74,7 +73,7 @@ function flagSyntax(name: string, { short, value }: Flag): string {
   return `${names.join(", ")}${value === undefined ? "" : ` ${escaped(value)}`}`;
 }
 
-export function helpOf({ help, choices, variable, default: usual, defaultText, required }: Flag): string {
+export function flagHelpText({ help, choices, variable, default: usual, defaultText, required }: Flag): string {
   const words = defaultText ?? usual;
   return `${help}${choicesText(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
     words === undefined ? "" : ` (default: ${words})`

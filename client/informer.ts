@@ -157,7 +157,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
           resolve();
         },
       };
-      const timer = this.#deps.timers.schedule(limits.catchUpMs, waiter.resolve);
+      const timer = this.#deps.timers.schedule(limits.catchUpTimeoutMs, waiter.resolve);
       this.#versionWaiters.add(waiter);
     });
   }
@@ -188,7 +188,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
         if (this.#needsRelist && !this.#watchList) await this.#list();
         const reopened = await this.#watch();
         if (reopened) continue;
-        const isShortWatch = clock.monotonic() - startedAt < limits.briefWatchMs;
+        const isShortWatch = clock.monotonic() - startedAt < limits.minHealthyWatchMs;
         delayMs = isShortWatch ? this.#afterFailure(new WatchEndedEarly()) : random.next() * limits.rewatchJitterMs;
       } catch (error) {
         if (signal.aborted) return;
@@ -279,7 +279,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     for (const each of notify) this.#notify(each);
   }
 
-  /** Follows the event rate at most once a second and with hysteresis, since each change reopens the watch. */
+  /**
+   * Adapts the batching delay to the event rate. Each change reopens the watch, so this runs at most once a second and
+   * uses hysteresis.
+   */
   #adaptBatchWindow(): void {
     const { gatherMs = 0, busyGatherMs } = this.#options;
     if (busyGatherMs === undefined) return;

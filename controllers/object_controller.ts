@@ -1,12 +1,11 @@
 import type { KubeObject } from "../api/meta.ts";
 import { type Informer, keyOf } from "../client/mod.ts";
-import { onLatest } from "./owned.ts";
+import { onLatestState } from "./owned.ts";
 import type { Controller, Enqueue, ReconcileContext } from "./runner.ts";
 
 export interface ObjectController<T> extends Pick<Controller, "name" | "queueName" | "workers"> {
   /** Selects the objects that are enqueued at the start and when they change. Default: all. */
   concerns?(object: Readonly<T>): boolean;
-  /** Drops what the controller remembers about a deleted object. */
   forget?(key: string): void;
   /** Subscribes to the other resources that affect the objects. */
   subscribe?(enqueue: Enqueue): void;
@@ -24,7 +23,7 @@ export function controllerFor<T extends KubeObject>(objects: Informer<T>, defini
     objects,
     keys: () => objects.list().filter(concerns).map(objectKey),
     subscribe(enqueue) {
-      onLatest(
+      onLatestState(
         objects,
         (object) => concerns(object) && enqueue(objectKey(object)),
         (object) => forget?.(objectKey(object)),

@@ -7,7 +7,7 @@ import { type EtcdMember, etcdMembers } from "../store/etcd/test_etcd.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "./etcd_registers.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
-import type { Subject } from "./subject.ts";
+import type { SystemUnderTest } from "./subject.ts";
 import { replayWatch } from "./watchers.ts";
 
 export { etcdVersion } from "../store/etcd/test_etcd.ts";
@@ -26,7 +26,7 @@ interface Member extends EtcdMember {
 const restartMs = 20;
 
 /** Starts three etcd processes on loopback in a temporary directory, accessed through their JSON gateways. */
-export async function etcdSubject(title: string, timers: EtcdTimers, platform: Platform): Promise<Subject> {
+export async function etcdSubject(title: string, timers: EtcdTimers, platform: Platform): Promise<SystemUnderTest> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-etcd-" });
   const { heartbeatMs, electionMs } = timers;
   const flags = [`--heartbeat-interval=${heartbeatMs}`, `--election-timeout=${electionMs}`];

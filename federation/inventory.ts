@@ -1,25 +1,25 @@
 /** Scans all objects in a member, to check that a deletion is safe and for `federation status`. */
 import type { APIGroupList, APIResourceList, CustomResourceDefinition } from "../api/gen/types.ts";
-import { representative } from "../api/custom_resources.ts";
-import { isDeleted } from "../api/meta.ts";
+import { preferredVersionInfo } from "../api/custom_resources.ts";
+import { isBeingDeleted } from "../api/meta.ts";
 import { defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
 import { controllerOf } from "../api/pods.ts";
 import { errorFromBody } from "../api/status.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { type ListOptions, nullIfNotFound, type RestClient } from "../client/mod.ts";
 import { mapLimit } from "../platform/async/mod.ts";
-import { builtInKinds, dependenciesOf, keyOfKind, referringKinds } from "./core/kinds.ts";
+import { builtInKinds, dependenciesOf, keyOfKind, kindsWithDependencies } from "./core/kinds.ts";
 import {
   executionNamespace,
-  keptAnnotation,
+  keptForAnnotation,
   kindKey,
   managedLabel,
   referenceOf,
   templateKey,
   uniqueName,
 } from "./core/names.ts";
-import { holdsNamespace, hubOf, isPropagatedCopy } from "./core/ownership.ts";
-import { inventoryConcurrency, inventoryPageSize } from "./limits.ts";
+import { blocksNamespaceDeletion, hubIdOf, isPropagatedCopy } from "./core/ownership.ts";
+import { inventoryPageSize, memberScanConcurrency } from "./limits.ts";
 import { works } from "./resources.ts";
 import type { Template, TemplateReference } from "./types.ts";
 
@@ -52,27 +52,27 @@ export class Inventory {
       const options = { namespace: container.metadata?.name ?? "" };
       const held = await mapLimit(
         kinds,
-        inventoryConcurrency,
-        (info) => this.#find(info, options, (object) => holdsNamespace(object, this.#hubId, keys)),
+        memberScanConcurrency,
+        (info) => this.#find(info, options, (object) => blocksNamespaceDeletion(object, this.#hubId, keys)),
       );
       const first = held.find((each) => each !== undefined);
       if (first === undefined && silent.length > 0) throw new Error(`The member does not serve ${silent.join(", ")}`);
       return first;
     }
-    const info = representative(container as unknown as CustomResourceDefinition);
+    const info = preferredVersionInfo(container as unknown as CustomResourceDefinition);
     if (info === null) throw new Error(`The member serves no version of ${container.metadata?.name}`);
-    return await this.#find(info, {}, (object) => !isDeleted(object));
+    return await this.#find(info, {}, (object) => !isBeingDeleted(object));
   }
 
   /** Finds a top-level workload that uses a ConfigMap, Secret or ServiceAccount, ignoring its pods and ReplicaSets. */
   async userOf(dependency: Readonly<Template>): Promise<Template | undefined> {
     const key = templateKey(referenceOf(dependency));
     const isUser = (object: Readonly<Template>) =>
-      !isDeleted(object) && !referringKinds.includes(kindKey(controllerOf(object.metadata) ?? {})) &&
+      !isBeingDeleted(object) && !kindsWithDependencies.includes(kindKey(controllerOf(object.metadata) ?? {})) &&
       dependenciesOf(object).includes(key);
-    const kinds = referringKinds.flatMap((kind) => builtInKinds.get(kind)?.info ?? []);
+    const kinds = kindsWithDependencies.flatMap((kind) => builtInKinds.get(kind)?.info ?? []);
     const options = { namespace: dependency.metadata?.namespace ?? "" };
-    const users = await mapLimit(kinds, inventoryConcurrency, (info) => this.#find(info, options, isUser));
+    const users = await mapLimit(kinds, memberScanConcurrency, (info) => this.#find(info, options, isUser));
     return users.find((each) => each !== undefined);
   }
 
@@ -86,18 +86,18 @@ export class Inventory {
     const relisted = await this.#listManaged([...new Set(suspects.map(({ info }) => info))]);
     const uids = new Set(relisted.map(({ object }) => object.metadata?.uid));
     return suspects.filter(({ object }) => uids.has(object.metadata?.uid)).map(({ object }) =>
-      omitUndefined({ ...referenceOf(object), keptFor: object.metadata?.annotations?.[keptAnnotation] })
+      omitUndefined({ ...referenceOf(object), keptFor: object.metadata?.annotations?.[keptForAnnotation] })
     );
   }
 
   async #listManaged(kinds: readonly ResourceInfo[]): Promise<{ info: ResourceInfo; object: Template }[]> {
-    const lists = await mapLimit(kinds, inventoryConcurrency, async (info) => {
+    const lists = await mapLimit(kinds, memberScanConcurrency, async (info) => {
       const list = await this.#member.list<Template>(info, { labelSelector: `${managedLabel}=true` })
         .catch(nullIfNotFound);
       return (list?.items ?? []).map((object) => ({ info, object }));
     });
     return lists.flat().filter(({ object }) =>
-      isPropagatedCopy(object) && !isDeleted(object) && (hubOf(object) ?? this.#hubId) === this.#hubId
+      isPropagatedCopy(object) && !isBeingDeleted(object) && (hubIdOf(object) ?? this.#hubId) === this.#hubId
     );
   }
 
@@ -123,7 +123,7 @@ export class Inventory {
     const remote = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
     const unavailableGroups: string[] = [];
     const groupVersions = [...new Set(["v1", ...remote.map(({ groupVersion }) => groupVersion)])];
-    const lists = await mapLimit(groupVersions, inventoryConcurrency, async (groupVersion) => {
+    const lists = await mapLimit(groupVersions, memberScanConcurrency, async (groupVersion) => {
       const [version = "", group = ""] = groupVersion.split("/").reverse();
       // Skip metrics APIs: they store nothing, and their servers are often down.
       if (group.endsWith("metrics.k8s.io")) return [];

@@ -35,14 +35,14 @@ function withoutNumbers(text: string): string {
  * written once and then counted. Lines that may be distinct events (info lines, or lines that differ in numbers) are
  * counted only after the first few.
  */
-export class LogRepeats {
+export class LogRepeatLimiter {
   /** The least recently seen comes first. */
   readonly #series = new Map<string, Series>();
   readonly #seriesOfMessage = new Map<string, number>();
   readonly #write: (record: LogRecord) => void;
   #sweepAtMs = 0;
 
-  /** @param write gets the counts: the latest record of a series, with `repeats` */
+  /** @param write called with the latest record of a series, plus the number of suppressed lines in `repeats` */
   constructor(write: (record: LogRecord) => void) {
     this.#write = write;
   }

@@ -56,7 +56,7 @@ export interface FrameConnection {
    * @param mayWait allows the write to be delayed until all microtasks of this event loop turn have run
    */
   send(frame: Uint8Array, mayWait?: boolean): void;
-  /** The bytes that the kernel has not accepted. The caller limits them. A peer that stops reading is dropped. */
+  /** The queued bytes that the kernel has not accepted yet, which the caller must limit. A stalled peer is dropped. */
   readonly bufferedBytes: number;
   close(): void;
 }
@@ -66,7 +66,7 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-export interface Frames {
+export interface FrameTransport {
   dial(
     address: Address,
     options: { tls?: TlsIdentity; serverName?: string; signal?: AbortSignal },
@@ -129,7 +129,7 @@ export interface UpgradeOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface UpgradeAnswer {
+export interface UpgradeResponse {
   readonly status: number;
   readonly headers: Headers;
   /** The upgraded connection if the status is 101, and otherwise null. */
@@ -147,7 +147,7 @@ export interface HttpClient {
    * Sends a request with an `Upgrade` header on a new connection. Resolves with a response of any status, or rejects
    * with {@linkcode NetworkError} if there is none. The simulator does not implement it.
    */
-  upgrade?(url: string, options: UpgradeOptions): Promise<UpgradeAnswer>;
+  upgrade?(url: string, options: UpgradeOptions): Promise<UpgradeResponse>;
   close(): void;
 }
 
@@ -185,9 +185,9 @@ export interface HttpsCall extends HttpsTarget {
 export type HttpsUpgrade = Omit<HttpsCall, "body">;
 
 /** Resolves with a response of any status, or rejects with {@linkcode NetworkError} if there is none. */
-export type UpgradeHttps = (call: HttpsUpgrade) => Promise<UpgradeAnswer>;
+export type UpgradeHttps = (call: HttpsUpgrade) => Promise<UpgradeResponse>;
 
-/** As {@linkcode PostHttps}; the response's body streams, and cancelling it ends the connection. */
+/** Like {@linkcode PostHttps}, but streams the response body. Cancelling the body closes the connection. */
 export type CallHttps = (call: HttpsCall) => Promise<Response>;
 
 /** Resolves with a response of any status, or rejects if there is none. It never follows redirects. */
@@ -276,7 +276,7 @@ export interface Datagrams {
 }
 
 export interface Network {
-  readonly frames: Frames;
+  readonly frames: FrameTransport;
   readonly http: Http;
   readonly streams: Streams;
   readonly datagrams: Datagrams;

@@ -22,16 +22,16 @@ export const maxFlows = 1_000;
 export const flowIdleMs = 30_000;
 /** The maximum age of a DNS query that is resent when its endpoint is removed. Matches resolvers' timeout. */
 export const dnsQueryRetentionMs = 5_000;
-/** Resolvers send A and AAAA queries together. A client that sends more is treated as a stream, and not resent. */
-export const maxDeniedQueries = 2;
+/** The most DNS queries (an A and an AAAA) kept per flow for resending. If a client sends more, none are resent. */
+export const maxRetainedDnsQueries = 2;
 /** The number of datagrams queued while a new flow's socket opens. Further ones are dropped. */
-export const maxEarlyDatagrams = 16;
+export const maxPendingDatagrams = 16;
 /** The interval between attempts to bind an address that another proxy holds, which bounds the failover time. */
 export const electionRetryMs = 500;
 /** A TCP client denied by policy is checked once more after this delay, like a retransmitted SYN. */
 export const deniedRetryMs = 1_000;
 /** The maximum number of denied clients waiting for a recheck, so that they cannot use up the connection slots. */
-export const maxDeniedWaiting = 1_000;
+export const maxDeniedClients = 1_000;
 /** Denied datagrams to this port, up to the size below, are rechecked too, since resolvers take seconds to retry. */
 export const dnsPort = 53;
 export const maxDeniedBytes = 512;

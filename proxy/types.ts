@@ -13,7 +13,7 @@ export interface Machine {
   readonly nodes: readonly LocalNode[];
   /** Addresses of the cluster's other machines, and of their nodes. */
   readonly others: readonly string[];
-  /** The ranges of the other members of a federation on this machine. */
+  /** The CIDRs of the other clusters on this machine that share a federation with this one. */
   readonly linkedClusters?: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export interface PodRanges {
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly balancerCidr: string;
-  /** The range of the {@linkcode Forward}s. */
+  /** The range of the {@linkcode ControlPlaneForward}s. */
   readonly controlPlaneCidr?: string;
   /** The address in `clusterCidr` at which pods reach the host's own servers. */
   readonly hostAddress?: string;
@@ -30,8 +30,8 @@ export interface PodRanges {
   readonly hasRelay: boolean;
 }
 
-/** A TCP port of the control plane, which the proxies serve at `ip` because pods cannot reach `to`, on the loopback. */
-export interface Forward {
+/** A TCP port of the control plane. Pods cannot reach its loopback address `to`, so the proxies serve it at `ip`. */
+export interface ControlPlaneForward {
   readonly ip: string;
   readonly port: number;
   readonly to: string;

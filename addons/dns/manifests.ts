@@ -11,7 +11,7 @@ import {
   services,
 } from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
-import { quietStartup } from "../common/manifests.ts";
+import { quietStartupAnnotations } from "../common/manifests.ts";
 
 /** The default Corefile. Cluster names are never cached, so responses reflect changes immediately. */
 export const defaultCorefile = `.:53 {
@@ -48,7 +48,7 @@ export interface DnsOptions {
 
 const namespace = "kube-system";
 const labels = { "k8s-app": "kube-dns" };
-/** Dashboards and clients look for this name, which the Service has had since before CoreDNS. */
+/** The Service keeps its pre-CoreDNS name, because dashboards and clients look for it. */
 const service = "kube-dns";
 
 /** Returns the cluster DNS objects in creation order, with the names that kubeadm uses. */
@@ -137,7 +137,7 @@ function deployment({ replicas, hostAddress }: DnsOptions): KubeObject {
       strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
       selector: { matchLabels: labels },
       template: {
-        metadata: { labels, annotations: quietStartup },
+        metadata: { labels, annotations: quietStartupAnnotations },
         spec: {
           serviceAccountName: "coredns",
           priorityClassName: "system-cluster-critical",

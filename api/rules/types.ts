@@ -6,11 +6,11 @@ export interface RuleContext {
   readonly now: number;
   /** Whether endpoints in 127.0.0.0/8 are allowed. True only if the cluster uses the loopback network. */
   readonly allowLoopbackEndpoints: boolean;
-  /** The IP families that have a Service range, the default one first. If absent, only IPv4 has. */
+  /** The IP families that have a Service CIDR, the default one first. Defaults to IPv4 only. */
   readonly ipFamilies?: readonly string[];
 }
 
-export interface ViewRules {
+export interface SubresourceRules {
   /** Reverts changes outside this subresource and updates the generation. */
   prepare(next: KubeObject, old: KubeObject): void;
   validate(next: KubeObject, old: KubeObject): FieldError[];
@@ -37,7 +37,7 @@ export interface Rules<T extends KubeObject = KubeObject> {
   prepareForApproval?(next: T, old: T, context: RuleContext): void;
   validateApproval?(next: T, old: T, context: RuleContext): FieldError[];
   /** Sub-resources, by name, that change one part of the object. */
-  readonly views?: Readonly<Record<string, ViewRules>>;
+  readonly views?: Readonly<Record<string, SubresourceRules>>;
   validate(object: T, context: RuleContext): FieldError[];
   validateUpdate(next: T, old: T, context: RuleContext): FieldError[];
   validateStatusUpdate(next: T, old: T, context: RuleContext): FieldError[];

@@ -9,7 +9,7 @@ import { equalJson, isRecord, numberOrZero, text } from "../../api/json_value.ts
 import type { ServerConfig } from "../config.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
-import { modify, type WriteIntent } from "../registry/write.ts";
+import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { WriteDeps } from "../registry/writing.ts";
@@ -115,7 +115,7 @@ export class EndpointReconciler {
     const isCurrent = (object: KubeObject) =>
       content.every((field) => equalJson(fields(object)[field], changed[field]));
     const cached = strategy.cache.get("default", "kubernetes");
-    // A difference that a stale cache hides is repaired in the next round.
+    // If a stale cache hides a difference, the next reconciliation repairs it.
     if (cached !== undefined && isCurrent(parseCached(cached))) return;
     if (cached === undefined) {
       try {
@@ -125,7 +125,7 @@ export class EndpointReconciler {
         if (!(error instanceof ApiError) || error.reason !== "AlreadyExists") throw error;
       }
     }
-    await modify(registry, context, {
+    await modifyWithRetry(registry, context, {
       ...target,
       next: ({ object }): WriteIntent => {
         if (object === null) return { kind: "put", object: wanted };

@@ -3,8 +3,8 @@ import type { Store } from "../../store/types.ts";
 
 const probeKey = utf8("/registry/health");
 
-/** Reads the revision linearizably. Callers during a read share the next one, which starts after their request. */
-export class ReadGate {
+/** Batches linearizable revision reads. Calls during a read share the next one, as the current one may be stale. */
+export class RevisionReadBatcher {
   readonly #readRevision: () => Promise<number>;
   #running: Promise<number> | null = null;
   #next: Promise<number> | null = null;

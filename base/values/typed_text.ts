@@ -7,7 +7,6 @@ const invisible = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/g;
 const edgeWhitespace =
   /^[\s\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]+|[\s\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]+$/g;
 const unicodeDashes = /[\u2010-\u2015\u2212\ufe58\ufe63\uff0d]/g;
-/** The pairs of quotation marks that may enclose a value. */
 const quotes: readonly (readonly [string, string])[] = [
   ['"', '"'],
   ["'", "'"],
@@ -24,7 +23,7 @@ const quotes: readonly (readonly [string, string])[] = [
 ];
 
 /** Strips surrounding whitespace and quotes only. Use it where every other character matters, as in a file name. */
-export function unwrapped(text: string): string {
+export function trimSpaceAndQuotes(text: string): string {
   const trimmed = text.replace(edgeWhitespace, "");
   const isQuoted = trimmed.length > 1 &&
     quotes.some(([open, close]) => trimmed.startsWith(open) && trimmed.endsWith(close));
@@ -33,7 +32,7 @@ export function unwrapped(text: string): string {
 
 /** Replaces Unicode lookalikes with ASCII characters. Use it for numbers, units and names that must be ASCII. */
 export function normalizeToAscii(text: string): string {
-  return unwrapped(text)
+  return trimSpaceAndQuotes(text)
     .replace(invisible, "")
     .replace(unicodeSpaces, " ")
     .replace(unicodeDashes, "-")

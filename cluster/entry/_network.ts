@@ -2,7 +2,7 @@ import { must } from "../../base/assert.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
 import { workerNetworkOf } from "../host/network/pod_network.ts";
-import type { Entry } from "./_entry.ts";
+import type { EntryContext } from "./_entry.ts";
 
 /** How often the pod network is reconciled. Firewall reloads and network managers silently delete rules and routes. */
 const reconcileIntervalMs = 10_000;
@@ -14,7 +14,7 @@ export interface MaintainedNetwork {
 }
 
 /** Sets up the worker's pod network and keeps reconciling it. Returns null if pods use the loopback interface. */
-export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNetwork | null> {
+export async function maintainWorkerNetwork(entry: EntryContext): Promise<MaintainedNetwork | null> {
   const { spec, instance, platform, dataDirectory } = entry;
   const { log, timers } = platform;
   const worker = must(instance.worker, "it runs on a worker");

@@ -10,7 +10,7 @@ export interface JoinedMachine {
   readonly address?: string;
 }
 
-/** A machine that leaves puts this on its Node, which the `machines` component then deletes. */
+/** A leaving machine sets this annotation on its Node, and the `machines` component then deletes the Node. */
 export const leavingAnnotation = "sauropod.dev/leaving";
 
 /** If this is "true" on a joined machine's Node, all pod traffic to and from that machine uses VXLAN. */

@@ -6,7 +6,7 @@ import { must } from "../../base/assert.ts";
 import { controlPlaneNumbers, nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
 import { type ComponentKind, componentKinds, components } from "./components.ts";
 import { maxControlPlanes } from "./limits.ts";
-import { otherMachines, ownMachine, publishedMember } from "./roster.ts";
+import { otherMachines, ownMachine, storeMembershipEntry } from "./roster.ts";
 import { type ClusterSpec, isWorkerOnly } from "./spec.ts";
 
 /** A Kubernetes Node with a kubelet of its own on this machine. */
@@ -25,7 +25,6 @@ export interface TcpEndpoint {
   readonly address: string;
 }
 
-/** One instance of a component. */
 export interface Instance {
   /** Unique on this machine, such as `store-0` or `kubelet-worker-1`. */
   readonly name: string;
@@ -96,7 +95,6 @@ export function instancesOfKind(spec: ClusterSpec, kind: ComponentKind): Instanc
   return topologyOf(spec).machines.flatMap(({ instances }) => instances.filter((each) => each.kind === kind));
 }
 
-/** The endpoint of an instance that serves at a URL. */
 export function tcpEndpoint({ address }: Pick<Instance, "address">): TcpEndpoint {
   const [, host = "", port] = must(/^https?:\/\/(.+):(\d+)$/.exec(address), `${address} has a host and a port`);
   return { host, port: Number(port), address: `tcp:${host}:${port}` };
@@ -112,7 +110,9 @@ export function apiServerUrls(spec: ClusterSpec): string[] {
 export function raftMembersOf(spec: ClusterSpec): ReturnType<typeof raftMemberOf>[] {
   const own = ownMachine(spec);
   if (own === undefined) return instancesOfKind(spec, "store").map(raftMemberOf);
-  return [own, ...otherMachines(spec)].flatMap((each) => each.members.map((member) => publishedMember(each, member)));
+  return [own, ...otherMachines(spec)].flatMap((each) =>
+    each.members.map((member) => storeMembershipEntry(each, member))
+  );
 }
 
 /** Maps each local member's published addresses to its Unix sockets. */
@@ -120,7 +120,7 @@ export function localMemberAddresses(spec: ClusterSpec): Map<string, string> {
   const own = ownMachine(spec);
   return new Map(
     own?.members.flatMap((member) => {
-      const published = publishedMember(own, member);
+      const published = storeMembershipEntry(own, member);
       const local = raftMemberOf(numberedInstance(spec, "store", member.number));
       return [[published.peerAddress, local.peerAddress], [published.clientAddress, local.clientAddress]] as const;
     }),
@@ -134,13 +134,12 @@ export function storeClientAddresses(spec: ClusterSpec, nearest = 0): string[] {
   return [...members.slice(at), ...members.slice(0, at)].map(({ clientAddress }) => clientAddress);
 }
 
-/** A member as the store's membership records it. */
 export function raftMemberOf({ name, address, peerAddress }: Instance) {
   return { id: name, peerAddress: must(peerAddress, "a member has peers"), clientAddress: address };
 }
 
 /** The URL of a member's etcd gateway; null if the cluster runs no such member. */
-export function gatewayUrl(spec: ClusterSpec, member: string): string | null {
+export function etcdGatewayUrl(spec: ClusterSpec, member: string): string | null {
   const number = instancesOfKind(spec, "store").find(({ name }) => name === member)?.number;
   return instancesOfKind(spec, "etcd").find((each) => each.number === number)?.address ?? null;
 }
@@ -229,7 +228,7 @@ function instance(
 }
 
 /** Returns a function that maps a listen address (`unix:PATH` or `tcp:HOST:PORT`) to its process name, or null. */
-export function listenerLookup(spec: ClusterSpec): (address: string) => string | null {
+export function createListenerLookup(spec: ClusterSpec): (address: string) => string | null {
   const names = new Map<string, string>();
   // Control planes may be added after the calling process has started.
   for (const { name, address, peerAddress } of processesOf({ ...spec, controlPlanes: maxControlPlanes })) {

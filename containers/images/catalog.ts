@@ -9,8 +9,8 @@ import { type ImageConfig, ImageError } from "./types.ts";
 /** The index of all images, stored in one small file that is replaced atomically. */
 export interface Catalog {
   readonly images: readonly ImageRecord[];
-  /** Holds in the old format, which stored them here and not in separate files. See {@linkcode Holds}. */
-  readonly holds: readonly Hold[];
+  /** Leases in the old format, which kept them in the catalog. {@linkcode ImageLeases} keeps them in files. */
+  readonly holds: readonly ImageLease[];
 }
 
 export interface ImageRecord {
@@ -35,7 +35,7 @@ export interface LayerRecord {
 }
 
 /** A lease that protects an image's layers from garbage collection while `path` exists. */
-export interface Hold {
+export interface ImageLease {
   readonly path: string;
   readonly image: Digest;
   readonly diffIds: readonly Digest[];

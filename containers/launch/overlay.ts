@@ -1,8 +1,8 @@
 /** Mounts image layers with overlayfs. */
 import { AT_EMPTY_PATH, AT_FDCWD, CLONE, MOVE_MOUNT, MS, O, OPEN_TREE_CLONE } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
-import type { Steps } from "../syscalls/steps.ts";
-import { bytesOfMountAttr } from "./files.ts";
+import type { SyscallListBuilder } from "../syscalls/steps.ts";
+import { mountAttrBytes } from "./files.ts";
 import { LaunchError } from "./types.ts";
 import { idmapAttr } from "./user_namespace.ts";
 
@@ -21,12 +21,15 @@ export interface Overlay {
   readonly label: string;
   /** Unless the host's root mounts it, overlayfs must keep its metadata in `user.*` attributes (`userxattr`). */
   readonly isRoot: boolean;
-  /** A sandbox's own user namespace needs an ID-mapped mount of the host-owned layers. Only the host's root can map. */
+  /** Whether the layers get an ID-mapped mount, for a sandbox with its own user namespace. It needs the host's root. */
   readonly isMapped: boolean;
 }
 
-/** Changes the working directory. @param from where the layers' common parent is mounted, if not at its own path */
-export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): void {
+/**
+ * As a side effect, this changes the working directory.
+ * @param from the mount point of the layers' common parent, if that is not its own path
+ */
+export function mountOverlay(steps: SyscallListBuilder, overlay: Overlay, from?: string): void {
   const { lower, directory, isWritable, flags, label, isRoot } = overlay;
   const { shared, names } = commonParent(lower);
   const escapedDirectory = escaped(directory);
@@ -37,10 +40,10 @@ export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): voi
     throw new LaunchError(`mount an overlay of ${names.length} layers`, "E2BIG");
   }
   steps.must(`enter ${shared}`, "chdir", from ?? shared);
-  steps.must(label, "mount", "overlay", mergedOf(overlay), "overlay", flags, options);
+  steps.must(label, "mount", "overlay", mergedDirectoryOf(overlay), "overlay", flags, options);
 }
 
-export function mergedOf({ directory }: Pick<Overlay, "directory">): string {
+export function mergedDirectoryOf({ directory }: Pick<Overlay, "directory">): string {
   return `${directory}/merged`;
 }
 
@@ -48,7 +51,7 @@ export function mergedOf({ directory }: Pick<Overlay, "directory">): string {
  * Mounts the overlay in the temporary mount namespace of a helper process.
  * @param openTree clones a detached mount from the overlay; its descriptor outlives the helper
  */
-export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => Call): Call {
+export function openOverlayTree(steps: SyscallListBuilder, overlay: Overlay, openTree: () => Call): Call {
   const label = "create an ID-mapped mount of the layers";
   const from = overlay.isMapped ? `${overlay.directory}/lower` : undefined;
   return steps.inHelper("start a helper for the layers", () => {
@@ -64,7 +67,7 @@ export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => 
         commonParent(overlay.lower).shared,
         OPEN_TREE_CLONE | O.CLOEXEC,
       );
-      steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH, idmapAttr, bytesOfMountAttr);
+      steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH, idmapAttr, mountAttrBytes);
       steps.must(label, "move_mount", tree, "", AT_FDCWD, from, MOVE_MOUNT.F_EMPTY_PATH);
       steps.may("close", tree);
     }

@@ -1,9 +1,9 @@
 import { ipv4Bytes, parseRange } from "./addresses.ts";
-import { type NetworkDeps, removal, routeCall } from "./cluster_network.ts";
+import { idempotentDeleteCall, type NetworkDeps, routeCall } from "./cluster_network.ts";
 import {
-  addressMessage,
+  addAddressMessage,
   deleteRouteMessage,
-  forwardingMessage,
+  enableForwardingMessage,
   linkUpMessage,
   neighbourEntryMessage,
   type Route,
@@ -24,7 +24,7 @@ export interface PeerRoute {
 }
 
 /**
- * Idempotent.
+ * Adds a direct route. Idempotent.
  * @param own this host's address in the cluster. The peer admits no other, though the link may have several.
  * @throws {LaunchError} ENETUNREACH if a router, which has no route to the pods, is in between
  */
@@ -43,7 +43,10 @@ export interface TunnelEnd {
   readonly nodeAddress: string | undefined;
 }
 
-/** Idempotent; the peer adds the reverse. @throws {LaunchError} EOPNOTSUPP without VXLAN, EADDRINUSE for its port */
+/**
+ * Adds a VXLAN route. The other host must add the reverse route. Idempotent.
+ * @throws {LaunchError} EOPNOTSUPP without VXLAN support, or EADDRINUSE if the VXLAN port is taken
+ */
 export async function addTunnelRoute(
   peer: PeerRoute,
   own: TunnelEnd,
@@ -58,8 +61,8 @@ export async function addTunnelRoute(
   const device = vxlanMessage(link, { source: ipv4Bytes(own.machine), port: tunnelPort(to.address), mtu: tunnelMtu });
   await launcher.changeNetwork([
     { ...routeCall(`add ${name}`, device), unless: ["EEXIST"] },
-    ...source.map((each) => routeCall(`give ${name} its address`, addressMessage(index, each))),
-    routeCall(`let ${name} forward`, forwardingMessage(index)),
+    ...source.map((each) => routeCall(`give ${name} its address`, addAddressMessage(index, each))),
+    routeCall(`let ${name} forward`, enableForwardingMessage(index)),
     routeCall(`set ${name} up`, linkUpMessage(index)),
     routeCall(`add ${peer.machine} to ${name}`, neighbourEntryMessage("fdb", entry)),
     routeCall(`add the neighbour ${peer.machine}`, neighbourEntryMessage("arp", entry)),
@@ -69,7 +72,9 @@ export async function addTunnelRoute(
 
 /** Removes a direct or VXLAN route. It is idempotent. */
 export async function removePeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
-  await launcher.changeNetwork([removal(`remove the route to ${peer.podCidr}`, deleteRouteMessage(routeTo(peer)))]);
+  await launcher.changeNetwork([
+    idempotentDeleteCall(`remove the route to ${peer.podCidr}`, deleteRouteMessage(routeTo(peer))),
+  ]);
 }
 
 function routeTo({ podCidr, machine }: PeerRoute): Route & { readonly kind: "gateway" } {

@@ -4,7 +4,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { apiFaults, crashPlans, type Fault, faultText, seededPlans, type StepActivity } from "./faults.ts";
 import { differenceText, type Finding, type Report, type RunRecord } from "./report.ts";
 import { type Baseline, type RunResult, runScenario, type RunSettings } from "./run.ts";
-import { differences, maskOf } from "./state.ts";
+import { type ClusterState, type Difference, diffStates, maskKeyOf } from "./state.ts";
 
 export interface ExploreSettings extends RunSettings {
   /** The number of runs with seeded faults. */
@@ -21,6 +21,8 @@ export interface ExploreSettings extends RunSettings {
 /** A failure is rerun, because the seed determines the faults but not the operator's thread scheduling. */
 const reruns = 5;
 const shrinkTries = 2;
+/** Two runs miss a race with even odds half of the time, and these make that less than once in a hundred. */
+const controlRuns = 6;
 /** controller-runtime starts its workers up to 100 ms after its caches are filled. */
 const pauseMsMin = 130;
 
@@ -34,9 +36,10 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     phase: RunRecord["phase"],
     faults: readonly Fault[],
     baseline: Baseline | null,
+    restMs = settings.restMs,
   ): Promise<RunResult> {
     const startedMs = platform.clock.monotonic();
-    const result = await runScenario(settings, faults, baseline, platform);
+    const result = await runScenario({ ...settings, restMs }, faults, baseline, platform);
     records.push({
       phase,
       faults,
@@ -57,7 +60,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     }
     faultFreeRuns.push(result);
   }
-  const { baseline, steps } = baselineOf(faultFreeRuns as [RunResult, RunResult], settings.restMs);
+  const { baseline, steps, masked } = baselineOf(faultFreeRuns as [RunResult, RunResult], settings.restMs);
   function report(finding: Finding | null): Report {
     const tried = new Set(records.flatMap(({ faults }) => faults.map(faultText)));
     const untried = replay === null ? apiFaults(steps).filter((fault) => !tried.has(faultText(fault))).length : 0;
@@ -66,7 +69,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
 
   /** Reruns the faults to see how often they cause a failure. Returns null if they never did. */
   async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {
-    const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => run("rerun", faults, baseline));
+    const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => runPastRaces("rerun", faults));
     if (known === null && faults.length > 0 && all.every(({ injected }) => injected === 0)) {
       throw failedError("None of the saved faults took place: the operator no longer makes those requests", {
         hint: "explore again without --replay",
@@ -75,6 +78,30 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     const failed = all.filter(({ failure }) => failure !== null);
     const result = failed[0] ?? known;
     return result && { faults, result, failed: failed.length + (known ? 1 : 0), tried: reruns + (known ? 1 : 0) };
+  }
+
+  /** Masks the fields that vary in more runs without faults. */
+  async function maskRaces(): Promise<void> {
+    onProgress("Running the scenario again without faults, to look for races", true);
+    // A run that ended before the operator had finished would mask real failures, so these wait as long as a failure does.
+    const control = () => run("quiet", [], null, Math.max(settings.restMs, settings.settleMs)).catch(() => null);
+    for (const result of await mapLimit(Array.from({ length: controlRuns }), settings.jobs, control)) {
+      const varying = result?.failure === null ? varyingBetween(baseline.states, result.states) : [];
+      if (varying.every(({ field }) => field !== "")) varying.forEach((each) => masked.add(maskKeyOf(each)));
+    }
+    settings.signal.throwIfAborted();
+  }
+  let masking: Promise<void> | undefined;
+  /** Runs the faults, and once more if they failed only in fields that vary without faults too. */
+  async function runPastRaces(phase: RunRecord["phase"], faults: readonly Fault[]): Promise<RunResult> {
+    await masking;
+    const result = await run(phase, faults, baseline);
+    const found = result.failure?.reason === "differs" ? result.failure.differences : [];
+    if (found.length === 0 || found.some(({ field }) => field === "")) return result;
+    await (masking ??= maskRaces());
+    const isMasked = (each: Difference) =>
+      [each, { ...each, actual: undefined }].some((it) => masked.has(maskKeyOf(it)));
+    return found.every(isMasked) ? await run(phase, faults, baseline) : result;
   }
   if (replay !== null) return report(await confirm(replay, null));
 
@@ -89,7 +116,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     let done = 0;
     await mapLimit(plans, settings.jobs, async (faults) => {
       if (found.length > 0) return;
-      const result = await run(phase, faults, baseline);
+      const result = await runPastRaces(phase, faults);
       if (result.failure !== null) found.push({ faults, result });
       onProgress(`${++done} of ${plans.length} runs`, done % 25 === 0);
     });
@@ -100,7 +127,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     for (const fault of faults) {
       const reducedFaults = faults.filter((each) => each !== fault);
       for (let tries = 0; tries < shrinkTries && reducedFaults.length > 0 && faults !== reducedFaults; tries++) {
-        const shrunkResult = await run("shrink", reducedFaults, baseline);
+        const shrunkResult = await runPastRaces("shrink", reducedFaults);
         if (shrunkResult.failure !== null) [faults, result] = [reducedFaults, shrunkResult];
       }
     }
@@ -113,24 +140,26 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
 function baselineOf(
   [first, second]: [RunResult, RunResult],
   restMs: number,
-): { baseline: Baseline; steps: StepActivity[] } {
+): { baseline: Baseline; steps: StepActivity[]; masked: Set<string> } {
   if (first.steps.every(({ writes }) => writes === 0)) {
     throw failedError("The operator wrote nothing during the scenario, so there is nothing to explore", {
       hint: `check that it watches the scenario's namespace and kinds, or raise --rest if it is slow\n${first.output}`
         .trimEnd(),
     });
   }
-  const varying = first.states.flatMap((state, step) => differences(state, second.states[step] ?? new Map()));
+  const varying = varyingBetween(first.states, second.states);
   const objects = varying.filter(({ field }) => field === "");
   if (objects.length > 0) {
     throw failedError(`Two runs without faults made different objects:\n${differenceText(objects)}`, {
       hint: "raise --rest if the operator had not finished, or list the kind under ignore in the scenario",
     });
   }
+  const masked = new Set(varying.map(maskKeyOf));
   return {
+    masked,
     baseline: {
       states: first.states,
-      masked: new Set(varying.map(maskOf)),
+      masked,
       watched: new Set(first.watched).intersection(second.watched),
       pauseMs: Math.min(restMs, Math.max(pauseMsMin, 1.25 * Math.min(first.pauseMs, second.pauseMs))),
     },
@@ -139,4 +168,8 @@ function baselineOf(
       notified,
     })),
   };
+}
+
+function varyingBetween(states: readonly ClusterState[], others: readonly ClusterState[]): Difference[] {
+  return states.flatMap((state, step) => diffStates(state, others[step] ?? new Map()));
 }

@@ -1,4 +1,4 @@
-import { conflict, expired, internal, timeout } from "../../api/status.ts";
+import { conflict, expired, internalServerError, timeout } from "../../api/status.ts";
 import type { Exchange, Filter } from "../../apiserver/mod.ts";
 import type { ResourceRequest } from "../../apiserver/request_info.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
@@ -25,7 +25,6 @@ export interface InjectorDeps extends Pick<Platform, "clock" | "timers"> {
   kill(): Promise<void>;
   /** Returns the name of the most recently created object of this kind. */
   newest(kind: string): string | undefined;
-  /** Adds a line to the run's log. */
   record(line: string): void;
 }
 
@@ -66,7 +65,6 @@ export class FaultInjector {
     return this.#pausedResources.size > 0;
   }
 
-  /** @param faults the faults to inject during this step */
   beginStep(faults: readonly Fault[]): void {
     [this.#faults, this.#writes, this.#notified] = [faults, 0, new Set()];
     this.lastActivityMs = this.#deps.clock.monotonic();
@@ -78,7 +76,6 @@ export class FaultInjector {
     }
   }
 
-  /** Ends the step's watch faults. */
   releaseWatches(): void {
     for (const resource of this.#pausedResources) {
       const isBroken = this.#faults.some((each) => each.kind === "broken-watch" && each.resource === resource);
@@ -138,11 +135,11 @@ export class FaultInjector {
       const canConflict = verb === "update" || verb === "patch" && fromUtf8(exchange.body).includes("resourceVersion");
       record("");
       this.#deps.record(`! the write is refused with ${canConflict ? "a conflict" : "an internal error"}`);
-      throw canConflict ? conflict(info, name) : internal(new Error("injected by sauropod explore"));
+      throw canConflict ? conflict(info, name) : internalServerError(new Error("injected by sauropod explore"));
     }
     const [outcome] = await Promise.allSettled([next(exchange)]);
     if (outcome.status === "rejected") record(` (${outcome.reason?.status?.reason ?? "failed"})`);
-    // The name of a new object is in the body, which may be protobuf, or is generated.
+    // A create has no name in its URL and its body may be protobuf, so use the name of the newest object.
     else record("", name || verb === "create" && this.#deps.newest(info.kind) || "");
     this.lastActivityMs = this.#deps.clock.monotonic();
     if (has("kill")) {

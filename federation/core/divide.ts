@@ -31,15 +31,18 @@ export function apportion(total: number, weights: readonly number[]): number[] {
 }
 
 /** Scales `current` to the sum of `goal` by only adding or only removing replicas, so that none moves. */
-export function stepToward(current: readonly number[], goal: readonly number[]): number[] {
+export function scaleWithoutMoving(current: readonly number[], goal: readonly number[]): number[] {
   const change = sum(goal) - sum(current);
   const sign = Math.sign(change);
   const steps = apportion(Math.abs(change), current.map((each, i) => Math.max(0, sign * ((goal[i] ?? 0) - each))));
   return current.map((each, i) => each + sign * (steps[i] ?? 0));
 }
 
-/** Adds to `current` in proportion to room, or returns null. @param aggregates uses the fewest members, in order */
-export function fill(
+/**
+ * Grows `current` to `total` in proportion to `room`. Returns null if the replicas do not fit.
+ * @param aggregates fills as few members as possible, in order
+ */
+export function fillByCapacity(
   total: number,
   current: readonly number[],
   room: readonly number[],

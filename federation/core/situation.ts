@@ -11,7 +11,7 @@ export interface MemberView {
   readonly name: string;
   readonly cluster: Readonly<Cluster>;
   readonly isReady: boolean;
-  /** See `Liveness`. Announced maintenance does not count as downtime. */
+  /** How long the member has been unresponsive (see `Liveness`), excluding announced maintenance. */
   readonly silentMs: number;
   readonly readyMs: number;
   /** The number of additional replicas that fit on the member. */
@@ -43,7 +43,9 @@ export type EvictionDecision =
   | { readonly stays: string; readonly message: string; readonly waitMs: number };
 
 /** Every member that has the object, or is about to get it. */
-export function holdersOf({ clusters = [], gracefulEvictionTasks = [], retainedClusters = [] }: Assignment): string[] {
+export function assignedMembers(
+  { clusters = [], gracefulEvictionTasks = [], retainedClusters = [] }: Assignment,
+): string[] {
   const names = [...clusters.map(({ name }) => name), ...gracefulEvictionTasks.map(({ fromCluster }) => fromCluster)];
   return [...new Set([...names, ...retainedClusters])];
 }

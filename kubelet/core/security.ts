@@ -1,6 +1,6 @@
 import type { Container, Pod, SeccompProfile } from "../../api/gen/types.ts";
 import type { ContainerIsolation } from "./isolation_types.ts";
-import { podText } from "./containers.ts";
+import { formatPodRef } from "./containers.ts";
 import { defaultKubeletRoot } from "./csi_paths.ts";
 import { mountAt, type NodeMount } from "./node_mounts.ts";
 
@@ -9,7 +9,7 @@ export interface SeccompSettings {
   readonly seccompDirectory: string;
   /** Whether containers without a profile get RuntimeDefault instead of Unconfined. */
   readonly seccompDefault?: boolean | undefined;
-  /** Profiles below /var/lib/kubelet/seccomp are found in these mounts, as on a node of kind. */
+  /** The node's extra mounts, which can supply profiles under /var/lib/kubelet/seccomp, as in a kind cluster. */
   readonly nodeMounts?: readonly NodeMount[] | undefined;
 }
 
@@ -85,7 +85,7 @@ export function runAsNonRootError(
   const own = container.securityContext;
   const shared = pod.spec?.securityContext;
   if ((own?.runAsNonRoot ?? shared?.runAsNonRoot) !== true) return null;
-  const where = `(pod: ${JSON.stringify(podText(pod))}, container: ${container.name})`;
+  const where = `(pod: ${JSON.stringify(formatPodRef(pod))}, container: ${container.name})`;
   const uid = own?.runAsUser ?? shared?.runAsUser;
   if (uid !== undefined) return uid === 0 ? `container's runAsUser breaks non-root policy ${where}` : null;
   if (imageUser === undefined) return null;

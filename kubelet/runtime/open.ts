@@ -1,13 +1,12 @@
 import type { Platform } from "../../platform/mod.ts";
 import type { NodeSize } from "../core/node_size.ts";
-import type { ContainerParts } from "./container/open.ts";
-import type { CriParts } from "./cri/runtime.ts";
+import type { SharedRuntimeResources } from "./container/open.ts";
+import type { CriConnectionSettings } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
 import { createProcessRuntime } from "./process/driver.ts";
 import type { Program } from "./process/images.ts";
 import type { ContainerRuntime } from "./types.ts";
 
-/** The choice of a kubelet's runtime, and the settings of each runtime. */
 export interface RuntimeConfig {
   readonly runtime: "container" | "process" | "hollow" | "cri";
   readonly nodeName: string;
@@ -21,16 +20,13 @@ export interface RuntimeConfig {
   readonly denoPath?: string;
   /** The value of SAUROPOD_CONTAINER_OF, which marks all container processes. It defaults to `dataDirectory`. */
   readonly owner?: string;
-  /** The time that a container takes to start in the hollow runtime. */
   readonly hollowStartDelayMs?: number;
   /** Additional built-in images for the process runtime. */
   readonly programs?: readonly Program[];
   /** For the process runtime: why this host cannot run containers, and how to fix that. */
   readonly containerObstacle?: string | undefined;
-  /** The dependencies of the container runtime. */
-  readonly containers?: ContainerParts;
-  /** The dependencies of the cri runtime. */
-  readonly cri?: CriParts;
+  readonly containers?: SharedRuntimeResources;
+  readonly cri?: CriConnectionSettings;
 }
 
 export type RuntimeDeps = Platform;

@@ -6,7 +6,6 @@ import type { HostMounts, RuntimeStats, UsageStats } from "./host_types.ts";
 
 export type { ContainerIsolation, HostPort, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 
-/** The configuration of a pod sandbox. */
 export interface SandboxConfig {
   readonly podUid: string;
   readonly namespace: string;
@@ -94,7 +93,6 @@ export interface ExecOptions {
   readonly command: readonly string[];
   readonly stdin: boolean;
   readonly tty: boolean;
-  /** The size of the terminal, if there is one. */
   readonly size?: TerminalSize;
 }
 
@@ -199,7 +197,7 @@ export interface ContainerRuntime {
   /** Copies the container's pending output into its log. */
   flushLog(id: string): Promise<void>;
   /**
-   * Delays the container's removal until `read` resolves, up to `limits.logHoldMs`, so followers see the last lines.
+   * Delays the container's removal until `read` resolves, up to `limits.logDrainTimeoutMs`, so followers see the last lines.
    */
   holdLog?(id: string, read: Promise<void>): void;
   /** Reads a chunk of the log. A null `cursor` starts at the beginning of the newest file. */

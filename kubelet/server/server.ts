@@ -13,14 +13,14 @@ import {
 import { measureChecks } from "../../platform/health_metrics.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, RuntimeContainer } from "../runtime/types.ts";
-import type { LogSpan } from "../static_pods/component_log.ts";
-import type { Usage } from "../usage.ts";
+import type { LogTimeRange } from "../static_pods/component_log.ts";
+import type { UsageReporter } from "../usage.ts";
 import { serveAttach, serveExec, type StreamOptions } from "./exec.ts";
 import { containerLog, isTrue, logBody, type LogOptions, type LogSource, parseLogOptions } from "./logs.ts";
 import { openPortForward, openSession } from "./sessions.ts";
 
 /** The pod lookup of the request handler. One server may serve many hollow nodes. */
-export interface PodView {
+export interface PodLookup {
   find(namespace: string, name: string): { pod: Readonly<Pod>; runtime: ContainerRuntime } | undefined;
   /** Finds the mirror pod of a component, which has a log and an address, but no container. */
   findComponent?(namespace: string, name: string): ComponentPod | undefined;
@@ -29,7 +29,7 @@ export interface PodView {
 
 interface ComponentPod {
   readonly pod: Readonly<Pod>;
-  readonly openLog: (span: LogSpan) => LogSource;
+  readonly openLog: (span: LogTimeRange) => LogSource;
 }
 
 export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
@@ -39,10 +39,10 @@ export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "
   readonly auth: DelegatedAuth;
   /** Dials pods for port forwarding. */
   readonly streams: Streams;
-  readonly view: PodView;
+  readonly view: PodLookup;
   /** Null if container usage is unavailable. */
-  readonly usage: Usage | null;
-  /** Brings the metrics up to date that take I/O to read. */
+  readonly usage: UsageReporter | null;
+  /** Refreshes the metrics that need I/O to read. */
   readonly beforeScrape?: () => Promise<void>;
   /** Returns the text of /metrics/probes. It is absent where no probes run. */
   readonly probeMetrics?: () => string;
@@ -145,7 +145,7 @@ function textResponse(status: number, text: string): Response {
 
 interface Sessions {
   open: number;
-  /** The start times of the young `stdinOnce` containers whose output a client has already asked for, by their IDs. */
+  /** Maps the ID of each recently started `stdinOnce` container whose output was requested to its start time. */
   readonly seen: Map<string, number>;
 }
 
@@ -176,7 +176,7 @@ interface Target {
   readonly instances: readonly RuntimeContainer[];
 }
 
-async function findTarget(path: readonly string[], view: PodView): Promise<Target | Response> {
+async function findTarget(path: readonly string[], view: PodLookup): Promise<Target | Response> {
   const [namespace = "", name = "", container = ""] = path;
   if (view.findComponent?.(namespace, name) !== undefined) {
     return textResponse(400, `pod "${name}" shows a process of the host, and has no container to run a command in`);
@@ -209,12 +209,12 @@ async function containerLogs(
   return log instanceof Response ? log : serveLog(log, options, deps, sessions);
 }
 
-/** A component's processes share one file, so the start of the current one divides it. */
+/** Returns a component's current or previous log. Both are in one file, and are told apart by time. */
 function componentLog(
   { pod, openLog }: ComponentPod,
   container: string,
   previous: boolean,
-  view: PodView,
+  view: PodLookup,
 ): LogSource | Response {
   const name = pod.metadata?.name;
   if (container !== pod.spec?.containers[0]?.name) {
@@ -240,7 +240,7 @@ function componentLog(
 async function findLog(
   path: readonly string[],
   previous: boolean,
-  view: PodView,
+  view: PodLookup,
   onFound: (target: Target, instance: RuntimeContainer) => void,
 ): Promise<LogSource | Response> {
   const target = await findTarget(path, view);
@@ -348,7 +348,7 @@ async function portForward(
   if (sessions.open >= limits.maxSessions) return textResponse(429, "too many open logs and sessions");
   const uid = pod.metadata?.uid ?? "";
   const dial = async (port: number) => {
-    // A component shares its address with others, such as the store's gateway and the node's pods.
+    // Allow only a component's declared ports, because it shares its address with the store's gateway and with pods.
     if (runtime === undefined && !pod.spec?.containers[0]?.ports?.some((each) => each.containerPort === port)) {
       throw new Error(`pod ${name} has no port ${port}`);
     }

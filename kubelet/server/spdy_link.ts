@@ -16,7 +16,7 @@ export const remoteCommandProtocols = [
 ] as const;
 
 /** Tunnels SPDY through the binary messages of a WebSocket (KEP-4006). */
-export function webSocketCarrier(socket: ServerWebSocket): SpdyTransport {
+export function spdyOverWebSocket(socket: ServerWebSocket): SpdyTransport {
   return {
     async read() {
       for (let message = await socket.read(); message !== null; message = await socket.read()) {
@@ -90,8 +90,8 @@ class SpdyLink implements StreamLink {
   #accept(stream: SpdyStream): boolean {
     const channel = byType[stream.headers.get("streamtype") ?? ""];
     if (channel === undefined || this.#streams.has(channel)) return false;
-    // Accept stderr in place of resize. Upstream only counts streams, so client-go programs that set tty in the URL but
-    // not in StreamOptions work there.
+    // Accept a stderr stream in place of resize, as upstream does by only counting streams. client-go opens one if a
+    // program sets tty in the URL but not in StreamOptions.
     const standsIn = channel === channels.stderr && this.#expected.has(channels.resize);
     if (!this.#expected.has(channel) && !standsIn) return false;
     this.#streams.set(channel, stream);

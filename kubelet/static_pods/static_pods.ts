@@ -9,7 +9,6 @@ import * as limits from "../limits.ts";
 
 type PodObject = Pod & KubeObject;
 
-/** The pod worker of a static pod. */
 export interface StaticPodWorker {
   readonly uid: string;
   /** Sets the mirror pod to which status is written, or null if there is none. */
@@ -57,7 +56,6 @@ export class StaticPods {
     this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
-  /** Replaces the set of desired pods. */
   set(wanted: readonly Readonly<PodObject>[]): void {
     const unmatched = new Set(this.#states.values());
     for (const pod of wanted) {
@@ -165,7 +163,7 @@ export class StaticPods {
     if (state.isMissed) {
       state.isMissed = false;
       // A client that waits for the deletion, as kubectl does, must get to see that the pod is gone.
-      await this.#deps.timers.sleep(limits.mirrorPauseMs, this.#abort.signal).catch(() => {});
+      await this.#deps.timers.sleep(limits.mirrorRecreateDelayMs, this.#abort.signal).catch(() => {});
       return true;
     }
     const created = await client.create<PodObject>(pods, mirrorOf(state.wanted, owner)).catch((error) => {

@@ -19,7 +19,7 @@ export interface PodCertificatesDeps {
 /** The state of one podCertificate source of one pod. */
 interface CertificateState {
   issued?: KeyPair & { readonly refreshAtMs: number };
-  /** A clock has stepped since the pair was issued. */
+  /** Whether the certificate must be reissued because a clock has stepped since it was issued. */
   isStale?: boolean;
   /** The pending key, which is reused until a certificate is issued, because RSA key generation takes seconds. */
   next?: Awaited<ReturnType<Certificates["makeKey"]>>;
@@ -85,7 +85,7 @@ export class PodCertificates {
       namespace: pod.metadata?.namespace ?? "",
       fieldSelector: `spec.nodeName=${pod.spec?.nodeName},metadata.name=${name}`,
     };
-    for (const pauseMs of limits.responsePausesMs) {
+    for (const pauseMs of limits.pendingPollDelaysMs) {
       await timers.sleep(pauseMs);
       const { items: [found] } = await client.list<Request>(podCertificateRequests, own);
       if (found?.spec.stubPKCS10Request !== encodeBase64(request)) {

@@ -10,9 +10,9 @@ import {
   type DiskLock,
   type DiskWatch,
   type FileInfo,
-  type Scratch,
+  type ScratchFile,
 } from "../mod.ts";
-import { SyncTimes } from "./sync_times.ts";
+import { FsyncLatencyTracker } from "./sync_times.ts";
 
 /** Writes up to this size are synchronous: a thread pool round trip costs ten times the copy to the page cache. */
 const directWriteBytes = 256 * 1024;
@@ -78,7 +78,7 @@ export class DenoFile implements DiskFile {
   /** The descriptor's offset, or -1 if unknown. Tracking it saves a seek on each append. */
   #position = 0;
   #unsyncedBytes = 0;
-  readonly #syncTimes = new SyncTimes();
+  readonly #syncTimes = new FsyncLatencyTracker();
 
   constructor(path: string, file: Deno.FsFile) {
     this.path = path;
@@ -200,7 +200,7 @@ function createWriteBack(): WriteBack {
   return (sync) => void mutex.run(sync).catch(() => {});
 }
 
-function openScratch(directory: string, writeBack: WriteBack): Scratch {
+function openScratch(directory: string, writeBack: WriteBack): ScratchFile {
   const file = withMappedErrorsSync(`open a scratch file in ${directory}`, () => {
     const path = Deno.makeTempFileSync({ dir: directory, prefix: "scratch-", suffix: ".tmp" });
     const opened = Deno.openSync(path, { read: true, write: true });
@@ -291,7 +291,7 @@ async function removeTree(path: string): Promise<void> {
 /** Throws if anything is mounted below `path`, because a recursive removal would delete the mounted volume's data. */
 async function requireNoMounts(path: string): Promise<void> {
   if (Deno.build.os !== "linux" || !Deno.lstatSync(path).isDirectory) return;
-  // Unreadable where /proc is not mounted, and in add-ons, which may read their own files only.
+  // The read fails if /proc is not mounted, and in add-ons, which may read only their own files.
   const mountinfo = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
   const [mounted] = mountinfo === "" ? [] : mountsBelow(mountinfo, Deno.realPathSync(path));
   if (mounted !== undefined) throw new Error(`a file system is mounted at ${mounted}; unmount it first`);
@@ -368,7 +368,7 @@ const unchangedId = 0xffff_ffff;
 
 async function tryLock(path: string, shared: boolean, create: boolean): Promise<DiskLock | null> {
   const file = await Deno.open(path, { create, read: true, write: true, mode: fileMode });
-  // The open file keeps its inode number from being reused.
+  // Comparing inode numbers is safe, because this one cannot be reused while the file is open.
   const isCurrent = async () => (await Deno.stat(path).catch(() => null))?.ino === (await file.stat()).ino;
   try {
     if (await file.tryLock(!shared)) return { isCurrent, release: () => file.close() };

@@ -3,7 +3,7 @@
  * The kernel releases the lock when the process exits, so neither a reused pid nor a reboot can make a stranger pass
  * for it. Unlike a question on a socket, the lock also answers for a process that hangs or is stopped.
  */
-import { record, tryParseJson } from "../../base/json.ts";
+import { asRecord, tryParseJson } from "../../base/json.ts";
 import type { ProcessId } from "../process_id.ts";
 import type { ProcessTable } from "./process_table.ts";
 
@@ -48,7 +48,7 @@ export function createLockTable(directory: () => string): ProcessTable {
     identify: (pid) => children.get(pid) ?? registered(pid),
     pids: () => entries().filter(isRunning).map(({ pid }) => pid).filter((pid) => pid !== Deno.pid),
     variable(pid, name) {
-      const value = record(withFile(pid, (path) => tryParseJson(Deno.readTextFileSync(path))))[name];
+      const value = asRecord(withFile(pid, (path) => tryParseJson(Deno.readTextFileSync(path))))[name];
       return typeof value === "string" ? value : null;
     },
     uid: (pid) => withFile(pid, (path) => Deno.statSync(path).uid),

@@ -50,7 +50,7 @@ export type PeerFrame =
 /** Two members use the newest version that both support. */
 export const protocolVersions = { oldest: 4, newest: 6 } as const;
 /** The first version with `rest` and `wake`. */
-export const restVersion = 6;
+export const quiescenceMinVersion = 6;
 
 const hello = 1;
 const chunk = 2;
@@ -277,7 +277,7 @@ function readMessage(
       const commit = reader.counter();
       const entries = readEntries(reader);
       const contiguous = entries.length === 0 || entries[0]?.index === prevIndex + 1;
-      // Throws RangeError if it is invalid.
+      // Decode configurations only to validate them. An invalid one throws RangeError.
       for (const entry of entries) if (entry.kind === "config") decodeConfiguration(entry.data);
       return contiguous ? { kind, ...head, prevIndex, prevTerm, commit, entries } : null;
     }

@@ -24,12 +24,12 @@ export function peerConnected(state: RaftState, member: MemberId): void {
  * hears the leader rejects the pre-vote, but grants it if it loses the leader shortly afterwards.
  */
 export function peerConnectionLost(state: RaftState, member: MemberId): void {
-  dropped(state, member);
+  reportUnreachable(state, member);
   if (state.role !== "follower" || member !== state.leader) return;
   state.leader = null;
   state.lostLeader = true;
   reconsiderPreVote(state);
-  // Reconsidering may already have started our own campaign or granted our vote.
+  // `reconsiderPreVote` may already have started a campaign or granted this member's vote.
   if (state.role !== "follower" || !state.lostLeader) return;
   if (!mayCampaign(state)) return;
   const voters = [...new Set([...state.configuration.voters, ...state.configuration.outgoing])];
@@ -39,6 +39,6 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   state.soonTicks = state.electionTimer.silentTicks + rank * lostLeaderStaggerTicks;
 }
 
-export function dropped(state: RaftState, member: MemberId): void {
+export function reportUnreachable(state: RaftState, member: MemberId): void {
   state.progress.get(member)?.unreachable();
 }

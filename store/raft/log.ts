@@ -1,11 +1,11 @@
 import { BugError, invariant } from "../../base/assert.ts";
 import { BytePool } from "../../base/byte_pool.ts";
-import type { Overflow, OverflowRef } from "../../base/overflow.ts";
+import type { SpillRef, SpillStore } from "../../base/overflow.ts";
 import type { Entry, LogIndex, SnapshotContent, SnapshotPoint, Term } from "./messages.ts";
 
 export interface LogMemory {
   /** The spill storage for the data of older entries that are both applied and durable. */
-  readonly overflow: Overflow;
+  readonly overflow: SpillStore;
   /** The bytes of the newest entries that stay in memory. */
   readonly residentBytes: number;
 }
@@ -15,9 +15,9 @@ class SpilledEntry implements Entry {
   readonly index: LogIndex;
   readonly term: Term;
   readonly kind: Entry["kind"];
-  readonly #location: OverflowRef;
+  readonly #location: SpillRef;
 
-  constructor({ index, term, kind }: Entry, place: OverflowRef) {
+  constructor({ index, term, kind }: Entry, place: SpillRef) {
     this.index = index;
     this.term = term;
     this.kind = kind;
@@ -55,9 +55,9 @@ export class RaftLog {
   /** The last entry that was compacted away. */
   #base: SnapshotPoint;
   #committed: LogIndex;
-  /** Entries up to here are on this member's disk. */
+  /** The index of the last entry that is on this member's disk. */
   #stable: LogIndex;
-  /** Entries up to here have been returned by `takeCommitted`. */
+  /** The index of the last entry that `takeCommitted` has returned. */
   #deliveredIndex: LogIndex;
   /** A snapshot from the leader that is not on disk yet. No entries are applied until it is. */
   #pendingSnapshot: PendingSnapshot | null = null;
@@ -65,7 +65,7 @@ export class RaftLog {
   readonly #memory: LogMemory | null;
   /** A pool suits entry data, because entries are freed in the order in which they were added. */
   readonly #pool = new BytePool();
-  /** Entries up to here have been spilled to disk, except where the write failed. */
+  /** Entries up to this index have been spilled to disk, except those whose write failed. */
   #spilledIndex: LogIndex;
   /** The data size of the entries that have not been spilled. */
   #recentBytes = 0;

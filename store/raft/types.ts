@@ -49,7 +49,7 @@ export interface RaftStatus {
   readonly leader: MemberId | null;
   readonly committed: LogIndex;
   readonly applied: LogIndex;
-  /** Entries up to here are on this member's disk; `applied` may be ahead of it. */
+  /** The index of the last entry on this member's disk. `applied` may be ahead of it. */
   readonly stable: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
@@ -60,7 +60,7 @@ export type ProposeResult =
   | { readonly ok: true; readonly index: LogIndex; readonly term: Term }
   | { readonly ok: false; readonly reason: "notLeader" | "transferring" | "full" };
 
-/** `notReady`: no entry of this term is committed yet. `pending`: a change is under way. `invalid`: see afterChanges. */
+/** `notReady`: no entry of this term is committed yet. `pending`: a change is under way. `invalid`: see applyConfigChanges. */
 export type ProposeChangeResult =
   | ProposeResult
   | { readonly ok: false; readonly reason: "notReady" | "pending" | "invalid" };

@@ -7,9 +7,7 @@ export const requestTimeoutElections = 10;
 export const minRequestMs = 4_000;
 /** A leader whose save hangs for this many election timeouts stops its heartbeats, so that another is elected. */
 export const stuckDiskElections = 3;
-/**
- * A snapshot is due after this many entries, once the log is as large as the last one; until then replay is cheaper.
- */
+/** A snapshot is due after this many entries, unless the log is smaller than the last snapshot and so cheaper to replay. */
 export const defaultSnapshotEntries = 20_000;
 /** The log size in bytes at which a snapshot is due, for large entries. */
 export const snapshotLogBytes = 96 * 1024 * 1024;
@@ -19,12 +17,12 @@ export const snapshotLogBytes = 96 * 1024 * 1024;
  */
 export const defaultLogResidentBytes = 256 * 1024;
 /** The fraction of `snapshotEntries` kept after a snapshot, so that a slightly lagging follower needs no snapshot. */
-export const retainedShare = 0.5;
+export const retainedEntriesFraction = 0.5;
 /** Creating a snapshot blocks the event loop for about this long at a time. */
-export const snapshotTurnMs = 5;
+export const snapshotTimeSliceMs = 5;
 /** How often a member advances its watermark to the end of its log. */
 export const watermarkIntervalMs = 250;
 /** A resting follower wakes when the leader has been silent for this many of its slow heartbeats. */
-export const missedRestBeats = 2;
+export const missedQuiescedHeartbeats = 2;
 /** Members do not rest for this many ticks after a stall, an overdue request or a missed heartbeat. */
-export const alertTicks = 40;
+export const quiesceCooldownTicks = 40;

@@ -1,4 +1,4 @@
-import { configurationIn, type MemberAddresses, MemberDirectory } from "../directory.ts";
+import { type MemberAddresses, MemberDirectory, snapshotConfiguration } from "../directory.ts";
 import type { Transport } from "../peer/transport.ts";
 import { membersOf, noConfiguration, votersOnly } from "../raft/configuration.ts";
 import type { Configuration, Entry } from "../raft/messages.ts";
@@ -7,7 +7,6 @@ import type { ClusterMember } from "../types.ts";
 import type { Storage } from "../wal/open.ts";
 import type { ReplicaConfig, ReplicaDeps } from "./types.ts";
 
-/** The part of the replica's state that a membership change reads. */
 interface ApplyContext {
   readonly transport: Transport;
   readonly deps: Pick<ReplicaDeps, "log">;
@@ -73,7 +72,7 @@ export class MemberTable {
 
   /** Returns the configuration stored in a snapshot. @throws RangeError */
   configurationIn(snapshot: Uint8Array): Configuration {
-    return configurationIn(snapshot, this.#initialConfiguration);
+    return snapshotConfiguration(snapshot, this.#initialConfiguration);
   }
 
   /** Loads the members from a snapshot, and returns the state machine's data. @throws RangeError */

@@ -1,8 +1,8 @@
 import type { Timer } from "../../platform/mod.ts";
 import { storeLimits } from "../limits.ts";
 import type { MemberId } from "../raft/messages.ts";
-import { alertTicks, missedRestBeats } from "./limits.ts";
-import { input, type ReplicaState } from "./state.ts";
+import { missedQuiescedHeartbeats, quiesceCooldownTicks } from "./limits.ts";
+import { type ReplicaState, runRaftInput } from "./state.ts";
 
 /**
  * Schedules a member's ticks. A leader with few requests "rests" (goes quiescent): it ticks once per `rest.ticks` and
@@ -11,7 +11,7 @@ import { input, type ReplicaState } from "./state.ts";
  */
 export class Ticker {
   readonly #state: ReplicaState;
-  /** Runs everything that counts ticks, except the core. */
+  /** Advances all tick-based timers except those of the Raft core. */
   readonly #elapse: (ticks: number) => void;
   readonly #tickCore: () => void;
   readonly #listeners = new Set<() => void>();
@@ -53,7 +53,6 @@ export class Ticker {
     if (++this.#requests > (this.#state.config.timers.rest?.maxRequests ?? Infinity)) this.wake();
   }
 
-  /** Called for each message from the leader. */
   heardLeader(): void {
     if (this.#isResting) this.#leaderHeardAtMs = this.#state.deps.clock.monotonic();
   }
@@ -63,7 +62,7 @@ export class Ticker {
     const { raft, transport } = this.#state;
     if (raft.status().leader !== from) return transport.sendWake(from);
     this.#elapse(this.#takeSkipped());
-    this.#rest(ticks, missedRestBeats * ticks);
+    this.#rest(ticks, missedQuiescedHeartbeats * ticks);
   }
 
   /** Called when a client has waited `storeLimits.clientOverdueMs` for a response, which counts as leader silence. */
@@ -80,7 +79,7 @@ export class Ticker {
   /** Wakes up, and stays awake long enough for the adaptive timeouts to adjust. */
   alert(): void {
     this.wake();
-    this.#awakeTicks = alertTicks;
+    this.#awakeTicks = quiesceCooldownTicks;
   }
 
   /** Ends a rest. It is safe to call from the Ready loop and the transport, because the next tick runs from a timer. */
@@ -110,7 +109,7 @@ export class Ticker {
         deps.log.warn("this member's event loop stalled", { lateMs });
         this.alert();
       }
-      input(this.#state, () => this.#onTimer());
+      runRaftInput(this.#state, () => this.#onTimer());
     });
   }
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { type Machine, shell, subnet } from "../../experiments/machines.ts";
+import { type Machine, runShell, subnet } from "../../experiments/machines.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { eventually, makeNetwork } from "../machines/network.ts";
 
 /** Drops what a machine sends, as a cloud's network does. @param match an nftables expression */
 function dropFrom({ name }: Machine, match: string): Promise<string> {
-  return shell(`nft -f - <<EOF
+  return runShell(`nft -f - <<EOF
     table netdev cloud { chain ${name} { type filter hook ingress device port-${name} priority 0; ${match} drop; }; }
 EOF`);
 }
@@ -18,11 +18,11 @@ asRootInOwnNetwork(import.meta.url, () => {
     const [a, b] = [await network.add("filtered-a"), await network.add("filtered-b")];
     // The cluster's address is the link's second one, which the kernel would not choose as a source.
     a.address = `${subnet}.100`;
-    await shell(`${a.enter} sh -ec 'ip address add ${a.address}/24 dev cable; iptables -P FORWARD DROP'`);
+    await runShell(`${a.enter} sh -ec 'ip address add ${a.address}/24 dev cable; iptables -P FORWARD DROP'`);
     await a.up("--control-planes", "1", "--workers", "1", "--addons", "none");
     await dropFrom(b, `ip saddr != ${b.address}`);
     assert.match(await b.join(await a.invite()), /by a direct route: trying VXLAN/);
-    for (const machine of [a, b]) assert.match(await shell(`${machine.enter} ip route`), /via \S+ dev sp-x/);
+    for (const machine of [a, b]) assert.match(await runShell(`${machine.enter} ip route`), /via \S+ dev sp-x/);
     await eventually("a to report no problem", async () => (await a.run(["status"])).code === 0);
 
     await dropFrom(b, "ip protocol udp");
@@ -35,6 +35,6 @@ asRootInOwnNetwork(import.meta.url, () => {
     assert.equal(refused.code, 3);
 
     await a.ok("down");
-    assert.doesNotMatch(await shell(`${a.enter} iptables -S`), /sauropod/);
+    assert.doesNotMatch(await runShell(`${a.enter} iptables -S`), /sauropod/);
   });
 });

@@ -38,7 +38,7 @@ function nameOf(specifier: string): string {
   return /^npm:\/?(@?[^@]+)/.exec(specifier)?.[1] ?? specifier;
 }
 
-/** The declarations whose comments `kubectl explain` shows. They are a hundredth of their npm package. */
+/** The typings whose comments `kubectl explain` shows. Only they are packaged, as they are 1% of their npm package. */
 const modelsSpecifier = "@kubernetes/client-node/dist/gen/models/";
 
 /** Returns deno.json's imports without those only for tests and tools. @param edges the packaged files' imports */
@@ -48,7 +48,7 @@ export function runtimeImports({ imports = {} }: Settings, edges: readonly Edge[
   return { ...Object.fromEntries(kept), [modelsSpecifier]: "./explained/" };
 }
 
-export async function writeExplanations(write: (path: string, text: string) => Promise<void>): Promise<void> {
+export async function writeApiModelTypings(write: (path: string, text: string) => Promise<void>): Promise<void> {
   const models = new URL(import.meta.resolve(`${modelsSpecifier}V1Pod.d.ts`));
   for (const { name } of Deno.readDirSync(new URL(".", models))) {
     if (name.endsWith(".d.ts")) await write(`explained/${name}`, Deno.readTextFileSync(new URL(name, models)));

@@ -2,7 +2,7 @@ import type { ValidatingAdmissionPolicy, Validation } from "../../../api/gen/typ
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { CelError, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
-import { type CelInputs, evaluator, failureOf } from "./scope.ts";
+import { type CelInputs, createPolicyEvaluator, evaluationErrorText } from "./scope.ts";
 
 /** A failed validation or an evaluation error, with the message for the client. */
 export interface PolicyViolation {
@@ -13,18 +13,16 @@ export interface PolicyViolation {
   readonly index: number;
 }
 
-/** The result of evaluating a policy on a write. */
 export interface PolicyResult {
   readonly complaints: readonly PolicyViolation[];
-  /** The audit annotations. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
 }
 
 const emptyResult: PolicyResult = { complaints: [], annotations: [] };
 
 /**
- * Evaluates a policy on a write. All its expressions share one budget. An expression that fails is a complaint unless
- * the failure policy ignores it.
+ * Evaluates a policy on a write. All its expressions share one cost budget. An evaluation error counts as a violation
+ * unless `failurePolicy` is Ignore.
  */
 export function evaluatePolicy(
   spec: NonNullable<ValidatingAdmissionPolicy["spec"]>,
@@ -32,9 +30,9 @@ export function evaluatePolicy(
   params: unknown,
   engine: ExpressionEngine,
 ): PolicyResult {
-  const run = evaluator(spec.variables, sources, params, engine);
+  const run = createPolicyEvaluator(spec.variables, sources, params, engine);
   const failure = (error: unknown, expression: string, index = -1): PolicyViolation[] => {
-    const message = failureOf(error, expression);
+    const message = evaluationErrorText(error, expression);
     return spec.failurePolicy === "Ignore" ? [] : [{ message, reason: "", index }];
   };
   for (const { expression } of spec.matchConditions ?? []) {

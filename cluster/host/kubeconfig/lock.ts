@@ -1,18 +1,18 @@
 import { dirname, resolve } from "node:path";
 import {
-  identify,
+  identifyProcess,
   isAlive,
   makeCallersDirectory,
   parseProcess,
   scaledTimeout,
   signalProcess,
 } from "../../system/mod.ts";
-import { cannotChange } from "./files.ts";
+import { cannotEditError } from "./files.ts";
 
 const waitMs = 3_000;
 const pollMs = 30;
 
-/** Holds `NAME.lock` as kubectl and kind do. In an unwritable directory no one else can write, so it is skipped. */
+/** Runs `body` holding `PATH.lock`, as kubectl and kind do. An unwritable directory has no other writer to lock out. */
 export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
   const deadline = performance.now() + scaledTimeout(waitMs);
@@ -26,7 +26,7 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
       if (!(cause instanceof Deno.errors.AlreadyExists)) break;
       // Break a stale lock only after the deadline, because a live holder in another PID namespace looks dead.
       if (performance.now() > deadline && !removeIfStale(lock)) {
-        throw cannotChange(path, "another program is changing it", cause, `remove ${lock} if none does`);
+        throw cannotEditError(path, "another program is changing it", cause, `remove ${lock} if none does`);
       }
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
@@ -41,9 +41,9 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
 /** Creates the lock as a symlink, which records the holder atomically. It blocks kubectl just as a file does. */
 async function create(lock: string): Promise<void> {
   try {
-    await Deno.symlink(JSON.stringify(identify(Deno.pid) ?? { pid: Deno.pid, startTime: "" }), lock);
+    await Deno.symlink(JSON.stringify(identifyProcess(Deno.pid) ?? { pid: Deno.pid, startTime: "" }), lock);
   } catch {
-    // The filesystem may not support symlinks. Any other error recurs here.
+    // Use a plain file, as the filesystem may not support symlinks. Any other error is thrown again by this call.
     (await Deno.open(lock, { write: true, createNew: true, mode: 0o600 })).close();
   }
 }

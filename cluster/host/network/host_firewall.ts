@@ -4,7 +4,7 @@
  */
 import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { dataDirectory, layout } from "../../directory/mod.ts";
+import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { clusterCidr, type ClusterSpec, hasOtherMachines, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
 import { exists, findOnPath, runCommand } from "../../system/mod.ts";
 import { clusterNetworkOf, createNetworkLauncher, networkConfigOf } from "./pod_network.ts";
@@ -24,7 +24,7 @@ export function isBehindHostFirewall(spec: ClusterSpec): boolean {
 export async function probeFirewall(spec: ClusterSpec, platform: Platform): Promise<FirewallProblem | null> {
   const { findFirewall } = await import("../../../containers/mod.ts");
   const owner = await platform.disk.realPath(dataDirectory(spec.name));
-  const directory = `${owner}/${layout.firewall}`;
+  const directory = `${owner}/${clusterPaths.firewall}`;
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
   const blocked = await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
@@ -42,7 +42,7 @@ export async function probeFirewall(spec: ClusterSpec, platform: Platform): Prom
 /** Adds rules if the probe fails, and returns the problem that remains. The caller holds the lifecycle lock. */
 export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Promise<FirewallProblem | null> {
   if (!isBehindHostFirewall(spec)) return null;
-  const directory = `${await platform.disk.realPath(dataDirectory(spec.name))}/${layout.firewall}`;
+  const directory = `${await platform.disk.realPath(dataDirectory(spec.name))}/${clusterPaths.firewall}`;
   await (await clusterNetworkOf(spec, `${directory}/launcher`, platform))?.setUp();
   const problem = await probeFirewall(spec, platform);
   if (problem === null) return null;
@@ -102,7 +102,7 @@ async function trustInFirewalld(spec: ClusterSpec, platform: Platform): Promise<
 }
 
 function firewalldRecord({ name }: ClusterSpec): string {
-  return `${dataDirectory(name)}/${layout.firewall}/firewalld`;
+  return `${dataDirectory(name)}/${clusterPaths.firewall}/firewalld`;
 }
 
 /** Returns the program's output, or null if it fails or is not installed. */

@@ -1,11 +1,11 @@
 /** Finds the local clusters whose pods may reach each other, which are the members of the same hub. */
-import { items, record, text, tryParseJson } from "../../../base/json.ts";
-import { clusterNames, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
+import { asRecord, items, text, tryParseJson } from "../../../base/json.ts";
+import { clusterNames, clusterPaths, dataDirectory, readSpec } from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
 import { clusterCidr, type ClusterSpec, hasOwnPodNetwork, isRootless, serviceCidr } from "../../model/mod.ts";
-import { overlap } from "./ranges.ts";
+import { cidrsOverlap } from "./ranges.ts";
 
-/** An entry of `layout.localMembers`. The id keeps a later cluster of the same name from inheriting its access. */
+/** An entry of `clusterPaths.localMembers`. The id keeps a later cluster of the same name from inheriting its access. */
 export interface LocalMember {
   /** The name of its Cluster object. */
   readonly member: string;
@@ -14,12 +14,12 @@ export interface LocalMember {
 }
 
 export async function readLocalMembers(hub: string): Promise<LocalMember[]> {
-  const content = await readTextIfPresent(`${dataDirectory(hub)}/${layout.localMembers}`);
-  return items(tryParseJson(content ?? "[]")).map(record)
+  const content = await readTextIfPresent(`${dataDirectory(hub)}/${clusterPaths.localMembers}`);
+  return items(tryParseJson(content ?? "[]")).map(asRecord)
     .map(({ member, name, clusterId }) => ({ member: text(member), name: text(name), clusterId: text(clusterId) }));
 }
 
-/** Returns the readable specs of all clusters in this home. */
+/** Returns the specs of all clusters in this home, skipping unreadable ones. */
 export async function readLocalSpecs(): Promise<ClusterSpec[]> {
   const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
   return specs.filter((spec) => spec !== null);
@@ -48,6 +48,6 @@ export function linkedClusters(
 }
 
 function collide(a: ClusterSpec, b: ClusterSpec): boolean {
-  return overlap(clusterCidr(a), clusterCidr(b)) || overlap(clusterCidr(a), serviceCidr(b)) ||
-    overlap(serviceCidr(a), clusterCidr(b));
+  return cidrsOverlap(clusterCidr(a), clusterCidr(b)) || cidrsOverlap(clusterCidr(a), serviceCidr(b)) ||
+    cidrsOverlap(serviceCidr(a), clusterCidr(b));
 }

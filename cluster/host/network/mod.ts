@@ -7,18 +7,18 @@ export {
   probeFirewall,
   removeFirewallRules,
 } from "./host_firewall.ts";
-export { checkMappings, unavailableMappings, withHostPorts } from "./port_mappings.ts";
+export { assignHostPorts, checkMappings, unavailableMappings } from "./port_mappings.ts";
 export { reservePortBlock } from "./port_blocks.ts";
-export { applyMappings } from "./port_client.ts";
-export { checkRanges, overlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
+export { applyPortMappings } from "./port_client.ts";
+export { checkRanges, cidrsOverlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
 export {
   claimGivenSlice,
-  claimSlice,
+  claimSubnet,
   clusterSubnetOctets,
   pickPort,
-  recordSlice,
+  registerSubnet,
   releaseSlice,
   reserveSlice,
 } from "./slices.ts";
 export { addressesForOthers, isFree, withFreePort } from "./taken_addresses.ts";
-export { interfaceWith, whyNotFree, whyNotHoldable } from "./virtual_ip.ts";
+export { findInterfaceByAddress, virtualIpClaimProblem, whyNotHoldable } from "./virtual_ip.ts";

@@ -4,10 +4,10 @@ import { type ClusterSpec, optionsOfWorker, runtimeOf, workersOf } from "../../m
  * Returns a warning for each limit of the workers that nothing enforces.
  * @param cgroupProblems what the host's cgroups lack, one sentence each
  */
-export function unenforcedSizes(spec: ClusterSpec, cgroupProblems: readonly string[]): string[] {
+export function unenforcedLimitWarnings(spec: ClusterSpec, cgroupProblems: readonly string[]): string[] {
   const workers = workersOf(spec).map(({ number }) => optionsOfWorker(spec, number));
   const { managesContainers, images } = runtimeOf(spec);
-  // A problem that names no single controller concerns them all.
+  // A problem whose text names no cgroup controller applies to all controllers.
   const lacks = (controller: string) =>
     cgroupProblems.some((line) => (/controller (\w+)/.exec(line)?.[1] ?? controller) === controller);
   const sizes = [["CPUs are", "cpu", "cpuMillis"], ["memory is", "memory", "memoryBytes"]] as const;

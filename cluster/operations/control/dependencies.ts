@@ -1,24 +1,24 @@
 import { isCompiled } from "../../../platform/program/mod.ts";
 import { makeBundle, type Program } from "../../directory/mod.ts";
-import { downloadMs, failedError, outputWithin } from "../../system/mod.ts";
-import { componentKinds, entryOf } from "../../model/mod.ts";
+import { downloadTimeoutMs, failedError, runWithTimeout } from "../../system/mod.ts";
+import { componentKinds, entryModuleName } from "../../model/mod.ts";
 
 /**
- * Bundles or caches the npm packages once, before twenty processes would each try. It is cheap if they are there.
+ * Bundles or caches the npm dependencies once, so that twenty processes do not each try. Repeating it is cheap.
  * @param report receives a line for each step that had something to do
  */
 export async function fetchDependencies(program: Program, report?: (line: string) => void): Promise<void> {
-  // The npm package has them inside.
+  // Sauropod's npm package already contains its dependencies.
   if (isCompiled() || await makeBundle(program, report)) return;
-  const { code, stderr } = await outputWithin("npm packages to be downloaded", downloadMs, program.deno, {
+  const { code, stderr } = await runWithTimeout("npm packages to be downloaded", downloadTimeoutMs, program.deno, {
     args: [
       "cache",
       "--quiet",
       `--config=${program.file("deno.json")}`,
       program.file("cluster/entry/supervisor.ts"),
-      // No one imports it: its comments are what kubectl explain shows.
+      // No module imports this package. `kubectl explain` shows its doc comments.
       "npm:@kubernetes/client-node@2.0.1",
-      ...componentKinds.map((kind) => program.file(`cluster/entry/${entryOf(kind)}.ts`)),
+      ...componentKinds.map((kind) => program.file(`cluster/entry/${entryModuleName(kind)}.ts`)),
     ],
     stdin: "null",
     stdout: "null",

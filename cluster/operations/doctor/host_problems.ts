@@ -7,7 +7,7 @@ import { parseTime } from "../../../api/time.ts";
 import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { dataDirectory, layout } from "../../directory/mod.ts";
+import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { backupProblem, runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import {
@@ -18,7 +18,7 @@ import {
   topologyOf,
   workersOf,
 } from "../../model/mod.ts";
-import { invalidCertificate } from "../../host/pki/mod.ts";
+import { findInvalidCertificate } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 
 export interface HostProblem {
@@ -33,7 +33,7 @@ const stepSettlesMs = 20_000;
 const skewMs = 90_000;
 /** Below this much free space, the store may be unable to extend its log. */
 const diskFullBytes = 16 * 1024 * 1024;
-/** The kubelets' default threshold. */
+/** The kubelets report DiskPressure below this much free space by default. */
 const diskPressureBytes = 1024 ** 3;
 /** Below this many free inodes, components cannot replace files and pods cannot start. */
 const diskFullInodes = 16;
@@ -77,12 +77,13 @@ export async function hostProblems(
   return found.filter((each) => each !== null);
 }
 
-/** The processes are found by their mark, because the files that name them may have been deleted. */
+/** Reports processes without a supervisor. It finds them by their environment, as the pid files may be deleted. */
 function supervisorProblem({ name }: ClusterSpec): HostProblem | null {
   if (runningClustersOf(name).own.length === 0) return null;
   return {
     check: "supervisor",
-    cause: `Processes of the cluster still run, but its supervisor has ended or cannot be reached at ${layout.control}`,
+    cause:
+      `Processes of the cluster still run, but its supervisor has ended or cannot be reached at ${clusterPaths.control}`,
     cure: `deno task cluster start --name ${name}`,
   };
 }
@@ -129,14 +130,14 @@ function stepProblem(step: ClockStep | null | undefined): HostProblem | null {
 }
 
 async function certificateProblem(spec: ClusterSpec, { clock }: Platform): Promise<HostProblem | null> {
-  const file = await invalidCertificate(`${dataDirectory(spec.name)}/${layout.pki}`, clock.now());
+  const file = await findInvalidCertificate(`${dataDirectory(spec.name)}/${clusterPaths.pki}`, clock.now());
   if (file === null) return null;
   const fallbackHint = isWorkerOnly(spec)
     ? "if it is right, leave and join again"
     : "the cluster renews its own within a minute";
   return {
     check: "certificates",
-    cause: `${layout.pki}/${file} is not valid at ${new Date(clock.now()).toISOString()}, this machine's time`,
+    cause: `${clusterPaths.pki}/${file} is not valid at ${new Date(clock.now()).toISOString()}, this machine's time`,
     cure: `check the clock; ${fallbackHint}`,
   };
 }

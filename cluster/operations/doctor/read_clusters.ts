@@ -2,14 +2,14 @@ import { X509Certificate } from "node:crypto";
 import { readText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { DeadlineError, isAlive } from "../../system/mod.ts";
-import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
-import { askSettledStatus, recordedProcesses } from "../control/mod.ts";
-import { damagedPki } from "../../host/pki/mod.ts";
+import { clusterDirectories, clusterPaths, dataDirectory, readSpec } from "../../directory/mod.ts";
+import { queryStatusAfterStandbys, recordedProcesses } from "../control/mod.ts";
+import { findDamagedPkiFiles } from "../../host/pki/mod.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 import { hostProblems } from "./host_problems.ts";
 
 /** Reads the facts about all of this user's clusters, including incomplete ones. */
-export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
+export async function readClusterFacts(platform: Platform): Promise<ClusterFacts[]> {
   return await Promise.all((await clusterDirectories(platform.disk)).map((name) => readCluster(name, platform)));
 }
 
@@ -17,9 +17,9 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
   const spec = await readSpec(name, platform.disk).catch(() => null);
   const facts = { name, notReady: [], certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
-  const damaged = await damagedPki(name, platform.disk);
+  const damaged = await findDamagedPkiFiles(name, platform.disk);
   if (damaged.length > 0) return { ...facts, state: "broken", damaged };
-  const status = await askSettledStatus(name, platform).catch((error) => {
+  const status = await queryStatusAfterStandbys(name, platform).catch((error) => {
     if (error instanceof DeadlineError) return "unresponsive" as const;
     throw error;
   });
@@ -35,7 +35,7 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     problems,
     state: "running",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
-    certificate: await firstToExpire(`${dataDirectory(name)}/${layout.pki}`, platform),
+    certificate: await firstToExpire(`${dataDirectory(name)}/${clusterPaths.pki}`, platform),
   };
 }
 
@@ -45,7 +45,7 @@ async function firstToExpire(directory: string, { disk }: Platform): Promise<Clu
     if (!name.endsWith(".crt")) continue;
     const { validToDate } = new X509Certificate(await readText(disk, `${directory}/${name}`));
     const endsAt = validToDate.getTime();
-    if (first === null || endsAt < first.endsAt) first = { file: `${layout.pki}/${name}`, endsAt };
+    if (first === null || endsAt < first.endsAt) first = { file: `${clusterPaths.pki}/${name}`, endsAt };
   }
   return first;
 }

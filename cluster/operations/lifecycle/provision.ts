@@ -4,7 +4,7 @@ import { warmUpEntropy } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { chooseAddOns } from "../../host/addons/mod.ts";
-import type { ApiServerRequest, ReadOptions } from "../../host/apiserver/mod.ts";
+import type { ApiServerUpFlags, OptionsWithFiles } from "../../host/apiserver/mod.ts";
 import {
   chooseRuntime,
   prepareMounts,
@@ -20,17 +20,17 @@ import {
   hasOwnPodNetwork,
   hasPodNetwork,
   hostEndOf,
+  type InjectedStoreBug,
   maxControlPlanes,
   maxHollowNodes,
   maxWorkers,
-  needsOwnRoot,
+  needsPrivateNodeRoot,
   type NodeSettings,
   optionsOfWorker,
   type PortMapping,
   type ProxyMode,
   reservationProblem,
   runtimeOf,
-  type StoreBug,
   type TimerProfile,
   type WorkerOptions,
   type WorkerRuntime,
@@ -39,16 +39,17 @@ import { type OptionValues, storedOptions } from "../../options/mod.ts";
 import { readCloudRequest } from "./cloud_request.ts";
 import {
   type ExternalStoreRequest,
+  parseStoreFlags,
   readExternalStore,
-  readStoreRequest,
   type StoreFlags,
 } from "../../host/store/mod.ts";
-import { checkName, type Claims, layout, writeSpec } from "../../directory/mod.ts";
+import { checkClusterName, clusterPaths, type HostResourceClaims, writeSpec } from "../../directory/mod.ts";
 import {
   addressesForOthers,
+  assignHostPorts,
   checkMappings,
   checkRanges,
-  claimSlice,
+  claimSubnet,
   clusterSubnetOctets,
   isFree,
   pickPort,
@@ -56,12 +57,11 @@ import {
   planRanges,
   readUsedCidrs,
   reservePortBlock,
-  whyNotFree,
-  withHostPorts,
+  virtualIpClaimProblem,
 } from "../../host/network/mod.ts";
 import { writeIdentities } from "../../host/pki/mod.ts";
 
-/** The options of `options.ts`, plus those whose type differs from their flag's. {@linkcode provision} validates it. */
+/** The options of `options.ts`, plus those whose type differs from their flag's. {@linkcode provisionCluster} validates it. */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
   readonly controlPlanes: number;
@@ -78,10 +78,10 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly moreAddOns?: readonly AddOn[] | undefined;
   /** Defaults to the best mode that works on this machine. */
   readonly proxyMode?: ProxyMode | undefined;
-  readonly apiServer?: ApiServerRequest;
+  readonly apiServer?: ApiServerUpFlags;
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
   /** A deliberate store bug, for tests only. */
-  readonly bug?: StoreBug | undefined;
+  readonly bug?: InjectedStoreBug | undefined;
   readonly losesPageCache?: boolean;
   /** Runs only the store's members, for experiments on the store alone. */
   readonly storeOnly?: boolean;
@@ -89,7 +89,7 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly ports?: readonly PortMapping[];
   /** The settings of each node, if a file lists them. */
   readonly nodes?: readonly NodeSettings[];
-  /** The ranges for which the cluster takes others if it cannot have them. */
+  /** The requested CIDRs that may be replaced by others if they are unavailable. */
   readonly optionalRanges?: readonly ("podCidr" | "serviceCidr")[] | undefined;
 }
 
@@ -100,7 +100,7 @@ function requireInRange(what: string, value: number, low: number, high: number):
 }
 
 /** Validates the counts. @param prefix `--` if they came from flags @throws CliError */
-export function checkCounts(
+export function checkNodeCounts(
   { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
   prefix = "",
 ): void {
@@ -117,16 +117,16 @@ export function checkCounts(
 
 /** Checks all that does not depend on this machine's ports, addresses, files and kernel. @throws CliError */
 export async function checkRequest(request: UpRequest): Promise<void> {
-  checkName(request.name);
-  checkCounts(request, "--");
+  checkClusterName(request.name);
+  checkNodeCounts(request, "--");
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
-  if (request.listen !== undefined && !isIpv4(request.listen)) checkListen(request.listen, request.port);
+  if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);
   if (request.registry !== undefined) requireInRange("--registry", request.registry, 1, 65_535);
   checkMappings(request);
   checkRanges(request);
   if (request.traceSampling !== undefined) requireInRange("--trace-sampling", request.traceSampling, 0, 1_000_000);
   readCloudRequest(request);
-  readStoreRequest(request.storeOptions ?? {});
+  parseStoreFlags(request.storeOptions ?? {});
   if (request.store !== undefined && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
     throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
   }
@@ -137,7 +137,7 @@ export async function checkRequest(request: UpRequest): Promise<void> {
     const problem = reservationProblem({ ...optionsOfWorker(storedOptions(request), 0), ...options });
     if (problem !== null) throw usageError(problem);
   }
-  // Anything that is possible at all is possible with the container runtime.
+  // If no runtime is requested, check against the container runtime, which supports every option.
   checkFitsRuntime(request, {
     runtime: requestedRuntime(request.runtime) ?? "container",
     isFallback: false,
@@ -152,7 +152,7 @@ function workerOptionsOf({ nodes = [] }: UpRequest): WorkerOptions[] {
 /** Whether a mount needs the nodes to have roots of their own. Simulated pods mount nothing. */
 function mountsNeedIsolation(request: UpRequest, runtime: WorkerRuntime): boolean {
   return runtimeOf({ runtime }).images !== "none" &&
-    workerOptionsOf(request).some(({ mounts }) => mounts?.some(needsOwnRoot));
+    workerOptionsOf(request).some(({ mounts }) => mounts?.some(needsPrivateNodeRoot));
 }
 
 /** Checks the options that only some runtimes have. @returns the add-ons to enable @throws CliError */
@@ -194,7 +194,7 @@ function checkPortable({ runtime: asked, registry, ports = [] }: UpRequest, reas
   });
 }
 
-export function checkListen(address: string, port: number | undefined): void {
+export function checkListenAddress(address: string, port: number | undefined): void {
   const others = addressesForOthers();
   if (others.includes(address)) {
     if (port === undefined || isFree(address, port)) return;
@@ -212,7 +212,7 @@ async function checkVirtualIp({ virtualIp, listen, allInOne }: UpRequest, canBeJ
       hint: "that takes root, --listen and --runtime container, without --all-in-one and CNI",
     });
   }
-  const reason = await whyNotFree(virtualIp, listen, port);
+  const reason = await virtualIpClaimProblem(virtualIp, listen, port);
   if (reason !== null) throw usageError(`Cannot use --virtual-ip ${virtualIp}: ${reason}`);
 }
 
@@ -228,11 +228,11 @@ async function checkThresholds(text: string | undefined): Promise<void> {
 }
 
 /** Validation needs the whole apiserver, which is loaded only when an option is given. */
-async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
+async function readApiServerOptions(request: ApiServerUpFlags): Promise<OptionsWithFiles> {
   if (Object.values(request).every((each) => each === undefined || each === false)) {
     return { options: {}, files: new Map() };
   }
-  return await (await import("../../host/apiserver/mod.ts")).readApiServerRequest(request);
+  return await (await import("../../host/apiserver/mod.ts")).readApiServerUpFlags(request);
 }
 
 async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
@@ -300,17 +300,17 @@ async function findCni(
 }
 
 /** Validates the request, then writes a new cluster's addresses, certificates and spec to its directory. */
-export async function provision(
+export async function provisionCluster(
   request: UpRequest,
-  claims: Claims,
+  claims: HostResourceClaims,
   { network, disk, random, report }: Platform & { readonly report: (line: string) => void },
 ): Promise<ClusterSpec> {
   requireUnix("A cluster");
   await checkRequest(request);
   const portableReason = whyPortable();
   if (portableReason !== null) checkPortable(request, portableReason);
-  if (request.listen !== undefined) checkListen(request.listen, request.port);
-  const ports = await withHostPorts(request.ports ?? [], network);
+  if (request.listen !== undefined) checkListenAddress(request.listen, request.port);
+  const ports = await assignHostPorts(request.ports ?? [], network);
   const cloud = readCloudRequest(request);
   warmUpEntropy();
   const choice = await checkRuntime(request.runtime);
@@ -319,7 +319,7 @@ export async function provision(
   const cni = await findCni(request, choice, disk);
   const addOns = checkFitsRuntime(request, choice);
   const external = request.store === undefined ? null : await readExternalStore(request.store);
-  const storeOptions = readStoreRequest(request.storeOptions ?? {});
+  const storeOptions = parseStoreFlags(request.storeOptions ?? {});
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
   const port = pickPort(request.port);
   await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
@@ -342,7 +342,7 @@ export async function provision(
       report(`${hostEndOf(mapping)} leads to the node's port ${mapping.nodePort}`);
     }
   }
-  const claim = await claimSlice(request.name, ranges?.otherUse);
+  const claim = await claimSubnet(request.name, ranges?.otherUse);
   claims.hold(claim);
   let spec: ClusterSpec = omitUndefined({
     version: 1,
@@ -389,10 +389,14 @@ export async function provision(
     claims.hold(block);
     spec = { ...spec, version: 3, firstPort: block.firstPort };
   }
-  await disk.mkdir(`${directory}/${layout.pki}`);
-  for (const [file, text] of external?.files ?? []) await writeText(disk, `${directory}/${layout.pki}/${file}`, text);
-  if (apiServer.files.size > 0) await disk.mkdir(`${directory}/${layout.config}`);
-  for (const [file, text] of apiServer.files) await writeText(disk, `${directory}/${layout.config}/${file}`, text);
+  await disk.mkdir(`${directory}/${clusterPaths.pki}`);
+  for (const [file, text] of external?.files ?? []) {
+    await writeText(disk, `${directory}/${clusterPaths.pki}/${file}`, text);
+  }
+  if (apiServer.files.size > 0) await disk.mkdir(`${directory}/${clusterPaths.config}`);
+  for (const [file, text] of apiServer.files) {
+    await writeText(disk, `${directory}/${clusterPaths.config}/${file}`, text);
+  }
   await writeSpec(directory, spec, disk);
   await writeIdentities(spec);
   return spec;

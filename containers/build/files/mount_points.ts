@@ -1,5 +1,5 @@
 import type { FileTree } from "../../../platform/archives.ts";
-import { textOfTar } from "../../images/tar/writer.ts";
+import { decodeTarName } from "../../images/tar/writer.ts";
 import type { MountSpec } from "../../launch/types.ts";
 import { LayeredFiles } from "./layers.ts";
 import { resolvedPathOf } from "./source.ts";
@@ -13,11 +13,11 @@ export function resolveMountPoints(mounts: readonly MountSpec[], layers: readonl
   const files = new LayeredFiles(layers);
   const covered = ["/proc", "/sys", "/dev", ...mounts.map(({ target }) => target)].sort((a, b) => a.length - b.length);
   return mounts.map((mount) => {
-    // Below another mount, the image's links are hidden.
+    // Resolve only the outermost mount's target, because that mount hides the image's symlinks below it.
     const outermost = covered.find((path) => `${mount.target}/`.startsWith(`${path}/`)) ?? mount.target;
     return {
       ...mount,
-      target: `/${textOfTar(resolvedPathOf(files, outermost))}${mount.target.slice(outermost.length)}`,
+      target: `/${decodeTarName(resolvedPathOf(files, outermost))}${mount.target.slice(outermost.length)}`,
     };
   });
 }

@@ -1,4 +1,4 @@
-import { notImplemented, notPermitted, seccompActions, type SeccompProfile, type SeccompRule } from "./profile.ts";
+import { enosysAction, epermAction, seccompActions, type SeccompProfile, type SeccompRule } from "./profile.ts";
 
 /** The system calls that are always allowed. A new one is added once it is known to respect namespaces. */
 const alwaysAllowed = `
@@ -67,7 +67,7 @@ const byCapability: Readonly<Record<string, string>> = {
 const namespaceCloneFlags = 0x7e02_0000n;
 /** The allowed arguments of personality(2): PER_LINUX, PER_LINUX32, each of them with UNAME26, and the query value. */
 const personalities = [0x0n, 0x8n, 0x2_0000n, 0x2_0008n, 0xffff_ffffn];
-/** These denied socket families reach the kernel's crypto API, the hypervisor or its guests, past all namespaces. */
+/** These socket families are denied: they bypass namespaces to reach kernel crypto, the hypervisor or its guests. */
 const AF_ALG = 38n;
 const AF_VSOCK = 40n;
 
@@ -81,7 +81,7 @@ function allowIf(name: string, op: "EQ" | "LT" | "GT" | "MASKED_EQ", value: bigi
 
 /** `RuntimeDefault` allows the same system calls as containerd and Docker, under the same conditions. */
 export const runtimeDefault: SeccompProfile = {
-  defaultAction: notPermitted,
+  defaultAction: epermAction,
   abis: ["i386", "arm"],
   rules: [
     allow(alwaysAllowed),
@@ -93,6 +93,6 @@ export const runtimeDefault: SeccompProfile = {
     ...Object.entries(byCapability).map(([name, names]) => allow(names, { includes: { capabilities: [name] } })),
     { ...allowIf("clone", "MASKED_EQ", namespaceCloneFlags), excludes: { capabilities: ["SYS_ADMIN"] } },
     // A filter cannot inspect the flags of clone3, which are in memory. On ENOSYS every libc falls back to clone.
-    { names: ["clone3"], action: notImplemented, conditions: [], excludes: { capabilities: ["SYS_ADMIN"] } },
+    { names: ["clone3"], action: enosysAction, conditions: [], excludes: { capabilities: ["SYS_ADMIN"] } },
   ],
 };

@@ -3,7 +3,7 @@ import { equalJson } from "../../../api/json_value.ts";
 import type { StringMap } from "./parameters.ts";
 
 /** Returns each node's labels under the driver's topology keys. Nodes without the driver are left out. */
-export function topologiesOf(
+export function topologiesByNode(
   driver: string,
   csiNodes: readonly Readonly<CSINode>[],
   nodeOf: (name: string) => Readonly<Node> | undefined,
@@ -20,19 +20,22 @@ export function topologiesOf(
 }
 
 /** Deduplicates topologies and sorts them, so that the result does not depend on node order. */
-export function distinct(places: Iterable<StringMap>): StringMap[] {
+export function distinctTopologies(places: Iterable<StringMap>): StringMap[] {
   const byText = new Map([...places].map((place) => [JSON.stringify(place), place]));
   return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
 }
 
-/** Returns the preferred topology first, or an error message. @param spread stable for the claim, to spread volumes */
+/**
+ * Returns the topologies, preferred one first, or an error message.
+ * @param spread a number that is stable for the claim, used to spread volumes over the topologies
+ */
 export function allowedTopologies(
   places: ReadonlyMap<string, StringMap>,
   { allowedTopologies = [] }: Readonly<StorageClass>,
   selectedNode: string | undefined,
   spread: number,
 ): StringMap[] | string {
-  const allowed = distinct(places.values()).filter((place) =>
+  const allowed = distinctTopologies(places.values()).filter((place) =>
     allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions = [] }) =>
       matchLabelExpressions.every(({ key, values }) => values.includes(place[key] ?? ""))
@@ -46,7 +49,7 @@ export function allowedTopologies(
   return [...allowed.slice(first), ...allowed.slice(0, first)];
 }
 
-export function affinityTo(places: readonly StringMap[]): { nodeAffinity?: VolumeNodeAffinity } {
+export function nodeAffinityFor(places: readonly StringMap[]): { nodeAffinity?: VolumeNodeAffinity } {
   const nodeSelectorTerms = places.filter((place) => Object.keys(place).length > 0).map((place) => ({
     matchExpressions: Object.entries(place).map(([key, value]) => ({ key, operator: "In", values: [value] })),
   }));

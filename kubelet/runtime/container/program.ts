@@ -4,7 +4,7 @@ import type { Disk } from "../../../platform/mod.ts";
 import type { ContainerInstance } from "../local/driver.ts";
 import { type ContainerConfig, type ContainerIsolation, RuntimeError } from "../types.ts";
 import { podEnvironment } from "./built_in.ts";
-import type { FilterFinder } from "./filters.ts";
+import type { SeccompFilterLookup } from "./filters.ts";
 import type { ResolvedImage } from "./images.ts";
 import type { UserFinder } from "./users.ts";
 
@@ -17,13 +17,12 @@ export interface PlannedProgram {
 export interface ProgramDeps {
   readonly disk: Disk;
   readonly users: UserFinder;
-  readonly filters: FilterFinder;
+  readonly filters: SeccompFilterLookup;
   readonly node: string;
 }
 
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** The isolation of a container that specifies none. */
 const defaultIsolation: ContainerIsolation = {
   privileged: false,
   user: { groups: [], groupsPolicy: "Merge" },

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import type { ConfigMap } from "../../../api/gen/types.ts";
-import { isDeleted, type KubeObject } from "../../../api/meta.ts";
+import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
 import {
   configMaps,
   customResourceDefinitions,
@@ -30,7 +30,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
     namespace?: string,
   ): Promise<T | undefined> {
     const found = await member.get<T>(info, name, namespace).catch(nullIfNotFound);
-    return found === null || isDeleted(found) ? undefined : found;
+    return found === null || isBeingDeleted(found) ? undefined : found;
   }
   const uids = (namespace: string) =>
     Promise.all(application.map(async ([info, name]) => (await live(info, name, namespace))?.metadata?.uid));
@@ -95,6 +95,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
       await unseen(async () => {
         await hub.client.delete(namespaces, "deleted");
         await hub.client.delete(namespaces, "orphaned", undefined, { propagationPolicy: "Orphan" });
+        await hub.clock.advance("3s"); // A namespace keeps its objects for 2 s.
       });
       await gone(namespaces, "deleted");
       await hub.until(async () => await hub.client.get(namespaces, "orphaned").catch(nullIfNotFound) === null);

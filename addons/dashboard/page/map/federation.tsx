@@ -1,5 +1,5 @@
 import type { Condition, ObjectReference, Taint } from "../../../../api/gen/types.ts";
-import { dig } from "../../../../api/json_value.ts";
+import { getPath } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { useLiveList, useScope, useTick } from "../data/hooks.ts";
 import { linkTo, pathOf } from "../data/kinds.ts";
@@ -147,9 +147,9 @@ function MemberReplicas({ binding: { spec, status }, member }: { binding: Bindin
       return !isReady(member) ? ["bad", "?"] : reported?.applied ? ["good", t("Applied")] : ["warn", t("Pending")];
     }
     const desiredReplicas = assigned.replicas ?? 0;
-    // Jobs and many custom resources have no such field.
+    // Jobs and many custom resources lack `readyReplicas`, so their health is used instead.
     const ready = Number(
-      dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? desiredReplicas : 0),
+      getPath(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? desiredReplicas : 0),
     );
     if (!isReady(member)) return ["bad", `? / ${count(desiredReplicas)}`];
     return [ready >= desiredReplicas ? "good" : "warn", `${count(ready)} / ${count(desiredReplicas)}`];
