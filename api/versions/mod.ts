@@ -1,0 +1,51 @@
+/** Says what a version of Kubernetes does. Code outside this folder asks for a feature by name, and compares no versions. */
+import { type ChangeName, ungatedChanges } from "./changes.ts";
+import { gateHistories, type GateName } from "./gates.ts";
+import { type KubernetesVersion, minorOf, unnamedKubernetesVersion } from "./releases.ts";
+
+export * from "./releases.ts";
+
+export type Feature = GateName | ChangeName;
+
+/** The behaviour of one cluster. It is passed as an argument, because one process may serve several versions. */
+export interface Features {
+  readonly version: KubernetesVersion;
+  /** The version as `/version` and nodes report it, such as `v1.36.0`. */
+  readonly gitVersion: string;
+  has(feature: Feature): boolean;
+}
+
+/** The settings of a cluster that decide its features. */
+export interface VersionSettings {
+  readonly kubernetesVersion?: KubernetesVersion | undefined;
+  /** The gates that the user has switched on. */
+  readonly featureGates?: readonly GateName[] | undefined;
+}
+
+/** The state of a feature gate in one version. */
+export interface GateState {
+  readonly stage: string;
+  readonly isOnByDefault: boolean;
+  readonly isLocked: boolean;
+}
+
+/** Returns the state of a gate in a version, or null if the gate came later. */
+export function gateState(gate: GateName, version: KubernetesVersion): GateState | null {
+  const steps = gateHistories[gate].split(", ").map((step) => step.split(" "))
+    .filter(([since = ""]) => minorOf(since) <= minorOf(version));
+  const [, stage, ...flags] = steps.at(-1) ?? [];
+  if (stage === undefined) return null;
+  if (stage === "removed") return { stage, isOnByDefault: steps.at(-2)?.includes("on") ?? false, isLocked: true };
+  return { stage, isOnByDefault: flags.includes("on"), isLocked: flags.includes("locked") };
+}
+
+export function featuresOf({ kubernetesVersion, featureGates = [] }: VersionSettings = {}): Features {
+  const version = kubernetesVersion ?? unnamedKubernetesVersion;
+  const gates = (Object.keys(gateHistories) as GateName[]).filter((gate) => {
+    const state = gateState(gate, version);
+    return state !== null && (state.isOnByDefault || !state.isLocked && featureGates.includes(gate));
+  });
+  const changes = Object.entries(ungatedChanges).filter(([, { since }]) => minorOf(since) <= minorOf(version));
+  const enabled = new Set<string>([...gates, ...changes.map(([name]) => name)]);
+  return { version, gitVersion: `v${version}.0`, has: (feature) => enabled.has(feature) };
+}
