@@ -41,11 +41,21 @@ export function gateState(gate: GateName, version: KubernetesVersion): GateState
 
 export function featuresOf({ kubernetesVersion, featureGates = [] }: VersionSettings = {}): Features {
   const version = kubernetesVersion ?? unnamedKubernetesVersion;
-  const gates = (Object.keys(gateHistories) as GateName[]).filter((gate) => {
-    const state = gateState(gate, version);
-    return state !== null && (state.isOnByDefault || !state.isLocked && featureGates.includes(gate));
-  });
-  const changes = Object.entries(ungatedChanges).filter(([, { since }]) => minorOf(since) <= minorOf(version));
-  const enabled = new Set<string>([...gates, ...changes.map(([name]) => name)]);
-  return { version, gitVersion: `v${version}.0`, has: (feature) => enabled.has(feature) };
+  // Answers are worked out on first use, because a cluster asks for few of the gates and must start quickly.
+  const answers = new Map<Feature, boolean>();
+  function decide(feature: Feature): boolean {
+    if (isChange(feature)) return minorOf(ungatedChanges[feature].since) <= minorOf(version);
+    const state = gateState(feature, version);
+    return state !== null && (state.isOnByDefault || !state.isLocked && featureGates.includes(feature));
+  }
+  function has(feature: Feature): boolean {
+    let answer = answers.get(feature);
+    if (answer === undefined) answers.set(feature, answer = decide(feature));
+    return answer;
+  }
+  return { version, gitVersion: `v${version}.0`, has };
+}
+
+function isChange(feature: Feature): feature is ChangeName {
+  return Object.hasOwn(ungatedChanges, feature);
 }
