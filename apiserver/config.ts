@@ -22,6 +22,7 @@ import type { HttpsClientFactory } from "./authn/jwt.ts";
 import type { StaticToken } from "./authn/static_tokens.ts";
 import type { TokenWebhook } from "./authn/webhook.ts";
 import type { ServiceAccountKeys } from "./authn/service_account_tokens.ts";
+import type { Features } from "../api/versions/mod.ts";
 
 /** Timing options, in milliseconds unless named otherwise. Omitted ones use upstream's defaults. */
 export interface ServerTimings {
@@ -42,6 +43,8 @@ export interface ServerTimings {
 }
 
 export interface ServerConfig {
+  /** The version of Kubernetes and its feature gates. The default is 1.36 with its default gates. */
+  readonly features?: Features;
   /** The built-in kinds to serve. The default is all of `api/kinds/mod.ts`. */
   readonly kinds?: readonly Kind[];
   /** This apiserver's name, unique in the cluster. */

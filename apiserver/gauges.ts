@@ -1,4 +1,5 @@
-import { buildLabels } from "../api/version.ts";
+import { buildLabelsOf } from "../api/version.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type { Metrics } from "../platform/mod.ts";
 import type { InFlightRequestTracker } from "./drain.ts";
 import type { FlowControl } from "./flowcontrol/control.ts";
@@ -6,7 +7,7 @@ import type { WatchCounts } from "./registry/watch.ts";
 import type { ResourceCache } from "./watchcache/resource_cache.ts";
 
 interface Sources {
-  readonly parts: { readonly counts: WatchCounts; readonly flowControl: FlowControl };
+  readonly parts: { readonly counts: WatchCounts; readonly flowControl: FlowControl; readonly features: Features };
   readonly drain: InFlightRequestTracker;
   readonly caches: () => readonly ResourceCache[];
 }
@@ -23,7 +24,10 @@ export function registerGauges(metrics: Metrics, { parts, drain, caches }: Sourc
   const seats = flow("nominal_limit_seats", "Seats of each priority level.");
   const dispatched = flowTotal("dispatched_requests_total", "Requests that got a seat.");
   const rejected = flowTotal("rejected_requests_total", "Requests turned away, by reason.");
-  metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);
+  metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(
+    1,
+    buildLabelsOf(parts.features),
+  );
 
   metrics.onCollect(() => {
     inFlight.set(drain.reading, { request_kind: "readOnly" });

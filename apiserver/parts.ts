@@ -33,6 +33,7 @@ import type { ResourceDeps } from "./resource_handler.ts";
 import type { SubresourceDeps } from "./subresources/handle.ts";
 import type { RemoteCallDeps } from "./aggregation/call.ts";
 import type { AdmissionDeps } from "./admission/plugin.ts";
+import type { Features } from "../api/versions/mod.ts";
 
 /** All components of a server. Each consumer declares the subset that it needs as an interface. */
 export type ServerComponents =
@@ -46,7 +47,7 @@ export type ServerComponents =
 export function createComponents(
   config: ServerConfig,
   deps: ReturnType<typeof withEncryption>,
-  builtin: readonly Strategy[],
+  { strategies: builtin, features }: { readonly strategies: readonly Strategy[]; readonly features: Features },
 ): ServerComponents {
   const store = new StoreAccess(deps.store, deps);
   const catalog = new ResourceCatalog(builtin.map(({ info }) => info));
@@ -61,6 +62,7 @@ export function createComponents(
   const { clock } = deps;
   const parts: Omit<ServerComponents, "admission"> = {
     config,
+    features,
     catalog,
     store,
     feed,

@@ -1,5 +1,5 @@
 import { stringifyWithBigints } from "../api/codec/json.ts";
-import { kubernetesVersion } from "../api/version.ts";
+import type { Features } from "../api/versions/mod.ts";
 import { type Bytes, utf8 } from "../base/bytes.ts";
 import { type Clock, metricsContentType } from "../platform/mod.ts";
 import { methodNotServed, notAcceptable, pathNotFound } from "../api/status.ts";
@@ -25,6 +25,7 @@ import { handleHealth, type HealthChecks } from "./health.ts";
 export interface NonResourceDeps {
   readonly advertise: { readonly address: string; readonly port: number };
   readonly catalog: ResourceCatalog;
+  readonly features: Features;
   readonly openApi: OpenApiDocuments;
   readonly health: HealthChecks;
   readonly clock: Clock;
@@ -60,7 +61,7 @@ export function handleNonResource(deps: NonResourceDeps, exchange: Exchange): Re
     case "/":
       return respondJson(200, { paths: rootPaths });
     case "/version":
-      return respondJson(200, versionDocument(kubernetesVersion));
+      return respondJson(200, versionDocument(deps.features.gitVersion));
     case "/metrics":
       return respondBytes(200, metricsContentType, utf8(deps.metrics()));
     case "/metrics/slis":

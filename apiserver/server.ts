@@ -2,7 +2,7 @@ import { errorMessage } from "../base/errors.ts";
 import { isReview } from "../api/resources.ts";
 import { kinds } from "../api/kinds/mod.ts";
 import { batchPath } from "../api/batch.ts";
-import { kubernetesVersion } from "../api/version.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
 import { FlowSchemaStatus } from "./flowcontrol/status.ts";
@@ -68,9 +68,10 @@ export interface ApiServer {
 
 export function createApiServer(config: ServerConfig, given: ServerDeps): ApiServer {
   const deps = withEncryption(config, given);
-  const strategies = strategiesOf(config.kinds ?? kinds, { clock: deps.clock, config });
+  const features = config.features ?? featuresOf();
+  const strategies = strategiesOf(config.kinds ?? kinds, { clock: deps.clock, config, features });
   const caches = strategies.map(({ cache }) => cache);
-  const parts = createComponents(config, deps, strategies);
+  const parts = createComponents(config, deps, { strategies, features });
   const state = { ready: false, roles: false, stopping: false };
   const drain = new InFlightRequestTracker();
   const idleCache = new IdleEvictingCache(deps.timers, { idleMs: limits.idleMs, max: limits.idleValues });
@@ -78,8 +79,9 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const health = measureChecks(healthChecks(parts, state));
   const plainDeps: NonResourceDeps = {
     advertise: config.advertise,
+    features,
     catalog: parts.catalog,
-    openApi: new OpenApiDocuments(kubernetesVersion, parts.catalog, idleCache, config.declarationOf),
+    openApi: new OpenApiDocuments(features.gitVersion, parts.catalog, idleCache, config.declarationOf),
     clock: deps.clock,
     metrics: () => deps.metrics.text(),
     slis: health.slis,

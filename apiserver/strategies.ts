@@ -24,6 +24,7 @@ import { withValidationRatcheting } from "./registry/ratchet.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
+import type { Features } from "../api/versions/mod.ts";
 
 /** Wrappers for kinds whose validation needs server-side code: CEL and mandatory flow control objects. */
 const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
@@ -41,17 +42,18 @@ const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clo
 
 export function strategiesOf(
   kinds: readonly Kind[],
-  { clock, config }: { readonly clock: Clock; readonly config: ServerConfig },
+  { clock, config, features }: { readonly clock: Clock; readonly config: ServerConfig; readonly features: Features },
 ): Strategy[] {
   const ipFamilies = config.serviceCidr.split(",").map(familyOf);
-  const context = () => ({ now: clock.now(), allowLoopbackEndpoints: config.allowLoopbackEndpoints, ipFamilies });
+  const { allowLoopbackEndpoints } = config;
+  const context = () => ({ now: clock.now(), allowLoopbackEndpoints, ipFamilies, features });
   const isServed = (info: ResourceInfo) => kinds.some((kind) => kind.info === info);
   return kinds.map((kind) => {
     const { info, prefix, fields, storedAs } = kind;
     const form = storedAs && { info: storedAs.kind.info, read: storedAs.read, write: storedAs.write };
     const cache = new ResourceCache(storedResource(info, prefix, fields, form));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
-    const strategy = kindStrategy(kind, { cache, versions, context, isServed });
+    const strategy = kindStrategy(kind, { cache, versions, context, features, isServed });
     return withValidationRatcheting(withServerRules.get(info)?.(strategy, clock) ?? strategy);
   });
 }

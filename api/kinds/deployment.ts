@@ -58,8 +58,8 @@ export const deployment = defineKind<Deployment>(deployments, {
       const changed = !equalJson(next.metadata?.annotations, old.metadata?.annotations);
       if (changed) next.metadata = { ...next.metadata, generation: (old.metadata?.generation ?? 0) + 1 };
     },
-    prepareForStatusUpdate(next, old) {
-      base.prepareForStatusUpdate(next, old, { now: 0, allowLoopbackEndpoints: false });
+    prepareForStatusUpdate(next, old, context) {
+      base.prepareForStatusUpdate(next, old, context);
       const labels = old.metadata?.labels;
       const { labels: _, ...meta } = next.metadata ?? {};
       next.metadata = labels === undefined ? meta : { ...meta, labels: { ...labels } };

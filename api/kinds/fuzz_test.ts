@@ -6,6 +6,7 @@ import { type FieldType, schemaOf } from "../schema.ts";
 import { invalid } from "../status.ts";
 import { normalizeZeros } from "../zero_values.ts";
 import { kinds } from "./mod.ts";
+import { featuresOf } from "../versions/mod.ts";
 
 const strings = ["", "a", "A b", "http", "None", "Always", "ClusterIP", "RollingUpdate", "1.2.3.4", "25%", "x/y", "-"];
 const quantities = ["0", "1", "-1", "1500m", "1n", "3e6", "1Gi"];
@@ -61,7 +62,7 @@ function drawStruct(random: Prng, type: string, depth: number): Record<string, u
 
 Deno.test("rules never throw for anything that decodes: 80 random objects of each kind, with random updates", () => {
   const random = prng(99);
-  const context = { now: 0, allowLoopbackEndpoints: false };
+  const context = { now: 0, allowLoopbackEndpoints: false, features: featuresOf() };
   let refused = 0;
   let objects = 0;
   for (const { info, rules } of kinds) {

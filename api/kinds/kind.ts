@@ -6,6 +6,7 @@ import { type SchemaRuleOptions, schemaRules } from "../rules/schema_rules.ts";
 import type { Rules } from "../rules/types.ts";
 import { nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
+import type { Features } from "../versions/mod.ts";
 
 /** The kind-specific behavior that the apiserver needs to serve one kind. */
 export interface Kind {
@@ -29,7 +30,7 @@ export interface Kind {
   /** A warning returned for every request for this kind, or "" if it is not deprecated. */
   readonly deprecated: string;
   /** Returns warnings about values that are valid but probably mistakes. @param old null for a create */
-  warnings(next: KubeObject, old: KubeObject | null): readonly string[];
+  warnings(next: KubeObject, old: KubeObject | null, features: Features): readonly string[];
   /** Where kube-apiserver keeps the objects in etcd: `/registry/pods/`. */
   readonly prefix: string;
   /** Set if the objects are stored as another kind. */
@@ -57,7 +58,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly unowned?: string;
   readonly deprecated?: string;
   /** Returns warnings in upstream's wording. Shared ones are in `api/warnings/`. */
-  readonly warnings?: (next: T, old: T | null) => readonly string[];
+  readonly warnings?: (next: T, old: T | null, features: Features) => readonly string[];
   /** The key prefix below `/registry/`, if it differs from the resource name. */
   readonly storedUnder?: string;
   readonly storedAs?: AlternateVersion;
@@ -77,7 +78,9 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs }),
     deprecated: definition.deprecated ?? "",
     // The codec has already validated both objects as `T`.
-    warnings: warnings === undefined ? () => [] : (next, old) => warnings(next as T, old as T | null),
+    warnings: warnings === undefined
+      ? () => []
+      : (next, old, features) => warnings(next as T, old as T | null, features),
     prefix: `/registry/${storedUnder}/`,
   };
 }

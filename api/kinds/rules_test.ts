@@ -12,8 +12,9 @@ import { invalid } from "../status.ts";
 import { normalizeZeros } from "../zero_values.ts";
 import { kindOf, kinds } from "./mod.ts";
 import * as resources from "../resources.ts";
+import { featuresOf } from "../versions/mod.ts";
 
-const context: RuleContext = { now: 1_700_000_000_000, allowLoopbackEndpoints: false };
+const context: RuleContext = { now: 1_700_000_000_000, allowLoopbackEndpoints: false, features: featuresOf() };
 type Json = Record<string, unknown>;
 
 /** Returns the object as the server would have it after decoding, defaulting and preparing. */

@@ -1,7 +1,9 @@
 import type { FieldError } from "../field_errors.ts";
 import type { KubeObject } from "../meta.ts";
+import type { Features } from "../versions/mod.ts";
 
 export interface RuleContext {
+  readonly features: Features;
   /** Unix time in milliseconds. */
   readonly now: number;
   /** Whether endpoints in 127.0.0.0/8 are allowed. True only if the cluster uses the loopback network. */

@@ -14,9 +14,10 @@ import {
   services,
   statefulSets,
 } from "../resources.ts";
+import { featuresOf } from "../versions/mod.ts";
 
 function warningsOf(info: ResourceInfo, object: KubeObject & Record<string, unknown>, old: KubeObject | null = null) {
-  return [...kindOf(info).warnings({ metadata: { name: "w" }, ...object }, old)];
+  return [...kindOf(info).warnings({ metadata: { name: "w" }, ...object }, old, featuresOf())];
 }
 
 const container = { name: "a", image: "i" };

@@ -12,6 +12,7 @@ import { normalizeZeros } from "../../api/zero_values.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
   const expect = { group, version, kind };
@@ -25,10 +26,11 @@ function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
 /** Builds a built-in kind's strategy. @param versions all versions of the resource, including this one */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
-  { cache, versions, context, isServed }: {
+  { cache, versions, context, features, isServed }: {
     readonly cache: ResourceCache;
     readonly versions: readonly Kind[];
     readonly context: () => RuleContext;
+    readonly features: Features;
     readonly isServed: (info: ResourceInfo) => boolean;
   },
 ): Strategy {
@@ -66,7 +68,7 @@ export function kindStrategy(
     ...(kind.orphans === undefined ? {} : { orphans: kind.orphans }),
     ...(kind.deprecated === "" ? {} : { warning: kind.deprecated }),
     ...(kind.unowned === undefined ? {} : { unowned: kind.unowned }),
-    warnings: kind.warnings,
+    warnings: (next, old) => kind.warnings(next, old, features),
     ...(rules.views === undefined ? {} : { views: rules.views }),
     setDefaults,
     upgradeStored: setDefaults,

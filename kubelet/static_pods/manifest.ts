@@ -10,6 +10,7 @@ import { podRules } from "../../api/rules/pod.ts";
 import { formatMicroTime } from "../../api/time.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 
 /** An invalid static pod manifest. The message is user-facing. */
 export class ManifestError extends Error {
@@ -62,7 +63,7 @@ export function parseStaticPod(bytes: Uint8Array, { path, nodeName, now }: Manif
     },
     status: { phase: "Pending" },
   };
-  const errors = podRules.validate(staticPod, { now, allowLoopbackEndpoints: false });
+  const errors = podRules.validate(staticPod, { now, allowLoopbackEndpoints: false, features: featuresOf() });
   if (errors.length > 0) throw new ManifestError(`invalid pod: ${joinFieldErrors(errors)}`);
   const reference = referencedApiKind(staticPod);
   if (reference !== null) throw new ManifestError(`static pods may not reference ${reference}`);

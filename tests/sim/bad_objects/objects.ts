@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, isReview } from "../../../api/resources.ts";
 import type { Prng } from "../../../base/prng.ts";
 import { mutate, names } from "./mutate.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 
 export const badNamespace = "bad";
 
@@ -82,7 +83,7 @@ export function drawObjects(random: Prng, now: number): BadObject[] {
         JSON.stringify({ apiVersion: apiVersionOf(info), kind: info.kind, ...example, ...more, ...spec, metadata }),
       );
       rules.setDefaults(original);
-      rules.prepareForCreate(original, { now, allowLoopbackEndpoints: false });
+      rules.prepareForCreate(original, { now, allowLoopbackEndpoints: false, features: featuresOf() });
       const mutated = structuredClone(original);
       for (let left = 1 + random.int(6); left > 0; left--) mutate(asRecord(mutated), info.type, random);
       failOpen(info.kind, mutated);
