@@ -106,13 +106,13 @@ const admission: readonly Case[] = [
   ),
 ];
 
-export async function configuredSuite({ only }: SuiteOptions): Promise<Result[]> {
-  await using kubernetes = await startKubernetes([
+export async function configuredSuite({ only, target }: SuiteOptions): Promise<Result[]> {
+  await using kubernetes = await startKubernetes(target, [
     `--service-cluster-ip-range=${ranges}`,
     `--enable-admission-plugins=${enable}`,
     `--disable-admission-plugins=${disable}`,
   ]);
-  await using sauropod = await startSauropod({ serviceCidr: ranges, admissionPlugins: { enable, disable } });
+  await using sauropod = await startSauropod(target, { serviceCidr: ranges, admissionPlugins: { enable, disable } });
   for (const server of [kubernetes, sauropod]) {
     const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
     await server.send(request("POST", path, { metadata: { name: "absent" }, webhooks: [webhook] }));

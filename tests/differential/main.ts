@@ -1,21 +1,31 @@
 /** `deno task differential`: docs/development/differential.md. Exit code 1 when a difference is unexplained. */
 import { resolve } from "node:path";
-import { Argument, Command } from "commander";
-import { upstreamMissing } from "../long/upstream.ts";
+import { Argument, Command, Option } from "commander";
+import { defaultUpstreamVersion, upstreamMissing, type UpstreamVersion, upstreamVersions } from "../long/upstream.ts";
 import { corpusSuite } from "./corpus.ts";
 import { listing, table, unexplained } from "./report.ts";
 import { runSuites, suites } from "./run.ts";
+import { laterGates } from "./target.ts";
 
 const command = new Command("differential")
   .description("Sends the same requests to Kubernetes and to Sauropod, and compares the responses.")
   .addArgument(new Argument("[suites...]", `${Object.keys(suites).join(", ")} (default: all); or: corpus DIR`))
+  .addOption(
+    new Option("--kubernetes-version <version>", "the version of both sides").choices(upstreamVersions)
+      .default(defaultUpstreamVersion),
+  )
+  .option("--later-gates", "switch on, on both sides, the gates of 1.34 that are on by default in 1.36", false)
   .option("--only <pattern>", "the cases whose `group: name` matches this regular expression", "")
   .option("--slice", "the share of the cases that test:long runs", false)
   .option("--cache", "reuse kube-apiserver's responses from earlier runs with --cache", false)
   .parse(Deno.args, { from: "user" });
-const { only, slice, cache } = command.opts<{ only: string; slice: boolean; cache: boolean }>();
+const { only, slice, cache, kubernetesVersion, ...flags } = command.opts<
+  { only: string; slice: boolean; cache: boolean; kubernetesVersion: UpstreamVersion; laterGates: boolean }
+>();
+if (flags.laterGates && kubernetesVersion !== "1.34") command.error("--later-gates needs --kubernetes-version 1.34.");
+const target = { kubernetesVersion, featureGates: flags.laterGates ? laterGates : [] };
 
-const missing = upstreamMissing();
+const missing = upstreamMissing(kubernetesVersion);
 if (missing !== null) command.error(`Cannot compare: ${missing}. Run .ci/install DIR, and put DIR/bin on the PATH.`);
 
 const [first, directory, ...surplus] = command.args;
@@ -25,7 +35,7 @@ const available = isCorpus ? { corpus: async () => corpusSuite(await directoryAt
 const names = isCorpus || first === undefined ? Object.keys(available) : command.args;
 for (const name of names) if (!Object.hasOwn(available, name)) command.error(`There is no suite "${name}".`);
 let [cases, failed] = [0, 0];
-for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache }, available)) {
+for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache, target }, available)) {
   const failures = unexplained(results);
   console.log([`## ${name}`, ...listing(failures), "", table(results), ""].join("\n"));
   cases += results.length;

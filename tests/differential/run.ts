@@ -1,5 +1,6 @@
 import { type Server, startKubernetes, startSauropod } from "./servers.ts";
 import type { Result, Suite, SuiteOptions } from "./suite.ts";
+import type { Target } from "./target.ts";
 
 /** Loaded on demand, so that running one suite does not compile the others. */
 export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
@@ -17,9 +18,9 @@ export async function* runSuites(
   available = suites,
 ): AsyncGenerator<[string, Result[]]> {
   await using stack = new AsyncDisposableStack();
-  const lazy = (start: () => Promise<Server>) => {
+  const lazy = (start: (target: Target) => Promise<Server>) => {
     let started: Promise<Server> | undefined;
-    return () => started ??= start().then((server) => stack.use(server));
+    return () => started ??= start(options.target).then((server) => stack.use(server));
   };
   const servers = { kubernetes: lazy(startKubernetes), sauropod: lazy(startSauropod) };
   for (const name of names) {

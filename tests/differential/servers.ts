@@ -5,7 +5,8 @@ import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } 
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { createLocalStore } from "../../store/mod.ts";
 import { startUpstream, type Upstream, writeIdentities } from "../long/upstream.ts";
-import { featureGates } from "./versions.ts";
+import type { Target } from "./target.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 
 export interface ApiRequest {
   readonly method: string;
@@ -36,16 +37,19 @@ export interface Server extends AsyncDisposable {
 /** Both sides allocate from it. Nothing dials these addresses. */
 export const serviceCidr = "10.96.0.0/16";
 
-export async function startKubernetes(flags: readonly string[] = []): Promise<Server & { upstream: Upstream }> {
+export async function startKubernetes(
+  target: Target,
+  flags: readonly string[] = [],
+): Promise<Server & { upstream: Upstream }> {
   const upstream = await startUpstream({
-    featureGates,
+    ...target,
     apiServerFlags: [`--service-cluster-ip-range=${serviceCidr}`, "--allow-privileged=true", ...flags],
   });
   return { ...await connect(upstream.kubeconfig, upstream), upstream };
 }
 
 /** In this process, over TLS, on a store in memory. */
-export async function startSauropod(config: Partial<ServerConfig> = {}): Promise<Server> {
+export async function startSauropod(target: Target, config: Partial<ServerConfig> = {}): Promise<Server> {
   await using stack = new AsyncDisposableStack();
   const directory = stack.adopt(
     await Deno.makeTempDir({ prefix: "differential-" }),
@@ -60,6 +64,7 @@ export async function startSauropod(config: Partial<ServerConfig> = {}): Promise
   const server = await startApiServer(
     {
       name: "apiserver-0",
+      features: featuresOf(target),
       address: `tcp:127.0.0.1:${port}`,
       advertise: { address: "127.0.0.1", port },
       tls,

@@ -1,5 +1,6 @@
 import type { Difference } from "./compare.ts";
 import type { Server } from "./servers.ts";
+import type { Target } from "./target.ts";
 
 /** One case, sent to both sides. */
 export interface Result {
@@ -12,6 +13,7 @@ export interface Result {
 }
 
 export interface SuiteOptions {
+  readonly target: Target;
   /** Tested against `group: name`. */
   readonly only: RegExp;
   /** Run only the share of the cases that `test:long` has time for. */

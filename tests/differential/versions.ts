@@ -2,28 +2,6 @@
 
 import type { Category } from "./categories.ts";
 
-/** Off by default in 1.34 and on in 1.36, by pkg/features/kube_features.go. The comparison switches them on. */
-export const featureGates: readonly string[] = [
-  "ClearingNominatedNodeNameAfterBinding",
-  "ContainerRestartRules",
-  "DRAConsumableCapacity",
-  "DRADeviceBindingConditions",
-  "DRADeviceTaints",
-  "DRAExtendedResource",
-  "DRAPartitionableDevices",
-  "DeploymentReplicaSetTerminatingReplicas",
-  "EnvFiles",
-  "HPAConfigurableTolerance",
-  "HostnameOverride",
-  "ImageVolume",
-  "MutableCSINodeAllocatableCount",
-  "NominatedNodeNameForExpectation",
-  "PodTopologyLabelsAdmission",
-  "RelaxedServiceNameValidation",
-  "ResourceHealthStatus",
-  "StrictIPCIDRValidation",
-];
-
 /** Excuses the differences that match all of its conditions. */
 export interface KnownDifference {
   /** Tested against `group: name`. */

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
@@ -19,7 +21,16 @@ export interface Upstream extends AsyncDisposable {
   startControllerManager(flags?: readonly string[]): void;
 }
 
+/** The versions of Kubernetes whose programs `.ci/install` brings. */
+export const upstreamVersions = ["1.33", "1.34"] as const;
+
+export type UpstreamVersion = typeof upstreamVersions[number];
+
+/** The version whose programs are on the PATH. */
+export const defaultUpstreamVersion: UpstreamVersion = "1.34";
+
 export interface UpstreamOptions {
+  readonly kubernetesVersion?: UpstreamVersion;
   /** The number of etcd members. Default 1. */
   readonly members?: number;
   readonly featureGates?: readonly string[];
@@ -29,8 +40,16 @@ export interface UpstreamOptions {
 const readyMs = 180_000;
 
 /** Why there is none; null when there is one. */
-export function upstreamMissing(): string | null {
-  return requires("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd");
+export function upstreamMissing(version = defaultUpstreamVersion): string | null {
+  const programs = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+  return requires(...programs.map((name) => upstreamProgram(name, version)), "etcd");
+}
+
+/** Returns the command of a program. Other versions than the default are installed beside a directory of the PATH. */
+export function upstreamProgram(name: string, version = defaultUpstreamVersion): string {
+  if (version === defaultUpstreamVersion) return name;
+  const path = `kubernetes-server-${version}/bin/${name}`;
+  return (Deno.env.get("PATH") ?? "").split(":").map((bin) => resolve(bin, "..", path)).find(existsSync) ?? path;
 }
 
 export async function startUpstream(options: UpstreamOptions = {}): Promise<Upstream> {
@@ -43,7 +62,8 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   const [port = 0] = freePorts(1);
   const kubeconfig = await writeIdentities(directory, port);
   const gates = options.featureGates?.map((name) => `--feature-gates=${name}=true`) ?? [];
-  const spawn = (program: string, args: string[]) => new Program(program, [...args, ...gates], directory);
+  const spawn = (program: string, args: string[]) =>
+    new Program(upstreamProgram(program, options.kubernetesVersion), [...args, ...gates], directory);
   const apiServer = spawn("kube-apiserver", [
     `--etcd-servers=${etcd.endpoints.map((each) => each.replace("tcp:", "http://")).join()}`,
     ...[`--secure-port=${port}`, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1"],

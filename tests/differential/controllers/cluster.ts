@@ -9,6 +9,7 @@ import { type Server, startKubernetes } from "../servers.ts";
 import { Kubelet } from "./kubelet.ts";
 import { Observer } from "./observer.ts";
 import { WriteAudit } from "./write_audit.ts";
+import type { Target } from "../target.ts";
 
 /** One side of the comparison: a control plane, the simulated kubelet, and a copy of its objects. */
 export interface Cluster {
@@ -22,9 +23,12 @@ const platform = cliPlatform();
 /** Nodes send no heartbeats and the leader has no rival, so that neither is lost on a busy machine. */
 const hourMs = 3_600_000;
 
-export async function startTheirCluster(stack: AsyncDisposableStack): Promise<Cluster> {
+export async function startTheirCluster(target: Target, stack: AsyncDisposableStack): Promise<Cluster> {
   // With the gate of device taints, kube-scheduler waits for a list of their rules.
-  const server = stack.use(await startKubernetes(["--runtime-config=resource.k8s.io/v1alpha3=true"]));
+  const flags = target.featureGates.includes("DRADeviceTaints")
+    ? ["--runtime-config=resource.k8s.io/v1alpha3=true"]
+    : [];
+  const server = stack.use(await startKubernetes(target, flags));
   server.upstream.startControllerManager([
     ...["--node-monitor-grace-period=1h", "--node-startup-grace-period=1h", "--node-monitor-period=1s"],
     ...["--node-eviction-rate=100", "--pvclaimbinder-sync-period=2s", "--horizontal-pod-autoscaler-sync-period=2s"],

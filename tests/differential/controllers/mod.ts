@@ -22,6 +22,7 @@ import { replicaSets } from "./scenarios/replica_sets.ts";
 import { scheduling } from "./scenarios/scheduling.ts";
 import { statefulSets } from "./scenarios/stateful_sets.ts";
 import { volumes } from "./scenarios/volumes.ts";
+import type { Target } from "../target.ts";
 
 /** Scenarios mostly wait. With many more at once, the queues of a busy machine would use up their patience. */
 const concurrency = 40;
@@ -53,8 +54,8 @@ const waves = [
  * @param startOurServer what our controllers run against
  */
 export async function compareControllers(
-  { only, slice }: Pick<SuiteOptions, "only" | "slice">,
-  startOurServer: () => Promise<Server> = startSauropod,
+  { only, slice, target }: Pick<SuiteOptions, "only" | "slice" | "target">,
+  startOurServer: (target: Target) => Promise<Server> = startSauropod,
   patienceMs = 120_000,
 ): Promise<Result[]> {
   let serial = 0;
@@ -65,8 +66,8 @@ export async function compareControllers(
   );
   if (chosen.flat().length === 0) return [];
   await using stack = new AsyncDisposableStack();
-  const theirs = await startTheirCluster(stack);
-  const ours = await startOurCluster(stack.use(await startOurServer()), stack);
+  const theirs = await startTheirCluster(target, stack);
+  const ours = await startOurCluster(stack.use(await startOurServer(target)), stack);
   const clusters = [theirs, ours] as const;
   const shared: Json[] = sharedNodes(chosen.flat().flatMap(({ namespace }) => [namespace, replayNamespace(namespace)]));
   for (const { client } of clusters) for (const node of shared) await client.create(nodes, node);

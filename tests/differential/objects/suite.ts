@@ -5,7 +5,7 @@ import { isReview, served } from "../../../api/resources.ts";
 import { compareResponses } from "../compare.ts";
 import type { ApiResponse, Server } from "../servers.ts";
 import type { Result, SuiteOptions } from "../suite.ts";
-import { featureGates } from "../versions.ts";
+import type { Target } from "../target.ts";
 import { describe, type Mutation, Mutator } from "./mutations.ts";
 import { loadFixtures, loadSamples, type Sample } from "./samples.ts";
 import { type Case, runCases, store } from "./session.ts";
@@ -30,7 +30,7 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
     const ask = (server: () => Promise<Server>) => async (asked: readonly Case[]) =>
       runCases(await server(), sample, asked);
     const [theirs, ours] = await Promise.all([
-      options.cache ? cached(sample, cases, ask(kubernetes)) : ask(kubernetes)(cases),
+      options.cache ? cached(options.target, sample, cases, ask(kubernetes)) : ask(kubernetes)(cases),
       ask(sauropod)(cases),
     ]);
     for (const [i, each] of cases.entries()) {
@@ -88,12 +88,13 @@ function withFixtures(start: () => Promise<Server>): () => Promise<Server> {
 
 /** Asks only for the cases that no earlier run has recorded. */
 async function cached(
+  target: Target,
   sample: Sample,
   cases: readonly Case[],
   ask: (cases: readonly Case[]) => Promise<ApiResponse[]>,
 ): Promise<(ApiResponse | undefined)[]> {
   const hash = (value: unknown) => createHash("sha1").update(stringifyWithBigints(value)).digest("hex");
-  const file = new URL(`${hash([sample.object, featureGates])}.json`, cacheDirectory);
+  const file = new URL(`${hash([sample.object, target])}.json`, cacheDirectory);
   const known = parseWithBigints(await Deno.readTextFile(file).catch(() => "{}")) as Record<
     string,
     ApiResponse | undefined
