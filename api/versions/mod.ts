@@ -7,19 +7,23 @@ export * from "./releases.ts";
 
 export type Feature = GateName | ChangeName;
 
+/** A gate that the user has switched on, or with `=false` off. */
+export type GateSetting = GateName | `${GateName}=false`;
+
 /** The behaviour of one cluster. It is passed as an argument, because one process may serve several versions. */
 export interface Features {
   readonly version: KubernetesVersion;
   /** The version as `/version` and nodes report it, such as `v1.36.0`. */
   readonly gitVersion: string;
   has(feature: Feature): boolean;
+  /** Returns whether the user has switched a gate on, whatever its default. */
+  isRequested(gate: GateName): boolean;
 }
 
 /** The settings of a cluster that decide its features. */
 export interface VersionSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
-  /** The gates that the user has switched on. */
-  readonly featureGates?: readonly GateName[] | undefined;
+  readonly featureGates?: readonly GateSetting[] | undefined;
 }
 
 /** The state of a feature gate in one version. */
@@ -39,6 +43,13 @@ export function gateState(gate: GateName, version: KubernetesVersion): GateState
   return { stage, isOnByDefault: flags.includes("on"), isLocked: flags.includes("locked") };
 }
 
+/** Maps a gate to one that switches it on too. Stored clusters rely on that, even where the other gate is gone. */
+const impliedBy: Partial<Record<GateName, GateName>> = {
+  ClusterTrustBundle: "ClusterTrustBundleProjection",
+  ClusterTrustBundleProjection: "ClusterTrustBundle",
+  GenericWorkload: "GangScheduling",
+};
+
 export function featuresOf({ kubernetesVersion, featureGates = [] }: VersionSettings = {}): Features {
   const version = kubernetesVersion ?? unnamedKubernetesVersion;
   // Answers are worked out on first use, because a cluster asks for few of the gates and must start quickly.
@@ -46,15 +57,22 @@ export function featuresOf({ kubernetesVersion, featureGates = [] }: VersionSett
   function decide(feature: Feature): boolean {
     if (isChange(feature)) return minorOf(ungatedChanges[feature].since) <= minorOf(version);
     const state = gateState(feature, version);
-    return state !== null && (state.isOnByDefault || !state.isLocked && featureGates.includes(feature));
+    if (state === null || state.isLocked) return state?.isOnByDefault ?? false;
+    return !featureGates.includes(`${feature}=false`) && (state.isOnByDefault || isRequested(feature));
+  }
+  function isRequested(gate: GateName): boolean {
+    return featureGates.some((each) => each === gate || each === impliedBy[gate]);
   }
   function has(feature: Feature): boolean {
     let answer = answers.get(feature);
     if (answer === undefined) answers.set(feature, answer = decide(feature));
     return answer;
   }
-  return { version, gitVersion: `v${version}.0`, has };
+  return { version, gitVersion: `v${version}.0`, has, isRequested };
 }
+
+/** The features of a component whose configuration names none. */
+export const defaultFeatures: Features = featuresOf();
 
 function isChange(feature: Feature): feature is ChangeName {
   return Object.hasOwn(ungatedChanges, feature);
