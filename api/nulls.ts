@@ -6,6 +6,7 @@ import { presenceOf } from "./go_shape.ts";
 import { isRecord, type Json } from "./json_value.ts";
 import { apiVersionOf, listKindOf, served } from "./resources.ts";
 import { elementType, type FieldSchema, findSchema } from "./schema.ts";
+import { versionedResources } from "./versions/apis.ts";
 
 /** The paths to a struct's nullable fields, so that a rewrite can skip the rest of the object. */
 interface Plan {
@@ -28,7 +29,7 @@ export function withoutGoNulls(object: unknown): unknown {
 }
 
 const types = new Map<unknown, Map<unknown, string>>();
-for (const info of served) {
+for (const info of [...served, ...versionedResources]) {
   const kinds = types.get(apiVersionOf(info)) ?? new Map();
   types.set(apiVersionOf(info), kinds.set(info.kind, info.type).set(listKindOf(info), `${info.type}List`));
 }

@@ -302,7 +302,7 @@ export const resourceSlices: ResourceInfo = define("resource.k8s.io/v1", "Resour
 /** Every stored resource that this repository's own components know by name; `api/kinds/mod.ts` lists all that are served. */
 export const resources: readonly ResourceInfo[] = definedResources;
 
-// The next five resources are served only behind feature gates. See api/kinds/gated.ts.
+// The next resources are served only by some versions or behind feature gates. See api/versions/apis.ts.
 
 export const clusterTrustBundles: ResourceInfo = builtIn("certificates.k8s.io/v1beta1", "ClusterTrustBundle", {
   namespaced: false,
@@ -317,6 +317,28 @@ export const storageVersionMigrations: ResourceInfo = builtIn(
   { namespaced: false, subresources: ["status"] },
 );
 export const workloads: ResourceInfo = builtIn("scheduling.k8s.io/v1alpha2", "Workload");
+
+export const clusterTrustBundlesV1: ResourceInfo = builtIn(
+  "certificates.k8s.io/v1",
+  "ClusterTrustBundle",
+  clusterTrustBundles,
+);
+export const deviceTaintRules: ResourceInfo = builtIn("resource.k8s.io/v1", "DeviceTaintRule", {
+  namespaced: false,
+  subresources: ["status"],
+});
+export const podCertificateRequestsV1: ResourceInfo = builtIn(
+  "certificates.k8s.io/v1",
+  "PodCertificateRequest",
+  podCertificateRequests,
+);
+export const podGroupsV1beta1: ResourceInfo = builtIn("scheduling.k8s.io/v1beta1", "PodGroup", podGroups);
+export const storageVersionMigrationsV1: ResourceInfo = builtIn(
+  "storagemigration.k8s.io/v1",
+  "StorageVersionMigration",
+  storageVersionMigrations,
+);
+export const workloadsV1beta1: ResourceInfo = builtIn("scheduling.k8s.io/v1beta1", "Workload");
 
 export const selfSubjectReviews: ResourceInfo = builtIn("authentication.k8s.io/v1", "SelfSubjectReview", {
   namespaced: false,

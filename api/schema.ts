@@ -1,5 +1,7 @@
 import { invariant } from "../base/assert.ts";
 import { schemaTable } from "./gen/schemas.ts";
+import { absentFields } from "./versions/fields.ts";
+import type { KubernetesVersion } from "./versions/releases.ts";
 
 /** `bytes` is base64 text, `time` RFC 3339 in seconds, `microtime` has six digits, and `any` is opaque JSON. */
 export type ScalarKind =
@@ -73,7 +75,31 @@ const scalarKinds: ReadonlySet<string> = new Set<ScalarKind>([
 /** Caches schemas, which are parsed from the generated table on first use. */
 const schemaCache = new Map<string, TypeSchema>();
 
-export function findSchema(type: string): TypeSchema | undefined {
+/** Caches each version's view of the schemas. */
+const versionCaches = new Map<KubernetesVersion, Map<string, TypeSchema>>();
+
+/** Selects the fields of one version of Kubernetes. A cluster's `Features` are one. */
+export interface SchemaVersion {
+  readonly version: KubernetesVersion;
+}
+
+/** Returns a type with the fields that it has in one version, or else with those of all versions. */
+export function findSchema(type: string, at?: SchemaVersion): TypeSchema | undefined {
+  if (at === undefined) return findUnionSchema(type);
+  const cache = versionCaches.get(at.version) ?? versionCaches.getOrInsert(at.version, new Map());
+  const cachedSchema = cache.get(type);
+  if (cachedSchema !== undefined) return cachedSchema;
+  const union = findUnionSchema(type);
+  if (union === undefined) return undefined;
+  const absent = absentFields(type, at.version);
+  const schema = absent.length === 0
+    ? union
+    : { ...union, fields: new Map([...union.fields].filter(([name]) => !absent.includes(name))) };
+  cache.set(type, schema);
+  return schema;
+}
+
+function findUnionSchema(type: string): TypeSchema | undefined {
   const cachedSchema = schemaCache.get(type);
   if (cachedSchema !== undefined) return cachedSchema;
   const text = Object.hasOwn(schemaTable, type) ? schemaTable[type] : undefined;
@@ -83,8 +109,8 @@ export function findSchema(type: string): TypeSchema | undefined {
   return schema;
 }
 
-export function schemaOf(type: string): TypeSchema {
-  const schema = findSchema(type);
+export function schemaOf(type: string, at?: SchemaVersion): TypeSchema {
+  const schema = findSchema(type, at);
   invariant(schema !== undefined, `no schema for type ${type}`);
   return schema;
 }

@@ -1,4 +1,6 @@
 import { type ResourceInfo, withReviews } from "../api/resources.ts";
+import { isServed } from "../api/versions/apis.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type { RemoteVersion } from "./aggregation/remote.ts";
 import type { Json } from "../api/json_value.ts";
 import type { Strategy } from "./registry/strategy.ts";
@@ -21,6 +23,7 @@ export function resourceName(group: string, version: string, resource: string): 
 
 /** The currently served resources, both built-in and custom. Derived data is cached per `generation`. */
 export class ResourceCatalog {
+  readonly features: Features;
   readonly stored: readonly ResourceInfo[];
   /** All built-in resources, including virtual ones that have no storage. */
   readonly builtin: readonly ResourceInfo[];
@@ -36,9 +39,12 @@ export class ResourceCatalog {
   readonly #strategies = new WeakMap<ResourceInfo, Strategy>();
   #generation = 0;
 
-  constructor(stored: readonly ResourceInfo[]) {
-    this.stored = stored;
-    this.builtin = this.#all = [...withReviews(stored), bindings, componentStatuses];
+  /** @param known the stored resources, of which only those of this version of Kubernetes are served */
+  constructor(known: readonly Strategy[], features: Features) {
+    this.features = features;
+    this.stored = known.map(({ info }) => info).filter((info) => isServed(features, info));
+    for (const strategy of known) this.#strategies.set(strategy.info, strategy);
+    this.builtin = this.#all = [...withReviews(this.stored), bindings, componentStatuses];
     this.#builtinByName = new Map(this.builtin.map((it) => [resourceName(it.group, it.version, it.resource), it]));
     this.#builtinVersions = new Set(this.builtin.map((info) => `${info.group}/${info.version}`));
   }

@@ -4,8 +4,10 @@ import { matchesSelector, parseSelector } from "../api/labels.ts";
 import { leases } from "../api/resources.ts";
 import { methodNotAllowed, notFound } from "../api/status.ts";
 import { columns, type Printer } from "../api/table/columns.ts";
+import { deprecationOf } from "../api/versions/apis.ts";
 import type { Clock } from "../platform/mod.ts";
-import type { Exchange } from "./exchange.ts";
+import type { ResourceCatalog } from "./catalog.ts";
+import { type Exchange, noteDeprecation } from "./exchange.ts";
 import type { ObjectDeps, ReadDeps } from "./registry/context.ts";
 import { respondValue } from "./registry/output.ts";
 import { mapSelectorError } from "./registry/selection.ts";
@@ -13,7 +15,7 @@ import type { ResourceRequest } from "./request_info.ts";
 import { negotiateResponse } from "./resource_handler.ts";
 import { table } from "./table/table.ts";
 
-type Deps = ObjectDeps & ReadDeps & { readonly clock: Clock };
+type Deps = ObjectDeps & ReadDeps & { readonly clock: Clock; readonly catalog: ResourceCatalog };
 
 const printer: Printer = {
   columns: columns("Name", "Status", "Message", "Error"),
@@ -26,7 +28,7 @@ const printer: Printer = {
 
 /** Serves `kubectl get componentstatuses`. Health comes from leader Leases, where upstream probes local ports. */
 export function handleComponentStatuses(needs: Deps, exchange: Exchange, request: ResourceRequest): Response {
-  exchange.warnings.push("v1 ComponentStatus is deprecated in v1.19+");
+  noteDeprecation(exchange, deprecationOf(needs.catalog.features, request.info));
   if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
   const negotiated = negotiateResponse(exchange);
   const labels = mapSelectorError(() => parseSelector(request.query.get("labelSelector") ?? ""));

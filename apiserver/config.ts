@@ -1,4 +1,5 @@
 import type { Kind } from "../api/kinds/kind.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type {
   Address,
   CallHttps,
@@ -22,7 +23,6 @@ import type { HttpsClientFactory } from "./authn/jwt.ts";
 import type { StaticToken } from "./authn/static_tokens.ts";
 import type { TokenWebhook } from "./authn/webhook.ts";
 import type { ServiceAccountKeys } from "./authn/service_account_tokens.ts";
-import type { Features } from "../api/versions/mod.ts";
 
 /** Timing options, in milliseconds unless named otherwise. Omitted ones use upstream's defaults. */
 export interface ServerTimings {
@@ -45,7 +45,7 @@ export interface ServerTimings {
 export interface ServerConfig {
   /** The version of Kubernetes and its feature gates. The default is 1.36 with its default gates. */
   readonly features?: Features;
-  /** The built-in kinds to serve. The default is all of `api/kinds/mod.ts`. */
+  /** The built-in kinds to serve. The default is `kindsOf(features)`. */
   readonly kinds?: readonly Kind[];
   /** This apiserver's name, unique in the cluster. */
   readonly name: string;

@@ -1,3 +1,4 @@
+import type { Deprecation } from "../api/versions/apis.ts";
 import type { RequestContext } from "../platform/mod.ts";
 import type { Span } from "../platform/tracing/mod.ts";
 import type { AuditDecision } from "./audit/policy.ts";
@@ -24,6 +25,8 @@ export interface Exchange {
   waitedMs?: number;
   /** Whether flow control turned the request away. */
   isTerminated?: true;
+  /** Set if the request was for a deprecated API. */
+  deprecation?: Deprecation;
 }
 
 export type Handler = (exchange: Exchange) => Promise<Response>;
@@ -38,6 +41,18 @@ export function isLongRunning(info: RequestInfo): boolean {
   if (info.kind !== "resource") return false;
   if (info.verb === "watch") return true;
   return longRunning.has(info.subresource);
+}
+
+/** Warns the client of a deprecated API, and marks the request for the metrics and the audit log. */
+export function noteDeprecation(exchange: Exchange, deprecation: Deprecation | undefined): void {
+  if (deprecation === undefined) return;
+  exchange.deprecation = deprecation;
+  exchange.warnings.push(deprecation.warning);
+  if (exchange.audit === undefined) return;
+  exchange.audit.annotations["k8s.io/deprecated"] = "true";
+  if (deprecation.removedRelease !== "") {
+    exchange.audit.annotations["k8s.io/removed-release"] = deprecation.removedRelease;
+  }
 }
 
 export function isReadOnly(method: string): boolean {

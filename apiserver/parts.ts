@@ -1,7 +1,8 @@
 import { createNamespace } from "./bootstrap/objects.ts";
 import { invariant } from "../base/assert.ts";
 import { flowSchemas, priorityLevelConfigurations, type ResourceInfo } from "../api/resources.ts";
-import { kinds } from "../api/kinds/mod.ts";
+import { kindsOf } from "../api/kinds/gated.ts";
+import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { type AdmissionChain, createAdmissionChain } from "./admission/admit.ts";
 import { enabledPlugins } from "./admission/plugins.ts";
 import { bootstrapTokenAuthenticator } from "./authn/bootstrap_tokens.ts";
@@ -33,7 +34,6 @@ import type { ResourceDeps } from "./resource_handler.ts";
 import type { SubresourceDeps } from "./subresources/handle.ts";
 import type { RemoteCallDeps } from "./aggregation/call.ts";
 import type { AdmissionDeps } from "./admission/plugin.ts";
-import type { Features } from "../api/versions/mod.ts";
 
 /** All components of a server. Each consumer declares the subset that it needs as an interface. */
 export type ServerComponents =
@@ -50,10 +50,9 @@ export function createComponents(
   { strategies: builtin, features }: { readonly strategies: readonly Strategy[]; readonly features: Features },
 ): ServerComponents {
   const store = new StoreAccess(deps.store, deps);
-  const catalog = new ResourceCatalog(builtin.map(({ info }) => info));
-  const strategies = new Map<ResourceInfo, Strategy>(builtin.map((it) => [it.info, it]));
+  const catalog = new ResourceCatalog(builtin, features);
   const strategy = (info: ResourceInfo) => {
-    const found = strategies.get(info) ?? catalog.strategy(info);
+    const found = catalog.strategy(info);
     invariant(found !== undefined, `no strategy for ${info.resource}`);
     return found;
   };
@@ -131,7 +130,8 @@ export function withEncryption(
   if (encryption === undefined) return { ...deps, isStale: () => false };
   const { ciphers } = deps;
   invariant(ciphers !== undefined, "encryption at rest is configured, and nothing encrypts");
-  const store = createEncryptingStore(deps.store, encryption, { ...deps, ciphers, kinds: config.kinds ?? kinds });
+  const kinds = config.kinds ?? kindsOf(config.features ?? defaultFeatures);
+  const store = createEncryptingStore(deps.store, encryption, { ...deps, ciphers, kinds });
   return { ...deps, store, isStale: store.isStale };
 }
 

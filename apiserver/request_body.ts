@@ -13,7 +13,8 @@ export function decodeRequest<T extends KubeObject>(
 ): Decoded<T> {
   if (!/^application\/vnd\.kubernetes\.protobuf/i.test(contentType)) return decode<T>(body, contentType, type, options);
   try {
-    return decodeValue<T>(decodeProtobuf(body, type), type, options);
+    // Protobuf skips the fields of other versions silently.
+    return decodeValue<T>(decodeProtobuf(body, type), type, { ...options, fieldValidation: "Ignore" });
   } catch (error) {
     if (error instanceof ProtobufError) throw badRequest(error.message);
     throw error;

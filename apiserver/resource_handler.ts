@@ -3,7 +3,7 @@ import { parseFieldSelector, requiredValue } from "../api/fields.ts";
 import { quote } from "../api/go_text.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { ApiError, badRequest, failure, notAcceptable, notFound } from "../api/status.ts";
-import type { Exchange } from "./exchange.ts";
+import { type Exchange, noteDeprecation } from "./exchange.ts";
 import { acceptedTypes, acceptsServedMediaType, negotiate, type NegotiatedFormat } from "./negotiate.ts";
 import type { ReadDeps, WriteContext } from "./registry/context.ts";
 import type { LongRunningDeps } from "./long_running.ts";
@@ -47,7 +47,7 @@ export async function handleResource(
   request: ResourceRequest,
 ): Promise<Response> {
   const strategy = registry.strategy(request.info);
-  if (strategy.warning !== undefined) exchange.warnings.push(strategy.warning);
+  noteDeprecation(exchange, strategy.deprecation);
   // For a PUT, a mismatch between the URL's and the body's name is reported first.
   const refusal = request.verb === "update" ? null : invalidUrlNameError(request.name);
   if (refusal !== null) throw refusal;

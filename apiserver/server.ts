@@ -1,6 +1,6 @@
 import { errorMessage } from "../base/errors.ts";
 import { isReview } from "../api/resources.ts";
-import { kinds } from "../api/kinds/mod.ts";
+import { kindsOf } from "../api/kinds/gated.ts";
 import { batchPath } from "../api/batch.ts";
 import { featuresOf } from "../api/versions/mod.ts";
 import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
@@ -69,7 +69,7 @@ export interface ApiServer {
 export function createApiServer(config: ServerConfig, given: ServerDeps): ApiServer {
   const deps = withEncryption(config, given);
   const features = config.features ?? featuresOf();
-  const strategies = strategiesOf(config.kinds ?? kinds, { clock: deps.clock, config, features });
+  const strategies = strategiesOf(config.kinds ?? kindsOf(features), { clock: deps.clock, config, features });
   const caches = strategies.map(({ cache }) => cache);
   const parts = createComponents(config, deps, { strategies, features });
   const state = { ready: false, roles: false, stopping: false };
@@ -81,7 +81,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     advertise: config.advertise,
     features,
     catalog: parts.catalog,
-    openApi: new OpenApiDocuments(features.gitVersion, parts.catalog, idleCache, config.declarationOf),
+    openApi: new OpenApiDocuments(parts.catalog, idleCache, config.declarationOf),
     clock: deps.clock,
     metrics: () => deps.metrics.text(),
     slis: health.slis,

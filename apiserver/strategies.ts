@@ -1,5 +1,5 @@
 import { familyOf } from "../api/service_addresses.ts";
-import type { Kind } from "../api/kinds/kind.ts";
+import { type Kind, toCurrentVersion } from "../api/kinds/kind.ts";
 import {
   customResourceDefinitions,
   deviceClasses,
@@ -13,6 +13,8 @@ import {
   validatingAdmissionPolicies,
   validatingWebhookConfigurations,
 } from "../api/resources.ts";
+import { servedResource } from "../api/versions/apis.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { deviceSelectorStrategy } from "./admission/device_selectors.ts";
 import { mutatingPolicyStrategy, validatingPolicyStrategy, webhookStrategy } from "./admission/expressions.ts";
@@ -22,9 +24,8 @@ import { mandatoryFlowStrategy } from "./flowcontrol/mandatory.ts";
 import { kindStrategy } from "./registry/kind_strategy.ts";
 import { withValidationRatcheting } from "./registry/ratchet.ts";
 import type { Strategy } from "./registry/strategy.ts";
-import { storedResource } from "./watchcache/cached.ts";
+import { type StorageMapping, storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
-import type { Features } from "../api/versions/mod.ts";
 
 /** Wrappers for kinds whose validation needs server-side code: CEL and mandatory flow control objects. */
 const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
@@ -40,6 +41,12 @@ const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clo
   [resourceClaimTemplates, deviceSelectorStrategy],
 ]);
 
+function storageMappingOf(kind: Kind): StorageMapping | undefined {
+  const { info, storedAs, convertEarlier } = kind;
+  if (storedAs !== undefined) return { info: storedAs.kind.info, read: storedAs.read, write: storedAs.write };
+  return convertEarlier && { info, read: (stored) => toCurrentVersion(kind, stored) };
+}
+
 export function strategiesOf(
   kinds: readonly Kind[],
   { clock, config, features }: { readonly clock: Clock; readonly config: ServerConfig; readonly features: Features },
@@ -47,11 +54,10 @@ export function strategiesOf(
   const ipFamilies = config.serviceCidr.split(",").map(familyOf);
   const { allowLoopbackEndpoints } = config;
   const context = () => ({ now: clock.now(), allowLoopbackEndpoints, ipFamilies, features });
-  const isServed = (info: ResourceInfo) => kinds.some((kind) => kind.info === info);
+  const isServed = (info: ResourceInfo) => servedResource(features, info) !== null;
   return kinds.map((kind) => {
-    const { info, prefix, fields, storedAs } = kind;
-    const form = storedAs && { info: storedAs.kind.info, read: storedAs.read, write: storedAs.write };
-    const cache = new ResourceCache(storedResource(info, prefix, fields, form));
+    const { info, prefix, fields } = kind;
+    const cache = new ResourceCache(storedResource(info, prefix, fields, storageMappingOf(kind)));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
     const strategy = kindStrategy(kind, { cache, versions, context, features, isServed });
     return withValidationRatcheting(withServerRules.get(info)?.(strategy, clock) ?? strategy);

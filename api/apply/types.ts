@@ -1,4 +1,4 @@
-import { type FieldSchema, type FieldType, findSchema, schemaOf } from "../schema.ts";
+import { type FieldSchema, type FieldType, findSchema, schemaOf, type SchemaVersion } from "../schema.ts";
 
 /** Says what server-side apply treats as atomic or granular (KEP-555), from the schema tables or a CRD's schema. */
 export type ApplyType =
@@ -30,20 +30,22 @@ export interface ListKey {
 const scalar: ApplyType = { kind: "scalar" };
 export const untyped: ApplyType = { kind: "untyped" };
 
-const typeCache = new Map<string, ApplyType>();
+/** Caches the types of each version of Kubernetes. */
+const typeCaches = new Map<string | undefined, Map<string, ApplyType>>();
 
 /** Returns the apply type for a fully qualified type name, or `untyped` if the name is unknown. */
-export function applyTypeOf(type: string): ApplyType {
+export function applyTypeOf(type: string, at?: SchemaVersion): ApplyType {
+  const typeCache = typeCaches.getOrInsertComputed(at?.version, () => new Map());
   let found = typeCache.get(type);
   if (found === undefined) {
-    found = findSchema(type) === undefined ? untyped : structOf(type, undefined);
+    found = findSchema(type) === undefined ? untyped : structOf(type, undefined, at);
     typeCache.set(type, found);
   }
   return found;
 }
 
-function structOf(type: string, mapType: "atomic" | "granular" | undefined): ApplyType {
-  const schema = schemaOf(type);
+function structOf(type: string, mapType: "atomic" | "granular" | undefined, at: SchemaVersion | undefined): ApplyType {
+  const schema = schemaOf(type, at);
   if (schema.opaque) return untyped;
   const fields = new Map<string, ApplyType>();
   return {
@@ -54,18 +56,18 @@ function structOf(type: string, mapType: "atomic" | "granular" | undefined): App
       if (cachedType !== undefined) return cachedType;
       const field = schema.fields.get(name);
       if (field === undefined) return undefined;
-      const newType = fieldOf(field);
+      const newType = fieldOf(field, at);
       fields.set(name, newType);
       return newType;
     },
   };
 }
 
-function fieldOf(field: FieldSchema): ApplyType {
+function fieldOf(field: FieldSchema, at: SchemaVersion | undefined): ApplyType {
   const { type } = field;
   switch (type.kind) {
     case "list": {
-      const of = valueOf(type.of);
+      const of = valueOf(type.of, at);
       if (field.listType !== "map") return { kind: "list", listType: field.listType ?? "atomic", of };
       const keys = (field.listKeys ?? []).map((name) =>
         name === "protocol"
@@ -77,22 +79,22 @@ function fieldOf(field: FieldSchema): ApplyType {
       return { kind: "list", listType: "map", of, keys };
     }
     case "map":
-      return { kind: "map", atomic: field.mapType === "atomic", of: valueOf(type.of) };
+      return { kind: "map", atomic: field.mapType === "atomic", of: valueOf(type.of, at) };
     case "ref":
-      return structOf(type.type, field.mapType);
+      return structOf(type.type, field.mapType, at);
     default:
-      return valueOf(type);
+      return valueOf(type, at);
   }
 }
 
-function valueOf(type: FieldType): ApplyType {
+function valueOf(type: FieldType, at: SchemaVersion | undefined): ApplyType {
   switch (type.kind) {
     case "list":
-      return { kind: "list", listType: "atomic", of: valueOf(type.of) };
+      return { kind: "list", listType: "atomic", of: valueOf(type.of, at) };
     case "map":
-      return { kind: "map", atomic: false, of: valueOf(type.of) };
+      return { kind: "map", atomic: false, of: valueOf(type.of, at) };
     case "ref":
-      return structOf(type.type, undefined);
+      return structOf(type.type, undefined, at);
     case "string":
     case "bytes":
       return { kind: "scalar", of: "string" };

@@ -2,7 +2,7 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { quote } from "../go_text.ts";
 import type { KubeObject } from "../meta.ts";
-import { findSchema, type GroupVersionKind, schemaOf } from "../schema.ts";
+import { findSchema, type GroupVersionKind, schemaOf, type SchemaVersion } from "../schema.ts";
 import { badRequest, unsupportedMediaType } from "../status.ts";
 import { encodeJson, JsonSyntaxError, parseJson } from "./json.ts";
 import { decodeMsgpackExact, encodeMsgpack, MsgpackError } from "./msgpack.ts";
@@ -29,6 +29,8 @@ export interface DecodeOptions {
   readonly fieldValidation: FieldValidation;
   /** The expected kind, by default the type's own. A missing apiVersion or kind is filled in from it. */
   readonly expect?: GroupVersionKind;
+  /** Makes the fields of other versions of Kubernetes unknown. */
+  readonly at?: SchemaVersion | undefined;
 }
 
 export interface Decoded<T> {
@@ -55,13 +57,13 @@ export function decode<T = KubeObject>(
 ): Decoded<T> {
   const expect = options.expect ?? schemaOf(type).gvks[0];
   const parsedBody = parseBody(body, contentType, expect?.kind ?? type);
-  return toTypedObject<T>(parsedBody, type, expect, options.fieldValidation);
+  return toTypedObject<T>(parsedBody, type, expect, options);
 }
 
 /** Like {@linkcode decode}, for an already parsed value such as a patch result. @throws ApiError 400 */
 export function decodeValue<T = KubeObject>(value: unknown, type: string, options: DecodeOptions): Decoded<T> {
   const expect = options.expect ?? schemaOf(type).gvks[0];
-  return toTypedObject<T>({ value, strictErrors: [] }, type, expect, options.fieldValidation);
+  return toTypedObject<T>({ value, strictErrors: [] }, type, expect, options);
 }
 
 /** Parses a body without a schema, for custom resources. @param kind used in errors @throws ApiError 400, 415 */
@@ -130,14 +132,14 @@ function toTypedObject<T>(
   plain: ParsedBody,
   type: string,
   expect: GroupVersionKind | undefined,
-  fieldValidation: FieldValidation,
+  { fieldValidation, at }: DecodeOptions,
 ): Decoded<T> {
   const value = plain.value ?? {};
   const given = typeMetaOf(value);
   if (expect !== undefined) checkTypeMeta(given, expect);
   let result: TypedObject;
   try {
-    result = decodeTyped(value, type);
+    result = decodeTyped(value, type, at);
   } catch (error) {
     if (error instanceof TypeMismatchError) throw cannotHandle(given, expect, error.message);
     throw error;

@@ -4,7 +4,7 @@
  * cannot hold stays a bigint, although the generated types say `number`: convert it with Number() before arithmetic.
  */
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
-import { type FieldType, findSchema, schemaOf, type TypeSchema } from "../schema.ts";
+import { type FieldType, findSchema, schemaOf, type SchemaVersion, type TypeSchema } from "../schema.ts";
 import { formatMicroTime, formatTime, parseTimeExact } from "../time.ts";
 import { quote } from "../go_text.ts";
 import { isRecord, setOwnProperty } from "../json_value.ts";
@@ -26,6 +26,7 @@ export interface TypedObject {
 const scalingRules = "io.k8s.api.autoscaling.v2.HPAScalingRules";
 
 interface DecodeState {
+  readonly at: SchemaVersion | undefined;
   readonly unknownFields: string[];
   /** The current path without indexes and map keys, as shown in Go's type errors. */
   readonly fields: string[];
@@ -36,10 +37,10 @@ interface DecodeState {
   depth: number;
 }
 
-/** @param type full type name @throws TypeMismatchError */
-export function decodeTyped(value: unknown, type: string): TypedObject {
-  const schema = schemaOf(type);
-  const walk: DecodeState = { unknownFields: [], fields: [], places: [], struct: "", depth: 0 };
+/** @param type full type name @param at makes the fields of other versions unknown @throws TypeMismatchError */
+export function decodeTyped(value: unknown, type: string, at?: SchemaVersion): TypedObject {
+  const schema = schemaOf(type, at);
+  const walk: DecodeState = { at, unknownFields: [], fields: [], places: [], struct: "", depth: 0 };
   if (!isRecord(value)) throw mismatch(walk, value, { kind: "ref", type });
   return { object: decodeStruct(value, schema, walk), unknownFields: walk.unknownFields };
 }
@@ -114,7 +115,7 @@ function decodeValue(value: unknown, type: FieldType, walk: DecodeState): unknow
     case "map":
       return decodeMap(value, type, walk);
     case "ref": {
-      const schema = findSchema(type.type);
+      const schema = findSchema(type.type, walk.at);
       if (schema === undefined || schema.opaque) return opaque(value, walk);
       if (!isRecord(value)) throw mismatch(walk, value, type);
       if (++walk.depth > codecLimits.depthMax) throw new TypeMismatchError("json: exceeded max depth");

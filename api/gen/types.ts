@@ -280,6 +280,7 @@ export interface CSINode {
   kind?: string;
   metadata?: ObjectMeta;
   spec: CSINodeSpec;
+  status?: CSINodeStatus;
 }
 
 /** io.k8s.api.storage.v1.CSINodeDriver */
@@ -301,6 +302,11 @@ export interface CSINodeList {
 /** io.k8s.api.storage.v1.CSINodeSpec */
 export interface CSINodeSpec {
   drivers: CSINodeDriver[];
+}
+
+/** io.k8s.api.storage.v1.CSINodeStatus */
+export interface CSINodeStatus {
+  storageHealth?: StorageHealth[];
 }
 
 /** io.k8s.api.core.v1.CSIPersistentVolumeSource */
@@ -490,6 +496,22 @@ export interface ClusterRoleList {
   metadata?: ListMeta;
 }
 
+/** io.k8s.api.certificates.v1.ClusterTrustBundle */
+export interface ClusterTrustBundle {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec: ClusterTrustBundleSpec;
+}
+
+/** io.k8s.api.certificates.v1.ClusterTrustBundleList */
+export interface ClusterTrustBundleList {
+  apiVersion?: string;
+  items: ClusterTrustBundle[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
 /** io.k8s.api.core.v1.ClusterTrustBundleProjection */
 export interface ClusterTrustBundleProjection {
   labelSelector?: LabelSelector;
@@ -497,6 +519,13 @@ export interface ClusterTrustBundleProjection {
   optional?: boolean;
   path: string;
   signerName?: string;
+  user?: number;
+}
+
+/** io.k8s.api.certificates.v1.ClusterTrustBundleSpec */
+export interface ClusterTrustBundleSpec {
+  signerName?: string;
+  trustBundle: string;
 }
 
 /** io.k8s.api.core.v1.ComponentCondition */
@@ -583,6 +612,7 @@ export interface ConfigMapProjection {
 /** io.k8s.api.core.v1.ConfigMapVolumeSource */
 export interface ConfigMapVolumeSource {
   defaultMode?: number;
+  defaultUser?: number;
   items?: KeyToPath[];
   name?: string;
   optional?: boolean;
@@ -1074,6 +1104,7 @@ export interface Device {
   consumesCounters?: DeviceCounterConsumption[];
   name: string;
   nodeAllocatableResourceMappings?: Record<string, NodeAllocatableResourceMapping>;
+  nodeAllocatableResources?: Record<string, NodeAllocatableResource>;
   nodeName?: string;
   nodeSelector?: NodeSelector;
   taints?: DeviceTaint[];
@@ -1160,8 +1191,15 @@ export interface DeviceConstraint {
 
 /** io.k8s.api.resource.v1.DeviceCounterConsumption */
 export interface DeviceCounterConsumption {
+  compatibilityGroups?: string[];
   counterSet: string;
   counters: Record<string, Counter>;
+}
+
+/** io.k8s.api.resource.v1.DeviceDerivedAttribute */
+export interface DeviceDerivedAttribute {
+  expression: string;
+  name: string;
 }
 
 /** io.k8s.api.resource.v1.DeviceRequest */
@@ -1182,6 +1220,7 @@ export interface DeviceRequestAllocationResult {
   pool: string;
   request: string;
   shareID?: string;
+  skipNodeOperations?: string[];
   tolerations?: DeviceToleration[];
 }
 
@@ -1195,6 +1234,7 @@ export interface DeviceSubRequest {
   allocationMode?: string;
   capacity?: CapacityRequirements;
   count?: number;
+  derivedAttributes?: DeviceDerivedAttribute[];
   deviceClassName: string;
   name: string;
   selectors?: DeviceSelector[];
@@ -1207,6 +1247,41 @@ export interface DeviceTaint {
   key: string;
   timeAdded?: string;
   value?: string;
+}
+
+/** io.k8s.api.resource.v1.DeviceTaintRule */
+export interface DeviceTaintRule {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec: DeviceTaintRuleSpec;
+  status?: DeviceTaintRuleStatus;
+}
+
+/** io.k8s.api.resource.v1.DeviceTaintRuleList */
+export interface DeviceTaintRuleList {
+  apiVersion?: string;
+  items: DeviceTaintRule[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
+/** io.k8s.api.resource.v1.DeviceTaintRuleSpec */
+export interface DeviceTaintRuleSpec {
+  deviceSelector?: DeviceTaintSelector;
+  taint: DeviceTaint;
+}
+
+/** io.k8s.api.resource.v1.DeviceTaintRuleStatus */
+export interface DeviceTaintRuleStatus {
+  conditions?: Condition[];
+}
+
+/** io.k8s.api.resource.v1.DeviceTaintSelector */
+export interface DeviceTaintSelector {
+  device?: string;
+  driver?: string;
+  pool?: string;
 }
 
 /** io.k8s.api.resource.v1.DeviceToleration */
@@ -1237,17 +1312,20 @@ export interface DownwardAPIVolumeFile {
   mode?: number;
   path: string;
   resourceFieldRef?: ResourceFieldSelector;
+  user?: number;
 }
 
 /** io.k8s.api.core.v1.DownwardAPIVolumeSource */
 export interface DownwardAPIVolumeSource {
   defaultMode?: number;
+  defaultUser?: number;
   items?: DownwardAPIVolumeFile[];
 }
 
 /** io.k8s.api.core.v1.EmptyDirVolumeSource */
 export interface EmptyDirVolumeSource {
   medium?: string;
+  mode?: number;
   sizeLimit?: string;
 }
 
@@ -1432,12 +1510,19 @@ export interface Eviction {
   metadata?: ObjectMeta;
 }
 
+/** io.k8s.api.core.v1.EvictionResponder */
+export interface EvictionResponder {
+  name: string;
+  priority: number;
+}
+
 /** io.k8s.api.resource.v1.ExactDeviceRequest */
 export interface ExactDeviceRequest {
   adminAccess?: boolean;
   allocationMode?: string;
   capacity?: CapacityRequirements;
   count?: number;
+  derivedAttributes?: DeviceDerivedAttribute[];
   deviceClassName: string;
   selectors?: DeviceSelector[];
   tolerations?: DeviceToleration[];
@@ -1592,6 +1677,7 @@ export interface GCEPersistentDiskVolumeSource {
 
 /** io.k8s.api.core.v1.GRPCAction */
 export interface GRPCAction {
+  mode?: string;
   port: number;
   service?: string;
 }
@@ -1641,6 +1727,7 @@ export interface HTTPGetAction {
   httpHeaders?: HTTPHeader[];
   path?: string;
   port: IntOrString;
+  protocol?: string;
   scheme?: string;
 }
 
@@ -1965,6 +2052,14 @@ export interface JobList {
   metadata?: ListMeta;
 }
 
+/** io.k8s.api.batch.v1.JobSchedulingConfiguration */
+export interface JobSchedulingConfiguration {
+  disruptionMode?: V1alpha3WorkloadPodGroupDisruptionMode;
+  resourceClaims?: V1alpha3WorkloadPodGroupResourceClaim[];
+  schedulingConstraints?: V1alpha3WorkloadPodGroupSchedulingConstraints;
+  schedulingPolicy?: V1alpha3WorkloadPodGroupSchedulingPolicy;
+}
+
 /** io.k8s.api.batch.v1.JobSpec */
 export interface JobSpec {
   activeDeadlineSeconds?: number;
@@ -1978,6 +2073,7 @@ export interface JobSpec {
   parallelism?: number;
   podFailurePolicy?: PodFailurePolicy;
   podReplacementPolicy?: string;
+  scheduling?: JobSchedulingConfiguration;
   selector?: LabelSelector;
   successPolicy?: SuccessPolicy;
   suspend?: boolean;
@@ -2011,6 +2107,7 @@ export interface KeyToPath {
   key: string;
   mode?: number;
   path: string;
+  user?: number;
 }
 
 /** io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector */
@@ -2421,9 +2518,43 @@ export interface NodeAffinity {
   requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector;
 }
 
+/** io.k8s.api.core.v1.NodeAllocatableMappedResources */
+export interface NodeAllocatableMappedResources {
+  name: string;
+  quantity: string;
+}
+
+/** io.k8s.api.resource.v1.NodeAllocatableMapping */
+export interface NodeAllocatableMapping {
+  capacityKey?: string;
+  capacityMultiplier?: string;
+  deviceMultiplier?: string;
+}
+
+/** io.k8s.api.resource.v1.NodeAllocatableOverhead */
+export interface NodeAllocatableOverhead {
+  perContainer?: string;
+  perPod?: string;
+}
+
+/** io.k8s.api.core.v1.NodeAllocatableOverheadResources */
+export interface NodeAllocatableOverheadResources {
+  name: string;
+  perContainer?: string;
+  perPod?: string;
+}
+
+/** io.k8s.api.resource.v1.NodeAllocatableResource */
+export interface NodeAllocatableResource {
+  mapping?: NodeAllocatableMapping;
+  overhead?: NodeAllocatableOverhead;
+}
+
 /** io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus */
 export interface NodeAllocatableResourceClaimStatus {
   containers?: string[];
+  mapping?: NodeAllocatableMappedResources[];
+  overhead?: NodeAllocatableOverheadResources[];
   resourceClaimName: string;
   resources: Record<string, string>;
 }
@@ -2475,6 +2606,11 @@ export interface NodeList {
   metadata?: ListMeta;
 }
 
+/** io.k8s.api.core.v1.NodePodPreemptionPolicy */
+export interface NodePodPreemptionPolicy {
+  disableResizePreemption?: string[];
+}
+
 /** io.k8s.api.core.v1.NodeRuntimeHandler */
 export interface NodeRuntimeHandler {
   features?: NodeRuntimeHandlerFeatures;
@@ -2511,6 +2647,7 @@ export interface NodeSpec {
   externalID?: string;
   podCIDR?: string;
   podCIDRs?: string[];
+  podPreemptionPolicy?: NodePodPreemptionPolicy;
   providerID?: string;
   taints?: Taint[];
   unschedulable?: boolean;
@@ -2550,6 +2687,7 @@ export interface NodeSystemInfo {
   machineID: string;
   operatingSystem: string;
   osImage: string;
+  runningInUserNamespace?: boolean;
   swap?: NodeSwapStatus;
   systemUUID: string;
 }
@@ -2708,6 +2846,7 @@ export interface PersistentVolumeClaimStatus {
   capacity?: Record<string, string>;
   conditions?: PersistentVolumeClaimCondition[];
   currentVolumeAttributesClassName?: string;
+  healthStatus?: VolumeHealthStatus;
   modifyVolumeStatus?: ModifyVolumeStatus;
   phase?: string;
 }
@@ -2820,7 +2959,48 @@ export interface PodCertificateProjection {
   keyType: string;
   maxExpirationSeconds?: number;
   signerName: string;
+  user?: number;
   userAnnotations?: Record<string, string>;
+}
+
+/** io.k8s.api.certificates.v1.PodCertificateRequest */
+export interface PodCertificateRequest {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec: PodCertificateRequestSpec;
+  status?: PodCertificateRequestStatus;
+}
+
+/** io.k8s.api.certificates.v1.PodCertificateRequestList */
+export interface PodCertificateRequestList {
+  apiVersion?: string;
+  items: PodCertificateRequest[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
+/** io.k8s.api.certificates.v1.PodCertificateRequestSpec */
+export interface PodCertificateRequestSpec {
+  maxExpirationSeconds?: number;
+  nodeName: string;
+  nodeUID: string;
+  podName: string;
+  podUID: string;
+  serviceAccountName: string;
+  serviceAccountUID: string;
+  signerName: string;
+  stubPKCS10Request: string;
+  unverifiedUserAnnotations?: Record<string, string>;
+}
+
+/** io.k8s.api.certificates.v1.PodCertificateRequestStatus */
+export interface PodCertificateRequestStatus {
+  beginRefreshAt?: string;
+  certificateChain?: string;
+  conditions?: Condition[];
+  notAfter?: string;
+  notBefore?: string;
 }
 
 /** io.k8s.api.core.v1.PodCondition */
@@ -2987,6 +3167,7 @@ export interface PodSpec {
   dnsPolicy?: string;
   enableServiceLinks?: boolean;
   ephemeralContainers?: EphemeralContainer[];
+  evictionResponders?: EvictionResponder[];
   hostAliases?: HostAlias[];
   hostIPC?: boolean;
   hostNetwork?: boolean;
@@ -3021,6 +3202,7 @@ export interface PodSpec {
   tolerations?: Toleration[];
   topologySpreadConstraints?: TopologySpreadConstraint[];
   volumes?: Volume[];
+  workloadRef?: WorkloadReference;
 }
 
 /** io.k8s.api.core.v1.PodStatus */
@@ -3046,6 +3228,7 @@ export interface PodStatus {
   resourceClaimStatuses?: PodResourceClaimStatus[];
   resources?: ResourceRequirements;
   startTime?: string;
+  volumeHealth?: PodVolumeHealth[];
 }
 
 /** io.k8s.api.core.v1.PodTemplate */
@@ -3068,6 +3251,13 @@ export interface PodTemplateList {
 export interface PodTemplateSpec {
   metadata?: ObjectMeta;
   spec?: PodSpec;
+}
+
+/** io.k8s.api.core.v1.PodVolumeHealth */
+export interface PodVolumeHealth {
+  healthConditions?: VolumeHealthCondition[];
+  lastTransitionTime?: string;
+  name: string;
 }
 
 /** io.k8s.api.rbac.v1.PolicyRule */
@@ -3191,6 +3381,7 @@ export interface Probe {
 /** io.k8s.api.core.v1.ProjectedVolumeSource */
 export interface ProjectedVolumeSource {
   defaultMode?: number;
+  defaultUser?: number;
   sources?: VolumeProjection[];
 }
 
@@ -3493,9 +3684,11 @@ export interface ResourceSliceSpec {
   driver: string;
   nodeName?: string;
   nodeSelector?: NodeSelector;
+  partitionTypeAttribute?: string;
   perDeviceNodeSelection?: boolean;
   pool: ResourcePool;
   sharedCounters?: CounterSet[];
+  skipNodeOperations?: string[];
 }
 
 /** io.k8s.api.core.v1.ResourceStatus */
@@ -3726,6 +3919,7 @@ export interface SecretReference {
 /** io.k8s.api.core.v1.SecretVolumeSource */
 export interface SecretVolumeSource {
   defaultMode?: number;
+  defaultUser?: number;
   items?: KeyToPath[];
   optional?: boolean;
   secretName?: string;
@@ -3838,6 +4032,7 @@ export interface ServiceAccountTokenProjection {
   audience?: string;
   expirationSeconds?: number;
   path: string;
+  user?: number;
 }
 
 /** io.k8s.api.networking.v1.ServiceBackendPort */
@@ -4059,6 +4254,22 @@ export interface StorageClassList {
   metadata?: ListMeta;
 }
 
+/** io.k8s.api.storage.v1.StorageHealth */
+export interface StorageHealth {
+  healthConditions?: StorageHealthCondition[];
+  name: string;
+}
+
+/** io.k8s.api.storage.v1.StorageHealthCondition */
+export interface StorageHealthCondition {
+  accessMode?: string;
+  lastTransitionTime?: string;
+  message?: string;
+  reason: string;
+  status: string;
+  volumeMode?: string;
+}
+
 /** io.k8s.api.core.v1.StorageOSPersistentVolumeSource */
 export interface StorageOSPersistentVolumeSource {
   fsType?: string;
@@ -4081,6 +4292,34 @@ export interface StorageOSVolumeSource {
 export interface StorageV1TokenRequest {
   audience: string;
   expirationSeconds?: number;
+}
+
+/** io.k8s.api.storagemigration.v1.StorageVersionMigration */
+export interface StorageVersionMigration {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec?: StorageVersionMigrationSpec;
+  status?: StorageVersionMigrationStatus;
+}
+
+/** io.k8s.api.storagemigration.v1.StorageVersionMigrationList */
+export interface StorageVersionMigrationList {
+  apiVersion?: string;
+  items: StorageVersionMigration[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
+/** io.k8s.api.storagemigration.v1.StorageVersionMigrationSpec */
+export interface StorageVersionMigrationSpec {
+  resource: GroupResource;
+}
+
+/** io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus */
+export interface StorageVersionMigrationStatus {
+  conditions?: Condition[];
+  resourceVersion?: string;
 }
 
 /** io.k8s.api.authorization.v1.SubjectAccessReview */
@@ -4151,6 +4390,7 @@ export interface Taint {
 
 /** io.k8s.api.authentication.v1.TokenRequestSpec */
 export interface TokenRequestSpec {
+  attestations?: Record<string, string[]>;
   audiences?: string[];
   boundObjectRef?: BoundObjectReference;
   expirationSeconds?: number;
@@ -4665,6 +4905,40 @@ export interface V1alpha3ResourcePoolStatusRequestStatus {
   pools?: V1alpha3PoolStatus[];
 }
 
+/** io.k8s.api.scheduling.v1alpha3.TopologyConstraint */
+export interface V1alpha3TopologyConstraint {
+  key: string;
+}
+
+/** io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupDisruptionMode */
+export interface V1alpha3WorkloadPodGroupDisruptionMode {
+  all?: unknown;
+  single?: unknown;
+}
+
+/** io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupGangSchedulingPolicy */
+export interface V1alpha3WorkloadPodGroupGangSchedulingPolicy {
+  minCount?: number;
+}
+
+/** io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim */
+export interface V1alpha3WorkloadPodGroupResourceClaim {
+  name: string;
+  resourceClaimName?: string;
+  resourceClaimTemplateName?: string;
+}
+
+/** io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingConstraints */
+export interface V1alpha3WorkloadPodGroupSchedulingConstraints {
+  topology?: V1alpha3TopologyConstraint[];
+}
+
+/** io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingPolicy */
+export interface V1alpha3WorkloadPodGroupSchedulingPolicy {
+  basic?: unknown;
+  gang?: V1alpha3WorkloadPodGroupGangSchedulingPolicy;
+}
+
 /** io.k8s.api.resource.v1beta1.AllocatedDeviceStatus */
 export interface V1beta1AllocatedDeviceStatus {
   conditions?: Condition[];
@@ -4748,6 +5022,41 @@ export interface V1beta1ClusterTrustBundleList {
 export interface V1beta1ClusterTrustBundleSpec {
   signerName?: string;
   trustBundle: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.CompositeDisruptionMode */
+export interface V1beta1CompositeDisruptionMode {
+  all?: unknown;
+  single?: unknown;
+}
+
+/** io.k8s.api.scheduling.v1beta1.CompositeGangSchedulingPolicy */
+export interface V1beta1CompositeGangSchedulingPolicy {
+  minGroupCount: number;
+}
+
+/** io.k8s.api.scheduling.v1beta1.CompositePodGroupSchedulingConstraints */
+export interface V1beta1CompositePodGroupSchedulingConstraints {
+  topology?: V1beta1TopologyConstraint[];
+}
+
+/** io.k8s.api.scheduling.v1beta1.CompositePodGroupSchedulingPolicy */
+export interface V1beta1CompositePodGroupSchedulingPolicy {
+  basic?: unknown;
+  gang?: V1beta1CompositeGangSchedulingPolicy;
+}
+
+/** io.k8s.api.scheduling.v1beta1.CompositePodGroupTemplate */
+export interface V1beta1CompositePodGroupTemplate {
+  compositePodGroupTemplates?: V1beta1CompositePodGroupTemplate[];
+  disruptionMode?: V1beta1CompositeDisruptionMode;
+  name: string;
+  podGroupTemplates?: V1beta1PodGroupTemplate[];
+  preemptionPolicy?: string;
+  priority?: number;
+  priorityClassName?: string;
+  schedulingConstraints?: V1beta1CompositePodGroupSchedulingConstraints;
+  schedulingPolicy: V1beta1CompositePodGroupSchedulingPolicy;
 }
 
 /** io.k8s.api.resource.v1beta1.Counter */
@@ -4910,6 +5219,17 @@ export interface V1beta1DeviceToleration {
   operator?: string;
   tolerationSeconds?: number;
   value?: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.DisruptionMode */
+export interface V1beta1DisruptionMode {
+  all?: unknown;
+  single?: unknown;
+}
+
+/** io.k8s.api.scheduling.v1beta1.GangSchedulingPolicy */
+export interface V1beta1GangSchedulingPolicy {
+  minCount: number;
 }
 
 /** io.k8s.api.networking.v1beta1.IPAddress */
@@ -5129,6 +5449,78 @@ export interface V1beta1PodCertificateRequestStatus {
   notBefore?: string;
 }
 
+/** io.k8s.api.scheduling.v1beta1.PodGroup */
+export interface V1beta1PodGroup {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec: V1beta1PodGroupSpec;
+  status?: V1beta1PodGroupStatus;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupList */
+export interface V1beta1PodGroupList {
+  apiVersion?: string;
+  items: V1beta1PodGroup[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupResourceClaim */
+export interface V1beta1PodGroupResourceClaim {
+  name: string;
+  resourceClaimName?: string;
+  resourceClaimTemplateName?: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupResourceClaimStatus */
+export interface V1beta1PodGroupResourceClaimStatus {
+  name: string;
+  resourceClaimName?: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupSchedulingConstraints */
+export interface V1beta1PodGroupSchedulingConstraints {
+  topology?: V1beta1TopologyConstraint[];
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupSchedulingPolicy */
+export interface V1beta1PodGroupSchedulingPolicy {
+  basic?: unknown;
+  gang?: V1beta1GangSchedulingPolicy;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupSpec */
+export interface V1beta1PodGroupSpec {
+  disruptionMode?: V1beta1DisruptionMode;
+  parentCompositePodGroupName?: string;
+  preemptionPolicy?: string;
+  priority?: number;
+  priorityClassName?: string;
+  resourceClaims?: V1beta1PodGroupResourceClaim[];
+  schedulingConstraints?: V1beta1PodGroupSchedulingConstraints;
+  schedulingPolicy: V1beta1PodGroupSchedulingPolicy;
+  workloadRef?: V1beta1WorkloadReference;
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupStatus */
+export interface V1beta1PodGroupStatus {
+  conditions?: Condition[];
+  resourceClaimStatuses?: V1beta1PodGroupResourceClaimStatus[];
+}
+
+/** io.k8s.api.scheduling.v1beta1.PodGroupTemplate */
+export interface V1beta1PodGroupTemplate {
+  disruptionMode?: V1beta1DisruptionMode;
+  name: string;
+  preemptionPolicy?: string;
+  priority?: number;
+  priorityClassName?: string;
+  resourceClaims?: V1beta1PodGroupResourceClaim[];
+  schedulingConstraints?: V1beta1PodGroupSchedulingConstraints;
+  schedulingPolicy: V1beta1PodGroupSchedulingPolicy;
+}
+
 /** io.k8s.api.resource.v1beta1.ResourceClaim */
 export interface V1beta1ResourceClaim {
   apiVersion?: string;
@@ -5278,6 +5670,18 @@ export interface V1beta1StorageVersionMigrationStatus {
   resourceVersion?: string;
 }
 
+/** io.k8s.api.scheduling.v1beta1.TopologyConstraint */
+export interface V1beta1TopologyConstraint {
+  key: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.TypedLocalObjectReference */
+export interface V1beta1TypedLocalObjectReference {
+  apiGroup?: string;
+  kind: string;
+  name: string;
+}
+
 /** io.k8s.api.admissionregistration.v1beta1.Variable */
 export interface V1beta1Variable {
   expression: string;
@@ -5299,6 +5703,35 @@ export interface V1beta1VolumeAttributesClassList {
   items: V1beta1VolumeAttributesClass[];
   kind?: string;
   metadata?: ListMeta;
+}
+
+/** io.k8s.api.scheduling.v1beta1.Workload */
+export interface V1beta1Workload {
+  apiVersion?: string;
+  kind?: string;
+  metadata?: ObjectMeta;
+  spec: V1beta1WorkloadSpec;
+}
+
+/** io.k8s.api.scheduling.v1beta1.WorkloadList */
+export interface V1beta1WorkloadList {
+  apiVersion?: string;
+  items: V1beta1Workload[];
+  kind?: string;
+  metadata?: ListMeta;
+}
+
+/** io.k8s.api.scheduling.v1beta1.WorkloadReference */
+export interface V1beta1WorkloadReference {
+  templateName: string;
+  workloadName: string;
+}
+
+/** io.k8s.api.scheduling.v1beta1.WorkloadSpec */
+export interface V1beta1WorkloadSpec {
+  compositePodGroupTemplates?: V1beta1CompositePodGroupTemplate[];
+  controllerRef?: V1beta1TypedLocalObjectReference;
+  podGroupTemplates?: V1beta1PodGroupTemplate[];
 }
 
 /** io.k8s.api.resource.v1beta2.AllocatedDeviceStatus */
@@ -5736,6 +6169,7 @@ export interface V2HorizontalPodAutoscalerBehavior {
 export interface V2HorizontalPodAutoscalerCondition {
   lastTransitionTime?: string;
   message?: string;
+  observedGeneration?: number;
   reason?: string;
   status: string;
   type: string;
@@ -6081,8 +6515,22 @@ export interface VolumeError {
   time?: string;
 }
 
+/** io.k8s.api.core.v1.VolumeHealthCondition */
+export interface VolumeHealthCondition {
+  message?: string;
+  reason: string;
+  status: string;
+}
+
+/** io.k8s.api.core.v1.VolumeHealthStatus */
+export interface VolumeHealthStatus {
+  healthConditions?: VolumeHealthCondition[];
+  lastTransitionTime?: string;
+}
+
 /** io.k8s.api.core.v1.VolumeMount */
 export interface VolumeMount {
+  bindMountOptions?: string[];
   mountPath: string;
   mountPropagation?: string;
   name: string;
@@ -6164,4 +6612,11 @@ export interface WindowsSecurityContextOptions {
   gmsaCredentialSpecName?: string;
   hostProcess?: boolean;
   runAsUserName?: string;
+}
+
+/** io.k8s.api.core.v1.WorkloadReference */
+export interface WorkloadReference {
+  name: string;
+  podGroup: string;
+  podGroupReplicaKey?: string;
 }

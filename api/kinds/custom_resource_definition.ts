@@ -1,13 +1,37 @@
 import { invalid } from "../field_errors.ts";
 import type { CustomResourceDefinition } from "../gen/types.ts";
+import { asRecord, asStrings, getPath, items, text } from "../json_value.ts";
 import { customResourceDefinitions } from "../resources.ts";
 import { unset } from "../rules/common.ts";
 import { ensureSpec } from "../rules/generic.ts";
+import { nameOf } from "../table/cells.ts";
+import { columns, type Printer } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
+
+const detailedPrinter: Printer = {
+  columns: columns("Name", "Scope", "Versions", "Created At@", "Group*", "Kind*", "ShortNames*", "Established?*"),
+  cells(it) {
+    const { scope, versions, group, names } = asRecord(it["spec"]);
+    const served = items(versions).map(asRecord).filter((version) => version["served"])
+      .map(({ name, storage }) => `${text(name)}${storage ? "(storage)" : ""}`);
+    return [
+      nameOf(it),
+      text(scope),
+      served.sort().join(","),
+      text(getPath(it, "metadata", "creationTimestamp")),
+      text(group),
+      text(getPath(names, "kind")),
+      asStrings(getPath(names, "shortNames")).join(","),
+      items(getPath(it, "status", "conditions")).map(asRecord)
+        .some(({ type, status }) => type === "Established" && status === "True"),
+    ];
+  },
+};
 
 /** The apiserver adds the rest of the validation: `apiserver/crd/definition_strategy.ts`. */
 export const customResourceDefinition = defineKind<CustomResourceDefinition>(customResourceDefinitions, {
   updatesUnconditionally: false,
+  printerOf: (features) => features.has("crdTableHasDetails") ? detailedPrinter : undefined,
   example: {
     metadata: { name: "widgets.example.com" },
     spec: {

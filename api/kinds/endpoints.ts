@@ -11,7 +11,6 @@ import { defineKind } from "./kind.ts";
 export const endpointsKind = defineKind<Endpoints>(endpoints, {
   createsOnUpdate: true,
   example: { subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 80 }] }] },
-  deprecated: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
   warnings: ({ subsets = [] }) =>
     subsets.flatMap((subset, i) =>
       (["addresses", "notReadyAddresses"] as const).flatMap((list) =>

@@ -15,6 +15,8 @@ export interface Kind {
   readonly example: Readonly<Record<string, unknown>>;
   readonly rules: Rules;
   readonly printer: Printer;
+  /** Returns the printer of a version of Kubernetes whose columns differ from those of `printer`. */
+  readonly printerOf?: (features: Features) => Printer | undefined;
   /** Returns all fields that field selectors support, including unset ones, except name and namespace. */
   fields(object: KubeObject): Readonly<Record<string, string>>;
   /** PUT to a name that does not exist creates the object. */
@@ -27,14 +29,14 @@ export interface Kind {
   readonly orphans?: { readonly warning: string };
   /** A top-level field that has no owners in managedFields. */
   readonly unowned?: string;
-  /** A warning returned for every request for this kind, or "" if it is not deprecated. */
-  readonly deprecated: string;
   /** Returns warnings about values that are valid but probably mistakes. @param old null for a create */
   warnings(next: KubeObject, old: KubeObject | null, features: Features): readonly string[];
   /** Where kube-apiserver keeps the objects in etcd: `/registry/pods/`. */
   readonly prefix: string;
   /** Set if the objects are stored as another kind. */
   readonly storedAs?: AlternateVersion;
+  /** Converts, in place, the fields of an object of an earlier API version. It leaves current objects as they are. */
+  readonly convertEarlier?: (object: KubeObject) => void;
 }
 
 /** Converts to and from the kind under which objects are stored. Neither function modifies its argument. */
@@ -50,22 +52,23 @@ export interface KindDefinition<T extends KubeObject> {
   /** Additions to the rules that follow from the schema, or complete rules in their place. */
   readonly rules?: SchemaRuleOptions<T> | Rules<T>;
   readonly printer?: Printer;
+  readonly printerOf?: Kind["printerOf"];
   readonly fields?: Kind["fields"];
   readonly createsOnUpdate?: boolean;
   readonly updatesUnconditionally?: boolean;
   readonly returnsDeleted?: boolean;
   readonly orphans?: Kind["orphans"];
   readonly unowned?: string;
-  readonly deprecated?: string;
   /** Returns warnings in upstream's wording. Shared ones are in `api/warnings/`. */
   readonly warnings?: (next: T, old: T | null, features: Features) => readonly string[];
   /** The key prefix below `/registry/`, if it differs from the resource name. */
   readonly storedUnder?: string;
   readonly storedAs?: AlternateVersion;
+  readonly convertEarlier?: Kind["convertEarlier"];
 }
 
 export function defineKind<T extends KubeObject>(info: ResourceInfo, definition: KindDefinition<T> = {}): Kind {
-  const { rules = {}, storedAs, storedUnder = info.resource, warnings } = definition;
+  const { rules = {}, storedAs, storedUnder = info.resource, warnings, convertEarlier, printerOf } = definition;
   return {
     info,
     example: definition.example ?? {},
@@ -75,14 +78,29 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     createsOnUpdate: definition.createsOnUpdate ?? false,
     updatesUnconditionally: definition.updatesUnconditionally ?? true,
     returnsDeleted: definition.returnsDeleted ?? false,
-    ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs }),
-    deprecated: definition.deprecated ?? "",
+    ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs, convertEarlier, printerOf }),
     // The codec has already validated both objects as `T`.
     warnings: warnings === undefined
       ? () => []
       : (next, old, features) => warnings(next as T, old as T | null, features),
     prefix: `/registry/${storedUnder}/`,
   };
+}
+
+/** Returns `kind` as a view of `stored`, which is a later API version with no field that `kind` lacks. */
+export function asVersionOf(stored: Kind, kind: Kind): Kind {
+  const read = (object: KubeObject) => ({ ...object, apiVersion: apiVersionOf(kind.info) });
+  return {
+    ...kind,
+    storedAs: { kind: stored, read, write: (object) => toCurrentVersion(stored, structuredClone(object)) },
+  };
+}
+
+/** Converts an object of an earlier API version to `kind`, in place. */
+export function toCurrentVersion({ info, convertEarlier }: Kind, object: KubeObject): KubeObject {
+  convertEarlier?.(object);
+  object.apiVersion = apiVersionOf(info);
+  return object;
 }
 
 const noFields: Readonly<Record<string, string>> = Object.freeze({});

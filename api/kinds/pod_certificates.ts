@@ -2,10 +2,15 @@
 import { base64DecodedLength } from "../../base/base64.ts";
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type { V1beta1ClusterTrustBundle, V1beta1PodCertificateRequest } from "../gen/types.ts";
-import { equalJson, getPath, items, text } from "../json_value.ts";
+import { asRecord, equalJson, getPath, items, text } from "../json_value.ts";
 import { dns1123SubdomainProblems } from "../names.ts";
 import { lifetimeSeconds, trustBundleNamePrefix } from "../pod_certificates.ts";
-import { clusterTrustBundles, podCertificateRequests } from "../resources.ts";
+import {
+  clusterTrustBundles,
+  clusterTrustBundlesV1,
+  podCertificateRequests,
+  podCertificateRequestsV1,
+} from "../resources.ts";
 import { checkSignerName } from "../rules/certificates.ts";
 import { each, oneOf, unset, validateDnsSubdomain, validateRequiredFields } from "../rules/common.ts";
 import { ensureSpec } from "../rules/generic.ts";
@@ -14,11 +19,11 @@ import { validateSignerAndLifetime, validateUserAnnotations } from "../rules/pod
 import { missingFieldErrors } from "../rules/schema_rules.ts";
 import { nameOf, textOrPlaceholder } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
-import { defineKind } from "./kind.ts";
+import { defineKind, type KindDefinition } from "./kind.ts";
 
 const bytesMax = { bundle: 1024 * 1024, request: 10 * 1024, chain: 100 * 1024 };
 
-export const clusterTrustBundle = defineKind<V1beta1ClusterTrustBundle>(clusterTrustBundles, {
+const bundleDefinition: KindDefinition<V1beta1ClusterTrustBundle> = {
   updatesUnconditionally: false,
   example: { spec: { trustBundle: "PEM" } },
   fields: (it) => ({ "spec.signerName": text(getPath(it, "spec", "signerName")) }),
@@ -44,9 +49,12 @@ export const clusterTrustBundle = defineKind<V1beta1ClusterTrustBundle>(clusterT
     columns: columns("Name", "SignerName"),
     cells: (it) => [nameOf(it), textOrPlaceholder(getPath(it, "spec", "signerName"), "<none>")],
   },
-});
+};
 
-export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(podCertificateRequests, {
+export const clusterTrustBundle = defineKind(clusterTrustBundles, bundleDefinition);
+export const clusterTrustBundleV1 = defineKind(clusterTrustBundlesV1, bundleDefinition);
+
+const requestDefinition: KindDefinition<V1beta1PodCertificateRequest> = {
   updatesUnconditionally: false,
   example: {
     spec: {
@@ -94,6 +102,17 @@ export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(po
       ...["podName", "serviceAccountName", "nodeName", "signerName"].map((field) => text(getPath(it, "spec", field))),
       textOrPlaceholder(getPath(items(getPath(it, "status", "conditions"))[0], "type"), "Pending"),
     ],
+  },
+};
+
+export const podCertificateRequest = defineKind(podCertificateRequests, requestDefinition);
+export const podCertificateRequestV1 = defineKind(podCertificateRequestsV1, {
+  ...requestDefinition,
+  convertEarlier(object) {
+    // These fields of v1beta1 are stored as null, since validation refuses any value.
+    const spec = asRecord(getPath(object, "spec"));
+    delete spec["pkixPublicKey"];
+    delete spec["proofOfPossession"];
   },
 });
 

@@ -3,10 +3,10 @@ import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { V1beta1StorageVersionMigration as Migration } from "../gen/types.ts";
 import { getPath, items, text } from "../json_value.ts";
 import { dns1035LabelProblems, dns1123SubdomainProblems } from "../names.ts";
-import { storageVersionMigrations } from "../resources.ts";
+import { storageVersionMigrations, storageVersionMigrationsV1 } from "../resources.ts";
 import { nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
-import { defineKind } from "./kind.ts";
+import { defineKind, type KindDefinition } from "./kind.ts";
 
 function statesOf(migration: unknown): string[] {
   return items(getPath(migration, "status", "conditions")).flatMap((it) =>
@@ -41,7 +41,7 @@ function checkStatus(next: Migration, old: Migration): FieldError[] {
   ];
 }
 
-export const storageVersionMigration = defineKind<Migration>(storageVersionMigrations, {
+const definition: KindDefinition<Migration> = {
   updatesUnconditionally: false,
   example: { spec: { resource: { group: "apps", resource: "deployments" } } },
   rules: { fixed: ["spec"], check, checkStatus },
@@ -53,4 +53,7 @@ export const storageVersionMigration = defineKind<Migration>(storageVersionMigra
       statesOf(it).at(-1) ?? "Unknown",
     ],
   },
-});
+};
+
+export const storageVersionMigration = defineKind(storageVersionMigrations, definition);
+export const storageVersionMigrationV1 = defineKind(storageVersionMigrationsV1, definition);

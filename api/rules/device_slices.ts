@@ -184,7 +184,7 @@ function validateCounters(counters: Readonly<Record<string, Counter>> | undefine
     : eachEntry(counters, path, 63, (name, _, at) => validateDnsLabel(name, at));
 }
 
-function validateTaint({ key, value = "", effect }: DeviceTaint, path: string): FieldError[] {
+export function validateTaint({ key, value = "", effect }: DeviceTaint, path: string): FieldError[] {
   return [
     ...validateQualifiedName(key, `${path}.key`),
     ...each(labelValueProblems(value), `${path}.value`, value),

@@ -112,7 +112,7 @@ const updatableFields = [
 ].join(",");
 const int32Max = 2 ** 31 - 1;
 
-function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
+function validatePodUpdate(next: Pod, old: Pod, context: RuleContext): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validateMetaAndSpec(next),
@@ -137,7 +137,7 @@ function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
   if (equalJson(spec, before)) return errors;
   const munged = withUpdatableFieldsOf(spec, before, errors);
   if (!equalJson(munged, before)) {
-    const changes = diffInternalForms(before, munged, "core.v1.PodSpec");
+    const changes = diffInternalForms(before, munged, "core.v1.PodSpec", undefined, context.features);
     errors.push(forbidden("spec", `pod updates may not change fields other than ${updatableFields}\n${changes}`));
   }
   return errors;

@@ -1,4 +1,5 @@
 import type { Json } from "../json_value.ts";
+import { columnDescriptions } from "./descriptions.ts";
 
 export interface Column {
   readonly name: string;
@@ -36,7 +37,7 @@ export function columns(...specs: readonly string[]): Column[] {
       name,
       type: marks.includes("#") ? "integer" : marks.includes("?") ? "boolean" : marks.includes("@") ? "date" : "string",
       format: name === "Name" ? "name" : "",
-      description: "",
+      description: columnDescriptions[name] ?? "",
       priority: marks.includes("*") ? 1 : 0,
     };
   });

@@ -8,6 +8,10 @@ interface UngatedChange {
 }
 
 export const ungatedChanges = {
+  crdTableHasDetails: {
+    since: "1.37",
+    source: "apiextensions-apiserver/pkg/registry/customresourcedefinition/tableconvertor/tableconvertor.go",
+  },
   statefulSetEventsAreCapitalized: { since: "1.35", source: "pkg/controller/statefulset/stateful_pod_control.go" },
 } as const satisfies Record<string, UngatedChange>;
 

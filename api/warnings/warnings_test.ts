@@ -4,7 +4,6 @@ import type { KubeObject } from "../meta.ts";
 import {
   cronJobs,
   deployments,
-  endpoints,
   ingresses,
   persistentVolumeClaims,
   persistentVolumes,
@@ -146,5 +145,4 @@ Deno.test("other kinds have their own: classes by annotation, reclaim policies, 
   assert.deepEqual(tls("none", pem), ["tls: failed to find any PEM data in certificate input"]);
   assert.deepEqual(tls(pem, "none"), ["tls: failed to find any PEM data in key input"]);
   assert.deepEqual(tls(pem, pem), []);
-  assert.match(kindOf(endpoints).deprecated, /^v1 Endpoints is deprecated in v1\.33\+; use discovery/);
 });

@@ -5,7 +5,16 @@ import { equalJson, getPath, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { keyTypes, lifetimeSeconds, requestMismatch, stubRequestPem } from "../../api/pod_certificates.ts";
-import { clusterTrustBundles, nodes, podCertificateRequests, pods, serviceAccounts } from "../../api/resources.ts";
+import {
+  clusterTrustBundles,
+  clusterTrustBundlesV1,
+  nodes,
+  podCertificateRequests,
+  podCertificateRequestsV1,
+  pods,
+  type ResourceInfo,
+  serviceAccounts,
+} from "../../api/resources.ts";
 import { forbidden, invalid } from "../../api/status.ts";
 import { parseTime } from "../../api/time.ts";
 import type { Certificates } from "../../platform/mod.ts";
@@ -16,13 +25,16 @@ import type { AdmissionAttributes, AdmissionDeps, AdmissionPluginDefinition } fr
 
 const minuteMs = 60_000;
 
+const isBundle = (info: ResourceInfo) => info === clusterTrustBundles || info === clusterTrustBundlesV1;
+const isRequest = (info: ResourceInfo) => info === podCertificateRequests || info === podCertificateRequestsV1;
+
 /** Requires the `attest` permission on the signer to write a ClusterTrustBundle that has a signer name. */
 export const trustBundleAttest: AdmissionPluginDefinition = {
   name: "ClusterTrustBundleAttest",
   takesPart: "by default",
   make: ({ authorizer }) => ({
     validate({ info, name, object, old }, { user }) {
-      if (info !== clusterTrustBundles || object === null) return;
+      if (!isBundle(info) || object === null) return;
       const signer = text(getPath(object, "spec", "signerName"));
       // Label changes need `attest`, as pods select bundles by label. Finalizers and owners are exempt for GC.
       const attestedFields = (
@@ -43,8 +55,8 @@ export const podCertificates: AdmissionPluginDefinition = {
   make: (needs) => ({
     validate(write, { user }) {
       const { info, object } = write;
-      if (object === null || (info !== clusterTrustBundles && info !== podCertificateRequests)) return;
-      return (info === clusterTrustBundles ? checkBundle(needs, write) : checkRequest(needs, write, user)).then(
+      if (object === null || !(isBundle(info) || isRequest(info))) return;
+      return (isBundle(info) ? checkBundle(needs, write) : checkRequest(needs, write, user)).then(
         (errors) => {
           if (errors.length > 0) throw invalid(info, object.metadata?.name ?? "", errors);
         },

@@ -25,6 +25,10 @@ export function recordRequestMetrics(metrics: Metrics, clock: Clock): Filter {
     sliBuckets,
   );
   const terminations = metrics.counter("apiserver_request_terminations_total", "Requests turned away in self-defense.");
+  const deprecated = metrics.gauge(
+    "apiserver_requested_deprecated_apis",
+    "1 for each deprecated API that was requested.",
+  );
   const expiry = metrics.histogram(
     "apiserver_client_certificate_expiration_seconds",
     "Remaining lifetime of the certificates that requests came with.",
@@ -56,6 +60,16 @@ export function recordRequestMetrics(metrics: Metrics, clock: Clock): Filter {
     seconds?.observe(tookMs / 1000);
     sliSeconds?.observe((tookMs - (exchange.waitedMs ?? 0)) / 1000);
     if (exchange.isTerminated) terminations.add(1, { ...kindOf(exchange.info).labels, code: String(response.status) });
+    if (exchange.deprecation !== undefined && exchange.info.kind === "resource") {
+      const { info: { group, version, resource }, subresource } = exchange.info;
+      deprecated.set(1, {
+        group,
+        version,
+        resource,
+        subresource,
+        removed_release: exchange.deprecation.removedRelease,
+      });
+    }
     const expiresAtMs = exchange.context.peer?.expiresAtMs;
     if (expiresAtMs !== undefined) expiry.observe((expiresAtMs - clock.now()) / 1000);
     return response;

@@ -98,9 +98,10 @@ function createRefused(info: ResourceInfo): ApiError {
   return new ApiError({ ...status, message });
 }
 
-function warningOf(info: ResourceInfo, version: CustomResourceDefinitionVersion): { warning?: string } {
+function warningOf(info: ResourceInfo, version: CustomResourceDefinitionVersion): Pick<Strategy, "deprecation"> {
   if (version.deprecated !== true) return {};
-  return { warning: version.deprecationWarning ?? `${apiVersionOf(info)} ${info.kind} is deprecated` };
+  const warning = version.deprecationWarning ?? `${apiVersionOf(info)} ${info.kind} is deprecated`;
+  return { deprecation: { warning, removedRelease: "" } };
 }
 
 /** Describes a custom resource's storage. Keys match upstream's `/registry/GROUP/PLURAL/[NAMESPACE/]NAME`. */

@@ -1,5 +1,4 @@
 import { sha256Hex } from "../../platform/sha256.ts";
-import { kinds } from "../../api/kinds/mod.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { isStored } from "../unstored_resources.ts";
@@ -104,8 +103,7 @@ export function apiResourceList(served: ServedApis, group: string, version: stri
 
 /** Returns a hash of the storage version, which storage migrators use to detect a change. */
 function storageVersionHash(served: ServedApis, info: ResourceInfo): string {
-  const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ??
-    kinds.find((it) => it.info === info)?.storedAs?.kind.info ?? info;
+  const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ?? info;
   return Uint8Array.fromHex(sha256Hex(`${group}/${version}/${kind}`).slice(0, 16)).toBase64();
 }
 

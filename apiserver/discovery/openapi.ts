@@ -2,7 +2,6 @@ import { parseWithBigints, stringifyWithBigints } from "../../api/codec/json.ts"
 import { apiVersionOf } from "../../api/resources.ts";
 import { isCreateOnly } from "../unstored_resources.ts";
 import { type Bytes, concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
-import { schemaOf } from "../../api/schema.ts";
 import type { DynamicResource, ResourceCatalog } from "../catalog.ts";
 import type { IdleEvictingCache, Lazy } from "../idle_cache.ts";
 import { asRecord, type Json } from "../../api/json_value.ts";
@@ -39,8 +38,8 @@ export class OpenApiDocuments {
 
   readonly #declarationOf: DeclarationOf | undefined;
 
-  constructor(version: string, catalog: ResourceCatalog, idle: IdleEvictingCache, declarationOf?: DeclarationOf) {
-    this.#version = version;
+  constructor(catalog: ResourceCatalog, idle: IdleEvictingCache, declarationOf?: DeclarationOf) {
+    this.#version = catalog.features.gitVersion;
     this.#catalog = catalog;
     this.#idleCache = idle;
     this.#declarationOf = declarationOf;
@@ -185,8 +184,8 @@ function schemasOf(
     ...info.subresources.map((name) => subresourceOf(info, name).type),
   ]);
   const schemas = new Map<string, () => Json>();
-  for (const type of typeClosure([...roots, ...operationTypes, ...crdReferencedTypes])) {
-    schemas.set(type, () => openApiSchema(schemaOf(type), dialect));
+  for (const type of typeClosure([...roots, ...operationTypes, ...crdReferencedTypes], catalog.features)) {
+    schemas.set(type, () => openApiSchema(type, dialect, catalog.features));
   }
   for (const info of all.flatMap((it) => it.resources)) {
     const dynamic = catalog.dynamic(info.type);

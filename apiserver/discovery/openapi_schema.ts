@@ -1,5 +1,6 @@
-import { type FieldSchema, type FieldType, findSchema, schemaOf, type TypeSchema } from "../../api/schema.ts";
+import { type FieldSchema, type FieldType, findSchema, schemaOf, type SchemaVersion } from "../../api/schema.ts";
 import type { Json } from "../../api/json_value.ts";
+import { isMarkedRequired } from "../../api/versions/fields.ts";
 
 /** The OpenAPI version. References start with `#/components/schemas/` in v3 and `#/definitions/` in v2. */
 export type Dialect = "v3" | "v2";
@@ -9,8 +10,10 @@ function refPath(dialect: Dialect, type: string): string {
 }
 
 /** Converts a type to an OpenAPI schema, with the x-kubernetes extensions used by kubectl patch and explain. */
-export function openApiSchema(schema: TypeSchema, dialect: Dialect): Json {
-  const required = [...schema.fields.values()].filter((field) => field.required).map((field) => field.name);
+export function openApiSchema(type: string, dialect: Dialect, at: SchemaVersion): Json {
+  const schema = schemaOf(type, at);
+  const required = [...schema.fields.values()]
+    .filter((field) => isMarkedRequired(type, field.name, at.version) ?? field.required).map((field) => field.name);
   const properties: Json = {};
   for (const field of schema.fields.values()) properties[field.name] = property(field, dialect);
   return {
@@ -68,13 +71,13 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
 }
 
 /** Returns the sorted names of `roots` and of all types that they transitively reference. */
-export function typeClosure(roots: readonly string[]): string[] {
+export function typeClosure(roots: readonly string[], at: SchemaVersion): string[] {
   const found = new Set<string>();
   const pendingTypes = [...roots];
   for (let type = pendingTypes.pop(); type !== undefined; type = pendingTypes.pop()) {
     if (found.has(type) || findSchema(type) === undefined) continue;
     found.add(type);
-    for (const field of schemaOf(type).fields.values()) {
+    for (const field of schemaOf(type, at).fields.values()) {
       let inner = field.type;
       while (inner.kind === "list" || inner.kind === "map") inner = inner.of;
       if (inner.kind === "ref") pendingTypes.push(inner.type);

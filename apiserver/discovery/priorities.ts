@@ -24,6 +24,7 @@ const builtin: ReadonlyMap<string, Priority> = new Map(
     ["admissionregistration.k8s.io/v1", 16_700, 15],
     ["apiextensions.k8s.io/v1", 16_700, 15],
     ["scheduling.k8s.io/v1", 16_600, 15],
+    ["scheduling.k8s.io/v1beta1", 16_600, 12],
     ["scheduling.k8s.io/v1alpha2", 16_600, 1],
     ["coordination.k8s.io/v1", 16_500, 15],
     ["node.k8s.io/v1", 16_300, 15],
@@ -31,6 +32,7 @@ const builtin: ReadonlyMap<string, Priority> = new Map(
     ["flowcontrol.apiserver.k8s.io/v1", 16_100, 21],
     ["internal.apiserver.k8s.io/v1alpha1", 16_000, 9],
     ["resource.k8s.io/v1", 16_200, 21],
+    ["storagemigration.k8s.io/v1", 15_800, 15],
     ["storagemigration.k8s.io/v1beta1", 15_800, 9],
   ] as const).map(([name, group, version]) => [name, { group, version }]),
 );

@@ -64,7 +64,9 @@ export async function create(
       object.metadata = { ...object.metadata, name, ...serverFields };
       if (!reviewed) strategy.prepareForCreate(object);
       const problems = strategy.validateCreate(object);
-      if (problems.length > 0) throw invalid(info, name, withInternalValues(problems, object, info.type));
+      if (problems.length > 0) {
+        throw invalid(info, name, withInternalValues(problems, object, info.type, strategy.schemaVersion));
+      }
       if (!reviewed) {
         context.warnings.push(...strategy.warnings?.(object, null) ?? []);
         await registry.admission.review(admissionOf(strategy, namespace, object), context);

@@ -8,18 +8,19 @@ import type { RuleContext } from "../../api/rules/types.ts";
 import { dropGatedFields } from "../../api/rules/gated_fields.ts";
 import { fieldsOf } from "../../api/rules/generic.ts";
 import { typeAt } from "../../api/schema.ts";
+import { deprecationOf } from "../../api/versions/apis.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
-import type { Features } from "../../api/versions/mod.ts";
 
-function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
+function typedCodec({ group, version, kind, type }: ResourceInfo, at: Features): ObjectCodec {
   const expect = { group, version, kind };
   return {
     decode: (body, contentType, fieldValidation) =>
-      decodeRequest<KubeObject>(body, contentType, type, { fieldValidation, expect }),
-    decodeValue: (value, fieldValidation) => decodeValue<KubeObject>(value, type, { fieldValidation, expect }),
+      decodeRequest<KubeObject>(body, contentType, type, { fieldValidation, expect, at }),
+    decodeValue: (value, fieldValidation) => decodeValue<KubeObject>(value, type, { fieldValidation, expect, at }),
   };
 }
 
@@ -60,13 +61,14 @@ export function kindStrategy(
   return {
     info,
     cache,
-    codec: typedCodec(info),
-    printer: kind.printer,
+    codec: typedCodec(info, features),
+    schemaVersion: features,
+    printer: kind.printerOf?.(features) ?? kind.printer,
     createsOnUpdate: kind.createsOnUpdate,
     updatesUnconditionally: kind.updatesUnconditionally,
     returnsDeleted: kind.returnsDeleted,
     ...(kind.orphans === undefined ? {} : { orphans: kind.orphans }),
-    ...(kind.deprecated === "" ? {} : { warning: kind.deprecated }),
+    deprecation: deprecationOf(features, info),
     ...(kind.unowned === undefined ? {} : { unowned: kind.unowned }),
     warnings: (next, old) => kind.warnings(next, old, features),
     ...(rules.views === undefined ? {} : { views: rules.views }),

@@ -20,10 +20,10 @@ import type { WriteContext } from "./context.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Strategy } from "./strategy.ts";
 
-type TrackingStrategy = Pick<Strategy, "info" | "applyType" | "unowned">;
+type TrackingStrategy = Pick<Strategy, "info" | "applyType" | "schemaVersion" | "unowned">;
 
 export function applyTypeFor(strategy: TrackingStrategy): ApplyType {
-  return strategy.applyType ?? applyTypeOf(strategy.info.type);
+  return strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);
 }
 
 export function writerOf(

@@ -1,3 +1,5 @@
+import type { SchemaVersion } from "../../api/schema.ts";
+import type { Deprecation } from "../../api/versions/apis.ts";
 import type { ApplyType } from "../../api/apply/mod.ts";
 import type { Decoded, FieldValidation } from "../../api/codec/mod.ts";
 import type { FieldError } from "../../api/field_errors.ts";
@@ -29,6 +31,8 @@ export interface Strategy {
   readonly printer: Printer;
   /** The merge topology for server-side apply. Defaults to that of the built-in schema. */
   readonly applyType?: ApplyType;
+  /** The version of Kubernetes whose fields a built-in kind has. */
+  readonly schemaVersion?: SchemaVersion;
   readonly createsOnUpdate: boolean;
   /** Whether a PUT without a resourceVersion is allowed. */
   readonly updatesUnconditionally: boolean;
@@ -39,8 +43,7 @@ export interface Strategy {
   readonly scale?: CustomResourceSubresourceScale | undefined;
   /** Converts the object to another API version. Undefined if the resource has only one. */
   convertTo?(object: KubeObject, apiVersion: string): Promise<KubeObject>;
-  /** A warning, such as a deprecation, sent with every response for this resource. */
-  readonly warning?: string;
+  readonly deprecation?: Deprecation | undefined;
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
   /** Loads lazy dependencies of the methods below. Called before each write. */
   prepare?(): Promise<void>;

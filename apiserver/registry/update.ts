@@ -209,7 +209,11 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, war
   // If this update removes the object, check only metadata, so that invalid old objects stay deletable.
   const problems = isReadyForRemoval(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {
-    throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));
+    throw invalid(
+      strategy.info,
+      target.name,
+      withInternalValues(problems, object, strategy.info.type, strategy.schemaVersion),
+    );
   }
 }
 

@@ -15,7 +15,11 @@ import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 
-type Deps = ObjectDeps & { readonly clock: Clock; readonly random: Random; readonly tokens: ServiceAccountTokenIssuer };
+type Deps = ObjectDeps & {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly tokens: ServiceAccountTokenIssuer;
+};
 
 const type = "io.k8s.api.authentication.v1.TokenRequest";
 const defaultSeconds = 3600;
@@ -44,6 +48,7 @@ export async function handleToken(
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const decoded = decodeRequest<KubeObject>(exchange.body, contentType, type, {
     fieldValidation: fieldValidation(exchange),
+    at: registry.strategy(request.info).schemaVersion,
   });
   exchange.warnings.push(...decoded.warnings);
   const tokenRequest = decoded.object;

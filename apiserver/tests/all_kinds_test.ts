@@ -11,7 +11,10 @@ import {
   validatingAdmissionPolicies,
   volumeAttributesClasses,
 } from "../../api/resources.ts";
-import { kindOf, kinds } from "../../api/kinds/mod.ts";
+import { gatedKinds } from "../../api/kinds/gated.ts";
+import { kinds } from "../../api/kinds/mod.ts";
+import { isServed } from "../../api/versions/apis.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { start, type TestResponse, type TestServer, until } from "../testing.ts";
 
 const strategic = { headers: { "content-type": "application/strategic-merge-patch+json" } };
@@ -19,7 +22,7 @@ const strategic = { headers: { "content-type": "application/strategic-merge-patc
 const selfReporting = [customResourceDefinitions, flowSchemas, validatingAdmissionPolicies];
 
 function minimal(info: ResourceInfo): Record<string, unknown> & { metadata: { name: string } } {
-  const { metadata, ...rest } = kindOf(info).example;
+  const { metadata, ...rest } = [...kinds, ...gatedKinds.flat()].find((kind) => kind.info === info)?.example ?? {};
   return {
     apiVersion: apiVersionOf(info),
     kind: info.kind,
@@ -61,6 +64,8 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   assert.equal(table.kind, "Table");
   assert.ok(table.rows[0].cells.length >= table.columnDefinitions.length, `columns of ${what}`);
 
+  for (const { name, description } of table.columnDefinitions) assert.ok(description, `column ${name} of ${what}`);
+
   const merged = good(await server.patch(path, { metadata: { labels: { m: "1" } } }), 200, `merge ${what}`).body;
   assert.equal(merged.metadata.labels.m, "1");
   // An EndpointSlice's labels say whose it is.
@@ -83,7 +88,7 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   // The server itself writes the status of these, against all others.
   if (info.subresources.includes("status") && !selfReporting.includes(info)) {
     const condition = {
-      type: "T",
+      type: info.kind === "PodCertificateRequest" ? "Denied" : "T",
       status: "True",
       reason: "R",
       message: "m",
@@ -150,3 +155,19 @@ Deno.test("every served kind but a few refuses an object without anything in it"
   }
   assert.deepEqual(taken, []);
 });
+
+for (const kubernetesVersion of ["1.36", "1.37"] as const) {
+  Deno.test(`every gated kind of ${kubernetesVersion} can be created, read, printed, changed and deleted`, async () => {
+    const featureGates = [
+      "ClusterTrustBundle",
+      "GenericWorkload",
+      "PodCertificateRequest",
+      "StorageVersionMigrator",
+    ] as const;
+    const features = featuresOf({ kubernetesVersion, featureGates });
+    await using server = await start({ config: { features } });
+    const served = gatedKinds.flat().filter(({ info }) => isServed(features, info));
+    assert.equal(served.length, kubernetesVersion === "1.36" ? 5 : 9);
+    for (const { info } of served) await live(server, info);
+  });
+}

@@ -6,6 +6,7 @@ import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { withGoNulls, withoutGoNulls } from "../../api/nulls.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
+import { versionedResources } from "../../api/versions/apis.ts";
 import { isEncrypted } from "../encryption/transform.ts";
 
 /**
@@ -76,7 +77,7 @@ export function isCanonical(head: Uint8Array, stored: Uint8Array): boolean {
 
 const closingBrace = 0x7d;
 
-const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
+const builtIn: ReadonlySet<unknown> = new Set([...resources, ...versionedResources].map(apiVersionOf));
 
 /** Parses a stored object. An integer that a double cannot hold becomes a bigint. */
 export function parseObject(bytes: Uint8Array): unknown {

@@ -1,5 +1,5 @@
 import { isControllerEnabled } from "../../api/controller_names.ts";
-import { kindsForFeatureGates } from "../../api/kinds/gated.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import type { ApiServerConfig } from "../../apiserver/mod.ts";
 import { isHub, isPortable, podFacingHost, serviceCidr, simulatedRange, tcpEndpoint } from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
@@ -13,7 +13,7 @@ export function apiServerConfig(
   const { enable = [], disable = [] } = spec.apiServer?.admissionPlugins ?? {};
   return {
     name: instance.name,
-    kinds: kindsForFeatureGates(spec.featureGates),
+    features: featuresOf(spec),
     address,
     advertise: {
       address: spec.advertisesToPods === true ? podFacingHost(spec, host) : host,

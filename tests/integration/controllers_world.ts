@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { FeatureGate } from "../../api/feature_gates.ts";
-import { kindsForFeatureGates } from "../../api/kinds/gated.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import type { Deployment, Lease, Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments, leases, nodes, pods, type ResourceInfo } from "../../api/resources.ts";
@@ -62,7 +62,7 @@ export class World implements AsyncDisposable {
     moreTimers: { readonly namespaceDelayMs?: number } = {},
   ): Promise<World> {
     const world = new World(
-      await start({ ...options, config: { kinds: kindsForFeatureGates(gates), ...options.config } }),
+      await start({ ...options, config: { features: featuresOf({ featureGates: gates }), ...options.config } }),
       gates,
     );
     await world.startManager("cm-1", moreTimers);

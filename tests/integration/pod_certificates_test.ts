@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createPrivateKey, createPublicKey, X509Certificate } from "node:crypto";
 import { encodeBase64 } from "../../base/base64.ts";
 import type { Pod, V1beta1PodCertificateRequest as Request, VolumeProjection } from "../../api/gen/types.ts";
-import { kindsForFeatureGates } from "../../api/kinds/gated.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { stubRequestPem } from "../../api/pod_certificates.ts";
 import * as r from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
@@ -30,7 +30,7 @@ const source = {
 
 Deno.test("trust bundles and pods' certificates", async (t) => {
   using tracked = trackCrypto();
-  await using server = await start({ certificates, config: { kinds: kindsForFeatureGates(featureGates) } });
+  await using server = await start({ certificates, config: { features: featuresOf({ featureGates }) } });
   const { time } = server;
   const as = (commonName: string, ...organizations: string[]) =>
     createRestClient(inProcess(server, { commonName, organizations }), { encoding: "json", userAgent: "test" });

@@ -109,7 +109,7 @@ function applyMutation(mutation: Mutation, value: Value, strategy: Strategy, obj
 function merged(present: KubeObject, value: Value, strategy: Strategy): unknown {
   if (!(value instanceof MessageValue)) throw new MutationError(`unsupported return type: ${typeName(value)}`);
   checkTypeNames(value, "Object");
-  const type = strategy.applyType ?? applyTypeOf(strategy.info.type);
+  const type = strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);
   const config = toJson(value);
   const atomic = atomicPaths(config, type);
   if (atomic.length > 0) {

@@ -1,6 +1,6 @@
 import { simulatedBalancerCidr, simulatedIpv6Cidr } from "../../../api/simulated.ts";
 import type { FeatureGate } from "../../../api/feature_gates.ts";
-import { kindsForFeatureGates } from "../../../api/kinds/gated.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 import { createApiServer, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
 
 import { callHttps, certificates, postHttps, upgradeHttps } from "../../../platform/deno/mod.ts";
@@ -53,7 +53,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
   let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
   const server = createApiServer({
     name: "envtest",
-    kinds: kindsForFeatureGates(featureGates),
+    features: featuresOf({ featureGates }),
     serviceCidr: "10.0.0.0/24",
     ...mode === "full" && { simulatedCidr: `100.64.0.0/10,${simulatedIpv6Cidr},${simulatedBalancerCidr}` },
     allowLoopbackEndpoints: false,

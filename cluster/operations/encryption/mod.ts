@@ -2,7 +2,8 @@
  * Rotates the key for encryption at rest. Every apiserver can decrypt with a key before any encrypts with it, and a key
  * is removed only when no value needs it. A rotation can therefore be interrupted at any point and simply rerun.
  */
-import { kindsForFeatureGates } from "../../../api/kinds/gated.ts";
+import { kindsOf } from "../../../api/kinds/gated.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 import { createEncryptingStore, isEncrypted } from "../../../apiserver/mod.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { loadCiphers } from "../../../platform/deno/mod.ts";
@@ -131,7 +132,7 @@ async function forEachStale(
     random,
     log: { error() {} },
     ciphers: await loadCiphers(),
-    kinds: kindsForFeatureGates(spec.featureGates),
+    kinds: kindsOf(featuresOf(spec)),
   };
   await withStore(reshaping, async (plain) => {
     const store = createEncryptingStore(plain, parseEncryptionRules(text), deps);
