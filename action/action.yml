@@ -7,6 +7,9 @@ inputs:
   config:
     description: Path of a configuration file in kind's format.
     default: ""
+  node_image:
+    description: A node image of kind, whose tag chooses the version of Kubernetes, or just a version such as 1.34.
+    default: ""
   kubeconfig:
     description: Path of the kubeconfig to write. Later steps get it as KUBECONFIG.
     default: ""
@@ -42,6 +45,7 @@ runs:
       env:
         INPUT_CLUSTER_NAME: ${{ inputs.cluster_name }}
         INPUT_CONFIG: ${{ inputs.config }}
+        INPUT_NODE_IMAGE: ${{ inputs.node_image }}
         INPUT_KUBECONFIG: ${{ inputs.kubeconfig }}
         INPUT_WAIT: ${{ inputs.wait }}
         INPUT_REGISTRY: ${{ inputs.registry }}

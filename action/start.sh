@@ -42,6 +42,7 @@ if [ "$INPUT_INSTALL_ONLY" = true ]; then exit; fi
 if [ "$INPUT_REGISTRY" = true ]; then
   export SAUROPOD_REGISTRY=$INPUT_REGISTRY_PORT
 fi
-kind create cluster "--name=$INPUT_CLUSTER_NAME" "--config=$INPUT_CONFIG" "--kubeconfig=$INPUT_KUBECONFIG" "--wait=$INPUT_WAIT"
+kind create cluster "--name=$INPUT_CLUSTER_NAME" "--config=$INPUT_CONFIG" "--image=${INPUT_NODE_IMAGE:-}" \
+  "--kubeconfig=$INPUT_KUBECONFIG" "--wait=$INPUT_WAIT"
 if [ -n "$INPUT_KUBECONFIG" ]; then echo "KUBECONFIG=$(realpath -- "$INPUT_KUBECONFIG")" >>"$GITHUB_ENV"; fi
 if [ "$INPUT_REGISTRY" = true ]; then echo "LOCAL_REGISTRY=localhost:$INPUT_REGISTRY_PORT" >>"$GITHUB_OUTPUT"; fi

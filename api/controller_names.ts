@@ -10,6 +10,7 @@ const rows: readonly string[] = [
   "cronjob-controller cronjob",
   "daemonset-controller daemonset",
   "deployment-controller deployment",
+  "device-taint-eviction-controller",
   "disruption-controller disruption stale-pod-disruption",
   "endpoints-controller endpoint endpoints",
   "endpointslice-controller endpointslice",
@@ -50,7 +51,6 @@ const rows: readonly string[] = [
   "vpa-recommender",
   // Accepted without effect: the controller manager has no such controller here.
   "cloud-node-lifecycle-controller cloud-node-lifecycle",
-  "device-taint-eviction-controller",
   "node-route-controller route",
   "selinux-warning-controller",
   "storageversion-garbage-collector-controller storage-version-gc",

@@ -1,3 +1,5 @@
+import { checkGates } from "../api/feature_gates.ts";
+import { defaultKubernetesVersion } from "../api/versions/mod.ts";
 import {
   configJsonSchema,
   effectiveValues,
@@ -28,6 +30,7 @@ import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "
 import { withAbsoluteMounts } from "../cluster/host/runtime/mod.ts";
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { print, printNote } from "./output.ts";
+import { nearestVersion, type OptionValues } from "../cluster/options/mod.ts";
 
 /** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
 
@@ -54,10 +57,27 @@ export async function resolveConfiguration(
     return kept.length === 0 ? node : { ...node, options: Object.fromEntries(kept) };
   });
   return {
-    ...resolved,
+    ...configuration?.areGatesOptional && !sources.has("featureGates") ? withoutForeignGates(resolved) : resolved,
     extras: { nodes: aligned, ports, images, manifests },
     ...optionalRanges.length > 0 && { optionalRanges },
   };
+}
+
+/**
+ * Drops, with a note, the invalid gates of another tool's file that names no version in the range. Such a file was
+ * written for some other version, in which they may be valid.
+ */
+function withoutForeignGates(resolved: ResolvedSettings): ResolvedSettings {
+  const { values, origins } = resolved;
+  const { kubernetesVersion, featureGates = [] } = values as OptionValues; // Each value came from its flag's parser.
+  const version = nearestVersion(kubernetesVersion ?? defaultKubernetesVersion, () => {});
+  if (version === kubernetesVersion) return resolved;
+  const valid = featureGates.filter((gate) => {
+    const { problems } = checkGates(version, [gate]);
+    for (const problem of problems) printNote(`${origins.featureGates}: ignored: ${problem}`);
+    return problems.length === 0;
+  });
+  return { origins, values: { ...values, featureGates: valid } };
 }
 
 function displayName(file: string | undefined): string {
@@ -128,9 +148,10 @@ function effectiveSettings(spec: ClusterSpec, { values }: ResolvedSettings): Rec
     ...values.podCidr !== undefined && { podCidr: clusterCidr(spec) },
     ...values.serviceCidr !== undefined && { serviceCidr: serviceCidr(spec) },
   };
-  const { isolateNodes } = spec;
+  const { isolateNodes, kubernetesVersion } = spec;
   return {
     name,
+    kubernetesVersion,
     controlPlanes,
     workers,
     hollowNodes,

@@ -2,20 +2,25 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { shellWord } from "../base/shell.ts";
 import { type Assets, writeAssets } from "../cluster/compat/envtest/mod.ts";
-import { type EnvtestMode, envtestModeEnvVar } from "../cluster/model/mod.ts";
-import { exitCode, findOnPath, readTextIfPresent, requireUnix, usageError } from "../cluster/system/mod.ts";
+import { type EnvtestMode, envtestModeEnvVar, envtestVersionEnvVar } from "../cluster/model/mod.ts";
+import { nearestVersion } from "../cluster/options/mod.ts";
+import { exitCode, findOnPath, onSignals, readTextIfPresent, requireUnix, usageError } from "../cluster/system/mod.ts";
 import { ownProgram } from "../cluster/directory/mod.ts";
 import { runInForeground } from "./foreground.ts";
-import { print, printNote } from "./output.ts";
+import { print, printNote, printProgress, table } from "./output.ts";
 
 interface EnvtestFlags {
   readonly mode: EnvtestMode;
+  readonly kubernetesVersion: readonly string[] | undefined;
   readonly dir: string | undefined;
   readonly command: readonly string[];
 }
 
-export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestFlags): Promise<number> {
+export async function envtest({ mode, kubernetesVersion, dir, command }: EnvtestFlags): Promise<number> {
   requireUnix("envtest");
+  const [program, ...args] = command;
+  const versions = [...new Set(kubernetesVersion?.map((each) => nearestVersion(each, printNote)))];
+  if (program === undefined && versions.length > 1) throw usageError("A list of versions needs a command to run");
   if (program === undefined && dir === undefined) {
     throw usageError("envtest needs a command or --dir", {
       hint: "for example: deno task cluster envtest -- go test ./...",
@@ -24,8 +29,20 @@ export async function envtest({ mode, dir, command: [program, ...args] }: Envtes
   const directory = resolve(dir ?? await Deno.makeTempDir({ prefix: "sauropod-envtest-" }));
   try {
     const kubectl = await kubectlExpression(directory);
-    using assets = await writeAssets(directory, { mode, isSelfContained: dir !== undefined, kubectl });
-    if (program !== undefined) return await runSuite(program, args, assets, mode);
+    using assets = await writeAssets(directory, {
+      mode,
+      version: versions[0],
+      isSelfContained: dir !== undefined,
+      kubectl,
+    });
+    if (program !== undefined) {
+      const run = (version = "") =>
+        runSuite(program, args, assets, {
+          [envtestModeEnvVar]: mode,
+          ...version && { [envtestVersionEnvVar]: version },
+        });
+      return await (versions.length > 1 ? runOnEach(versions, run) : run(versions[0]));
+    }
     print(Object.entries(assets.variables).map(([name, value]) => `export ${name}=${shellWord(value)}`).join("\n"));
     printNote(`Ignored flags and failed starts will be listed in ${assets.logFile}`);
     return exitCode.ok;
@@ -34,9 +51,36 @@ export async function envtest({ mode, dir, command: [program, ...args] }: Envtes
   }
 }
 
-async function runSuite(program: string, args: readonly string[], assets: Assets, mode: EnvtestMode): Promise<number> {
+/** Runs the suite on each version, and prints a table. @returns the exit code of the first run that failed, or 0 */
+async function runOnEach(versions: readonly string[], run: (version: string) => Promise<number>): Promise<number> {
+  const rows: string[][] = [];
+  let [firstFailure, isInterrupted] = [0, false];
+  using _signals = onSignals(() => isInterrupted = true);
+  for (const version of versions) {
+    if (isInterrupted) {
+      rows.push([version, "not run", "-"]);
+      firstFailure ||= exitCode.interrupted;
+      continue;
+    }
+    printProgress(`Kubernetes ${version}`);
+    const startedAt = performance.now();
+    const code = await run(version);
+    firstFailure ||= code;
+    const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+    rows.push([version, code === 0 ? "passed" : `failed (exit code ${code})`, `${seconds} s`]);
+  }
+  print(table(["KUBERNETES", "RESULT", "TIME"], rows));
+  return firstFailure;
+}
+
+async function runSuite(
+  program: string,
+  args: readonly string[],
+  assets: Assets,
+  variables: Readonly<Record<string, string>>,
+): Promise<number> {
   const before = await readTextIfPresent(assets.logFile) ?? "";
-  const code = await runInForeground(program, args, { ...assets.variables, [envtestModeEnvVar]: mode });
+  const code = await runInForeground(program, args, { ...assets.variables, ...variables });
   const logged = (await readTextIfPresent(assets.logFile) ?? "").slice(before.length).split("\n").filter(Boolean);
   for (const line of new Set(logged)) printNote(`warning: ${line}`);
   return code;

@@ -1,5 +1,6 @@
 import { ignoredText } from "../experiments/explore/state.ts";
 import { asRecord, items } from "../api/json_value.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import type { EnvtestMode } from "../cluster/model/mod.ts";
 import { createTestKeys } from "../cluster/compat/envtest/mod.ts";
@@ -20,6 +21,7 @@ import { coverageText, findingText, junitXml, type Report } from "../experiments
 import { readScenario } from "../experiments/explore/scenario.ts";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import { ok, print, printFailure, printNote, printProgress, progressLine } from "./output.ts";
+import { resolveVersionSettings } from "../cluster/options/mod.ts";
 
 interface ExploreFlags {
   readonly setup: string;
@@ -29,6 +31,7 @@ interface ExploreFlags {
   readonly seed: number;
   readonly jobs: number;
   readonly mode: EnvtestMode;
+  readonly kubernetesVersion: string | undefined;
   readonly rest: number;
   readonly settle: number;
   readonly wait: number;
@@ -65,6 +68,7 @@ export async function exploreOperator(request: ExploreFlags): Promise<number> {
     report = await explore({
       ...{ scenario, runs, seed, jobs, mode, replay, directory },
       ...{ restMs: request.rest, settleMs: request.settle, waitMs: request.wait },
+      features: featuresOf(resolveVersionSettings(request, printNote)),
       command: request.operator,
       allowCrashes: request.allowCrashes,
       keys: await createTestKeys(operatorUser),

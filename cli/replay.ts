@@ -28,7 +28,7 @@ export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise
   const currentScheduling = schedulerSettingsOf(spec);
   const request = {
     from: Math.max(given.from, 1),
-    gangs: currentScheduling.gangs,
+    features: currentScheduling.features,
     seed: given.seed ?? currentScheduling.seed,
     profiles: given.schedulerConfig === undefined
       ? currentScheduling.profiles

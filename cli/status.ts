@@ -1,5 +1,6 @@
 import type { Lease } from "../api/gen/types.ts";
 import { leases } from "../api/resources.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminClient } from "../cluster/host/access/mod.ts";
 import type { ComponentStatus } from "../cluster/host/supervisor/mod.ts";
@@ -42,6 +43,8 @@ export interface EtcdTls {
 /** The output of `status -o json`. Scripts rely on this shape. */
 export interface ClusterStatus {
   readonly name: string;
+  /** The version that this machine's components emulate, such as `v1.36.0`. */
+  readonly kubernetesVersion: string;
   readonly kubeconfig: string;
   readonly apiServer: string;
   /** The etcd v3 client endpoints, one per member. */
@@ -123,6 +126,7 @@ export async function statusJson(
   return {
     ...(problems.length === 0 ? {} : { problems }),
     name: spec.name,
+    kubernetesVersion: featuresOf(spec).gitVersion,
     kubeconfig: `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`,
     apiServer: balancerUrl(spec),
     etcd: etcdEndpoints(spec),
@@ -181,7 +185,8 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
 
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await queryStatus(spec.name, platform);
-  const supervisorRow = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };
+  const detail = `Kubernetes ${featuresOf(spec).gitVersion}`;
+  const supervisorRow = { name: "supervisor", role: "", restarts: 0, address: "", detail, ready: true };
   const components = [
     ...await withLeaders(spec, supervisor, platform),
     { ...supervisorRow, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },

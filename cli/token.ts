@@ -12,10 +12,10 @@ import {
   clusterInfoConfigMap,
   collectKeys,
   encryptKeys,
-  joinConfigMap,
   newToken,
   objectsForJoining,
   parseToken,
+  refreshJoinSettings,
   secretName,
   sharedKeyObjects,
   sharedSpec,
@@ -66,7 +66,7 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
     });
   }
   // The settings may have changed since the first token.
-  await client.patch(configMaps, joinConfigMap, "merge", { data: { cluster: JSON.stringify(sharedSpec(spec)) } });
+  await refreshJoinSettings(client, spec);
   const token = newToken((count) => platform.random.bytes(count));
   const expiresAtMs = ttlMs === 0 ? null : platform.clock.now() + ttlMs;
   const owner = await client.create(secrets, tokenSecret(token, { endsAt: expiresAtMs, description }));

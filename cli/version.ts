@@ -1,6 +1,7 @@
+import { featuresOf } from "../api/versions/mod.ts";
 import { queryStatus } from "../cluster/operations/control/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
-import { clusterNames } from "../cluster/directory/mod.ts";
+import { clusterNames, requireSpec } from "../cluster/directory/mod.ts";
 import { ownVersions, type Versions } from "../cluster/host/supervisor/mod.ts";
 import { print, table } from "./output.ts";
 
@@ -10,7 +11,9 @@ export async function version(output: "text" | "json"): Promise<void> {
   const clusters: ({ readonly name: string } & Partial<Versions>)[] = [];
   for (const name of await clusterNames()) {
     const status = await queryStatus(name, platform);
-    if (status !== null) clusters.push({ name, ...status.versions });
+    if (status === null) continue;
+    // The supervisor reports only its program's default version of Kubernetes.
+    clusters.push({ name, ...status.versions, kubernetes: featuresOf(await requireSpec(name)).gitVersion });
   }
   if (output === "json") return print(JSON.stringify({ client: ownVersions, clusters }, null, 2));
   const row = (name: string, { sauropod, kubernetes, deno }: Partial<Versions>) =>

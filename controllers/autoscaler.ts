@@ -1,6 +1,7 @@
 import type {
   Scale,
   V2CrossVersionObjectReference,
+  V2HorizontalPodAutoscaler,
   V2HorizontalPodAutoscalerSpec,
   V2MetricSpec,
 } from "../api/gen/types.ts";
@@ -8,6 +9,7 @@ import { quote } from "../api/go_text.ts";
 import { equalJson } from "../api/json_value.ts";
 import { matchesSelector, parseSelector, type Selector } from "../api/labels.ts";
 import { horizontalPodAutoscalers, pathOf, type ResourceInfo } from "../api/resources.ts";
+import { hasCondition } from "../api/conditions.ts";
 import { errorMessage } from "../base/errors.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { eventsFor, makeDecision } from "./core/action.ts";
@@ -92,11 +94,11 @@ export function autoscalerController(informers: Informers, client: RestClient, p
   /** Returns an error message or null. The patch tests the old count, since status updates change resourceVersion. */
   async function rescale({ info, scale }: Target, replicas: number): Promise<string | null> {
     const { name = "", namespace = "" } = scale.metadata ?? {};
-    const patch = [{ op: "test", path: "/spec/replicas", value: scale.spec?.replicas }, {
-      op: "replace",
-      path: "/spec/replicas",
-      value: replicas,
-    }];
+    // A Scale omits a count of zero, so the whole spec is tested and replaced.
+    const patch = [
+      { op: "test", path: "/spec", value: scale.spec ?? {} },
+      { op: "replace", path: "/spec", value: { replicas } },
+    ];
     return await client.patch(info, { name, namespace, subresource: "scale" }, "json", patch).then(
       () => null,
       errorMessage,
@@ -104,11 +106,12 @@ export function autoscalerController(informers: Informers, client: RestClient, p
   }
 
   async function runRound(
-    key: string,
+    autoscaler: Readonly<V2HorizontalPodAutoscaler>,
     spec: V2HorizontalPodAutoscalerSpec,
-    namespace: string,
     context: ReconcileContext,
   ): Promise<ScalingFindings> {
+    const [key, namespace] = [keyOf(autoscaler), autoscaler.metadata?.namespace ?? ""];
+    const { features } = context;
     const target = await targetOf(spec.scaleTargetRef, namespace);
     if ("problem" in target) {
       selectors.delete(key);
@@ -120,6 +123,8 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     const steady = histories.get(key);
     let round = planScaling(
       {
+        features,
+        hasScaledToZero: hasCondition(autoscaler, "ScaledToZero"),
         spec,
         namespace,
         replicas,
@@ -130,7 +135,8 @@ export function autoscalerController(informers: Informers, client: RestClient, p
       context.now,
     );
     if (round.rescale !== undefined && !context.signal.aborted) {
-      round = recordRescaleResult(round, await rescale(target, round.rescale.to), context.now);
+      const problem = await rescale(target, round.rescale.to);
+      round = recordRescaleResult(round, problem, context.now, features);
     }
     histories.set(key, shiftHistory(round.history, -context.steppedMs));
     return round;
@@ -160,9 +166,11 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     async sync(key, context) {
       const autoscaler = autoscalers.get(key);
       if (autoscaler?.spec === undefined) return forget(key);
-      const findings = await runRound(key, autoscaler.spec, autoscaler.metadata?.namespace ?? "", context);
+      const findings = await runRound(autoscaler, autoscaler.spec, context);
       try {
-        await context.execute(makeDecision(statusAndEventActions(autoscaler, findings, context.now), periodMs));
+        await context.execute(
+          makeDecision(statusAndEventActions(autoscaler, findings, context.now, context.features), periodMs),
+        );
       } catch (error) {
         // Do not retry early, which would start another round too soon. The next round writes the status.
         const event = eventsFor(horizontalPodAutoscalers, autoscaler)(

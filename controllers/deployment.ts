@@ -38,6 +38,7 @@ export function deploymentController(informers: Informers): Controller {
       const podsOf = (each: Readonly<ReplicaSet>): Readonly<Pod>[] =>
         pods.byIndex(index.controller, each.metadata?.uid ?? "");
       const decision = reconcileDeployment({
+        features: context.features,
         deployment,
         replicaSets: [...owned, ...replicaSets.byIndex(index.orphan, namespace)],
         pods: recreate ? owned.flatMap(podsOf) : [],

@@ -1,4 +1,3 @@
-import type { FeatureGate } from "../api/feature_gates.ts";
 import type {
   CertificateSigningRequest,
   ClusterRole,
@@ -11,6 +10,7 @@ import type {
   CustomResourceDefinition,
   DaemonSet,
   Deployment,
+  DeviceTaintRule,
   Endpoints,
   EndpointSlice,
   IPAddress,
@@ -49,6 +49,8 @@ import { allocatedClusterIps } from "../api/service_addresses.ts";
 import { verticalAutoscalers } from "../api/vertical_autoscalers.ts";
 import { snapshotGroup } from "../api/snapshots.ts";
 import { claimKeysOf, storageClassNameOf } from "../api/volume_binding.ts";
+import type { Features } from "../api/versions/mod.ts";
+import { servedResource, storedResources } from "../api/versions/apis.ts";
 import {
   createInformer,
   type Informer,
@@ -73,6 +75,8 @@ export { index };
 export interface Informers extends Readonly<ReturnType<typeof openInformers>> {
   /** All current informers. Those for custom resources are added and removed with their CRDs. */
   readonly all: readonly WatchedResource[];
+  /** The features of the cluster, which decide what is watched. */
+  readonly features: Features;
   onWatched(listener: (watched: WatchedResource) => void): void;
   /** Calls `listener` when a kind is deleted. Its objects may be gone without any deletion event. */
   onUndefined(listener: (watched: WatchedResource) => void): void;
@@ -127,30 +131,30 @@ const controllerIndexers = {
 };
 
 /** Kinds that no controller reads get metadata-only informers for the garbage collector, except for Events. */
-export function createInformers(client: RestClient, deps: InformerDeps, gates: readonly FeatureGate[] = []): Informers {
+export function createInformers(client: RestClient, deps: InformerDeps, features: Features): Informers {
   const all: WatchedResource[] = [];
   function addInformer<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
-    const informer = createInformer<T>(client, info, {
+    const served = servedResource(features, info);
+    const informer = createInformer<T>(client, served ?? info, {
       transform: withoutManagedFields,
       gatherMs: limits.watchBatchMs,
       ...options,
       indexers: { ...commonIndexers, ...options.indexers },
     }, deps);
+    // The informer of a resource that this version lacks is never started, and so stays empty.
+    if (served === null) return informer;
     // The cast is safe because these informers are read only through fields common to all objects.
-    all.push({ info, informer: informer as unknown as Informer<KubeObject> });
+    all.push({ info: served, informer: informer as unknown as Informer<KubeObject> });
     return informer;
   }
-  const informers = openInformers(addInformer, gates);
+  const informers = openInformers(addInformer, features);
   // A new leader waits only for these. The metadata-only informers may sync while it runs.
   const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
   const onlyMetadata = { transform: ({ metadata }: KubeObject) => metadataOnlyObject(metadata) };
   const read = new Set(all.map(({ info }) => info));
-  for (const info of resources.preferred) {
+  for (const info of storedResources(features)) {
     // Skip Events, which are numerous and take no part in ownership (upstream's DefaultIgnoredResources).
     if (info.kind !== "Event" && !read.has(info)) addInformer<KubeObject>(info, onlyMetadata);
-  }
-  if (gates.includes("GenericWorkload")) {
-    for (const info of [resources.podGroups, resources.workloads]) addInformer<KubeObject>(info, onlyMetadata);
   }
   const snapshotOptions = {
     transform: withoutManagedFields,
@@ -173,6 +177,7 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
   );
   return {
     ...informers,
+    features,
     get all() {
       return [...all, ...custom.watched()];
     },
@@ -192,7 +197,8 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
 
 type Inform = <T extends KubeObject>(info: ResourceInfo, options?: InformerOptions<T>) => Informer<T>;
 
-function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
+function openInformers(inform: Inform, features: Features) {
+  const isServed = (info: ResourceInfo) => servedResource(features, info) !== null;
   return {
     certificateSigningRequests: inform<CertificateSigningRequest>(resources.certificateSigningRequests),
     clusterRoles: inform<ClusterRole>(resources.clusterRoles),
@@ -207,6 +213,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     }),
     daemonSets: inform<DaemonSet>(resources.daemonSets),
     deployments: inform<Deployment>(resources.deployments),
+    deviceTaintRules: inform<DeviceTaintRule>(resources.deviceTaintRules),
     endpoints: inform<Endpoints>(resources.endpoints),
     endpointSlices: inform<EndpointSlice>(resources.endpointSlices, {
       indexers: {
@@ -281,13 +288,13 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     serviceCidrs: inform<ServiceCIDR>(resources.serviceCidrs),
     statefulSets: inform<StatefulSet>(resources.statefulSets),
     storageClasses: inform<StorageClass>(resources.storageClasses),
-    trustBundles: gates.some((gate) => gate.startsWith("ClusterTrustBundle"))
+    trustBundles: isServed(resources.clusterTrustBundles)
       ? inform<V1beta1ClusterTrustBundle>(resources.clusterTrustBundles)
       : undefined,
-    podCertificateRequests: gates.includes("PodCertificateRequest")
+    podCertificateRequests: isServed(resources.podCertificateRequests)
       ? inform<V1beta1PodCertificateRequest>(resources.podCertificateRequests)
       : undefined,
-    storageMigrations: gates.includes("StorageVersionMigrator")
+    storageMigrations: isServed(resources.storageVersionMigrations)
       ? inform<V1beta1StorageVersionMigration>(resources.storageVersionMigrations)
       : undefined,
     volumeAttachments: inform<VolumeAttachment>(resources.volumeAttachments, { indexers: storageIndexers.attachments }),

@@ -61,6 +61,7 @@ export function jobController(informers: Informers): Controller {
       const job = jobs.get(key);
       if (job === undefined) return;
       const decision = reconcileJob({
+        features: context.features,
         job,
         pods: claimableChildren(pods, job),
         backoff: backoffs.get(key) ?? noFailures,

@@ -1,5 +1,5 @@
 import { isControllerEnabled } from "../api/controller_names.ts";
-import type { FeatureGate } from "../api/feature_gates.ts";
+import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import type { Component, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
 import { accountTokenController } from "./account_tokens.ts";
@@ -10,6 +10,7 @@ import { clusterRoleAggregationController } from "./cluster_role_aggregation.ts"
 import { cronJobController } from "./cron_job.ts";
 import { daemonSetController } from "./daemon_set.ts";
 import { deploymentController } from "./deployment.ts";
+import { deviceTaintRuleController } from "./device_taint_rules.ts";
 import { disruptionController, staleDisruptionController } from "./disruption.ts";
 import { endpointsController } from "./endpoints.ts";
 import { endpointSliceMirroringController } from "./endpoint_slice_mirroring.ts";
@@ -87,7 +88,8 @@ export interface ControllerManagerConfig extends StorageConfig {
   readonly loadBalancerCidr?: string;
   /** Enables pod CIDR allocation for Nodes that have none. */
   readonly nodeRanges?: NodeCidrConfig;
-  readonly featureGates?: readonly FeatureGate[] | undefined;
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   /** Called with "leader" or "standby" when the role changes. */
   readonly onRole?: (role: string) => void;
 }
@@ -111,7 +113,8 @@ export const controllerManagerLease = { namespace: "kube-system", name: "kube-co
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
   const { client, platform } = deps;
   const { clock, timers, random, log, metrics } = platform;
-  const informers = createInformers(client, { clock, timers, random, log }, config.featureGates);
+  const { features = defaultFeatures } = config;
+  const informers = createInformers(client, { clock, timers, random, log }, features);
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
   const storage = storageControllers(informers, client, config);
   const recorders = new Map<string, EventRecorder>();
@@ -121,7 +124,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   // A standby also tracks clock steps, because as leader it will evaluate timestamps from before its election.
   const steps = new ClockSteps(clock);
   const stepWatch = steps.watch(timers);
-  const runnerDeps = { steps, client, informers, clock, timers, log, metrics, recorderOf };
+  const runnerDeps = { features, steps, client, informers, clock, timers, log, metrics, recorderOf };
   const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
     .flatMap(([source, controllers]) =>
       controllers.flatMap((each) =>
@@ -217,6 +220,7 @@ function controllersBySource(
     "endpoint-controller": [endpointsController(informers)],
     "controllermanager": [disruptionController(informers, client), staleDisruptionController(informers)],
     "resource_claim": [claimTemplateController(informers), resourceClaimController(informers, client)],
+    "device-taint-eviction-controller": [deviceTaintRuleController(informers)],
     "ephemeral_volume": [ephemeralVolumeController(informers)],
     "kube-controller-manager": [
       nodeMetadataController(informers),

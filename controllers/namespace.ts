@@ -2,14 +2,9 @@ import { errorMessage } from "../base/errors.ts";
 import { preferredVersionInfo } from "../api/custom_resources.ts";
 import type { CustomResourceDefinition, Namespace } from "../api/gen/types.ts";
 import { isBeingDeleted, type KubeObject } from "../api/meta.ts";
-import {
-  customResourceDefinitions,
-  namespaces as namespacesInfo,
-  pods,
-  preferred,
-  type ResourceInfo,
-} from "../api/resources.ts";
+import { customResourceDefinitions, namespaces as namespacesInfo, pods, type ResourceInfo } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
+import { storedResources } from "../api/versions/apis.ts";
 import { ApiError, isNotFound, keyOf, nullIfNotFound, type RestClient } from "../client/mod.ts";
 import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { discoverExtensionResources } from "./extension_resources.ts";
@@ -114,9 +109,8 @@ export function namespaceController(informers: Informers, client: RestClient, de
       if (leftovers.remaining.size === 0 && leftovers.failures.length === 0) {
         const extensions = await discoverExtensionResources(client);
         unavailableGroups = extensions.silent;
-        const others = [...preferred, ...await customResources(), ...extensions.resources].filter((info) =>
-          info.namespaced && info !== pods
-        );
+        const others = [...storedResources(context.features), ...await customResources(), ...extensions.resources]
+          .filter((info) => info.namespaced && info !== pods);
         await Promise.all(others.map((info) => empty(info, key, leftovers)));
       }
       if (context.signal.aborted) return;

@@ -56,6 +56,7 @@ function replicasController<T extends KubeObject>(
       const { uid = "", namespace = "" } = replicaSet.metadata ?? {};
       const owned = pods.byIndex(index.controller, uid);
       const view: ReplicaSetView = {
+        features: context.features,
         replicaSet,
         info,
         pods: [...owned, ...pods.byIndex(index.orphan, namespace)],

@@ -36,6 +36,7 @@ export function claimTemplateController({ pods, resourceClaims, resourceClaimTem
       if (pod === undefined) return;
       const { namespace, uid = "" } = pod.metadata ?? {};
       await context.execute(reconcilePodClaims({
+        features: context.features,
         pod,
         owned: resourceClaims.byIndex(index.owner, uid).filter(({ metadata }) => metadata?.namespace === namespace),
         claimNamed: (name) => resourceClaims.get(`${namespace}/${name}`),
@@ -46,7 +47,7 @@ export function claimTemplateController({ pods, resourceClaims, resourceClaimTem
 }
 
 export function resourceClaimController(
-  { pods, resourceClaims, resourceSlices }: Informers,
+  { deviceTaintRules, pods, resourceClaims, resourceSlices }: Informers,
   client: RestClient,
 ): Controller {
   return {
@@ -57,6 +58,7 @@ export function resourceClaimController(
     subscribe(enqueue) {
       const enqueueClaim = (claim: Readonly<ResourceV1ResourceClaim>) => enqueue(keyOf(claim));
       onAnyChange(resourceClaims, enqueueClaim);
+      onAnyChange(deviceTaintRules, () => resourceClaims.list().forEach(enqueueClaim));
       onAnyChange(
         pods,
         ({ metadata }) => resourceClaims.byIndex(index.user, metadata?.uid ?? "").forEach(enqueueClaim),
@@ -86,7 +88,7 @@ export function resourceClaimController(
         evictForTaints(
           claim,
           [...users.values()],
-          (pool) => resourceSlices.byIndex(index.pool, pool),
+          { slicesOf: (pool) => resourceSlices.byIndex(index.pool, pool), rules: deviceTaintRules.list() },
           context.now,
           context.rebase,
         ),

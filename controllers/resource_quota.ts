@@ -1,7 +1,8 @@
 import { equalJson } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { countsTowardQuota, usageOf } from "../api/quota.ts";
-import { persistentVolumeClaims, pods, preferred, type ResourceInfo, services } from "../api/resources.ts";
+import { persistentVolumeClaims, pods, type ResourceInfo, services } from "../api/resources.ts";
+import { storedResources } from "../api/versions/apis.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileQuota } from "./core/resource_quota.ts";
 import { index, type Informers } from "./informers.ts";
@@ -16,6 +17,7 @@ import type { Controller } from "./runner.ts";
  */
 export function resourceQuotaController(informers: Informers, client: RestClient): Controller {
   const { resourceQuotas } = informers;
+  const builtIn = storedResources(informers.features);
   const informerOf = (info: ResourceInfo) => informers.all.find((each) => each.info === info)?.informer;
 
   async function objectsOf(info: ResourceInfo, namespace: string): Promise<readonly Readonly<KubeObject>[]> {
@@ -63,7 +65,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       const namespace = quota.metadata?.namespace ?? "";
       // Include custom resources once their informers have synced.
       const listed = informers.all.filter(({ informer }) => informer.hasSynced).map(({ info }) => info);
-      const kinds = [...new Set([...preferred, ...listed])]
+      const kinds = [...new Set([...builtIn, ...listed])]
         .filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
       const recount = async () => {
         const counted = await Promise.all(

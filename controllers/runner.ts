@@ -13,17 +13,20 @@ import {
   stackOf,
   type WorkQueue,
 } from "../client/mod.ts";
-import type { Decision } from "./core/action.ts";
+import type { Action, Decision } from "./core/action.ts";
 import { ActionError, executeActions, markOutcomeUnknown } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { waitForInformers } from "./look_up.ts";
 import { PendingWrites } from "./own_writes.ts";
 import { type ClockJumpCorrection } from "../api/time.ts";
+import type { Features } from "../api/versions/mod.ts";
+import { servedResource } from "../api/versions/apis.ts";
 
 export type Enqueue = (key: string, afterMs?: number) => void;
 
 export interface ReconcileContext {
+  readonly features: Features;
   /** Aborts when leadership is lost, after which no write is allowed. */
   readonly signal: AbortSignal;
   /** Milliseconds since the epoch, for timestamps. */
@@ -55,6 +58,7 @@ export interface Controller {
 
 export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log" | "metrics"> {
   readonly client: RestClient;
+  readonly features: Features;
   readonly steps: ClockSteps;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
@@ -113,6 +117,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         });
         const object = controller.objects?.get(key);
         await controller.sync(key, {
+          features: deps.features,
           signal: leadership,
           steppedMs: deps.steps.totalMs(),
           now: deps.clock.now(),
@@ -121,7 +126,8 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
             const { requeueAfterMs } = decision;
             if (requeueAfterMs !== undefined) workQueue.addAfter(key, wakeDelay(requeueAfterMs));
             try {
-              await executeActions(writer, decision.actions, writes, executeDeps, leadership);
+              const actions = decision.actions.map((action) => atServedVersion(action, deps.features));
+              await executeActions(writer, actions, writes, executeDeps, leadership);
             } catch (error) {
               // A conflict also means that the informer is stale, so it must catch up before the next key is synced.
               if (serial && error instanceof ActionError) markOutcomeUnknown(writer, error.action, writes, executeDeps);
@@ -137,6 +143,13 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
       }, log);
     },
   };
+}
+
+/** Reconcilers name one version of a resource, and the cluster may serve it at another. */
+function atServedVersion(action: Action, features: Features): Action {
+  if (action.kind === "announce" || action.info.group === "") return action;
+  const info = servedResource(features, action.info) ?? action.info;
+  return info === action.info ? action : { ...action, info };
 }
 
 /** Rounds up, as a fraction would not advance a virtual clock. A past or NaN deadline waits, to avoid a busy loop. */

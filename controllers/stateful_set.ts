@@ -23,6 +23,7 @@ export function statefulSetController(informers: Informers): Controller {
     async reconcile(statefulSet, context) {
       const { namespace = "" } = statefulSet.metadata ?? {};
       await context.execute(reconcileStatefulSet({
+        features: context.features,
         statefulSet,
         pods: claimableChildren(pods, statefulSet),
         ...revisionsViewOf(informers, statefulSet),

@@ -3,11 +3,18 @@ import { compareStrings } from "../api/go_text.ts";
 import { isBeingDeleted, type KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
 import { bindingAnnotations, claimKeysOf, defaultClassAnnotations, storageClassNameOf } from "../api/volume_binding.ts";
+import { isPodTerminal } from "../api/pods.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
 import { reconcileVolume } from "./core/volume.ts";
 import { reconcileClaim } from "./core/volume_claim.ts";
-import { attributesClassesOf, protectAttributesClass, protectClaim, protectVolume } from "./core/volume_protection.ts";
+import {
+  attributesClassesOf,
+  protectAttributesClass,
+  protectClaim,
+  protectVolume,
+  reportClaimUse,
+} from "./core/volume_protection.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { getLiveObject, waitForInformers } from "./look_up.ts";
@@ -95,7 +102,11 @@ export function volumeController(
   });
 }
 
-export function claimProtection({ persistentVolumeClaims: claims, pods }: Informers, client: RestClient): Controller {
+export function claimProtection(
+  { persistentVolumeClaims: claims, pods, features }: Informers,
+  client: RestClient,
+): Controller {
+  const reportsUse = features.has("PersistentVolumeClaimUnusedSinceTime");
   // As upstream, an unscheduled pod does not use a claim, since it cannot start with one that is being deleted.
   const uses = (key: string) => (pod: Readonly<Pod>) =>
     (pod.spec?.nodeName ?? "") !== "" && claimKeysOf(pod).includes(key);
@@ -111,12 +122,17 @@ export function claimProtection({ persistentVolumeClaims: claims, pods }: Inform
     queueName: "pvcprotection",
     subscribe(enqueue) {
       const wakeFor = (pod: Readonly<Pod>) => claimKeysOf(pod).forEach((key) => enqueue(key));
-      pods.subscribe({ deleted: wakeFor });
+      if (reportsUse) onAnyChange(pods, wakeFor);
+      else pods.subscribe({ deleted: wakeFor });
     },
     async reconcile(claim, context, key) {
-      await context.execute(
-        protectClaim(claim, isBeingDeleted(claim) && await isUsed(key, claim.metadata?.namespace ?? "")),
+      const protection = protectClaim(
+        claim,
+        isBeingDeleted(claim) && await isUsed(key, claim.metadata?.namespace ?? ""),
       );
+      if (protection.actions.length > 0 || !reportsUse) return await context.execute(protection);
+      const isNamed = pods.byIndex(index.claim, key).some((pod) => !isPodTerminal(pod));
+      await context.execute(reportClaimUse(claim, isNamed, context.now));
     },
   });
 }

@@ -15,9 +15,9 @@ export async function checkHealth(
   address: string,
   service: string,
   timeoutMs: number,
-  deps: { readonly dial: DialHttp2; readonly timers: Timers },
+  deps: { readonly dial: DialHttp2; readonly timers: Timers; readonly userAgent: string },
 ): Promise<string | null> {
-  const client = new GrpcClient({ address: `tcp:${address}`, metadata: [["user-agent", "kube-probe/1.36"]] }, deps);
+  const client = new GrpcClient({ address: `tcp:${address}`, metadata: [["user-agent", deps.userAgent]] }, deps);
   try {
     const status = statusIn(await client.unary(path, requestFor(service), timeoutMs));
     return status === 1

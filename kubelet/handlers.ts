@@ -1,4 +1,5 @@
 import type { Container, LifecycleHandler, Probe } from "../api/gen/types.ts";
+import type { Features } from "../api/versions/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { abortAfter } from "../platform/async/mod.ts";
 import type { DialHttp2 } from "../platform/grpc/mod.ts";
@@ -9,6 +10,7 @@ import * as limits from "./limits.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 
 export interface HandlerDeps {
+  readonly features: Features;
   readonly timers: Timers;
   readonly streams: Streams;
   readonly runtime: ContainerRuntime;
@@ -37,7 +39,13 @@ export async function runProbe(
 ): Promise<HandlerResult> {
   return await withTimeout({ timeoutMs }, deps.timers, async (signal) => {
     if (probe.httpGet !== undefined) {
-      const response = await sendGet(probe.httpGet, target, "kube-probe", deps.callHttps, signal);
+      const response = await sendGet(
+        probe.httpGet,
+        target,
+        `kube-probe/${deps.features.version}`,
+        deps.callHttps,
+        signal,
+      );
       await response.body?.cancel();
       const ok = response.status >= 200 && response.status < 400;
       return { ok, output: ok ? "" : `HTTP probe failed with statuscode: ${response.status}` };
@@ -56,6 +64,7 @@ export async function runProbe(
       const problem = await checkHealth(`${target.podIP}:${port}`, service, timeoutMs, {
         dial: deps.dialHttp2,
         timers: deps.timers,
+        userAgent: `kube-probe/${deps.features.version}`,
       });
       return { ok: problem === null, output: problem ?? "" };
     }
@@ -74,7 +83,8 @@ export async function runHook(
   return await withTimeout(until, deps.timers, async (signal) => {
     if (hook.sleep !== undefined) await deps.timers.sleep(hook.sleep.seconds * 1000, signal);
     else if (hook.httpGet !== undefined) {
-      await (await sendGet(hook.httpGet, target, "kube-lifecycle", deps.callHttps, signal)).body?.cancel();
+      await (await sendGet(hook.httpGet, target, `kube-lifecycle/${deps.features.version}`, deps.callHttps, signal))
+        .body?.cancel();
     } else if (hook.exec !== undefined) return await exec(hook.exec.command ?? [], target, signal, deps.runtime);
     else return { ok: false, output: "invalid handler: no exec, httpGet or sleep" };
     return { ok: true, output: "" };

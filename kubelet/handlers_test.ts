@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8 } from "../base/bytes.ts";
 import type { HTTPHeader } from "../api/gen/types.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import { callHttps, createDenoPlatform, http2 } from "../platform/deno/mod.ts";
 import { createTestAuthority } from "../platform/deno/test_certificates.ts";
 import { grpcHandler, type GrpcMethod } from "../platform/grpc/mod.ts";
@@ -10,7 +11,14 @@ import { HollowRuntime } from "./runtime/hollow.ts";
 const platform = createDenoPlatform({ component: "test", logLevel: "error" });
 const { timers, network } = platform;
 const runtime = new HollowRuntime({ podCidr: "127.0.9.0/24", nodeAddress: "127.0.0.1", startDelayMs: 0 }, platform);
-const deps: HandlerDeps = { timers, streams: network.streams, runtime, callHttps, dialHttp2: http2.dial };
+const deps: HandlerDeps = {
+  features: featuresOf({ kubernetesVersion: "1.34" }),
+  timers,
+  streams: network.streams,
+  runtime,
+  callHttps,
+  dialHttp2: http2.dial,
+};
 
 interface Seen {
   readonly path: string;
@@ -82,7 +90,7 @@ Deno.test("runProbe() asks the virtual host that the probe names, as kube-probe"
     assert.deepEqual(first, { ok: true, output: "" });
     await probe("/", [{ name: "User-Agent", value: "mine" }]);
     const headers = seen.map((each) => ["host", "x-one", "user-agent", "accept"].map((name) => each.headers.get(name)));
-    assert.deepEqual(headers[0], ["shop.example", "1", "kube-probe/1.36", "*/*"]);
+    assert.deepEqual(headers[0], ["shop.example", "1", "kube-probe/1.34", "*/*"]);
     assert.equal(headers[1]?.[2], "mine");
     assert.equal(seen[0]?.path, "/healthz");
   }));

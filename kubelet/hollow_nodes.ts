@@ -2,11 +2,12 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Node } from "../api/gen/types.ts";
 import { nodes, pods } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
+import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { createDelegatedAuth, createInformer } from "../client/mod.ts";
 import { mapLimit } from "../platform/async/mod.ts";
 import type { Component, TlsIdentity } from "../platform/mod.ts";
 import { parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
-import { allocatableOf, readHostFacts } from "./host_facts.ts";
+import { allocatableOf, nodeVersions, readHostFacts } from "./host_facts.ts";
 import {
   defaultAllowedPeers,
   type KubeletDeps,
@@ -23,6 +24,8 @@ import { createKubeletHandler } from "./server/server.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 
 export interface HollowNodesConfig {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly count: number;
   /** Nodes are named PREFIX-1, PREFIX-2 and so on. */
   readonly prefix: string;
@@ -58,6 +61,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
   let stopped = false;
   const agents = new Map<string, NodeAgent>();
   const { client, network, clock, timers, metrics } = deps;
+  const { features = defaultFeatures } = config;
 
   async function start(): Promise<void> {
     const podInformer = createInformer<PodObject>(client, pods, {
@@ -106,6 +110,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       agents.set(
         name,
         new NodeAgent({
+          features,
           node: {
             name,
             address: config.address,
@@ -115,7 +120,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
             podCidr,
             isDualStack: config.isDualStack,
-            info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
+            info: { ...facts.info, ...nodeVersions(features, runtime) },
           },
           statusManager: {
             ...statusTimersOf(config.timers),

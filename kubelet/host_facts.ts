@@ -1,6 +1,6 @@
-import { kubernetesVersion } from "../api/version.ts";
 import type { NodeSystemInfo } from "../api/gen/types.ts";
 import { formatQuantity, parseInteger, parseMilli, quantityFromInteger } from "../api/quantity.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type { Disk } from "../platform/mod.ts";
 import { type Threshold, thresholdAmount } from "./core/eviction/thresholds.ts";
 import { type NodeSize, quantitiesOf } from "./core/node_size.ts";
@@ -8,7 +8,7 @@ import { listIfPresent, readTextOrEmpty } from "./files.ts";
 
 export interface HostFacts {
   readonly capacity: Readonly<Record<string, string>>;
-  readonly info: Omit<NodeSystemInfo, "containerRuntimeVersion">;
+  readonly info: Omit<NodeSystemInfo, "containerRuntimeVersion" | "kubeletVersion" | "kubeProxyVersion">;
 }
 
 /** The machine's size and architecture, for hosts without /proc. */
@@ -52,14 +52,24 @@ export async function readHostFacts(disk: Disk, storage: string, fallback = defa
       architecture: isArm ? "arm64" : "amd64",
       bootID: bootId,
       kernelVersion: kernel,
-      kubeProxyVersion: kubernetesVersion,
-      kubeletVersion: kubernetesVersion,
       machineID: machineId,
       operatingSystem: "linux",
       osImage: /^PRETTY_NAME="?([^"\n]*)"?/m.exec(release)?.[1] ?? "Linux",
       systemUUID: machineId,
     },
   };
+}
+
+/** Returns the versions that a Node reports. */
+export function nodeVersions({ gitVersion }: Features, runtime: { readonly name: string; readonly version: string }) {
+  const containerRuntimeVersion = `${runtime.name}://${runtime.version}`;
+  return { containerRuntimeVersion, kubeletVersion: gitVersion, kubeProxyVersion: gitVersion };
+}
+
+/** Returns the field that says whether a node is rootless, in the versions that have it. */
+export function userNamespaceInfo(features: Features, isRootless: boolean): Partial<NodeSystemInfo> {
+  const isReported = features.has("nodesReportUserNamespace") && features.has("KubeletInUserNamespace");
+  return isReported ? { runningInUserNamespace: isRootless } : {};
 }
 
 /** Returns the huge page capacity for each page size, including sizes with no pages. */

@@ -86,7 +86,7 @@ function headersOf(
     if (name.toLowerCase() === "host") host = value;
     else probeHeaders.push([name.toLowerCase(), value]);
   }
-  const defaults = [["user-agent", `${agent}/1.36`], ["accept", "*/*"]] as const;
+  const defaults = [["user-agent", agent], ["accept", "*/*"]] as const;
   const missing = defaults.filter(([name]) => !probeHeaders.some(([own]) => own === name));
   return {
     host,

@@ -2,6 +2,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Node, Pod, Service, Taint } from "../api/gen/types.ts";
 import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
+import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import { configzOf } from "./configz.ts";
@@ -16,7 +17,7 @@ import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import { measureStorage } from "./eviction/pod_storage.ts";
 import { defaultPidsLimit, readSignals } from "./eviction/signals.ts";
 import type { HandlerDeps } from "./handlers.ts";
-import { allocatableOf, type MachineFacts, readHostFacts } from "./host_facts.ts";
+import { allocatableOf, type MachineFacts, nodeVersions, readHostFacts, userNamespaceInfo } from "./host_facts.ts";
 import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
@@ -54,6 +55,8 @@ export interface KubeletTimers {
 }
 
 export interface KubeletConfig extends RuntimeConfig {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   /** The port of the server, which listens on the node's InternalIP; 0 picks a free one. */
   readonly port: number;
   /** The node's server certificate. `ca` verifies client certificates. */
@@ -80,6 +83,8 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly seccompDefault?: boolean | undefined;
   /** Whether only one UID is mapped (rootless without subordinate IDs), so that volumes are never chowned. */
   readonly hasOneUser?: boolean;
+  /** Whether the kubelet runs in a user namespace. */
+  readonly isRootless?: boolean;
   /** Whether hostPath volumes resolve under `root/` in the kubelet's directory instead of the host's `/`. */
   readonly hasOwnRoot?: boolean;
   /** The host directories and files that appear under the node's own root (see `hasOwnRoot`). */
@@ -134,12 +139,14 @@ export function startKubelet(config: KubeletConfig, deps: KubeletDeps): Componen
 class Kubelet {
   readonly #config: KubeletConfig;
   readonly #deps: KubeletDeps;
+  readonly #features: Features;
   readonly #closers: (() => void | Promise<void>)[] = [];
   #stopped = false;
 
   constructor(config: KubeletConfig, deps: KubeletDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#features = config.features ?? defaultFeatures;
   }
 
   async start(): Promise<void> {
@@ -167,7 +174,7 @@ class Kubelet {
     const warn = (pod: Readonly<Pod>, reason: string, text: string) =>
       agents[0]?.recordEvent(pod, "Warning", reason, text);
     const podCertificates = certificates &&
-      new PodCertificates({ client, clock, timers, certificates, warn });
+      new PodCertificates({ client, clock, timers, certificates, warn, features: this.#features });
     const nodeRoot = this.#config.hasOwnRoot === true
       ? await openNodeRoot(disk, `${dataDirectory}/root`, this.#config)
       : undefined;
@@ -186,6 +193,7 @@ class Kubelet {
         podCertificates,
         warn,
         volumeMetrics,
+        features: this.#features,
         ...roots,
       })
       : createSimulatedVolumes(client);
@@ -235,6 +243,7 @@ class Kubelet {
     });
     this.#closers.push(() => server.close());
     const agent = new NodeAgent({
+      features: this.#features,
       node: await this.#describe(runtime, Number(new URL(server.url).port || 443)),
       statusManager: {
         ...statusTimersOf(this.#config.timers),
@@ -302,7 +311,7 @@ class Kubelet {
     const { timers, network: { streams }, probes } = this.#deps;
     if (!runtime.reachable) return null;
     if (probes === undefined) throw new TypeError(`the ${runtime.name} runtime needs a way to probe pods`);
-    return { timers, streams, runtime, ...probes };
+    return { timers, streams, runtime, features: this.#features, ...probes };
   }
 
   async #describe(runtime: ContainerRuntime, port: number): Promise<NodeDescription> {
@@ -325,7 +334,11 @@ class Kubelet {
       allocatable: allocatableOf(capacity, thresholds, this.#config.reserved),
       podCidr,
       taints,
-      info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
+      info: {
+        ...facts.info,
+        ...nodeVersions(this.#features, runtime),
+        ...userNamespaceInfo(this.#features, this.#config.isRootless === true),
+      },
     };
   }
 
@@ -343,7 +356,7 @@ class Kubelet {
     const { manifestsDirectory: directory, nodeName } = this.#config;
     if (directory === undefined) return;
     const { log } = this.#deps;
-    const manifests = new ManifestWatcher({ directory, nodeName }, {
+    const manifests = new ManifestWatcher({ directory, nodeName, features: this.#features }, {
       ...this.#deps,
       onPods: (pods) => agent.staticPodsChanged(pods),
       onRefused(path, reason) {

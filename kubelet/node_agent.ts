@@ -3,6 +3,7 @@ import type { Node, Pod, Service } from "../api/gen/types.ts";
 import { nodes, pods } from "../api/resources.ts";
 import { isMirrorPod, isPodTerminal } from "../api/pods.ts";
 import { parseInteger } from "../api/quantity.ts";
+import type { Features } from "../api/versions/mod.ts";
 import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
 import { Semaphore } from "../platform/async/mod.ts";
 import type { DiskSpace, Platform } from "../platform/mod.ts";
@@ -38,6 +39,7 @@ import { ClockSteps } from "../platform/clock_steps.ts";
 export type PodObject = Pod & KubeObject;
 
 export interface NodeAgentConfig extends SeccompSettings {
+  readonly features: Features;
   readonly node: NodeDescription;
   readonly statusManager: NodeStatusTimers;
   /** The size of the Event series cache and queue, which is reduced when many agents share a process. */
@@ -103,6 +105,7 @@ export class NodeAgent {
     }, config.eventSeries);
     const steps = new ClockSteps(clock);
     this.#context = {
+      features: config.features,
       nodeName: node.name,
       hostIP: node.address,
       isDualStack: node.isDualStack,

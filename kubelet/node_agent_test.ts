@@ -1,6 +1,7 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { PodStatus } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { defaultFeatures } from "../api/versions/mod.ts";
 import type { RestClient } from "../client/mod.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import { timingsOf } from "./kubelet.ts";
@@ -38,6 +39,7 @@ function setUp() {
   const capacity = { cpu: "4", memory: "4Gi", pods: "110" };
   const info = {} as ConstructorParameters<typeof NodeAgent>[0]["node"]["info"];
   const agent: NodeAgent = new NodeAgent({
+    features: defaultFeatures,
     node: {
       name: "node",
       address: "10.1.0.1",

@@ -1,4 +1,5 @@
 import type { Container, Pod, Service } from "../api/gen/types.ts";
+import type { Features } from "../api/versions/mod.ts";
 import type { EventRecorder, RestClient } from "../client/mod.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
@@ -14,6 +15,7 @@ import type { ClockSteps } from "../platform/clock_steps.ts";
 
 /** The dependencies that all pods of one node share. */
 export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
+  readonly features: Features;
   readonly steps: ClockSteps;
   readonly nodeName: string;
   readonly hostIP: string;

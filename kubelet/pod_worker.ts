@@ -210,6 +210,7 @@ export class PodWorker {
       gone: this.#isDeleted,
       observed: this.#observed,
       probes: this.#prober.results(),
+      features: this.#node.features,
       node: { hostIP, isDualStack, runtimeName: runtime.name },
       timings,
       refuseResize: () => this.#node.refuseResize(this.#pod),

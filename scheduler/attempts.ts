@@ -1,3 +1,4 @@
+import type { Features } from "../api/versions/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { must } from "../base/assert.ts";
 import { isConflict, isNotFound, isUnexpected, stackOf } from "../client/mod.ts";
@@ -21,6 +22,7 @@ import type { Sources } from "./sources.ts";
 import type { SchedulerConfig, SchedulerDeps } from "./types.ts";
 
 export interface AttemptRunnerDeps extends SchedulerDeps {
+  readonly features: Features;
   readonly queue: SchedulingQueue;
   readonly view: ClusterView;
   readonly groups: Sources["groups"];

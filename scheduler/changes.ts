@@ -36,6 +36,7 @@ export function watchChanges(
   const freed = () => apply((now) => queue.wakeFor({ kind: "DeviceChange" }, now));
   onAny(devices.classes, freed);
   onAny(devices.slices, freed);
+  onAny(devices.taintRules, freed);
   devices.claims.subscribe({
     updated: (old, { status }) => old.status?.allocation !== undefined && status?.allocation === undefined && freed(),
     deleted: ({ status }) => status?.allocation !== undefined && freed(),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Device, DeviceClaim, ExactDeviceRequest } from "../api/gen/types.ts";
-import { deviceClasses, resourceClaims, resourceSlices } from "../api/resources.ts";
+import { deviceClasses, deviceTaintRules, resourceClaims, resourceSlices } from "../api/resources.ts";
+import { defaultFeatures, featuresOf } from "../api/versions/mod.ts";
 import type { Claim } from "./core/devices/inventory.ts";
 import { setUp } from "./test_cluster.ts";
 
@@ -12,7 +13,7 @@ function asking(more: Partial<ExactDeviceRequest> = {}): DeviceClaim {
   return { requests: [{ name: "r", exactly: { deviceClassName: "gpu", ...more } }] };
 }
 
-async function withDevices(byNode: Record<string, Device[]>) {
+async function withDevices(byNode: Record<string, Device[]>, features = defaultFeatures) {
   const it = setUp();
   const { client } = it.api;
   await client.create(deviceClasses, {
@@ -26,7 +27,7 @@ async function withDevices(byNode: Record<string, Device[]>) {
       spec: { driver, nodeName: name, pool: { name, generation: 1, resourceSliceCount: 1 }, devices },
     });
   }
-  const scheduler = it.start();
+  const scheduler = it.start("a", { features });
   const claim = (name: string) => client.get<Claim>(resourceClaims, name, "default");
   return {
     ...it,
@@ -117,4 +118,22 @@ Deno.test("slices that the API took and that lack fields do not keep a claim fro
   await it.ask("a", asking({ capacity: { requests: { m: "2" } } }));
   await it.settle();
   assert.equal(await it.devicesOf("a"), "good");
+});
+
+Deno.test("a DeviceTaintRule keeps claims from the devices that it selects, until it is deleted", async () => {
+  await using it = await withDevices(
+    { n1: [{ name: "d1" }, { name: "d2" }] },
+    featuresOf({ kubernetesVersion: "1.37" }),
+  );
+  const spec = { deviceSelector: { driver, device: "d1" }, taint: { key: "hot", effect: "NoSchedule" } };
+  await it.api.client.create(deviceTaintRules, { metadata: { name: "rule" }, spec });
+  await it.settle();
+  await it.ask("a");
+  await it.ask("b");
+  await it.settle();
+  const allocated = async () => (await Promise.all(["a", "b"].map(it.devicesOf))).sort();
+  assert.deepEqual(await allocated(), ["d2", undefined]);
+  await it.api.client.delete(deviceTaintRules, "rule");
+  await it.settle();
+  assert.deepEqual(await allocated(), ["d1", "d2"]);
 });

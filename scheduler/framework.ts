@@ -1,5 +1,6 @@
 import { errorMessage } from "../base/errors.ts";
 import { pods } from "../api/resources.ts";
+import type { Features } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { createEventRecorder, type EventRecorder, referenceTo } from "../client/mod.ts";
 import { deviceBinder } from "./binding/devices.ts";
@@ -18,6 +19,7 @@ import type { Sources } from "./sources.ts";
 import type { SchedulerDeps } from "./types.ts";
 
 export interface FrameworkDeps extends SchedulerDeps {
+  readonly features: Features;
   readonly sources: Sources;
   /** Called when a user plugin is reloaded or disabled. */
   readonly onPluginChange: () => void;
@@ -79,7 +81,7 @@ export class Framework {
       ? null
       : new Extenders(extenders, { ...deps, http: must(deps.http, "who names extenders gives a way to reach them") });
     this.profile = listed === undefined
-      ? profileWithUserPlugins(this.loadedPlugins.map(pluginOf), settings)
+      ? profileWithUserPlugins(this.loadedPlugins.map(pluginOf), settings, deps.features)
       : new Profile(listed, name);
     this.evaluator = createFastEvaluator(this.profile, "wasm", {
       now: () => clock.monotonic(),

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import type { Pod } from "../api/gen/types.ts";
 import { podGroups, pods } from "../api/resources.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import { setUp } from "./test_cluster.ts";
 
 /** Three nodes that hold one pod each. */
 async function threeSeats() {
   const it = setUp();
   for (const name of ["n1", "n2", "n3"]) await it.addNode(name, { allocatable: { pods: "1" } });
-  const scheduler = it.start("a", { gangs: true });
+  const scheduler = it.start("a", { features: featuresOf({ featureGates: ["GangScheduling"] }) });
   const named = async (is: (pod: Pod) => unknown) => {
     await it.time.advance(200);
     return it.api.objects<Pod>(pods).filter(is).map(({ metadata }) => metadata?.name).sort().join(" ");

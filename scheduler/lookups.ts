@@ -3,6 +3,7 @@ import type {
   CSINode,
   CSIStorageCapacity,
   DeviceClass,
+  DeviceTaintRule,
   Namespace,
   Node,
   PersistentVolume,
@@ -22,6 +23,8 @@ import { matchesSelector, type Selector, selectorFromLabels, trySelectorFromObje
 import type { KubeObject } from "../api/meta.ts";
 import * as resources from "../api/resources.ts";
 import { storageClassNameOf } from "../api/volume_binding.ts";
+import type { Features } from "../api/versions/mod.ts";
+import { servedResource } from "../api/versions/apis.ts";
 import { type InformerHandlers, type InformerOptions, keyOf } from "../client/mod.ts";
 import { type Claim, Inventory } from "./core/devices/inventory.ts";
 import type { SelectorEvaluator } from "./core/devices/requests.ts";
@@ -44,7 +47,7 @@ export type OpenLister = <T extends KubeObject>(
 export interface LookupOptions {
   /** Keeps pods and nodes untrimmed, since user plugins and extenders may read any field. */
   readonly whole?: boolean;
-  readonly podGroups?: boolean;
+  readonly features: Features;
 }
 
 export interface Lookups {
@@ -53,7 +56,7 @@ export interface Lookups {
   readonly pods: SubscribableLister<Pod>;
   readonly namespaces: SubscribableLister<Namespace>;
   readonly storage: readonly SubscribableLister<KubeObject>[];
-  readonly devices: Pick<ReturnType<typeof openDevices>, "claims" | "classes" | "slices">;
+  readonly devices: Pick<ReturnType<typeof openDevices>, "claims" | "classes" | "slices" | "taintRules">;
   readonly groups: SubscribableLister<V1alpha2PodGroup> | null;
   /** Resolves when CEL is loaded, which starts when the first ResourceClaim is seen. */
   readonly selectorsLoaded: Promise<void>;
@@ -62,14 +65,16 @@ export interface Lookups {
 
 const batchDelayMs = limits.standbyBatchMs;
 
-export function openLookups(inform: OpenLister, { whole, podGroups }: LookupOptions): Lookups {
+export function openLookups(inform: OpenLister, { whole, features }: LookupOptions): Lookups {
   const nodes = inform<Node>(resources.nodes, { ...!whole && { transform: slimNode }, gatherMs: batchDelayMs });
   const pods = inform<Pod>(resources.pods, {
     ...!whole && { transform: slimPod },
     gatherMs: batchDelayMs,
     indexers: { claim: awaitedClaims },
   });
-  const groups = podGroups ? inform<V1alpha2PodGroup>(resources.podGroups) : null;
+  const hasGangs = (features.has("GangScheduling") || features.has("genericWorkloadSchedulesGangs")) &&
+    servedResource(features, resources.podGroups) !== null;
+  const groups = hasGangs ? inform<V1alpha2PodGroup>(resources.podGroups) : null;
   const storage = openStorage(inform);
   const devices = openDevices(inform);
   const replicaSets = inform<ReplicaSet>(resources.replicaSets, { transform: selectorOnly, gatherMs: batchDelayMs });
@@ -148,6 +153,8 @@ function openDevices(inform: OpenLister) {
   const inventory = new Inventory();
   const claims = inform<Claim>(resources.resourceClaims, { gatherMs: batchDelayMs });
   const slices = inform<ResourceSlice>(resources.resourceSlices);
+  const taintRules = inform<DeviceTaintRule>(resources.deviceTaintRules);
+  trackObjects(taintRules, (rule, sign) => inventory.recordTaintRule(rule, sign));
   trackObjects(claims, (claim, sign) => inventory.recordClaim(claim, sign));
   trackObjects(slices, (slice, sign) => inventory.recordSlice(slice, sign));
   let selects: SelectorEvaluator | null = null;
@@ -157,6 +164,7 @@ function openDevices(inform: OpenLister) {
   return {
     claims,
     slices,
+    taintRules,
     classes: inform<DeviceClass>(resources.deviceClasses),
     inventory,
     loaded,

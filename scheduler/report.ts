@@ -4,6 +4,8 @@ import { podGroups, pods, type ResourceInfo } from "../api/resources.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { formatTime } from "../api/time.ts";
 import type { PodCondition, V1alpha2PodGroup } from "../api/gen/types.ts";
+import type { Features } from "../api/versions/mod.ts";
+import { servedResource } from "../api/versions/apis.ts";
 import { backoffMs } from "../base/backoff.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
@@ -27,6 +29,7 @@ export interface Reporter {
 }
 
 export interface ReporterDeps extends Pick<Platform, "clock" | "timers" | "log"> {
+  readonly features: Features;
   readonly client: RestClient;
   readonly recorderOf: (info: PodInfo) => EventRecorder;
   readonly stop: AbortSignal;
@@ -72,7 +75,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     const verdict = [reason, message, nominated].join();
     if (sent.get(info.pod) === verdict) return;
     sent.set(info.pod, verdict);
-    const { generation } = info.pod.metadata ?? {};
+    const generation = deps.features.has("PodObservedGenerationTracking") ? info.pod.metadata?.generation : undefined;
     const condition: PodCondition = {
       type: "PodScheduled",
       status: "False",
@@ -113,12 +116,16 @@ export function createReporter(deps: ReporterDeps): Reporter {
       setCondition(info, reason, message, nominated);
     },
     group(group, isScheduled) {
-      const [type, status] = ["PodGroupScheduled", isScheduled ? "True" : "False"];
+      const type = deps.features.has("podGroupConditionSaysInitially")
+        ? "PodGroupInitiallyScheduled"
+        : "PodGroupScheduled";
+      const status = isScheduled ? "True" : "False";
       const before = findCondition(group, type)?.status;
       if (before === "True" || before === status) return;
       const [reason, message] = isScheduled ? ["Scheduled", ""] : ["Unschedulable", "pod group is unschedulable"];
       const conditions = [{ type, status, reason, message, lastTransitionTime: formatTime(deps.clock.now()) }];
-      waiting.set(group.metadata?.uid ?? "", () => patch(podGroups, group, { conditions }));
+      const info = servedResource(deps.features, podGroups) ?? podGroups;
+      waiting.set(group.metadata?.uid ?? "", () => patch(info, group, { conditions }));
       send();
     },
     withdraw(uid) {

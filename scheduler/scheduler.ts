@@ -1,4 +1,5 @@
 import type { Pod } from "../api/gen/types.ts";
+import { defaultFeatures } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
 import { raceTimeout } from "../platform/async/mod.ts";
@@ -44,12 +45,18 @@ class SchedulerProcess implements Scheduler {
     this.#config = config;
     this.#deps = deps;
     const profiles = config.profiles ?? [{ schedulerName: config.schedulerName }];
+    const { features = defaultFeatures } = config;
     const sources = this.#sources = createSources(deps, {
       whole: profiles.some(needsWholeObjects),
-      podGroups: config.gangs === true,
+      features,
     });
     this.#frameworks = profiles.map((settings) =>
-      new Framework(settings, config.plugins, { ...deps, sources, onPluginChange: () => this.#pluginChanged() })
+      new Framework(settings, config.plugins, {
+        ...deps,
+        features,
+        sources,
+        onPluginChange: () => this.#pluginChanged(),
+      })
     );
     const queue = this.#queue = new SchedulingQueue(limits, {
       gate: (pod) => this.#frameworkOf(pod).profile.gate(pod, this.#view.snapshot),
@@ -62,6 +69,7 @@ class SchedulerProcess implements Scheduler {
     }, sources.listers);
     this.#attempts = new AttemptRunner(config, {
       ...deps,
+      features,
       queue,
       view,
       groups: sources.groups,

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../api/meta.ts";
+import { servedResource } from "../api/versions/apis.ts";
 import { createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { type LookupOptions, type Lookups, openLookups } from "./lookups.ts";
@@ -14,12 +15,15 @@ export interface Sources extends Lookups {
 
 export function createSources(
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log">,
-  wants: LookupOptions = {},
+  wants: LookupOptions,
 ): Sources {
   const all: Informer<KubeObject>[] = [];
   const busy: Informer<KubeObject>[] = [];
   const lookups = openLookups((info, options = {}) => {
-    const informer = createInformer(deps.client, info, options, deps);
+    const served = servedResource(wants.features, info);
+    const informer = createInformer(deps.client, served ?? info, options, deps);
+    // The informer of a resource that this version lacks is never started, and so stays empty.
+    if (served === null) return informer;
     all.push(informer);
     if (options.gatherMs !== undefined) busy.push(informer);
     return informer;

@@ -1,5 +1,6 @@
 /** Runs the scheduler's filters on a hypothetical cluster, for an autoscaler that may add or remove a node. */
 import type { Node, Pod } from "../api/gen/types.ts";
+import { defaultFeatures } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import type { Component } from "../platform/mod.ts";
 import { FilterRunner } from "./core/filter_runner.ts";
@@ -24,8 +25,8 @@ export interface Simulator extends Component {
   begin(profiles?: readonly ProfileSettings[]): Simulation;
 }
 
-export function startSimulator(deps: Parameters<typeof createSources>[0]): Simulator {
-  const sources = createSources(deps);
+export function startSimulator(deps: Parameters<typeof createSources>[0], features = defaultFeatures): Simulator {
+  const sources = createSources(deps, { features });
   const needed = sources.all.filter((informer) => informer !== sources.nodes && informer !== sources.pods);
   for (const informer of needed) informer.start();
   return {

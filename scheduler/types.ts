@@ -1,3 +1,4 @@
+import type { Features } from "../api/versions/mod.ts";
 import type { RestClient } from "../client/mod.ts";
 import type { Component, Http, Platform, UserModules } from "../platform/mod.ts";
 import type { DecisionRecord } from "./core/decision.ts";
@@ -17,8 +18,8 @@ export interface SchedulerConfig {
   readonly plugins?: readonly Plugin[];
   /** Overrides `plugins`, with one profile per `spec.schedulerName`. `schedulerName` then only names the Lease. */
   readonly profiles?: readonly ProfileSettings[] | undefined;
-  /** Enables gang scheduling, which requires the PodGroup API. */
-  readonly gangs?: boolean | undefined;
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly timers: {
     readonly leaseDurationMs: number;
     readonly renewDeadlineMs: number;

@@ -6,7 +6,7 @@ import { CliError, failedError } from "../../cluster/system/mod.ts";
 import { checkKindName, findKindCluster, nodeNamesOf, sauropodClusterName } from "../../cluster/compat/kind/mod.ts";
 import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
+import { versionNamedBy } from "../../cluster/options/mod.ts";
 import { resolveConfiguration, saveConfigurationRecord } from "../config.ts";
 import { defaultsOf } from "../frame.ts";
 import { ok, printNote, printProgress } from "../output.ts";
@@ -47,7 +47,6 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
     throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`);
   }
   printProgress(`Creating cluster "${kindName}" ...`);
-  if (flags.image) printNote(`The node image ${flags.image} is not used: Kubernetes is ${ownVersions.kubernetes}`);
   // The cast is safe, because each value came from its flag's parser.
   const given = record.values as UpFlags;
   const { nodes, ports, images, manifests } = record.extras;
@@ -94,9 +93,12 @@ async function configure(
   const { given, sources } = defaultsOf(configurableFlags);
   // SAUROPOD_NAME does not apply to kind commands.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
+  const kubernetesVersion = flags.image ? versionNamedBy(flags.image) : null;
+  if (kubernetesVersion !== null) others.set("kubernetesVersion", "flag");
+  else if (flags.image) printNote(`The tag of ${flags.image} names no version of Kubernetes, so the image is ignored`);
   const { values, origins, extras, optionalRanges } = await resolveConfiguration(
     configurableFlags,
-    given,
+    { ...given, ...kubernetesVersion !== null && { kubernetesVersion } },
     others,
     flags.config || undefined,
   );

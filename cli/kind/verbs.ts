@@ -47,7 +47,7 @@ const createCluster = defineVerb({
   flags: {
     name,
     config: { value: "<file>", help: "kind's configuration file; - for standard input", parse: optionalPath },
-    image: { value: "<image>", help: "ignored: nodes are not containers" },
+    image: { value: "<image>", help: "node image; only its tag is used, as the version of Kubernetes" },
     retain: { help: "keep the cluster on failure, for debugging" },
     wait: { value: "<duration>", help: "how long to wait, if longer than 2m", parse: duration },
     kubeconfig,

@@ -1,4 +1,5 @@
-import { envtestModeEnvVar, envtestModes } from "../../cluster/model/mod.ts";
+import { envtestModeEnvVar, envtestModes, envtestVersionEnvVar } from "../../cluster/model/mod.ts";
+import { clusterOptions, parseKubernetesVersions, versionRangeText } from "../../cluster/options/mod.ts";
 import { path } from "../flags.ts";
 import { defineVerb } from "../verb.ts";
 
@@ -14,6 +15,13 @@ export const envtest = defineVerb({
       default: "api",
       variable: envtestModeEnvVar,
     },
+    kubernetesVersion: {
+      ...clusterOptions.kubernetesVersion,
+      value: "<versions>",
+      help: `version of Kubernetes, ${versionRangeText}; a comma-separated list, or all, runs the command on each`,
+      parse: parseKubernetesVersions,
+      variable: envtestVersionEnvVar,
+    },
     dir: {
       value: "<directory>",
       help: "write the stand-ins to this directory; without a command, print the variables that select them",
@@ -25,6 +33,7 @@ export const envtest = defineVerb({
   examples: [
     "deno task cluster envtest -- go test ./...",
     "deno task cluster envtest --mode cleanup -- make test",
+    "deno task cluster envtest --kubernetes-version 1.33,1.37 -- go test ./...",
     `eval "$(deno task --quiet cluster envtest --dir bin/sauropod)"`,
   ],
   run: async (given) => (await import("../envtest.ts")).envtest(given),

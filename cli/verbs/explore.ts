@@ -1,4 +1,5 @@
 import { envtestModes } from "../../cluster/model/mod.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
 import { duration, parseWholeNumber, path } from "../flags.ts";
 import { defineVerb } from "../verb.ts";
 
@@ -34,6 +35,7 @@ export const explore = defineVerb({
       choices: envtestModes,
       default: "cleanup",
     },
+    kubernetesVersion: clusterOptions.kubernetesVersion,
     rest: {
       value: "<duration>",
       help: "time without writes that ends a step of a run without faults",

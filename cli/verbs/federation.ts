@@ -2,7 +2,7 @@ import { dns1123LabelProblems, labelValueProblems, qualifiedNameProblems } from 
 import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../base/values/mod.ts";
 import { defaultHubName, hubContext, hubNames, maxManagedMembers, requireHub } from "../../cluster/directory/mod.ts";
 import type { ClusterSpec, Flag, Flags } from "../../cluster/model/mod.ts";
-import { clusterOptions } from "../../cluster/options/mod.ts";
+import { clusterOptions, parseKubernetesVersions } from "../../cluster/options/mod.ts";
 import {
   names,
   namespaceFlag,
@@ -98,6 +98,12 @@ const up = defineVerb({
       parse: parseWholeNumber,
       max: maxManagedMembers,
       defaultText: "3",
+    },
+    kubernetesVersion: {
+      ...clusterOptions.kubernetesVersion,
+      value: "<versions>",
+      help: "version of Kubernetes, or a comma-separated one for each member; the hub gets the newest",
+      parse: parseKubernetesVersions,
     },
     ha: { help: "give every cluster three control planes and a process per component, instead of one process" },
     workers: { ...clusterOptions.workers, help: "number of worker nodes of each member", default: 1 },

@@ -31,6 +31,7 @@ const snapshotRestore = defineVerb({
   takes: { file: { help: "the snapshot file", parse: path } },
   flags: {
     name: nameFlag,
+    kubernetesVersion: clusterOptions.kubernetesVersion,
     controlPlanes: { ...clusterOptions.controlPlanes, default: 3, defaultText: "3" },
     workers: clusterOptions.workers,
     runtime: {

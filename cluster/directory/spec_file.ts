@@ -1,4 +1,5 @@
 import { asRecord } from "../../api/json_value.ts";
+import { kubernetesVersions } from "../../api/versions/mod.ts";
 import { toDnsLabel } from "../../base/values/mod.ts";
 import { readText, writeText } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
@@ -20,6 +21,7 @@ import {
   maxHollowNodes,
   maxWorkers,
   portBlockSize,
+  withRequiredFormat,
   workerRuntimes,
 } from "../model/mod.ts";
 
@@ -93,7 +95,7 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
 
 /** Writes the spec atomically. */
 export async function writeSpec(directory: string, spec: ClusterSpec, disk = hostPlatform.disk): Promise<void> {
-  await writeText(disk, `${directory}/${clusterPaths.spec}`, JSON.stringify(spec, null, 2) + "\n");
+  await writeText(disk, `${directory}/${clusterPaths.spec}`, JSON.stringify(withRequiredFormat(spec), null, 2) + "\n");
 }
 
 /** Takes a lock, so that the second of two concurrent changes sees the first. @returns what was written */
@@ -132,10 +134,14 @@ export function parseSpec(text: string, path: string): ClusterSpec {
 function isSpec(value: unknown): value is ClusterSpec {
   const fields = asRecord(value);
   const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
-  const isKnownVersion = fields.version === 3
-    ? isCount("firstPort") && Number(fields.firstPort) + portBlockSize <= 65_536
-    : (fields.version === 1 || fields.version === 2) && fields.firstPort === undefined;
-  return isKnownVersion && typeof fields.name === "string" &&
+  const { version, kubernetesVersion, featureGates = [] } = fields;
+  const isKnownVersion = fields.firstPort === undefined
+    ? version === 1 || version === 2 || version === 4
+    : (version === 3 || version === 4) && isCount("firstPort") && Number(fields.firstPort) + portBlockSize <= 65_536;
+  return isKnownVersion &&
+    (kubernetesVersion === undefined || kubernetesVersions.some((each) => each === kubernetesVersion)) &&
+    Array.isArray(featureGates) && featureGates.every((gate) => typeof gate === "string") &&
+    typeof fields.name === "string" &&
     typeof fields.clusterId === "string" &&
     ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
     (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&

@@ -1,4 +1,5 @@
-import { buildLabels } from "../../api/version.ts";
+import { buildLabelsOf } from "../../api/version.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import {
   collectProcess,
   createFaultInjectablePlatform,
@@ -48,7 +49,7 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
     isDiskDirect: definition.isDiskDirect === true,
   });
   const { platform } = faultPlatform;
-  registerProcessMetrics(platform.metrics);
+  registerProcessMetrics(platform.metrics, spec);
   startRepeatCountFlusher(platform);
   startIdleGc(platform.timers);
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
@@ -101,9 +102,12 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
   }
 }
 
-export function registerProcessMetrics(metrics: Metrics): void {
+export function registerProcessMetrics(metrics: Metrics, spec: ClusterSpec): void {
   collectProcess(metrics);
-  metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);
+  metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(
+    1,
+    buildLabelsOf(featuresOf(spec)),
+  );
 }
 
 const specFreshMs = 1_000;

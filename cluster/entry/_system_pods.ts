@@ -1,5 +1,4 @@
 import { constants } from "node:os";
-import { kubernetesVersion } from "../../api/version.ts";
 import { must } from "../../base/assert.ts";
 import type { ComponentSource, ComponentState, MirroredComponent } from "../../kubelet/mod.ts";
 import { abortAfter } from "../../platform/async/mod.ts";
@@ -10,6 +9,7 @@ import type { ClusterSpec } from "../model/spec.ts";
 import { type SystemPod, systemPodsOf } from "../model/system_pods.ts";
 import { identifyProcess } from "../system/processes.ts";
 import type { EntryContext } from "./_entry.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 
 const statusTimeoutMs = 5_000;
 
@@ -40,7 +40,8 @@ export function mirrorPodSource({ currentSpec, instance, platform, dataDirectory
   };
 }
 
-function shown(pod: SystemPod, { allInOne }: ClusterSpec, dataDirectory: string): MirroredComponent {
+function shown(pod: SystemPod, spec: ClusterSpec, dataDirectory: string): MirroredComponent {
+  const { allInOne } = spec;
   const { name, container, labels, instance, address } = pod;
   const process = allInOne === true ? "all-in-one" : instance.name;
   const ports = pod.ports.map(({ name, port }) => ({ name, containerPort: port }));
@@ -54,7 +55,7 @@ function shown(pod: SystemPod, { allInOne }: ClusterSpec, dataDirectory: string)
       spec: {
         hostNetwork: true,
         priorityClassName: "system-node-critical",
-        containers: [{ name: container, image: `sauropod.dev/${container}:${kubernetesVersion}`, ports }],
+        containers: [{ name: container, image: `sauropod.dev/${container}:${featuresOf(spec).gitVersion}`, ports }],
       },
     },
     address,

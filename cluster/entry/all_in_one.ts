@@ -70,7 +70,7 @@ async function startInstance(entry: EntryContext, instance: Instance): Promise<C
   invariant(instance.kind !== "all-in-one", "a host is no instance of its own");
   // Each component has its own registry and endpoint, with its own copy of the process metrics.
   const metrics = createMetrics();
-  registerProcessMetrics(metrics);
+  registerProcessMetrics(metrics, entry.spec);
   // Roles are reported per process, so `reportRole` is a no-op here.
   const platform = { ...entry.platform, metrics, log: entry.platform.log.with({ component: instance.name }) };
   return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });

@@ -1,3 +1,4 @@
+import { featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import { type ScalingTimers, startCloudManager } from "../../controllers/cloud/mod.ts";
@@ -27,7 +28,7 @@ export async function cloud(entry: EntryContext): Promise<Component> {
     client,
     platform,
   });
-  const trials = provider.pool && startSimulator(deps);
+  const trials = provider.pool && startSimulator(deps, featuresOf(spec));
   const scaling = trials &&
     {
       timers: scalingTimers[spec.timers],

@@ -1,3 +1,4 @@
+import { featuresOf } from "../../api/versions/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
@@ -24,6 +25,7 @@ export function hollowNodes(entry: EntryContext): Component {
   const { host, port } = tcpEndpoint(entry.instance);
   const slowdownFactor = hollowSlowdownFactor(spec);
   return startHollowNodes({
+    features: featuresOf(spec),
     count: spec.hollowNodes,
     prefix: "hollow",
     address: host,

@@ -12,3 +12,6 @@ export const controllersOfMode: Readonly<Record<Exclude<EnvtestMode, "api">, rea
   cleanup: ["garbagecollector", "namespace", "pvc-protection", "pv-protection"],
   full: ["*"],
 };
+
+/** The variable that tells the stand-ins, and the suite, which version of Kubernetes to run. */
+export const envtestVersionEnvVar = "SAUROPOD_KUBERNETES_VERSION";

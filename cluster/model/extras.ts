@@ -45,6 +45,8 @@ export interface Configuration extends ClusterExtras {
    * clusters the same CIDRs.
    */
   readonly areRangesOptional: boolean;
+  /** Whether the file is another tool's, and so may have been written for the gates of any version. */
+  readonly areGatesOptional: boolean;
 }
 
 export interface ManifestObject {

@@ -49,7 +49,13 @@ export {
 } from "./components.ts";
 export { type ConfigurationRecord, decodeRecord, emptyRecord, encodeRecord } from "./configuration_record.ts";
 export { engineFlags } from "./engine_flags.ts";
-export { controllersOfMode, type EnvtestMode, envtestModeEnvVar, envtestModes } from "./envtest_modes.ts";
+export {
+  controllersOfMode,
+  type EnvtestMode,
+  envtestModeEnvVar,
+  envtestModes,
+  envtestVersionEnvVar,
+} from "./envtest_modes.ts";
 export {
   type ClusterExtras,
   type Configuration,
@@ -119,10 +125,12 @@ export {
   isPortable,
   isRootless,
   isWorkerOnly,
+  needsVersionSupport,
   type PortMapping,
   type ProxyMode,
   type SharedClusterSettings,
   sharedSettingsOf,
+  withRequiredFormat,
   withSharedSettings,
 } from "./spec.ts";
 export type { ApiServerOptions, StoredOptions, StoreOptions } from "./stored_options.ts";

@@ -1,3 +1,4 @@
+import type { GateSetting, KubernetesVersion } from "../../api/versions/mod.ts";
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import type { ApiServerOptions, StoredOptions, StoreOptions } from "./stored_options.ts";
 import type { JoinedMachine } from "./joined.ts";
@@ -18,8 +19,15 @@ export type ProxyMode = "nft" | "userspace";
  * (`topology.ts`).
  */
 export interface ClusterSpec extends StoredOptions, RosterFields {
-  /** The file format version. It is 2 with a roster and 3 with `firstPort`, so that earlier releases reject the file. */
-  readonly version: 1 | 2 | 3;
+  /**
+   * The file format version, which makes earlier releases reject a file that they would misread. It is 2 with a roster,
+   * 3 with `firstPort`, and 4 if {@linkcode needsVersionSupport}.
+   */
+  readonly version: 1 | 2 | 3 | 4;
+  /** The version that this machine's components emulate. If this is absent, it is 1.36. Read it with `featuresOf`. */
+  readonly kubernetesVersion?: KubernetesVersion;
+  /** The gates that the user has set to another value than their default. */
+  readonly featureGates?: readonly GateSetting[];
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
   readonly clusterId: string;
@@ -113,6 +121,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
 /** The fields that are specific to each machine of a cluster. */
 const machineFields = [
   "version",
+  // Machines are upgraded one at a time, so each has its own. A joining machine starts with the cluster's.
+  "kubernetesVersion",
   "name",
   "controlPlanes",
   "firstControlPlanes",
@@ -200,6 +210,26 @@ export function sharedSettingsOf(spec: SharedClusterSettings): SharedClusterSett
 export function withSharedSettings(spec: ClusterSpec, settings: SharedClusterSettings): ClusterSpec {
   const isOwn = (field: string) => machineFields.some((each) => each === field);
   return { ...fieldsWhere(spec, isOwn), ...fieldsWhere(settings, (field) => !isOwn(field)) } as ClusterSpec;
+}
+
+/** Releases without a choice of version run this one, and understand only these gate settings. */
+const versionOfFormat1 = "1.36";
+const gatesOfFormat1 =
+  /^(ClusterTrustBundle(Projection)?|GangScheduling|GenericWorkload|PodCertificateRequest|StorageVersionMigrator)$/;
+
+/** Returns whether a release that knows only Kubernetes 1.36 would run the cluster differently. */
+export function needsVersionSupport(
+  { kubernetesVersion = versionOfFormat1, featureGates = [] }: Pick<
+    ClusterSpec,
+    "kubernetesVersion" | "featureGates"
+  >,
+): boolean {
+  return kubernetesVersion !== versionOfFormat1 || !featureGates.every((gate) => gatesOfFormat1.test(gate));
+}
+
+/** Raises the format version of a spec that earlier releases must reject. */
+export function withRequiredFormat(spec: ClusterSpec): ClusterSpec {
+  return needsVersionSupport(spec) ? { ...spec, version: 4 } : spec;
 }
 
 /** Returns whether this machine joined without a control plane, and so has only its Node's keys. */

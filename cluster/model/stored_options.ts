@@ -1,5 +1,4 @@
 /** The options of `up` as the spec stores them. */
-import type { FeatureGate } from "../../api/feature_gates.ts";
 import type { CompactionPolicy } from "../../store/mod.ts";
 
 /** These are the entries of `clusterOptions` with `isStored`, whose help explains them. */
@@ -16,7 +15,6 @@ export interface StoredOptions {
   readonly virtualIp?: string;
   readonly leaseCheckpoints?: boolean;
   readonly controllers?: readonly string[];
-  readonly featureGates?: readonly FeatureGate[];
   readonly evictionHard?: string;
 }
 

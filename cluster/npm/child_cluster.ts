@@ -6,7 +6,8 @@ import { createInterface } from "node:readline";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import { createNodePlatform } from "../../platform/node/mod.ts";
 import { isCompiled, packagedEnvtestBundle, programFile } from "../../platform/program/mod.ts";
-import { engineFlags, type EnvtestMode } from "../model/mod.ts";
+import { engineFlags, type EnvtestMode, envtestVersionEnvVar } from "../model/mod.ts";
+import { resolveVersionSettings } from "../options/mod.ts";
 import type { ClusterOptions, LiveCluster, Progress } from "../operations/lifecycle/mod.ts";
 import { findDeno } from "./find_deno.ts";
 
@@ -18,14 +19,20 @@ export interface ChildMessage {
 export interface EnvtestOptions {
   /** Defaults to `api`, which runs only an apiserver. */
   readonly mode?: EnvtestMode;
+  /** A version such as `1.34`. Defaults to `SAUROPOD_KUBERNETES_VERSION`, then to 1.36. */
+  readonly kubernetesVersion?: string;
+  /** Gates such as `NAME` or `NAME=false`. */
+  readonly featureGates?: readonly string[];
 }
 
 const errorLengthMax = 8_000;
 
 /** Starts an apiserver with an in-memory store in a child process. */
-export function startEnvtest({ mode = "api" }: EnvtestOptions = {}): Promise<LiveCluster> {
+export async function startEnvtest({ mode = "api", ...options }: EnvtestOptions = {}): Promise<LiveCluster> {
+  const kubernetesVersion = options.kubernetesVersion ?? (process.env[envtestVersionEnvVar] || undefined);
+  const settings = resolveVersionSettings({ ...options, kubernetesVersion }, console.warn);
   const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";
-  return startChild(entry, ["standalone", String(process.pid), mode]);
+  return await startChild(entry, ["standalone", String(process.pid), mode, "", JSON.stringify(settings)]);
 }
 
 export function startClusterInChild({ onProgress, ...options }: ClusterOptions = {}): Promise<LiveCluster> {

@@ -12,6 +12,7 @@ export {
   parseBoundedCount,
   parseChoice,
   parseCpuMillis,
+  parseFeatureGates,
   parseFlagValue,
   parseFraction,
   parseHostNames,
@@ -23,4 +24,12 @@ export {
   textType,
   valueTypes,
 } from "./value_types.ts";
+export {
+  nearestVersion,
+  parseKubernetesVersion,
+  parseKubernetesVersions,
+  versionNamedBy,
+  versionRangeText,
+} from "./kubernetes_version.ts";
 export { loopback, parseListenAddress, parsePortMappings, parseProtocol } from "./port_mappings.ts";
+export { resolveVersionSettings } from "./version_settings.ts";

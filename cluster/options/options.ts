@@ -7,7 +7,7 @@ import {
   type StoredOptions,
   workerRuntimes,
 } from "../model/mod.ts";
-import { featureGates } from "../../api/feature_gates.ts";
+import { defaultKubernetesVersion } from "../../api/versions/mod.ts";
 import { parsePortNumber, parseWholeNumber, trimSpaceAndQuotes } from "../../base/values/mod.ts";
 import {
   parseControllerList,
@@ -17,12 +17,19 @@ import {
   parseMemoryBytes,
   path,
 } from "./value_types.ts";
+import { parseKubernetesVersion, versionRangeText } from "./kubernetes_version.ts";
 
 /**
  * The options of a new cluster. One entry here is a flag of `up`, its environment variable, a field of configuration files
  * and of their schema, and an option of `Cluster.up`. With `isStored` it is also a field of {@linkcode StoredOptions}.
  */
 export const clusterOptions = {
+  kubernetesVersion: {
+    value: "<version>",
+    help: `version of Kubernetes, ${versionRangeText}, or a node image whose tag names one (docs/versions.md)`,
+    parse: parseKubernetesVersion,
+    defaultText: defaultKubernetesVersion,
+  },
   controlPlanes: {
     value: "<n>",
     help: "number of control planes (odd), each with a store member, apiserver, controller manager and scheduler",
@@ -155,9 +162,8 @@ export const clusterOptions = {
   },
   featureGates: {
     value: "<names>",
-    help: `comma-separated feature gates to enable: ${featureGates.join(", ")}`,
+    help: "comma-separated feature gates of that version: NAME enables one and NAME=false disables it",
     parse: parseFeatureGates,
-    isStored: true,
   },
   traceSampling: {
     value: "<n>",

@@ -1,9 +1,10 @@
 import { controllerNames } from "../../api/controller_names.ts";
-import { type FeatureGate, featureGates } from "../../api/feature_gates.ts";
 import { isIpv4 } from "../../api/names.ts";
 import { formatQuantity, quantityFromInteger } from "../../api/quantity.ts";
+import { kubernetesVersions } from "../../api/versions/mod.ts";
 import * as values from "../../base/values/mod.ts";
 import { type AddOn, addOns, type Flag, type NodeMount } from "../model/mod.ts";
+import { parseKubernetesVersion } from "./kubernetes_version.ts";
 
 /** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
 
@@ -94,13 +95,14 @@ export function parseAddOnNames(text: string): (AddOn | "none")[] {
 }
 
 /**
- * Returns the gates that a text such as `GangScheduling=true,GenericWorkload=false` switches on. A name alone means on.
+ * Parses a text such as `A=true,B,C=false` into `["A", "B", "C=false"]`. The names are checked later, because they
+ * depend on the version.
  */
-export function parseFeatureGates(text: string): FeatureGate[] {
-  return values.parseNameList(text.replace(/\s*=\s*/g, "=")).flatMap((each) => {
-    const [name = "", isOn = "true"] = each.split("=");
-    const gate = parseChoice(featureGates, name);
-    return values.parseBoolean(isOn) ? gate : [];
+export function parseFeatureGates(text: string): string[] {
+  return values.parseNameList(text.replace(/\s*=\s*/g, "=")).map((each) => {
+    const [, name, isOn = "true"] = /^(\w+)(?:=(.*))?$/.exec(each) ?? [];
+    if (name === undefined) throw new values.ValueError("Not a feature gate such as NAME or NAME=false.");
+    return values.parseBoolean(isOn) ? name : `${name}=false`;
   });
 }
 
@@ -141,7 +143,8 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.parseNameList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseControllerList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseHostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
-  [parseFeatureGates, { schema: { type: "array", items: { enum: featureGates } }, write: identity }],
+  [parseFeatureGates, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [parseKubernetesVersion, { schema: { type: ["string", "number"], examples: kubernetesVersions }, write: identity }],
   [parseAddOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: identity }],
   [parseCpuMillis, { schema: { type: ["number", "string"], examples: [2, "500m"] }, write: formatCpus }],
   [parseMemoryBytes, { schema: { type: ["string", "integer"], examples: ["2Gi"] }, write: formatMemory }],

@@ -18,7 +18,9 @@ import { type SimKind, SimProcess } from "./process.ts";
 import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 
 export interface SimMachineSetOptions
-  extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions"> {
+  extends
+    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions">,
+    Pick<ClusterSpec, "kubernetesVersion" | "featureGates"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;

@@ -27,10 +27,15 @@ import {
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
+import { resolveVersionSettings } from "../options/mod.ts";
 
 export interface SimOptions {
   /** The seed that, together with the program's actions, determines everything that happens. */
   readonly seed: number;
+  /** A version such as `1.34`. Defaults to 1.36. */
+  readonly kubernetesVersion?: string;
+  /** Gates such as `NAME` or `NAME=false`. */
+  readonly featureGates?: readonly string[];
   /** The number of store members, apiservers, controller managers and schedulers. Must be odd. Defaults to 3. */
   readonly controlPlanes?: number;
   /** Nodes, with simulated containers. Default 3. */
@@ -134,6 +139,7 @@ export async function startSimCluster(options: SimOptions): Promise<SimCluster> 
   const { seed, onLog, logLevel = "info" } = options;
   const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
   const fleet = new SimMachineSet(world, {
+    ...resolveVersionSettings(options, console.warn),
     controlPlanes: options.controlPlanes ?? 3,
     workers: options.workers ?? 3,
     timers: options.timers ?? "fast",

@@ -5,6 +5,7 @@ import type { RestClient } from "../../client/types.ts";
 import { type ControllerManagerConfig, startControllerManager } from "../../controllers/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { machineAddressAnnotation } from "../../api/volume_binding.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
@@ -43,7 +44,7 @@ export function startControllerManagerInstance(
     loadBalancerCidr: loadBalancerCidr(spec),
     ...(spec.allocateNodeCidrs &&
       { nodeRanges: { cidr: userNodesPodCidr, exceptAnnotation: machineAddressAnnotation } }),
-    featureGates: spec.featureGates,
+    features: featuresOf(spec),
     onRole: reportRole,
     ...hostConfig,
   }, { client, electionClient, eventClient, platform });

@@ -2,11 +2,13 @@ import {
   alignsPeriodicRequests,
   dnsServiceAddress,
   hasOtherMachines,
+  isRootless,
   optionsOfWorker,
   tcpEndpoint,
 } from "../model/mod.ts";
 import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAddressAnnotation, otherMachineLabel } from "../../api/volume_binding.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
 import { hasDns } from "../host/addons/mod.ts";
@@ -18,6 +20,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
   const machine = spec.joined && (spec.listen ?? spec.joined.address);
   const options = optionsOfWorker(spec, worker.number);
   return {
+    features: featuresOf(spec),
     nodeName: worker.node,
     nodeAddress: worker.address,
     podCidr: worker.podCidr,
@@ -31,6 +34,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     // This restores the annotation that pod routes need, in case the Node was deleted while its machine was off.
     annotations: machine === undefined ? undefined : { [machineAddressAnnotation]: machine },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
+    isRootless: isRootless(spec),
     hasOwnRoot: spec.isolateNodes === true,
     mounts: options.mounts,
     size: { cpuMillis: options.cpuMillis, memoryBytes: options.memoryBytes },

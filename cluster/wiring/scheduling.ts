@@ -1,3 +1,4 @@
+import { featuresOf } from "../../api/versions/mod.ts";
 import type { SchedulingExplanation } from "../../scheduler/mod.ts";
 import { queryComponent } from "../host/supervisor/mod.ts";
 import { type ClusterSpec, instancesOfKind } from "../model/mod.ts";
@@ -6,10 +7,10 @@ import { type ClusterSpec, instancesOfKind } from "../model/mod.ts";
  * Returns the settings that all schedulers of a cluster, and a replay, must agree on. One seed suffices, because pods'
  * UIDs supply the randomness.
  */
-export function schedulerSettingsOf({ schedulerProfiles, featureGates = [] }: ClusterSpec) {
+export function schedulerSettingsOf(spec: ClusterSpec) {
   return {
-    profiles: schedulerProfiles ?? [{ schedulerName: "default-scheduler" }],
-    gangs: featureGates.includes("GangScheduling"),
+    profiles: spec.schedulerProfiles ?? [{ schedulerName: "default-scheduler" }],
+    features: featuresOf(spec),
     seed: 1,
   };
 }

@@ -1,4 +1,5 @@
 /** The controllers that need a cloud provider. They run in a separate process, only in cloud clusters (ADR 50). */
+import { defaultFeatures } from "../../api/versions/mod.ts";
 import { createEventRecorder, type RestClient } from "../../client/mod.ts";
 import type { Component, Platform } from "../../platform/mod.ts";
 import { createRunner } from "../runner.ts";
@@ -30,7 +31,8 @@ export function startCloudManager(
   function depsOf(component: string) {
     const recorder = createEventRecorder({ component }, deps);
     shutdown.signal.addEventListener("abort", () => recorder.stop());
-    return { ...deps, informers, recorder, steps };
+    // These controllers behave alike in all versions.
+    return { ...deps, informers, recorder, steps, features: defaultFeatures };
   }
   const runners = [createRunner(cloudNodeController(informers, provider), depsOf("cloud-node-controller"))];
   let needed = informers.all.filter(({ informer }) => informer === informers.nodes);

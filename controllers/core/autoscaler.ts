@@ -11,6 +11,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import { type Action, omitZeroFields, type PendingEvent } from "./action.ts";
 import { applyScalingBehavior, type ScalingHistory, withScaleEvent } from "./autoscaler_behavior.ts";
@@ -21,6 +22,10 @@ import type { Problem } from "./autoscaler_replicas.ts";
 const defaultTolerance = "0.1";
 
 export interface AutoscalerView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
+  /** Whether the condition ScaledToZero is true, which tells the autoscaler's own zero from a user's. */
+  readonly hasScaledToZero?: boolean;
   readonly spec: V2HorizontalPodAutoscalerSpec;
   readonly namespace: string;
   /** The replica counts in the spec and the status of the target's scale. */
@@ -51,18 +56,20 @@ export interface ScalingPlan extends ScalingFindings {
 
 /** Computes the desired size. If `rescale` is set, the caller applies it and then calls {@linkcode recordRescaleResult}. */
 export function planScaling(view: AutoscalerView, now: number): ScalingPlan {
-  const { replicas, measured, spec: { minReplicas = 1, maxReplicas } } = view;
+  const { replicas, measured, spec: { minReplicas = 1, maxReplicas }, features = defaultFeatures } = view;
   const round: ScalingPlan = {
     verdicts: [ableToScale("True", "SucceededGetScale", "able to get the target's current scale")],
     events: [],
     figures: { currentReplicas: replicas, currentMetrics: [] },
     history: view.history ?? { recommendations: [{ at: now, replicas }], changes: [] },
   };
-  if (replicas === 0) {
+  if (replicas === 0 && !(view.hasScaledToZero && features.has("HPAScaleToZero"))) {
     const message = "scaling is disabled since the replica count of the target is zero";
     return add(round, { verdicts: [scalingInactive("ScalingDisabled", message)], figures: { desiredReplicas: 0 } });
   }
-  if (replicas > maxReplicas || replicas < minReplicas) {
+  // After its own zero, the autoscaler asks the metrics, so that a raised minimum does not hide a higher demand.
+  const canAskMetrics = replicas === 0 && view.spec.metrics?.some(({ object, external }) => object ?? external);
+  if (replicas > maxReplicas || (replicas < minReplicas && !canAskMetrics)) {
     const [to, where] = replicas > maxReplicas
       ? [maxReplicas, "above Spec.MaxReplicas"]
       : [minReplicas, "below Spec.MinReplicas"];
@@ -128,7 +135,12 @@ function combineProposals(
 }
 
 /** @param problem the error from updating the target's scale, or null on success */
-export function recordRescaleResult(round: ScalingPlan, problem: string | null, now: number): ScalingPlan {
+export function recordRescaleResult(
+  round: ScalingPlan,
+  problem: string | null,
+  now: number,
+  features = defaultFeatures,
+): ScalingPlan {
   const { from, to, why } = must(round.rescale, "only a planned rescale is tried");
   const message = `New size: ${to}; reason: ${why}`;
   if (problem !== null) {
@@ -138,7 +150,10 @@ export function recordRescaleResult(round: ScalingPlan, problem: string | null, 
     });
   }
   return add({ ...round, history: withScaleEvent(round.history, to - from, now) }, {
-    verdicts: [ableToScale("True", "SucceededRescale", `able to update the target scale to ${to}`)],
+    verdicts: [
+      ableToScale("True", "SucceededRescale", `able to update the target scale to ${to}`),
+      ...features.has("HPAScaleToZero") ? [scaledToZero(to === 0)] : [],
+    ],
     events: [{ type: "Normal", reason: "SuccessfulRescale", message }],
     figures: { desiredReplicas: to, lastScaleTime: formatTime(now) },
   });
@@ -156,12 +171,15 @@ export function statusAndEventActions(
   autoscaler: Readonly<V2HorizontalPodAutoscaler>,
   findings: ScalingFindings,
   now: number,
+  features = defaultFeatures,
 ): Action[] {
   const info = horizontalPodAutoscalers;
   const conditions = setConditions(autoscaler.status?.conditions, findings.verdicts, now);
   const status = omitZeroFields({ desiredReplicas: 0, ...autoscaler.status, ...findings.figures, conditions }, [
     "currentReplicas",
   ]);
+  const generation = autoscaler.metadata?.generation;
+  if (generation !== undefined && features.has("HPAGeneration")) status.observedGeneration = generation;
   if (status.currentMetrics?.length === 0) delete status.currentMetrics;
   const actions = findings.events.map((event): Action => ({
     kind: "announce",
@@ -186,6 +204,13 @@ function toleranceOf(rules: V2HPAScalingRules | undefined): number {
 
 function ableToScale(status: "True" | "False", reason: string, was: string): NewCondition {
   return { type: "AbleToScale", status, reason, message: `the HPA controller was ${was}` };
+}
+
+function scaledToZero(isZero: boolean): NewCondition {
+  const [status, reason, did] = isZero
+    ? ["True", "ScaledToZero", "scaled"]
+    : ["False", "NotScaledToZero", "did not scale"];
+  return { type: "ScaledToZero", status, reason, message: `the HPA controller ${did} the workload to zero` };
 }
 
 function scalingInactive(reason: string, message: string): NewCondition {

@@ -101,6 +101,7 @@ export function estimateFromTotalMetric(
   }
   const ratio = total / parseMilli(target.value ?? "0");
   const current = { value: milliText(total) };
+  if (replicas === 0) return { replicas: Math.ceil(ratio), current };
   if (isWithinTolerance(workload, ratio)) return { replicas, current };
   if (pods.length === 0) return { problem: `unable to calculate ready pods: ${noPods}` };
   const ready = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));

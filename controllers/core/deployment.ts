@@ -38,8 +38,11 @@ import {
   scaleProportionally,
 } from "./rolling.ts";
 import { type ClockJumpCorrection } from "../../api/time.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 
 export interface DeploymentView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly deployment: Readonly<Deployment>;
   /** The namespace's ReplicaSets that the Deployment controls or that have no controller. */
   readonly replicaSets: readonly Readonly<ReplicaSet>[];
@@ -69,7 +72,8 @@ export function reconcileDeployment(view: DeploymentView, now: number): Decision
   );
   // Adopt first, because adoption changes the input of the following steps.
   if (actions.length > 0) return makeDecision(actions);
-  const sets = splitReplicaSets(deployment, owned);
+  const { features = defaultFeatures } = view;
+  const sets = splitReplicaSets(deployment, owned, features.has("DeploymentReplicaSetTerminatingReplicas"));
   if (deployment.metadata?.deletionTimestamp !== undefined) return finish(view, sets, [], "counted", now);
   if (deployment.spec.paused === true || isScalingEvent(deployment, sets)) return sync(view, sets, now);
   if (deployment.spec.strategy?.type === "Recreate") return rolloutRecreate(view, sets, now);

@@ -34,11 +34,14 @@ export interface DeploymentReplicaSets {
   readonly current: ReplicaSetDraft | null;
   /** The other ReplicaSets, oldest first. */
   readonly olds: readonly ReplicaSetDraft[];
+  /** Whether the ReplicaSets report `terminatingReplicas`, which depends on a feature gate. */
+  readonly countTerminating: boolean;
 }
 
 export function splitReplicaSets(
   deployment: Readonly<Deployment>,
   owned: readonly Readonly<ReplicaSet>[],
+  countTerminating: boolean,
 ): DeploymentReplicaSets {
   const ordered = [...owned].sort(compareByCreation);
   const template = deployment.spec?.template;
@@ -57,6 +60,7 @@ export function splitReplicaSets(
     },
   }));
   return {
+    countTerminating,
     current: members.find((each) => each.replicaSet === current) ?? null,
     olds: members.filter((each) => each.replicaSet !== current),
   };

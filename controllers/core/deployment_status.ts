@@ -62,7 +62,7 @@ export function pausedConditions(deployment: Readonly<Deployment>, now: number):
 
 export function calculateStatus(
   deployment: Readonly<Deployment>,
-  { current, olds }: DeploymentReplicaSets,
+  { current, olds, countTerminating }: DeploymentReplicaSets,
   conditions: readonly DeploymentCondition[],
   now: number,
 ): DeploymentStatus {
@@ -79,7 +79,7 @@ export function calculateStatus(
     readyReplicas: sum((each) => each.status?.readyReplicas),
     availableReplicas: available,
     unavailableReplicas: Math.max(0, sum((each) => each.spec?.replicas ?? 1) - available),
-    terminatingReplicas: sum((each) => each.status?.terminatingReplicas),
+    ...countTerminating && { terminatingReplicas: sum((each) => each.status?.terminatingReplicas) },
     ...(deployment.status?.collisionCount === undefined ? {} : { collisionCount: deployment.status.collisionCount }),
     conditions: withCondition(conditions, {
       type: "Available",

@@ -2,6 +2,7 @@ import { equalJson } from "../../api/json_value.ts";
 import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import { type ClockJumpCorrection, formatTime, noClockJumpCorrection } from "../../api/time.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { type Action, type Decision, eventsFor, makeDecision, minDelay, omitZeroFields } from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, updateBackoffRecord } from "./job_failures.ts";
@@ -23,6 +24,8 @@ import { deletePodsAction } from "./replica_pods.ts";
 const builtInManager = "kubernetes.io/job-controller";
 
 export interface JobView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly job: Readonly<Job>;
   /** The namespace's pods that the Job controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
@@ -61,7 +64,7 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
   const record = updateBackoffRecord(backoff, observation.newSucceeded, observation.newFailed);
   const plan = planOf(view, observation, record, now);
   const account = accountForPods(job, observation, plan.target, view.uncountedMax);
-  const { status, events } = statusOf(job, observation, { ...plan, account }, now);
+  const { status, events } = statusOf(view, observation, { ...plan, account }, now);
 
   const changed = !equalJson(status, job.status ?? {});
   const update: Action[] = changed ? [{ kind: "updateStatus", info: jobs, object: { ...job, status } as Job }] : [];
@@ -109,7 +112,7 @@ function planOf(view: JobView, seen: JobObservation, record: BackoffRecord, now:
 }
 
 function statusOf(
-  job: Readonly<Job>,
+  { job, features = defaultFeatures }: JobView,
   seen: JobObservation,
   plan: Plan & { readonly account: ReturnType<typeof accountForPods> },
   now: number,
@@ -130,7 +133,8 @@ function statusOf(
     const [reason, message] = suspended ? ["JobSuspended", "Job suspended"] : ["JobResumed", "Job resumed"];
     const condition = newCondition("Suspended", reason, message, now, suspended ? "True" : "False");
     conditions = [...conditions.filter((each) => each !== known), condition];
-    startTime = suspended ? undefined : formatTime(now);
+    if (!suspended) startTime = formatTime(now);
+    else if (features.has("MutableSchedulingDirectivesForSuspendedJobs")) startTime = undefined;
     addEvent("Normal", suspended ? "Suspended" : "Resumed", message);
   }
   if (target !== undefined && jobCondition(job, target.type) === undefined) conditions = [...conditions, target];

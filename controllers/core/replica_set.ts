@@ -4,12 +4,15 @@ import { matchesSelector, selectorFromLabels } from "../../api/labels.ts";
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { pods, replicaSets, type ResourceInfo } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { type Action, type Decision, makeDecision, omitZeroFields } from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
 import { podsToDelete } from "./pod_ranking.ts";
 import { createPodsAction, deletePodsAction, msUntilNextAvailable, podFromTemplate } from "./replica_pods.ts";
 
 export interface ReplicaSetView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly replicaSet: Readonly<ReplicaSet>;
   /** The resource type, which defaults to ReplicaSets. ReplicationControllers use the same logic. */
   readonly info?: ResourceInfo;
@@ -68,10 +71,10 @@ function statusOf(
   terminatingReplicas: number,
   now: number,
 ): ReplicaSetStatus {
-  const { replicaSet, info = replicaSets } = view;
+  const { replicaSet, info = replicaSets, features = defaultFeatures } = view;
   const minReadySeconds = replicaSet.spec?.minReadySeconds ?? 0;
   const template = selectorFromLabels(replicaSet.spec?.template?.metadata?.labels);
-  const { conditions: _, ...before } = replicaSet.status ?? { replicas: 0 };
+  const { conditions: _, terminatingReplicas: __, ...before } = replicaSet.status ?? { replicas: 0 };
   const conditions = conditionsOf(view, now);
   const counted: ReplicaSetStatus = {
     ...before,
@@ -79,7 +82,7 @@ function statusOf(
     fullyLabeledReplicas: active.filter((pod) => matchesSelector(template, pod.metadata?.labels)).length,
     readyReplicas: active.filter(isPodReady).length,
     availableReplicas: active.filter((pod) => isPodAvailable(pod, minReadySeconds, now)).length,
-    ...(info === replicaSets ? { terminatingReplicas } : {}),
+    ...(info === replicaSets && features.has("DeploymentReplicaSetTerminatingReplicas") ? { terminatingReplicas } : {}),
     observedGeneration: Math.max(before.observedGeneration ?? 0, replicaSet.metadata?.generation ?? 0),
     ...(conditions.length === 0 ? {} : { conditions }),
   };

@@ -1,5 +1,7 @@
 /** Manages the lifecycle of ResourceClaims, except for allocation, which the scheduler does (KEP-4381). */
 import type {
+  DeviceTaint,
+  DeviceTaintRule,
   Pod,
   PodResourceClaimStatus,
   ResourceClaimTemplate,
@@ -8,9 +10,10 @@ import type {
 } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/pods.ts";
-import { allocatedFinalizer, reservationsMax } from "../../api/resource_claims.ts";
+import { allocatedFinalizer, reservationsMax, ruleSelects } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
 import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { type Action, type Decision, eventsFor, makeDecision, setFinalizer } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { markAndDeletePod } from "./disruption_target.ts";
@@ -19,6 +22,8 @@ const entryAnnotation = "resource.kubernetes.io/pod-claim-name";
 const prefixMax = 57;
 
 export interface PodClaimsView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly pod: Readonly<Pod>;
   readonly owned: readonly Readonly<ResourceV1ResourceClaim>[];
   claimNamed(name: string): Readonly<ResourceV1ResourceClaim> | undefined;
@@ -65,7 +70,11 @@ export function reconcilePodClaims(view: PodClaimsView): Decision {
   return makeDecision(actions);
 }
 
-function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, templateName: string): Action {
+function fromTemplate(
+  { pod, templateNamed, features = defaultFeatures }: PodClaimsView,
+  entry: string,
+  templateName: string,
+): Action {
   const failure = (why: string) =>
     eventsFor(pods, pod)("Warning", "FailedResourceClaimCreation", `PodResourceClaim ${entry}: ${why}`);
   const template = templateNamed(templateName)?.spec;
@@ -77,7 +86,8 @@ function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, temp
       ),
     };
   }
-  const { blockOwnerDeletion: _, ...owner } = controllerReference(pods, pod);
+  const owner = { ...controllerReference(pods, pod) };
+  if (features.has("claimsDoNotBlockPodDeletion")) delete owner.blockOwnerDeletion;
   const object: ResourceV1ResourceClaim = {
     metadata: {
       generateName: claimPrefix(pod.metadata?.name ?? "", entry),
@@ -134,23 +144,30 @@ function setStatus(object: Readonly<ResourceV1ResourceClaim>, status: Readonly<R
   return { kind: "patch", info: resourceClaims, object, subresource: "status", patch: { status } };
 }
 
-/**
- * Evicts the pods that use a device with a NoExecute taint, once the claim no longer tolerates it (KEP-5055).
- * @param slicesOf returns a pool's ResourceSlices by `driver/pool`
- */
-export function evictForTaints(
+/** The sources of device taints. */
+export interface TaintSources {
+  /** Returns a pool's ResourceSlices by `driver/pool`. */
+  readonly slicesOf: (pool: string) => readonly Readonly<ResourceSlice>[];
+  readonly rules: readonly Readonly<DeviceTaintRule>[];
+}
+
+/** Returns when a claim stops tolerating the NoExecute taints of its devices, in ms since the epoch, or Infinity. */
+export function evictionTime(
   claim: Readonly<ResourceV1ResourceClaim>,
-  users: readonly Readonly<Pod>[],
-  slicesOf: (pool: string) => readonly Readonly<ResourceSlice>[],
-  now: number,
+  { slicesOf, rules }: TaintSources,
   rebase: ClockJumpCorrection = noClockJumpCorrection,
-): Decision {
+): number {
   let dueAt = Infinity;
-  for (const { driver, pool, device, tolerations = [] } of claim.status?.allocation?.devices?.results ?? []) {
+  for (const result of claim.status?.allocation?.devices?.results ?? []) {
+    const { driver, pool, device, tolerations = [] } = result;
     const slices = slicesOf(`${driver}/${pool}`);
     const newest = slices.reduce((most, { spec }) => Math.max(most, spec.pool.generation ?? 0), 0);
     const devices = slices.flatMap(({ spec }) => (spec.pool.generation ?? 0) === newest ? spec.devices ?? [] : []);
-    for (const taint of devices.find(({ name }) => name === device)?.taints ?? []) {
+    const taints: DeviceTaint[] = [
+      ...devices.find(({ name }) => name === device)?.taints ?? [],
+      ...rules.filter((rule) => ruleSelects(rule, result)).map(({ spec }) => spec.taint),
+    ];
+    for (const taint of taints) {
       if (taint.effect !== "NoExecute") continue;
       const stays = tolerations.filter((each) => each.effect === taint.effect && tolerates(each, taint)).map((each) =>
         each.tolerationSeconds ?? Infinity
@@ -161,6 +178,18 @@ export function evictForTaints(
       dueAt = Math.min(dueAt, (addedAt === undefined ? 0 : rebase(addedAt)) + tolerationMs);
     }
   }
+  return dueAt;
+}
+
+/** Evicts the pods that use a device with a NoExecute taint, once the claim no longer tolerates it (KEP-5055). */
+export function evictForTaints(
+  claim: Readonly<ResourceV1ResourceClaim>,
+  users: readonly Readonly<Pod>[],
+  sources: TaintSources,
+  now: number,
+  rebase: ClockJumpCorrection = noClockJumpCorrection,
+): Decision {
+  const dueAt = evictionTime(claim, sources, rebase);
   if (dueAt > now) return makeDecision([], dueAt === Infinity ? undefined : dueAt - now);
   const cause = {
     reason: "DeletionByDeviceTaintManager",

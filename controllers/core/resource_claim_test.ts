@@ -16,7 +16,7 @@ Deno.test("evictForTaints() waits for as long as a toleration says, and believes
     const { actions, requeueAfterMs } = evictForTaints(
       claim,
       [{ spec: { nodeName: "n", containers: [] } }],
-      () => slices,
+      { slicesOf: () => slices, rules: [] },
       10_000,
     );
     return actions.at(-1)?.kind ?? requeueAfterMs;

@@ -8,6 +8,7 @@ import type {
 } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
 import { pods, statefulSets } from "../../api/resources.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { type Action, type Decision, makeDecision, omitZeroFields } from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
 import {
@@ -23,6 +24,8 @@ import { ordinalOfPodName, replicasOf, revisionOf } from "./stateful_pods.ts";
 import { planPodActions, type StatefulState } from "./stateful_steps.ts";
 
 export interface StatefulSetView {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly statefulSet: Readonly<StatefulSet>;
   /** The namespace's pods that the StatefulSet controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
@@ -61,6 +64,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
   );
   const members = claimed.owned.map((pod) => [ordinalOf(statefulSet, pod) ?? -1, pod] as const);
   const state: StatefulState = {
+    features: view.features ?? defaultFeatures,
     set: statefulSet,
     pods: new Map(members.sort(([a], [b]) => a - b)),
     current: revisions.owned.find((each) => each.metadata?.name === status?.currentRevision) ?? history.current,
@@ -113,7 +117,9 @@ function statusOf(state: StatefulState, collisionCount: number | undefined): Sta
     availableReplicas: ready.filter((pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now)).length,
     updatedReplicas: ofRevision(update),
   };
-  const isComplete = set.spec?.updateStrategy?.type === "RollingUpdate" &&
+  const canComplete = set.spec?.updateStrategy?.type === "RollingUpdate" ||
+    state.features.has("onDeleteUpdatesComplete");
+  const isComplete = canComplete &&
     [counts.updatedReplicas, counts.readyReplicas, counts.replicas].every((count) => count === replicasOf(set));
   const status: StatefulSetStatus = {
     ...set.status,

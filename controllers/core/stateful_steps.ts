@@ -3,6 +3,8 @@ import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from
 import { isBeingDeleted } from "../../api/meta.ts";
 import { isPodAvailable, isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumeClaims, pods, statefulSets } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
+import { scaledValue } from "../../api/int_or_string.ts";
 import { type Action, eventsFor } from "./action.ts";
 import { claimName, claimNames, desiredClaimOwnership, isClaimAwaitingDeletion, newClaim } from "./stateful_claims.ts";
 import {
@@ -17,6 +19,7 @@ import {
 } from "./stateful_pods.ts";
 
 export interface StatefulState {
+  readonly features: Features;
   readonly set: Readonly<StatefulSet>;
   /** The set's pods by ordinal, in and outside its range, in ascending order. */
   readonly pods: ReadonlyMap<number, Readonly<Pod>>;
@@ -59,7 +62,7 @@ function inOrder(state: StatefulState): Action[] {
   return canDelete ? [...actions, ...deletion(state, [last])] : actions;
 }
 
-/** Implements Parallel: creates and deletes pods concurrently, but still updates them one at a time. */
+/** Implements Parallel: creates and deletes pods concurrently, but updates only as many at a time as the strategy allows. */
 function inParallel(state: StatefulState): Action[] {
   const { set, burst } = state;
   const repairs: Action[] = [];
@@ -87,15 +90,13 @@ function condemnedOf({ set, pods }: StatefulState): [number, Readonly<Pod>][] {
   return [...pods].filter(([ordinal]) => !isOrdinalInRange(set, ordinal)).reverse();
 }
 
-/**
- * Deletes the highest outdated pod at or above the partition, once all higher pods are available. `maxUnavailable` is
- * not supported: its feature gate is off in 1.36, so the server drops it.
- */
+/** Deletes the highest outdated pod at or above the partition, once all higher pods are available. */
 function replacement(state: StatefulState): Action[] {
   const { set, update } = state;
   const strategy = set.spec?.updateStrategy;
   if (strategy?.type === "OnDelete") return [];
   const from = firstOrdinal(set) + (strategy?.rollingUpdate?.partition ?? 0);
+  if (state.features.has("MaxUnavailableStatefulSet")) return replacementWithinBudget(state, from);
   for (let ordinal = firstOrdinal(set) + replicasOf(set) - 1; ordinal >= from; ordinal--) {
     const pod = state.pods.get(ordinal);
     if (pod === undefined || isPodTerminal(pod) || isBeingDeleted(pod)) return [];
@@ -103,6 +104,25 @@ function replacement(state: StatefulState): Action[] {
     if (!isAvailable(state, pod)) return [];
   }
   return [];
+}
+
+/**
+ * Deletes outdated pods, highest ordinal first, until `maxUnavailable` replicas are unavailable (KEP-961). An outdated
+ * pod that is unavailable anyway costs nothing, and is always deleted. @param from the lowest ordinal to update
+ */
+function replacementWithinBudget(state: StatefulState, from: number): Action[] {
+  const { set, update } = state;
+  const limit = scaledValue(set.spec?.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, replicasOf(set), "down");
+  const replicas = [...state.pods].filter(([ordinal]) => isOrdinalInRange(set, ordinal)).reverse();
+  const unavailableCount = replicasOf(set) - replicas.filter(([, pod]) => isAvailable(state, pod)).length;
+  const budget = Math.max(0, Math.max(1, limit ?? 1) - unavailableCount);
+  const outdated = replicas.flatMap(([ordinal, pod]) =>
+    ordinal >= from && !isPodTerminal(pod) && revisionOf(pod) !== update.metadata?.name ? [pod] : []
+  );
+  return deletion(state, [
+    ...outdated.filter((pod) => !isAvailable(state, pod)),
+    ...outdated.filter((pod) => isAvailable(state, pod)).slice(0, budget),
+  ]);
 }
 
 function isPending(pod: Readonly<Pod>): boolean {
@@ -141,7 +161,9 @@ function creation(state: StatefulState, ordinal: number): Action[] {
   const claimActions = syncClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
   if (terminatingClaims.length > 0) {
     const error = terminatingClaims.length === 1 ? terminatingClaims.join() : `[${terminatingClaims.join(", ")}]`;
-    const message = `Create Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
+    const message = `${
+      eventVerb(state, "Create")
+    } Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
     return [...claimActions, { kind: "announce", event: makeEvent("Warning", "FailedCreate", message) }];
   }
   return [...claimActions, {
@@ -210,20 +232,27 @@ function syncClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, c
   });
 }
 
-function podEvents({ set }: StatefulState, verb: "Create" | "Update" | "Delete") {
+function eventVerb({ features }: StatefulState, verb: string): string {
+  return features.has("statefulSetEventsAreCapitalized") ? verb : verb.toLowerCase();
+}
+
+function podEvents(state: StatefulState, verb: "Create" | "Update" | "Delete") {
+  const { set } = state;
   const announce = eventsFor(statefulSets, set);
-  const text = `${verb} Pod {name} in StatefulSet ${set.metadata?.name}`;
+  const text = `${eventVerb(state, verb)} Pod {name} in StatefulSet ${set.metadata?.name}`;
   return {
     done: announce("Normal", `Successful${verb}`, `${text} successful`),
     failed: announce("Warning", `Failed${verb}`, `${text} failed error: {error}`),
   };
 }
 
-function claimEvents({ set }: StatefulState, pod: Readonly<Pod>) {
+function claimEvents(state: StatefulState, pod: Readonly<Pod>) {
+  const { set } = state;
+  const create = eventVerb(state, "Create");
   const announce = eventsFor(statefulSets, set);
   const where = `Pod ${pod.metadata?.name} in StatefulSet ${set.metadata?.name}`;
   return {
-    done: announce("Normal", "SuccessfulCreate", `Create Claim {name} ${where} success`),
-    failed: announce("Warning", "FailedCreate", `Create Claim {name} for ${where} failed error: {error}`),
+    done: announce("Normal", "SuccessfulCreate", `${create} Claim {name} ${where} success`),
+    failed: announce("Warning", "FailedCreate", `${create} Claim {name} for ${where} failed error: {error}`),
   };
 }

@@ -7,11 +7,28 @@ import {
   type ResourceInfo,
   volumeAttributesClasses,
 } from "../../api/resources.ts";
+import { findCondition, setConditions } from "../../api/conditions.ts";
 import { type Decision, makeDecision, setFinalizer } from "./action.ts";
 
 /** Blocks the deletion of a claim while a pod uses it. @param isUsed only matters once the claim is being deleted */
 export function protectClaim(claim: Readonly<PersistentVolumeClaim>, isUsed: boolean): Decision {
   return protect(persistentVolumeClaims, claim, "kubernetes.io/pvc-protection", isUsed);
+}
+
+/** Keeps a bound claim's Unused condition current (KEP-5541). @param isUsed whether an unfinished pod names the claim */
+export function reportClaimUse(claim: Readonly<PersistentVolumeClaim>, isUsed: boolean, now: number): Decision {
+  const condition = isUsed
+    ? { type: "Unused", status: "False", reason: "PodUsingPVC", message: "A pod is currently referencing this PVC" }
+    : {
+      type: "Unused",
+      status: "True",
+      reason: "NoPodsUsingPVC",
+      message: "No pods are currently referencing this PVC",
+    };
+  const isTracked = claim.status?.phase === "Bound" && claim.metadata?.deletionTimestamp === undefined;
+  if (!isTracked || findCondition(claim, "Unused")?.status === condition.status) return makeDecision([]);
+  const patch = { status: { conditions: setConditions(claim.status?.conditions, [condition], now) } };
+  return makeDecision([{ kind: "patch", info: persistentVolumeClaims, object: claim, subresource: "status", patch }]);
 }
 
 export function protectVolume(volume: Readonly<PersistentVolume>): Decision {

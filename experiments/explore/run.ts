@@ -1,5 +1,6 @@
 import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/mod.ts";
 import { applyObject, deleteObject } from "../../cluster/operations/lifecycle/apply_objects.ts";
@@ -19,6 +20,7 @@ export interface RunSettings {
   readonly scenario: Scenario;
   readonly command: readonly string[];
   readonly mode: EnvtestMode;
+  readonly features?: Features;
   readonly keys: TestKeys;
   /** The directory for kubeconfig files. */
   readonly directory: string;
@@ -74,9 +76,9 @@ export async function runScenario(
   platform: Platform,
 ): Promise<RunResult> {
   const run = new Run(settings, baseline, platform);
-  const { keys, mode } = settings;
+  const { keys, mode, features } = settings;
   const server = await startTestServer(
-    { ...keys, mode, host: "127.0.0.1", port: 0, revision: firstRevision, filter: run.injector.filter },
+    { ...keys, mode, features, host: "127.0.0.1", port: 0, revision: firstRevision, filter: run.injector.filter },
     platform,
   );
   try {

@@ -13,6 +13,7 @@ import type {
 import { podQosClass } from "../../api/qos.ts";
 import { allContainers, isSidecar } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 import { formatGoDuration, retryAt } from "./backoff.ts";
 import {
   currentSandbox,
@@ -291,7 +292,7 @@ function withTransitionTimes(
   conditions: readonly Condition[],
 ): PodCondition[] {
   const before = input.pod.status?.conditions ?? [];
-  const generation = input.pod.metadata?.generation;
+  const generation = observedGenerationOf(input);
   for (const type of memory.conditions.keys()) {
     if (!conditions.some((each) => each.type === type)) memory.conditions.delete(type);
   }
@@ -305,6 +306,11 @@ function withTransitionTimes(
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
   });
+}
+
+/** Without the gate the apiserver drops the field, so the status would never match and be written for ever. */
+function observedGenerationOf({ pod, features = defaultFeatures }: StepInput): number | undefined {
+  return features.has("PodObservedGenerationTracking") ? pod.metadata?.generation : undefined;
 }
 
 /** Computes the pod's full status, except for conditions that other components own. */
@@ -333,7 +339,7 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
     : terminal
     ? pod.status?.phase
     : phaseOf(spec, init, containers, ending, isInitialized);
-  const generation = pod.metadata?.generation;
+  const generation = observedGenerationOf(input);
   const status: PodStatus = {
     phase: phase ?? "Pending",
     ...(generation === undefined ? {} : { observedGeneration: generation }),

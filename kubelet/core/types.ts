@@ -1,6 +1,7 @@
 import type { Pod, PodCondition, PodStatus, ResourceRequirements } from "../../api/gen/types.ts";
 import type { CrashBackoff } from "./backoff.ts";
 import { type ClockJumpCorrection } from "../../api/time.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** A sandbox as the runtime reports it, in the terms of CRI. Times are milliseconds since the epoch. */
 export interface ObservedSandbox {
@@ -119,6 +120,8 @@ export interface LifecycleTimings {
 }
 
 export interface StepInput {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly pod: Readonly<Pod>;
   /** Whether the pod was deleted from the API, or replaced by another with the same name. */
   readonly gone: boolean;

@@ -10,7 +10,7 @@ import { podRules } from "../../api/rules/pod.ts";
 import { formatMicroTime } from "../../api/time.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
-import { featuresOf } from "../../api/versions/mod.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 
 /** An invalid static pod manifest. The message is user-facing. */
 export class ManifestError extends Error {
@@ -18,6 +18,7 @@ export class ManifestError extends Error {
 }
 
 export interface ManifestSource {
+  readonly features?: Features | undefined;
   /** The manifest's absolute path. */
   readonly path: string;
   readonly nodeName: string;
@@ -30,7 +31,10 @@ export interface ManifestSource {
  * @throws {ManifestError}
  * @see applyDefaults and tryDecodeSinglePod of kubernetes/pkg/kubelet/config
  */
-export function parseStaticPod(bytes: Uint8Array, { path, nodeName, now }: ManifestSource): Pod & KubeObject {
+export function parseStaticPod(
+  bytes: Uint8Array,
+  { path, nodeName, now, features = defaultFeatures }: ManifestSource,
+): Pod & KubeObject {
   const pod = decodePod(bytes);
   podRules.setDefaults(pod);
   if ((pod.metadata?.name ?? "") === "") throw new ManifestError("invalid pod: name is needed for the pod");
@@ -63,7 +67,7 @@ export function parseStaticPod(bytes: Uint8Array, { path, nodeName, now }: Manif
     },
     status: { phase: "Pending" },
   };
-  const errors = podRules.validate(staticPod, { now, allowLoopbackEndpoints: false, features: featuresOf() });
+  const errors = podRules.validate(staticPod, { now, allowLoopbackEndpoints: false, features });
   if (errors.length > 0) throw new ManifestError(`invalid pod: ${joinFieldErrors(errors)}`);
   const reference = referencedApiKind(staticPod);
   if (reference !== null) throw new ManifestError(`static pods may not reference ${reference}`);

@@ -1,5 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { DiskWatch, Platform, Timer } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
@@ -10,6 +11,7 @@ export interface ManifestWatcherConfig {
   /** The absolute path of the manifest directory, which is created if missing. */
   readonly directory: string;
   readonly nodeName: string;
+  readonly features?: Features;
 }
 
 export interface ManifestWatcherDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
@@ -130,7 +132,7 @@ export class ManifestWatcher {
     if (info.size > limits.maxManifestBytes) throw new Error(`larger than ${limits.maxManifestBytes} bytes`);
     const bytes = await disk.readFile(path);
     const { parseStaticPod } = await loadReader();
-    const pod = parseStaticPod(bytes, { path, nodeName: this.#config.nodeName, now: clock.now() });
+    const pod = parseStaticPod(bytes, { ...this.#config, path, now: clock.now() });
     const before = this.#podsByPath.get(path);
     // If the content is unchanged, keep the old object and its first-seen annotation.
     return before?.metadata?.uid === pod.metadata?.uid && before !== undefined ? before : pod;

@@ -1,14 +1,18 @@
 import { encodeBase64 } from "../../base/base64.ts";
 import type { Pod, PodCertificateProjection, V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
 import { readPem, writePem } from "../../base/pem.ts";
-import { nodes, podCertificateRequests, serviceAccounts } from "../../api/resources.ts";
+import { nodes, podCertificateRequests, type ResourceInfo, serviceAccounts } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
+import { servedResource } from "../../api/versions/apis.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Certificates, Clock, KeyPair, Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 
 export interface PodCertificatesDeps {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly client: RestClient;
   readonly clock: Pick<Clock, "now">;
   readonly timers: Pick<Timers, "sleep">;
@@ -34,10 +38,12 @@ interface CertificateState {
  */
 export class PodCertificates {
   readonly #deps: PodCertificatesDeps;
+  readonly #requests: ResourceInfo;
   readonly #slots = new Map<string, Map<string, CertificateState>>();
 
   constructor(deps: PodCertificatesDeps) {
     this.#deps = deps;
+    this.#requests = servedResource(deps.features ?? defaultFeatures, podCertificateRequests) ?? podCertificateRequests;
   }
 
   /**
@@ -87,7 +93,7 @@ export class PodCertificates {
     };
     for (const pauseMs of limits.pendingPollDelaysMs) {
       await timers.sleep(pauseMs);
-      const { items: [found] } = await client.list<Request>(podCertificateRequests, own);
+      const { items: [found] } = await client.list<Request>(this.#requests, own);
       if (found?.spec.stubPKCS10Request !== encodeBase64(request)) {
         delete slot.requestName;
         break;
@@ -131,7 +137,7 @@ export class PodCertificates {
         ...(userAnnotations === undefined ? {} : { unverifiedUserAnnotations: userAnnotations }),
       },
     };
-    const created = await client.create(podCertificateRequests, request).catch((error) => {
+    const created = await client.create(this.#requests, request).catch((error) => {
       throw isNotFound(error) ? new Error("the feature gate PodCertificateRequest is off") : error;
     });
     return created.metadata?.name ?? "";

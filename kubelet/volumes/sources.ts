@@ -10,6 +10,7 @@ import type {
   VolumeProjection,
 } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 import { downwardApiValue } from "../core/env.ts";
@@ -30,6 +31,7 @@ import { trustAnchors } from "./trust_bundles.ts";
 import { type VolumeContext, VolumeError } from "./types.ts";
 
 export interface SourceDeps {
+  readonly features?: Features | undefined;
   readonly client: RestClient;
   readonly tokens: Tokens;
   readonly podCertificates: PodCertificates | undefined;
@@ -87,7 +89,7 @@ class Reader {
       await this.#addToken(source.serviceAccountToken, mode);
     } else if (source.clusterTrustBundle !== undefined) {
       this.#put(source.clusterTrustBundle.path, {
-        bytes: utf8(await trustAnchors(this.#deps.client, source.clusterTrustBundle)),
+        bytes: utf8(await trustAnchors(this.#deps, source.clusterTrustBundle)),
         mode,
       });
     } else if (source.podCertificate !== undefined && this.#deps.podCertificates !== undefined) {

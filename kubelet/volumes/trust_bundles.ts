@@ -2,15 +2,20 @@ import type { ClusterTrustBundleProjection, V1beta1ClusterTrustBundle as Bundle 
 import { matchesLabelSelector } from "../../api/labels.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { clusterTrustBundles } from "../../api/resources.ts";
-import { isNotFound, type RestClient } from "../../client/mod.ts";
+import { servedResource } from "../../api/versions/apis.ts";
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
+import type { RestClient } from "../../client/mod.ts";
 
 /** Returns the deduplicated PEM certificates of the bundles that `source` selects. @throws a user-facing Error */
-export async function trustAnchors(client: RestClient, source: ClusterTrustBundleProjection): Promise<string> {
+export async function trustAnchors(
+  { client, features = defaultFeatures }: { readonly client: RestClient; readonly features?: Features | undefined },
+  source: ClusterTrustBundleProjection,
+): Promise<string> {
   const { name, signerName, labelSelector, optional = false } = source;
   const fieldSelector = name === undefined ? `spec.signerName=${signerName}` : `metadata.name=${name}`;
-  const { items } = await client.list<Bundle>(clusterTrustBundles, { fieldSelector }).catch((error) => {
-    throw isNotFound(error) ? new Error("the feature gate ClusterTrustBundle is off") : error;
-  });
+  const info = servedResource(features, clusterTrustBundles);
+  if (info === null) throw new Error("the feature gate ClusterTrustBundle is off");
+  const { items } = await client.list<Bundle>(info, { fieldSelector });
   // An absent selector matches nothing, and an empty one matches everything.
   const bundles = items.filter(({ metadata }) =>
     name !== undefined || (labelSelector !== undefined && matchesLabelSelector(labelSelector, metadata?.labels))

@@ -2,6 +2,7 @@ import type { HostPathVolumeSource, PersistentVolume, Pod, Volume } from "../../
 import { allContainers, podLimits } from "../../api/pods.ts";
 import { integerValue, parseInteger } from "../../api/quantity.ts";
 import { claimNameOf, localVolumeHandle } from "../../api/volume_binding.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
@@ -28,6 +29,8 @@ import type { VolumeMetrics } from "./volume_metrics.ts";
 import { type ReadyVolume, type VolumeContext, VolumeError, type Volumes } from "./types.ts";
 
 export interface VolumesDeps {
+  /** Defaults to those of Kubernetes 1.36. */
+  readonly features?: Features | undefined;
   readonly client: RestClient;
   readonly disk: Disk;
   readonly clock: Clock;
@@ -91,7 +94,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     // Create the directory while the API objects are fetched. Wait for both, so that a retry cannot overlap them.
     const directoryCreated = makeEmpty(directory, configMap === undefined ? limits.secretMountBytes : null, group);
     const [read] = await Promise.allSettled([
-      filesOf(pod, volume, context, { client, tokens, podCertificates }),
+      filesOf(pod, volume, context, { client, tokens, podCertificates, features: deps.features }),
       directoryCreated,
     ]);
     await directoryCreated;

@@ -2,6 +2,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { pods } from "../../api/resources.ts";
 import type { Pod } from "../../api/gen/types.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { ApiError, isNotFound, type RestClient, wasNotSent } from "../../client/mod.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { adjustCount } from "../core/topology_counts.ts";
@@ -10,6 +11,7 @@ import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
 
 export interface BinderDeps {
+  readonly features: Features;
   readonly client: RestClient;
   readonly timers: Timers;
   readonly log: Log;
@@ -109,7 +111,8 @@ export class Binder {
       for (let waitedMs = 0; !isDone();) {
         requireStillValid(order);
         if (waitedMs >= timeoutMs) throw new Error("context deadline exceeded");
-        if (waitedMs >= limits.nominateAfterMs) await this.#nominate(order);
+        const isSlow = waitedMs >= limits.nominateAfterMs;
+        if (isSlow && this.#deps.features.has("NominatedNodeNameForExpectation")) await this.#nominate(order);
         const delayMs = Math.min(1 + Math.floor(waitedMs / 4), limits.maxBindPollMs);
         await this.#deps.timers.sleep(delayMs, this.#deps.stop);
         waitedMs += delayMs;

@@ -30,3 +30,15 @@ export const nodeResourcesBalancedAllocation = {
     compiles: "balance",
   },
 } satisfies Plugin;
+
+/** Scores the balance of a node with the pod on it, as earlier versions do. The kernel lacks this, so it is slower. */
+export const absoluteBalance = {
+  name: nodeResourcesBalancedAllocation.name,
+  score: {
+    weight: 1,
+    raw: (pod, { allocatable, used }) =>
+      balanceScore({ cpu: used.cpu + pod.request.cpu, memory: used.memory + pod.request.memory }, allocatable),
+    normalize: "none",
+    applies: nodeResourcesBalancedAllocation.score.applies,
+  },
+} satisfies Plugin;

@@ -1,4 +1,5 @@
 import type { NodeAffinity, TopologySpreadConstraint } from "../../api/gen/types.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 import { noReasons, type Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
 import { defaultPreemption, type DefaultPreemptionArgs } from "./default_preemption.ts";
@@ -8,6 +9,7 @@ import { withAddedAffinity } from "./node_affinity.ts";
 import { nodeResourcesFit } from "./node_resources_fit.ts";
 import { podTopologySpread } from "./pod_topology_spread.ts";
 import { scoreForStrategy, type ScoringStrategy } from "./scoring_strategy.ts";
+import { absoluteBalance } from "./node_resources_balanced_allocation.ts";
 
 /** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
 const extenders = {
@@ -77,10 +79,15 @@ export function profileOf(settings: ProfileSettings): Profile {
 }
 
 /** Builds a profile. @param users the user plugins, which run after the built-in ones */
-export function profileWithUserPlugins(users: readonly Plugin[], settings: ProfileSettings): Profile {
+export function profileWithUserPlugins(
+  users: readonly Plugin[],
+  settings: ProfileSettings,
+  features = defaultFeatures,
+): Profile {
   const { schedulerName, off = {}, weights = {}, args = {} } = settings;
   const { scoringStrategy, addedAffinity, defaultConstraints } = args;
   const configuredPlugins: (Plugin | undefined)[] = [
+    features.has("balanceScoreIsRelative") ? undefined : absoluteBalance,
     interPodAffinity(args),
     defaultPreemption(args),
     podTopologySpread(defaultConstraints),

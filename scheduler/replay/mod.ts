@@ -1,5 +1,6 @@
 import type { Node } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { type ReplayedPlacement, Replayer } from "../core/replayer.ts";
 import { Snapshot } from "../core/snapshot.ts";
@@ -15,7 +16,7 @@ export interface ReplayRequest {
   readonly from: number;
   readonly profiles: readonly ProfileSettings[];
   readonly seed: number;
-  readonly gangs: boolean;
+  readonly features: Features;
   /** Nodes that exist throughout the replay, replacing any real nodes with the same names. */
   readonly withNodes: readonly Node[];
   readonly withoutNodes: readonly string[];
@@ -33,15 +34,15 @@ export async function replay(
   client: RestClient,
   deps: LoadedPluginDeps,
 ): Promise<ReplayResult> {
-  const { from, profiles, seed, gangs, withNodes, withoutNodes } = request;
+  const { from, profiles, seed, features, withNodes, withoutNodes } = request;
   const to = Number((await client.list(namespaces, { limit: 1 })).metadata.resourceVersion);
   if (from > to) throw new RangeError(`the cluster is at revision ${to}`);
-  const history = new RecordedHistory(client, from, to);
-  const lookups = openLookups(history.open, { whole: profiles.some(needsWholeObjects), podGroups: gangs });
+  const history = new RecordedHistory(client, features, from, to);
+  const lookups = openLookups(history.open, { whole: profiles.some(needsWholeObjects), features });
   const snapshot = new Snapshot(lookups.listers);
   const replayer = new Replayer(
     snapshot,
-    await Promise.all(profiles.map((each) => evaluatorOf(each, deps))),
+    await Promise.all(profiles.map((each) => evaluatorOf(each, features, deps))),
     seed,
   );
 
@@ -77,10 +78,10 @@ export async function replay(
   return { from, to, pods: [...replayer.outcomes.values()] };
 }
 
-async function evaluatorOf(settings: ProfileSettings, deps: LoadedPluginDeps) {
+async function evaluatorOf(settings: ProfileSettings, features: Features, deps: LoadedPluginDeps) {
   const loadedPlugins = settings.userPlugins?.map((each) => new LoadedPlugin(each, deps)) ?? [];
   for (const failure of await Promise.all(loadedPlugins.map((loadedPlugin) => loadedPlugin.load()))) {
     if (failure !== null) throw new RangeError(failure);
   }
-  return createFastEvaluator(profileWithUserPlugins(loadedPlugins.map(pluginOf), settings));
+  return createFastEvaluator(profileWithUserPlugins(loadedPlugins.map(pluginOf), settings, features));
 }

@@ -1,5 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
+import { servedResource } from "../../api/versions/apis.ts";
 import { keyOf, ObjectCache } from "../../client/cache.ts";
 import { errorFromBody } from "../../client/errors.ts";
 import type { InformerHandlers, InformerOptions, RestClient } from "../../client/mod.ts";
@@ -15,13 +17,15 @@ const changesMax = 1_000_000;
 /** Records several kinds' history for playback in order. All resourceVersions must be revisions of a single store. */
 export class RecordedHistory {
   readonly #client: RestClient;
+  readonly #features: Features;
   readonly #from: number;
   readonly #to: number;
   readonly #readers: (() => Promise<void>)[] = [];
   readonly #changes: Change[] = [];
 
-  constructor(client: RestClient, from: number, to: number) {
+  constructor(client: RestClient, features: Features, from: number, to: number) {
     this.#client = client;
+    this.#features = features;
     this.#from = from;
     this.#to = to;
   }
@@ -42,8 +46,9 @@ export class RecordedHistory {
         else updated?.(old, object);
       }
     };
-    this.#readers.push(() =>
-      this.#read<T>(info, (revision, whole, isGone) => {
+    const served = servedResource(this.#features, info);
+    this.#readers.push(async () =>
+      served === null ? undefined : await this.#read<T>(served, (revision, whole, isGone) => {
         if (this.#changes.length === changesMax) {
           throw new RangeError(`more than ${changesMax} changes have happened since`);
         }

@@ -76,23 +76,6 @@ export const versionDifferences: readonly VersionDifference[] = [
     source: "api: scheduling/v1alpha2/types.go",
   },
   {
-    detail: /^wording: lower-case verb /,
-    reason: "The Events of a StatefulSet begin with a capital.",
-    source: "pkg/controller/statefulset/stateful_pod_control.go",
-  },
-  {
-    cases: /^Job: suspend/,
-    detail: /^Job\/work.status.startTime: "TIME" <there \| here> absent/,
-    reason: "Suspending a Job clears its start time (MutableSchedulingDirectivesForSuspendedJobs).",
-    source: "pkg/controller/job/job_controller.go",
-  },
-  {
-    cases: /^devices: /,
-    detail: /^ResourceClaim.*blockOwnerDeletion: true <there \| here> absent/,
-    reason: "A claim from a template does not block its pod's deletion.",
-    source: "pkg/controller/resourceclaim/controller.go",
-  },
-  {
     categories: ["message", "warnings"],
     detail: /no more than 63/,
     normalize: (text) => text.replaceAll("no more than 63 bytes", "no more than 63 characters"),

@@ -259,7 +259,7 @@ Deno.test("a Service's EndpointSlice follows readiness, deletion and named ports
 });
 
 Deno.test("a deleted namespace keeps its objects for a moment, so that kubectl delete -f finds them", async () => {
-  await using world = await World.begin({}, [], { namespaceDelayMs: 2_000 });
+  await using world = await World.begin({}, {}, { namespaceDelayMs: 2_000 });
   const { client } = world;
   await client.create<Namespace>(namespaces, { metadata: { name: "team" } });
   await client.create<ConfigMap>(configMaps, { metadata: { name: "settings", namespace: "team" } });

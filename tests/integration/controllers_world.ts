@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import type { FeatureGate } from "../../api/feature_gates.ts";
-import { featuresOf } from "../../api/versions/mod.ts";
+import { type Features, featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import type { Deployment, Lease, Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments, leases, nodes, pods, type ResourceInfo } from "../../api/resources.ts";
@@ -48,22 +47,23 @@ export class World implements AsyncDisposable {
   readonly withheld = new Set<string>();
   #seed = 0;
 
-  readonly #gates: readonly FeatureGate[];
+  readonly #features: Features;
 
-  private constructor(server: TestServer, gates: readonly FeatureGate[]) {
-    this.#gates = gates;
+  private constructor(server: TestServer, features: Features) {
+    this.#features = features;
     this.server = server;
     this.client = createRestClient(this.#transport(() => false), { encoding: "json", userAgent: "test" });
   }
 
   static async begin(
     options: StartOptions = {},
-    gates: readonly FeatureGate[] = [],
+    settings: VersionSettings = {},
     moreTimers: { readonly namespaceDelayMs?: number } = {},
   ): Promise<World> {
+    const features = featuresOf(settings);
     const world = new World(
-      await start({ ...options, config: { features: featuresOf({ featureGates: gates }), ...options.config } }),
-      gates,
+      await start({ ...options, config: { features, ...options.config } }),
+      features,
     );
     await world.startManager("cm-1", moreTimers);
     return world;
@@ -93,7 +93,7 @@ export class World implements AsyncDisposable {
     const component = startControllerManager({
       identity,
       timers: { ...timers, ...moreTimers, isKubeletRunning: (node) => this.running.has(node) },
-      featureGates: this.#gates,
+      features: this.#features,
       clusterCaPem: "CA",
       loadBalancerCidr: "127.9.3.0/30",
       localVolumes: {

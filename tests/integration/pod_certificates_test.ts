@@ -18,7 +18,7 @@ import { testRandom } from "../../platform/testing.ts";
 import { inProcess } from "./in_process.ts";
 import { trackCrypto } from "./tracked_crypto.ts";
 
-const featureGates = ["ClusterTrustBundle", "PodCertificateRequest"] as const;
+const features = featuresOf({ featureGates: ["ClusterTrustBundle", "PodCertificateRequest"] });
 const hourMs = 3_600_000;
 const namespace = "default";
 const source = {
@@ -30,7 +30,7 @@ const source = {
 
 Deno.test("trust bundles and pods' certificates", async (t) => {
   using tracked = trackCrypto();
-  await using server = await start({ certificates, config: { features: featuresOf({ featureGates }) } });
+  await using server = await start({ certificates, config: { features } });
   const { time } = server;
   const as = (commonName: string, ...organizations: string[]) =>
     createRestClient(inProcess(server, { commonName, organizations }), { encoding: "json", userAgent: "test" });
@@ -75,7 +75,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
   const manager = startControllerManager({
     identity: "cm",
     timers,
-    featureGates,
+    features,
     nodeLifecycle: false,
     clusterCaPem: authority.cert,
     signing: { certificates, authority },
@@ -86,6 +86,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
   const warnings: string[] = [];
   let aheadMs = 0;
   const kubelet = new PodCertificates({
+    features,
     client: node,
     clock: { now: () => time.now() + aheadMs },
     timers: { sleep: pause },
@@ -93,7 +94,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
     warn: (_, reason) => warnings.push(reason),
   });
   const anchors = (signerName: string, more: object = { labelSelector: {} }) =>
-    trustAnchors(node, { path: "p", signerName, ...more });
+    trustAnchors({ client: node, features }, { path: "p", signerName, ...more });
   await make(r.nodes, "n", {});
   await make(r.serviceAccounts, "web", {});
   await make(r.clusterRoles, "clerk", { rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["create", "patch"] }] });
@@ -120,7 +121,10 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
       for (const name of ["a.io:b:x", "a.io:b:y"]) await bundle(name, `# ${name}\n${authority.cert}`);
       assert.equal(await anchors("a.io/b"), authority.cert);
       assert.equal(
-        await trustAnchors(as("someone", "system:serviceaccounts"), { path: "p", name: "a.io:b:x" }),
+        await trustAnchors({ client: as("someone", "system:serviceaccounts"), features }, {
+          path: "p",
+          name: "a.io:b:x",
+        }),
         authority.cert,
       );
       await assert.rejects(anchors("a.io/b", {}), /matched zero/);

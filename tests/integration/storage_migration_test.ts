@@ -19,7 +19,9 @@ Deno.test("a StorageVersionMigration encrypts a Secret that was stored plain; th
     kind: "EncryptionConfiguration",
     resources: [{ resources: ["secrets"], providers }],
   });
-  await using world = await World.begin({ store, time, ciphers, config: { encryption } }, ["StorageVersionMigrator"]);
+  await using world = await World.begin({ store, time, ciphers, config: { encryption } }, {
+    featureGates: ["StorageVersionMigrator"],
+  });
   const { client } = world;
   const atRest = async () =>
     (await store.range({ key: utf8("/registry/secrets/default/s") })).kvs.map(({ value }) =>

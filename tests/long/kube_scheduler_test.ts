@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
 import * as resources from "../../api/resources.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { prng } from "../../base/prng.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { explain } from "../../scheduler/core/explanation.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { Snapshot } from "../../scheduler/core/snapshot.ts";
-import { profileOf } from "../../scheduler/plugins/settings.ts";
+import { profileWithUserPlugins } from "../../scheduler/plugins/settings.ts";
 import { createSources } from "../../scheduler/sources.ts";
 import { randomNode } from "../../scheduler/testing.ts";
 import { driver, randomClaim, randomDevices, validPod } from "./random_scheduling.ts";
@@ -21,17 +22,19 @@ import { startUpstream, upstreamMissing } from "./upstream.ts";
 
 const missing = upstreamMissing();
 const seed = Number(Deno.env.get("SCHEDULER_SEED") ?? 1);
-/** They score otherwise in 1.36 than in 1.34, which is the one to be had. */
-const changedScores = ["NodeResourcesBalancedAllocation", "DynamicResources"];
+/** We give this plugin the score of 1.36 in every version, and the kube-scheduler that can be installed is 1.34. */
+const changedScores = ["DynamicResources"];
 /** Upstream's, a thousand times: the extender's scores then only break ties, and a seed always takes the same course. */
 const weights = {
   TaintToleration: 3_000,
   NodeAffinity: 2_000,
   NodeResourcesFit: 1_000,
+  NodeResourcesBalancedAllocation: 1_000,
   PodTopologySpread: 2_000,
   InterPodAffinity: 2_000,
 };
-const featureGates = ["DRAConsumableCapacity", "DRADeviceTaints", "DRAPartitionableDevices"];
+const featureGates = ["DRAConsumableCapacity", "DRADeviceTaints", "DRAPartitionableDevices"] as const;
+const features = featuresOf({ kubernetesVersion: "1.34", featureGates });
 
 function eventually<T>(find: () => T | undefined): Promise<T> {
   return until(() => find() || undefined, { description: String(find), timeoutMs: 120_000 });
@@ -56,7 +59,7 @@ Deno.test(
       ],
     });
     const { client } = upstream;
-    const sources = createSources({ ...cliPlatform(), client });
+    const sources = createSources({ ...cliPlatform(), client }, { features });
     const snapshot = new Snapshot(sources.listers);
     const random = prng(seed);
     await client.create(resources.namespaces, { metadata: { name: "other" } });
@@ -99,7 +102,11 @@ Deno.test(
     for (const informer of sources.all) informer.start();
     await Promise.all([...sources.all.map(({ synced }) => synced), sources.selectorsLoaded]);
 
-    const profile = profileOf({ schedulerName: "default-scheduler", off: { score: changedScores } });
+    const profile = profileWithUserPlugins(
+      [],
+      { schedulerName: "default-scheduler", off: { score: changedScores } },
+      features,
+    );
     const seen = { placed: 0, refused: 0, allocated: 0 };
     for (const pod of pods) {
       const info = podInfo(pod);

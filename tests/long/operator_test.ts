@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { findTool, requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { kubernetesVersions } from "../../api/versions/mod.ts";
 
 const cwd = `${root}examples/operator`;
 const timeoutMs = 600_000;
@@ -40,6 +41,16 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
       assert.equal(succeeded(ran).match(/^--- PASS/gm)?.length, 4);
       assert.doesNotMatch(ran.stderr, /warning:/);
     }
+  });
+
+  await t.step("passes its envtest suite on every version of Kubernetes", async () => {
+    const ran = await test.cluster(["envtest", "--kubernetes-version", "all", "--", suite, "-test.v"], {
+      cwd,
+      timeoutMs,
+    });
+    assert.equal(succeeded(ran).match(/^--- PASS/gm)?.length, 4 * kubernetesVersions.length);
+    assert.deepEqual(ran.stdout.match(/^1\.\d+(?= +passed)/gm), kubernetesVersions);
+    assert.doesNotMatch(ran.stderr, /warning:/);
   });
 
   await t.step("has no bug that explore finds", async () => {

@@ -1,18 +1,16 @@
 /** These settings of a whole cluster are common to the files of kind and k3d. */
-import { featureGates } from "../../../api/feature_gates.ts";
 import { cidrText, clearHostBits, parseCidr } from "../../../base/ip.ts";
 import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
 import type { NodeMount } from "../../model/mod.ts";
 import { checkRanges } from "../../host/network/mod.ts";
-import { parseHostNames } from "../../options/mod.ts";
+import { parseHostNames, versionNamedBy } from "../../options/mod.ts";
 import { CliError } from "../../system/mod.ts";
 import { type DocumentNode, scalarAt } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import type { FieldHandler } from "./reading.ts";
+import { type FieldHandler, isEmptyOrFalse } from "./reading.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";
 
 export const unsupportedFieldMessage = "has no counterpart here: remove it to create the cluster";
-export const fixedVersionNote = "the Kubernetes version is fixed by this program";
 
 /** Reads a mapping, or a flag's `a=b,c=d`. */
 export function entriesOf(
@@ -38,21 +36,28 @@ export function setControlPlanes(draft: ConfigBuilder, tree: DocumentNode, count
   );
 }
 
-/** Reads feature gates. A gate that is enabled for any component is enabled for all of them. */
+/** Reads feature gates. A gate that is set for any component is set for all of them. */
 export function readFeatureGates(draft: ConfigBuilder, tree: DocumentNode): void {
-  const fixed = entriesOf(draft, tree).flatMap(([name, value]) => {
+  for (const [name, value] of entriesOf(draft, tree)) {
     const isOn = draft.value(value, parseBoolean) ?? true;
-    if (!featureGates.some((gate) => gate === name)) return [name];
-    if (isOn) draft.extend("featureGates", [name], tree);
-    return [];
-  });
-  if (fixed.length === 0) return;
-  draft.note(tree, `${fixed.join(", ")} cannot be switched: the default of Kubernetes 1.36 applies`);
+    draft.extend("featureGates", [isOn ? name : `${name}=false`], tree);
+  }
+  draft.areGatesOptional = true;
+}
+
+/** Reads the version from a node image or a version field. The first one in the file applies to all nodes. */
+export function readKubernetesVersion(draft: ConfigBuilder, tree: DocumentNode): void {
+  if (isEmptyOrFalse(tree)) return;
+  const [text, before] = [draft.text(tree), draft.get("kubernetesVersion")];
+  const version = versionNamedBy(text);
+  if (version === null) draft.noteOnce(tree, `${text} names no version of Kubernetes: --kubernetes-version does`);
+  else if (before === undefined) draft.set("kubernetesVersion", version, tree);
+  else if (before !== version) draft.noteOnce(tree, `all nodes get the file's first version, ${before}`);
 }
 
 export function readRuntimeConfig(draft: ConfigBuilder, tree: DocumentNode): void {
   if (rejectIfUnenforceable(draft, "runtimeConfig", tree)) return;
-  draft.noted(`an alpha or beta API is served only with its feature gate: ${featureGates.join(", ")}`)(tree);
+  draft.noted("an alpha or beta API is served only with its feature gate (docs/versions.md)")(tree);
 }
 
 export function readSans(draft: ConfigBuilder, tree: DocumentNode): void {

@@ -20,6 +20,7 @@ export class ConfigBuilder extends ConfigReader {
   /** The base directory for relative paths, or "" for the working directory. */
   directory = "";
   areRangesOptional = false;
+  areGatesOptional = false;
   readonly #mapped = new PortConflictDetector();
   readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();
@@ -73,6 +74,10 @@ export class ConfigBuilder extends ConfigReader {
     return Object.fromEntries(set.map((name) => [name, this.#values.get(name)?.value]));
   }
 
+  get(name: string): unknown {
+    return this.#values.get(name)?.value;
+  }
+
   has(name: string): boolean {
     return this.#values.has(name);
   }
@@ -84,9 +89,9 @@ export class ConfigBuilder extends ConfigReader {
   }
 
   finish(): Configuration {
-    const { nodes, ports, images, manifests, areRangesOptional } = this;
+    const { nodes, ports, images, manifests, areRangesOptional, areGatesOptional } = this;
     // Deduplicate the notes, because a cluster-wide patch is read once for each node.
     const notes = [...new Set(this.notes)];
-    return { values: this.#values, nodes, ports, images, manifests, notes, areRangesOptional };
+    return { values: this.#values, nodes, ports, images, manifests, notes, areRangesOptional, areGatesOptional };
   }
 }

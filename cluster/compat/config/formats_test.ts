@@ -42,7 +42,7 @@ networking:
   ]);
   equal([values.get("port")?.value, values.get("listen")?.value], [6443, "192.0.2.7"]);
   equal(values.get("podCidr")?.value, "10.244.0.0/16");
-  equal(notes.length, 2, notes.join("\n")); // The image is noted once.
+  equal(notes.length, 1, notes.join("\n"));
   match(notes.join("\n"), /extraPortMappings\[0\]: ports listen on 127.0.0.1, where kind takes 0.0.0.0/);
 });
 
@@ -144,7 +144,7 @@ Deno.test("k3d: what has no meaning is noted, what would make another cluster is
   const { notes } = read(
     k3d("image: rancher/k3s:v1.33.1-k3s1\nregistries: {use: [k3d-reg:5000]}\nsubnet: 172.28.0.0/16"),
   );
-  equal(notes.length, 3, notes.join("\n"));
+  equal(notes.length, 2, notes.join("\n"));
   const cases: [string, RegExp][] = [
     ["options: {kubeconfig: {updateDefaultKubeconfig: false}}", /set KUBECONFIG to a file/],
     ["volumes: [{volume: cache:/data}]", /named volumes do not exist/],
@@ -160,9 +160,9 @@ Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuratio
     kwok("KwokConfiguration", "options: {manageAllNodes: true}");
   const { nodes, notes } = read(text);
   equal(nodes, [{ isHollow: true, labels: {}, taints: [] }]);
-  equal(valuesOf(text), { port: 7000, controlPlanes: 1 });
+  equal(valuesOf(text), { port: 7000, controlPlanes: 1, kubernetesVersion: "1.33" });
   ok(
-    notes.some((note) => note.includes("options.kubeVersion")) && notes.some((note) => note.includes("manageAllNodes")),
+    notes.some((note) => note.includes("manageAllNodes")),
   );
   throws(() => read(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")), /has a scheduler/);
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);

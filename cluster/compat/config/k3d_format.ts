@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
 import { maxControlPlanes, maxWorkers } from "../../model/mod.ts";
 import { mount, parseBoundedCount, parseMemoryBytes, parsePortMappings } from "../../options/mod.ts";
-import { fixedVersionNote, noteSystemMount, readSans, setControlPlanes } from "./cluster_fields.ts";
+import { noteSystemMount, readKubernetesVersion, readSans, setControlPlanes } from "./cluster_fields.ts";
 import type { FileMount } from "./component_flags.ts";
 import { type DocumentNode, scalarAt } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
@@ -59,7 +59,7 @@ export function readK3dConfig(draft: ConfigBuilder, tree: DocumentNode, director
     name: (each) => draft.say("name", each),
     metadata: (each) => draft.fields(each, { name: (name) => draft.say("name", name) }),
     kubeAPI: (each) => readApi(draft, each),
-    image: draft.noted(fixedVersionNote),
+    image: (each) => readKubernetesVersion(draft, each),
     network: draft.noted("there are no containers that would need Docker's networks"),
     subnet: draft.noted("this is the range of Docker's network, and nodes here have addresses of the pods' range"),
     token: draft.noted("nodes join by certificates"),

@@ -1,9 +1,9 @@
 import { nodePath, path } from "../../options/mod.ts";
 import {
-  fixedVersionNote,
   ipv4OnlyMessage,
   noteSystemMount,
   readFeatureGates,
+  readKubernetesVersion,
   readRuntimeConfig,
   readSubnet,
   setControlPlanes,
@@ -13,7 +13,7 @@ import type { DocumentNode } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { applyPatch, jsonPatchesOf, mergePatchesOf, type Patch } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, NodeDraft, readListenAddress, readPortMapping } from "./node_fields.ts";
-import { ignoreField, isEmptyOrFalse } from "./reading.ts";
+import { ignoreField } from "./reading.ts";
 
 /** kind's configuration: https://kind.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha4. */
 export const kindFormat = { apiVersion: "kind.x-k8s.io/v1alpha4", kind: "Cluster" } as const;
@@ -99,7 +99,7 @@ function readNode(draft: ConfigBuilder, { tree, isControlPlane }: KindNode, posi
   const patches = new PatchList(draft);
   draft.fields(tree, {
     role: ignoreField,
-    image: (each) => isEmptyOrFalse(each) || draft.noteOnce({ ...each, path: "image" }, fixedVersionNote),
+    image: (each) => readKubernetesVersion(draft, each),
     labels: (each) => Object.assign(node.labels, labelsOf(draft, each)),
     containerLabels: draft.noted("nodes are not containers"),
     extraMounts: (each) => mounts.push(...draft.items(each).flatMap((mount) => readMount(draft, mount) ?? [])),

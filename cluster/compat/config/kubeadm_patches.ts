@@ -1,5 +1,11 @@
 /** Reads kind's patches of kubeadm's configuration. */
-import { domainHandler, fixedVersionNote, readSans, readSubnet, unsupportedFieldMessage } from "./cluster_fields.ts";
+import {
+  domainHandler,
+  readKubernetesVersion,
+  readSans,
+  readSubnet,
+  unsupportedFieldMessage,
+} from "./cluster_fields.ts";
 import { type FileMount, readApiServerFlag, readComponentFlag } from "./component_flags.ts";
 import { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
@@ -153,7 +159,7 @@ function readCluster(draft: ConfigBuilder, tree: DocumentNode, mounts: readonly 
         serviceSubnet: (subnet) => readSubnet(draft, "serviceCidr", subnet),
         dnsDomain: domainHandler(draft),
       }),
-    kubernetesVersion: draft.noted(fixedVersionNote),
+    kubernetesVersion: (each) => readKubernetesVersion(draft, each),
     imageRepository: noImages,
     dns: noImages,
     proxy: noImages,

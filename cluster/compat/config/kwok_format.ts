@@ -1,3 +1,4 @@
+import { readKubernetesVersion } from "./cluster_fields.ts";
 import type { DocumentNode } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { ignoreField } from "./reading.ts";
@@ -43,6 +44,7 @@ function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
     options: (options) =>
       draft.fields(options, {
         kubeApiserverPort: (each) => draft.say("port", each),
+        kubeVersion: (each) => readKubernetesVersion(draft, each),
         kubeAuditPolicy: (each) => draft.say("auditPolicy", each),
         disableKubeScheduler: draft.refused("a cluster has a scheduler"),
         disableKubeControllerManager: draft.refused("a cluster has a controller manager"),

@@ -28,19 +28,18 @@ kubeadmConfigPatchesJSON6902:
 `);
   equal(valuesOf(found), {
     controlPlanes: 1,
-    featureGates: ["ClusterTrustBundle", "GenericWorkload"],
+    featureGates: ["ClusterTrustBundle", "GangScheduling=false", "WatchList", "GenericWorkload"],
     podCidr: "10.0.0.0/16",
     serviceCidr: "10.96.0.0/12",
     tlsSan: ["dev.example.test", "other.test"],
   });
   const noted = [
-    /WatchList cannot be switched/,
     /only 10.0.0.0\/16/,
     /"\*.example.test"/,
     /aggregator-routing/,
     /extraArgs.v:/,
   ];
-  equal(found.notes.map((note) => noted.findIndex((each) => each.test(note))), [0, 1, 2, 3, 4], found.notes.join("\n"));
+  equal(found.notes.map((note) => noted.findIndex((each) => each.test(note))), [0, 1, 2, 3], found.notes.join("\n"));
   const narrow = kind("networking: {podSubnet: 10.244.0.0/24}");
   equal(valuesOf(narrow), { controlPlanes: 1 });
   match(narrow.notes.join(), /chooses another range than 10.244.0.0\/24: it must be a \/16/);
@@ -194,4 +193,20 @@ Deno.test("settings that are given twice add up, and one that is not honoured is
   const withoutBalancer = k3d(5, "options: {k3s: {extraArgs: [{arg: --disable=servicelb, nodeFilters: [server:*]}]}}");
   match(withoutBalancer.notes.join(), /LoadBalancer.*loadBalancerClass/);
   throws(() => k3d(5, "volumes: [{volume: $NO_SUCH_VARIABLE/data:/data}]"), /NO_SUCH_VARIABLE is not set/);
+});
+
+Deno.test("the version comes from kind's and k3d's images and from kubeadm, and the first one in a file wins", () => {
+  const versionOf = (
+    found: ReturnType<typeof read>,
+  ) => [found.values.get("kubernetesVersion")?.value, found.notes.length];
+  const node = (tag: string) => `{image: "kindest/node:${tag}"}`;
+  equal(versionOf(kind(`nodes: [${node("v1.34.0@sha256:7416a6")}]`)), ["1.34", 0]);
+  equal(versionOf(kind(`nodes: [${node("v1.35.1")}, ${node("v1.35.0")}, ${node("v1.33.4")}]`)), ["1.35", 1]);
+  equal(versionOf(kind(`nodes: [${node("latest")}]`)), [undefined, 1]);
+  equal(versionOf(kind(`kubeadmConfigPatches: ["{kind: ClusterConfiguration, kubernetesVersion: v1.37.0}"]`)), [
+    "1.37",
+    0,
+  ]);
+  equal(versionOf(k3d(5, "image: rancher/k3s:v1.33.4-k3s1"))[0], "1.33");
+  equal(versionOf(read("{apiVersion: sauropod.dev/v1alpha1, kind: Cluster, kubernetesVersion: 1.40}")), ["1.40", 0]);
 });

@@ -2,7 +2,7 @@ import { shellWord } from "../../../base/shell.ts";
 import { isCompiled } from "../../../platform/program/mod.ts";
 import { buildIdFile, copyDirectory, linkOrCopy, lockEnvtestBundle, ownProgram } from "../../directory/mod.ts";
 import { usageError } from "../../system/mod.ts";
-import { engineFlags, type EnvtestMode, envtestModeEnvVar } from "../../model/mod.ts";
+import { engineFlags, type EnvtestMode, envtestModeEnvVar, envtestVersionEnvVar } from "../../model/mod.ts";
 
 /** The second line of every generated script. A file without it is never overwritten. */
 const marker = "# Written by sauropod envtest.";
@@ -10,6 +10,8 @@ const programs = ["etcd", "kube-apiserver", "kubectl"] as const;
 
 export interface AssetOptions {
   readonly mode: EnvtestMode;
+  /** The version that the stand-ins run if the environment names none. */
+  readonly version?: string | undefined;
   /** Copies the program into the directory, so that it does not depend on npm's cache or a checkout's bundle. */
   readonly isSelfContained: boolean;
   /** A shell expression for the path of kubectl. */
@@ -52,6 +54,9 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
       // The help lists no flags, because envtest passes some flags only if the help mentions them.
       `case "$1" in -h | --help | --version) echo "Sauropod's stand-in for ${name}"; exit 0 ;; esac`,
       ...cache,
+      ...options.version === undefined
+        ? []
+        : [`export ${envtestVersionEnvVar}="\${${envtestVersionEnvVar}:-${options.version}}"`],
       `DENO_NO_UPDATE_CHECK=1 exec ${commandOf(name)} "$PPID" "\${${envtestModeEnvVar}:-${options.mode}}" ` +
       `${shellWord(logFile)} "$@"`,
     ];

@@ -1,6 +1,6 @@
 import { createInitialObjects } from "./initial_objects.ts";
 import { simulatedBalancerCidr } from "../../../api/simulated.ts";
-import type { FeatureGate } from "../../../api/feature_gates.ts";
+import type { Features } from "../../../api/versions/mod.ts";
 import { createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
 import { type LocalVolumes, startControllerManager } from "../../../controllers/mod.ts";
 import type {
@@ -16,7 +16,7 @@ import { controllersOfMode, hollowPodCidr, kubeletPort, timersOf } from "../../m
 export interface ControlPlaneOptions {
   readonly mode: keyof typeof controllersOfMode;
   readonly tls: TlsIdentity;
-  readonly featureGates: readonly FeatureGate[];
+  readonly features: Features;
   readonly isDualStack: boolean;
   readonly clientOf: (user: string) => HttpClient;
   /** Receives the simulated kubelets' HTTP handler, which is called in-process. */
@@ -30,7 +30,7 @@ const simulatedVolumes: LocalVolumes = { make: async (name) => `/simulated/${nam
 
 /** Starts the mode's controllers and, in `full` mode, the scheduler and simulated nodes. */
 export async function startControlPlane(options: ControlPlaneOptions, platform: Platform): Promise<Component> {
-  const { mode, tls, featureGates, isDualStack } = options;
+  const { mode, tls, features, isDualStack } = options;
   // There is no failover here, and slow timers tolerate a busy machine or a debugger.
   const { leaderElection, node } = timersOf("upstream");
   const components: Component[] = [];
@@ -52,7 +52,7 @@ export async function startControlPlane(options: ControlPlaneOptions, platform: 
       podEvictionMs: node.podEvictionMs,
     },
     clusterCaPem: tls.cert,
-    featureGates,
+    features,
     ...mode === "full" && { localVolumes: simulatedVolumes, loadBalancerCidr: simulatedBalancerCidr },
   }, { client: restClient("kube-controller-manager"), platform }));
   if (mode === "full") {
@@ -68,11 +68,11 @@ export async function startControlPlane(options: ControlPlaneOptions, platform: 
     const nodes = { count: simulatedNodes, prefix: "node", address: "127.0.0.1", port: kubeletPort };
     components.push(
       startScheduler(
-        { identity: "envtest", schedulerName: "default-scheduler", seed: 1, timers: leaderElection },
+        { identity: "envtest", schedulerName: "default-scheduler", features, seed: 1, timers: leaderElection },
         { ...platform, client: restClient("kube-scheduler") },
       ),
       startHollowNodes(
-        { ...nodes, tls, isDualStack, podCidrOf: hollowPodCidr, timers: node },
+        { ...nodes, features, tls, isDualStack, podCidrOf: hollowPodCidr, timers: node },
         { ...platform, network, client: restClient("hollow-nodes") },
       ),
     );

@@ -1,4 +1,6 @@
-import { disablesStableApi, type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
+import { checkGates, disablesStableApi } from "../../../api/feature_gates.ts";
+import { defaultKubernetesVersion, type Features, featuresOf } from "../../../api/versions/mod.ts";
+import { nearestVersion } from "../../options/mod.ts";
 
 const supportedFlags = [
   "anonymous-auth",
@@ -10,6 +12,7 @@ const supportedFlags = [
   "cert-dir",
   "client-ca-file",
   "disable-admission-plugins",
+  "emulated-version",
   "enable-admission-plugins",
   "etcd-servers",
   "feature-gates",
@@ -57,14 +60,15 @@ export interface ApiServerFlags {
   last(name: FlagName): string | undefined;
   /** All values, split at commas. */
   list(name: FlagName): string[];
-  readonly featureGates: readonly FeatureGate[];
+  readonly features: Features;
   /** One sentence for each setting that has no effect. */
   readonly warnings: readonly string[];
-  /** One message for each restriction that cannot be enforced. Any entry prevents startup. */
+  /** One message for each invalid gate or unenforceable restriction. Any entry prevents startup. */
   readonly refusals: readonly string[];
 }
 
-export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
+/** @param chosenVersion the user's version of Kubernetes, if any. `--emulated-version` overrides it. */
+export function readApiServerFlags(args: readonly string[], chosenVersion?: string): ApiServerFlags {
   const flags = parseFlags(args);
   const list = (name: FlagName | "runtime-config") =>
     (flags.get(name) ?? []).flatMap((value) => value.split(",")).map((each) => each.trim()).filter(Boolean);
@@ -74,10 +78,17 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
       !supportedFlags.some((each) => each === name) && !harmlessFlags.test(`${name}=${values.at(-1)}`)
     )
     .map(([name]) => `--${name} is not supported and was ignored`);
-  const gates = new Map(list("feature-gates").map((each) => [each.split("=")[0], /=(true|t|1)$/i.test(each)]));
-  for (const name of gates.keys()) {
-    if (!featureGates.some((gate) => gate === name)) warnings.push(`feature gate ${name} cannot be switched here`);
-  }
+  const asked = list("emulated-version").at(-1)?.replace(/^kube=/, "") ?? chosenVersion;
+  const kubernetesVersion = nearestVersion(asked ?? defaultKubernetesVersion, (line) => warnings.push(line));
+  const gates = checkGates(
+    kubernetesVersion,
+    list("feature-gates").map((each) =>
+      each.replace(/^kube:|\s*=.*/g, "") + (/=\s*(true|t|1)$/i.test(each) ? "" : "=false")
+    ),
+  );
+  // Unless the version was chosen, the suite may have been written for the gates of another one.
+  const isStrict = asked === kubernetesVersion;
+  warnings.push(...gates.warnings, ...isStrict ? [] : gates.problems.map((problem) => `ignored: ${problem}`));
   for (const mode of list("authorization-mode")) {
     if (!authorizationModes.includes(mode)) warnings.push(`authorization mode ${mode} is not supported`);
   }
@@ -94,8 +105,8 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
   return {
     last: (name) => flags.get(name)?.at(-1),
     list,
-    featureGates: featureGates.filter((gate) => gates.get(gate)),
+    features: featuresOf({ kubernetesVersion, featureGates: gates.settings }),
     warnings,
-    refusals,
+    refusals: [...refusals, ...isStrict ? gates.problems : []],
   };
 }

@@ -19,7 +19,7 @@ Deno.test("parseFlags() reads --flag=value and --flag value alike, in order", ()
 });
 
 Deno.test("readApiServerFlags() warns of each setting that has no effect, without its value", () => {
-  const { warnings, featureGates } = readApiServerFlags([
+  const { warnings, features } = readApiServerFlags([
     "--allow-privileged",
     "--oidc-client-secret=hunter2",
     "--feature-gates=GangScheduling=true,Unknown=true",
@@ -27,10 +27,10 @@ Deno.test("readApiServerFlags() warns of each setting that has no effect, withou
     "ClusterTrustBundle=false",
     "--authorization-mode=Node,RBAC,Webhook",
   ]);
-  assert.deepEqual(featureGates, ["GangScheduling"]);
+  assert.deepEqual([features.has("GangScheduling"), features.has("ClusterTrustBundle")], [true, false]);
   assert.deepEqual(warnings, [
     "--oidc-client-secret is not supported and was ignored",
-    "feature gate Unknown cannot be switched here",
+    "ignored: unrecognized feature gate: Unknown",
     "authorization mode Webhook is not supported",
   ]);
 });
@@ -49,4 +49,9 @@ Deno.test("readApiServerFlags() refuses a restriction that would not be enforced
   ) assert.match(refusals(flag).join(), /cannot be enforced here/, flag);
   assert.deepEqual(refusals("--authorization-mode=Node,RBAC", "--allow-privileged=true", "--event-ttl=1h"), []);
   assert.deepEqual(refusals("--runtime-config=api/all=true,batch/v2alpha1=false"), []);
+});
+
+Deno.test("readApiServerFlags() refuses an unknown gate once a version is chosen, and obeys --emulated-version", () => {
+  assert.match(readApiServerFlags(["--feature-gates=GangScheduling=true"], "1.34").refusals.join(), /unrecognized/);
+  assert.equal(readApiServerFlags(["--emulated-version=kube=1.33"], "1.34").features.version, "1.33");
 });

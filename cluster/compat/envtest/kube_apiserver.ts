@@ -23,10 +23,14 @@ const etcdTimeoutMs = 15_000;
 /** Starts the kube-apiserver stand-in. @param warn called for each ignored setting */
 export async function startKubeApiServer(
   args: readonly string[],
-  { mode, warn }: { readonly mode: EnvtestMode; readonly warn: (message: string) => void },
+  { mode, version, warn }: {
+    readonly mode: EnvtestMode;
+    readonly version?: string | undefined;
+    readonly warn: (message: string) => void;
+  },
   platform: Platform,
 ): Promise<Component> {
-  const flags = readApiServerFlags(args);
+  const flags = readApiServerFlags(args, version);
   if (flags.refusals.length > 0) throw new Error(flags.refusals.join("; "));
   flags.warnings.forEach((each) => warn(each));
   const inCertDir = (name: string) => `${flags.last("cert-dir") ?? "/var/run/kubernetes"}/${name}`;
@@ -45,7 +49,7 @@ export async function startKubeApiServer(
     host: flags.last("bind-address") ?? "127.0.0.1",
     port: Number(flags.last("secure-port") ?? 6443),
     tls,
-    featureGates: flags.featureGates,
+    features: flags.features,
     config,
     store: await openStore(flags.list("etcd-servers")[0], warn, platform),
   }, platform);

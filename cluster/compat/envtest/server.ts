@@ -1,6 +1,5 @@
 import { simulatedBalancerCidr, simulatedIpv6Cidr } from "../../../api/simulated.ts";
-import type { FeatureGate } from "../../../api/feature_gates.ts";
-import { featuresOf } from "../../../api/versions/mod.ts";
+import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
 import { createApiServer, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
 
 import { callHttps, certificates, postHttps, upgradeHttps } from "../../../platform/deno/mod.ts";
@@ -24,7 +23,7 @@ export interface TestServerOptions {
   /** The serving certificate; `ca` verifies clients. */
   readonly tls: TlsIdentity;
   readonly config: Pick<ServerConfig, "serviceAccount"> & Partial<ServerConfig>;
-  readonly featureGates?: readonly FeatureGate[];
+  readonly features?: Features | undefined;
   /** Defaults to a new in-memory store. */
   readonly store?: LocalStore | undefined;
   /** The revision that a new store starts at. */
@@ -41,7 +40,7 @@ export interface TestServer extends Component {
 
 /** Starts an in-process apiserver with an in-memory store, plus the other components that the mode needs. */
 export async function startTestServer(options: TestServerOptions, platform: Platform): Promise<TestServer> {
-  const { mode, host, tls, featureGates = [], config } = options;
+  const { mode, host, tls, features = defaultFeatures, config } = options;
   const started = Promise.withResolvers<HttpHandler>();
   // Requests block until startup completes, so that a client polling /healthz sees readiness immediately.
   const listener = await platform.network.http.serve({
@@ -53,7 +52,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
   let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
   const server = createApiServer({
     name: "envtest",
-    features: featuresOf({ featureGates }),
+    features,
     serviceCidr: "10.0.0.0/24",
     ...mode === "full" && { simulatedCidr: `100.64.0.0/10,${simulatedIpv6Cidr},${simulatedBalancerCidr}` },
     allowLoopbackEndpoints: false,
@@ -77,7 +76,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
       const serveKubelet = (handler: HttpHandler) => void (kubelet = handler);
       const isDualStack = config.serviceCidr?.includes(":") === true;
       controlPlane = await startControlPlane(
-        { mode, tls, featureGates, isDualStack, clientOf, serveKubelet },
+        { mode, tls, features, isDualStack, clientOf, serveKubelet },
         platform,
       );
       await controlPlane.ready;

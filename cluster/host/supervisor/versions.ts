@@ -1,4 +1,4 @@
-import { kubernetesVersion } from "../../../api/version.ts";
+import { defaultKubernetesVersion, featuresOf } from "../../../api/versions/mod.ts";
 import { ownVersion } from "../../directory/mod.ts";
 
 export interface Versions {
@@ -11,6 +11,6 @@ export const ownVersions: Versions = {
   get sauropod() {
     return ownVersion();
   },
-  kubernetes: kubernetesVersion,
+  kubernetes: featuresOf({ kubernetesVersion: defaultKubernetesVersion }).gitVersion,
   deno: Deno.version.deno,
 };

@@ -1,4 +1,4 @@
-import { kubernetesVersion } from "../../../api/version.ts";
+import { defaultKubernetesVersion, type KubernetesVersion, minorOf } from "../../../api/versions/mod.ts";
 import { oldestTestedKernel, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { logoutProblem } from "../control/mod.ts";
 import { hasPodNetwork, runtimeOf } from "../../model/mod.ts";
@@ -38,6 +38,8 @@ export interface MachineFacts {
   readonly strays: readonly number[];
   /** kubectl's version, such as `v1.35.1`, or null if it is not installed. */
   readonly kubectl: string | null;
+  /** The versions of this user's clusters. */
+  readonly kubernetesVersions?: readonly KubernetesVersion[];
 }
 
 const gigabyte = 1e9;
@@ -228,13 +230,13 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   },
   {
     name: "kubectl",
-    judge({ kubectl }) {
+    judge({ kubectl, kubernetesVersions = [] }) {
       if (kubectl === null) return ok("deno task cluster kubectl fetches one");
-      const minorOf = (version: string) => Number(/^v1\.(\d+)/.exec(version)?.[1] ?? NaN);
-      const supportedMinor = minorOf(kubernetesVersion);
-      if (Math.abs(minorOf(kubectl) - supportedMinor) <= 1) return ok(kubectl);
-      const says = `kubectl ${kubectl} is more than one minor version from this Kubernetes, ${kubernetesVersion}`;
-      return limitedFinding(says, `install one from 1.${supportedMinor - 1} to 1.${supportedMinor + 1}`);
+      const distant = (kubernetesVersions.length > 0 ? kubernetesVersions : [defaultKubernetesVersion])
+        .find((version) => !(Math.abs(minorOf(kubectl) - minorOf(version)) <= 1));
+      if (distant === undefined) return ok(kubectl);
+      const says = `kubectl ${kubectl} is more than one minor version from this Kubernetes, v${distant}.0`;
+      return limitedFinding(says, `install one from 1.${minorOf(distant) - 1} to 1.${minorOf(distant) + 1}`);
     },
   },
 ];

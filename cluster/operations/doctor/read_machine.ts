@@ -1,3 +1,4 @@
+import { featuresOf } from "../../../api/versions/mod.ts";
 import {
   chooseRuntime,
   endsAtLogout,
@@ -20,7 +21,7 @@ import {
   tryRead,
 } from "../../system/mod.ts";
 import { findIdMappings } from "../../host/rootless/mod.ts";
-import { homeDirectory } from "../../directory/mod.ts";
+import { clusterNames, homeDirectory, requireSpec } from "../../directory/mod.ts";
 import { reservedPorts, runtimeOf } from "../../model/mod.ts";
 import { findCriAddress, type UpRequest } from "../lifecycle/mod.ts";
 import { isFree } from "../../host/network/mod.ts";
@@ -63,6 +64,9 @@ export async function readMachineFacts(asked: UpRequest["runtime"], platform: Pl
     takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(unusedLoopbackAddress, port)) : [],
     strays: isLinux ? findOrphanProcesses() : [],
     kubectl: await kubectlVersion(platform),
+    kubernetesVersions: await Promise.all(
+      (await clusterNames(disk).catch(() => [])).map(async (name) => featuresOf(await requireSpec(name, disk)).version),
+    ),
   };
 }
 

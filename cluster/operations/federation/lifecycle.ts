@@ -1,4 +1,5 @@
 /** Creates, starts and removes a hub and the members on this machine. Every step can be repeated after an interruption. */
+import { minorOf } from "../../../api/versions/mod.ts";
 import { mapLimit } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { hasAbsoluteSocketPath } from "../../host/supervisor/mod.ts";
@@ -41,8 +42,10 @@ const startsAtOnce = 4;
 
 export interface FederationRequest {
   readonly name: string;
-  /** Defaults to the current members, or to three for a new federation. */
+  /** Defaults to the current members, or for a new federation to one for each listed version, or three. */
   readonly members?: number | undefined;
+  /** The versions of `member1`, `member2` and so on. The last one also applies to any further members. */
+  readonly kubernetesVersion?: readonly string[] | undefined;
   /** Gives each cluster three control planes and one process per component. */
   readonly ha: boolean;
   readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
@@ -67,9 +70,14 @@ export async function federationUp(
   if (!isClusterName(longest)) throw usageError(`The name "${name}" is too long for members such as ${longest}`);
   using _lock = await lockFederation(name, options.waitMs);
   const existing = await readFederationSpec(name, name, platform);
-  const requestedMembers = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
+  const versionCount = request.kubernetesVersion?.length ?? 0;
+  const firstCount = versionCount > 1 ? versionCount : defaultMembers;
+  const requestedMembers = memberNames(request.members ?? (existing === null ? firstCount : 0));
   const existingMembers = existing === null ? [] : managedMembersOf(existing);
   const members = [...new Set([...existingMembers, ...requestedMembers])];
+  if (versionCount > Math.min(Math.max(members.length, 1), maxManagedMembers)) {
+    throw usageError("--kubernetes-version lists more versions than there are members");
+  }
   for (const member of members) await readFederationSpec(name, clusterNameOf(name, member), platform);
   if (existing === null) await requireMergeable(name, null);
   // Fetch once here, rather than concurrently in each cluster's start.
@@ -119,6 +127,8 @@ function hubRequest(request: FederationRequest, members: readonly string[]): UpR
   return {
     ...sharedRequest(request),
     name: request.name,
+    // An older hub would drop the fields that only its newer members have.
+    kubernetesVersion: request.kubernetesVersion?.toSorted((a, b) => minorOf(a) - minorOf(b)).at(-1),
     port: request.port,
     workers: 0,
     hollowNodes: 0,
@@ -133,7 +143,10 @@ function hubRequest(request: FederationRequest, members: readonly string[]): UpR
 function memberRequest(request: FederationRequest, member: string): { member: string; cluster: UpRequest } {
   const name = clusterNameOf(request.name, member);
   const federation = { role: "member", hub: request.name, name: member } as const;
-  return { member, cluster: { ...sharedRequest(request), ...request.member, name, port: undefined, federation } };
+  const versions = request.kubernetesVersion ?? [];
+  const kubernetesVersion = versions[memberNames(versions.length).indexOf(member)] ?? versions.at(-1);
+  const own = { name, port: undefined, federation, kubernetesVersion };
+  return { member, cluster: { ...sharedRequest(request), ...request.member, ...own } };
 }
 
 function nodesIn(zone: string, { workers, hollowNodes }: UpRequest): NodeSettings[] {

@@ -32,10 +32,11 @@ import {
   reservationProblem,
   runtimeOf,
   type TimerProfile,
+  withRequiredFormat,
   type WorkerOptions,
   type WorkerRuntime,
 } from "../../model/mod.ts";
-import { type OptionValues, storedOptions } from "../../options/mod.ts";
+import { type OptionValues, resolveVersionSettings, storedOptions } from "../../options/mod.ts";
 import { readCloudRequest } from "./cloud_request.ts";
 import {
   type ExternalStoreRequest,
@@ -122,6 +123,7 @@ export async function checkRequest(request: UpRequest): Promise<void> {
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);
   if (request.registry !== undefined) requireInRange("--registry", request.registry, 1, 65_535);
+  resolveVersionSettings(request);
   checkMappings(request);
   checkRanges(request);
   if (request.traceSampling !== undefined) requireInRange("--trace-sampling", request.traceSampling, 0, 1_000_000);
@@ -369,6 +371,7 @@ export async function provisionCluster(
     timers: request.timers,
     cloud,
     ...storedOptions(request),
+    ...resolveVersionSettings(request, report),
     isolateNodes,
     nodeLifecycle: request.bareNodes === true ? false : undefined,
     apiServer: unlessEmpty(apiServer.options),
@@ -389,6 +392,7 @@ export async function provisionCluster(
     claims.hold(block);
     spec = { ...spec, version: 3, firstPort: block.firstPort };
   }
+  spec = withRequiredFormat(spec);
   await disk.mkdir(`${directory}/${clusterPaths.pki}`);
   for (const [file, text] of external?.files ?? []) {
     await writeText(disk, `${directory}/${clusterPaths.pki}/${file}`, text);

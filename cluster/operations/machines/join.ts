@@ -34,7 +34,7 @@ import { directClient, type PublishedRoster } from "./roster_object.ts";
 import { fetchKeys, installKeys } from "./shared_keys.ts";
 import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
-import { joinConfigMap, joinedMachineSpec, type SharedSpec } from "./join_objects.ts";
+import { joinConfigMap, joinedMachineSpec, parseJoinData, type SharedSpec } from "./join_objects.ts";
 
 export interface JoinRequest extends JoinTarget {
   readonly name: string;
@@ -224,7 +224,7 @@ async function readSharedSpec(tokenClient: RestClient, { server, token }: JoinRe
       joinConfigMap.name,
       joinConfigMap.namespace,
     );
-    return JSON.parse(data?.["cluster"] ?? ""); // Sauropod wrote this on the cluster's machine.
+    return parseJoinData(data);
   } catch (cause) {
     if (cause instanceof ApiError && cause.code === 401) throw unknownTokenError(token);
     const hint = "there, deno task cluster token create prepares it";

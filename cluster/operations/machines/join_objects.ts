@@ -7,7 +7,14 @@ import {
   roleBindings,
   roles,
 } from "../../../api/resources.ts";
-import { type ClusterSpec, type SharedClusterSettings, sharedSettingsOf } from "../../model/mod.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import {
+  type ClusterSpec,
+  needsVersionSupport,
+  type SharedClusterSettings,
+  sharedSettingsOf,
+} from "../../model/mod.ts";
 import { rosterConfigMap } from "./roster_object.ts";
 import { bootstrapTokenGroup } from "./token.ts";
 
@@ -25,12 +32,29 @@ export const joinConfigMap = { namespace: "kube-system", name: "sauropod-join" }
 const nodesGroup = "system:nodes";
 
 /** The settings that a joining machine receives. The rest of its spec is its own. */
-export type SharedSpec = SharedClusterSettings & Pick<ClusterSpec, "controlPlanes">;
+export type SharedSpec = SharedClusterSettings & Pick<ClusterSpec, "controlPlanes" | "kubernetesVersion">;
+
+/** Releases that know only Kubernetes 1.36 read `cluster`, and so cannot join a cluster that has the other key. */
+function joinData(shared: SharedSpec): Record<string, string> {
+  return { [needsVersionSupport(shared) ? "versionedCluster" : "cluster"]: JSON.stringify(shared) };
+}
+
+/** Updates the settings that joining machines receive, if the cluster has published any. */
+export async function refreshJoinSettings(client: RestClient, spec: ClusterSpec): Promise<void> {
+  const data = { cluster: null, versionedCluster: null, ...joinData(sharedSpec(spec)) };
+  await client.patch(configMaps, joinConfigMap, "merge", { data }).catch(nullIfNotFound);
+}
+
+/** The inverse of {@linkcode joinData}. @throws SyntaxError */
+export function parseJoinData(data: Readonly<Record<string, string>> = {}): SharedSpec {
+  return JSON.parse(data["versionedCluster"] ?? data["cluster"] ?? ""); // Sauropod wrote this on the cluster's machine.
+}
 
 export function sharedSpec(spec: SharedSpec): SharedSpec {
   // Older versions read this too and lack the `network` profile. The roster's settings carry the real value.
   const timers = spec.timers === "network" ? "fast" : spec.timers;
-  return { addOns: [], ...sharedSettingsOf(spec), timers, controlPlanes: spec.controlPlanes };
+  const { controlPlanes, kubernetesVersion } = spec;
+  return { addOns: [], ...sharedSettingsOf(spec), timers, controlPlanes, ...omitUndefined({ kubernetesVersion }) };
 }
 
 export function joinedMachineSpec(
@@ -53,7 +77,7 @@ export function objectsForJoining(kubeconfig: string, shared: SharedSpec): (read
   const signing = "system:certificates.k8s.io:certificatesigningrequests";
   return [
     [configMaps, { metadata: { ...clusterInfoConfigMap }, data: { kubeconfig } }],
-    [configMaps, { metadata: { ...joinConfigMap }, data: { cluster: JSON.stringify(shared) } }],
+    [configMaps, { metadata: { ...joinConfigMap }, data: joinData(shared) }],
     [roles, reader(discovery, clusterInfoConfigMap)],
     [roleBindings, binding(discovery, "Role", discovery, ["User", "system:anonymous"], clusterInfoConfigMap.namespace)],
     [roles, reader(config, joinConfigMap)],

@@ -3,13 +3,14 @@ export { caCertHash } from "./authority_hash.ts";
 export { finishJoin, freeMemberPort } from "./control_plane_join.ts";
 export { type PodRoutes, startMachineController } from "./controller.ts";
 export { signaturePrefix } from "./discovery.ts";
-export { adoptRoster, changeSettings, refreshRoster } from "./follower.ts";
+export { adoptRoster, changeSettings, controlPlaneAddresses, refreshRoster } from "./follower.ts";
 export { type JoinRequest, provisionJoiningMachine } from "./join.ts";
 export {
   clusterInfoConfigMap,
   joinConfigMap,
   joinedMachineSpec,
   objectsForJoining,
+  refreshJoinSettings,
   sharedSpec,
 } from "./join_objects.ts";
 export {
@@ -32,7 +33,13 @@ export {
 export { addressProblem, hasUnpublishedAddress, ownAddressOf, withAddresses } from "./readdress.ts";
 export { deregisterMachine, removeMachine } from "./removal.ts";
 export { lockRestarts } from "./restart_lock.ts";
-export { changeRoster, ensureRosterPublished, type PublishedRoster, readRoster } from "./roster_object.ts";
+export {
+  changeRoster,
+  directClient,
+  ensureRosterPublished,
+  type PublishedRoster,
+  readRoster,
+} from "./roster_object.ts";
 export { collectKeys, encryptKeys, isCertificateKey, sharedKeyObjects } from "./shared_keys.ts";
 export { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "./token.ts";
 export { holdVirtualIp, type VirtualIp } from "./virtual_ip.ts";

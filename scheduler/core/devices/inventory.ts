@@ -2,13 +2,14 @@ import type {
   AllocationResult,
   Device,
   DeviceRequestAllocationResult,
+  DeviceTaintRule,
   Node,
   ResourceSlice,
   ResourceSliceSpec,
   ResourceV1ResourceClaim,
 } from "../../../api/gen/types.ts";
 import { matchesNodeSelector } from "../../../api/node_selector.ts";
-import { deviceId } from "../../../api/resource_claims.ts";
+import { deviceId, ruleSelects } from "../../../api/resource_claims.ts";
 
 export type Claim = Readonly<ResourceV1ResourceClaim>;
 
@@ -61,6 +62,7 @@ export class Inventory {
   /** Slices without a node name are stored under "". */
   readonly #slicesOfNode = new Groups<Readonly<ResourceSlice>>();
   readonly #pools = new Map<string, Pool>();
+  readonly #taintRules = new Set<Readonly<DeviceTaintRule>>();
   /** Both maps are keyed by claim UID. */
   readonly #written = new Map<string, AllocationResult>();
   readonly #assumed = new Map<string, { readonly allocation: AllocationResult; pods: number }>();
@@ -71,6 +73,13 @@ export class Inventory {
     this.#slicesOfPool.record(poolIdOf(slice), slice, sign);
     this.#slicesOfNode.record(slice.spec.nodeName ?? "", slice, sign);
     this.#pools.delete(poolIdOf(slice));
+  }
+
+  /** Adds (1) or removes (-1) a rule. Removal must pass the same object that was added. */
+  recordTaintRule(rule: Readonly<DeviceTaintRule>, sign: 1 | -1): void {
+    if (sign === 1) this.#taintRules.add(rule);
+    else this.#taintRules.delete(rule);
+    this.#pools.clear();
   }
 
   recordClaim(claim: Claim, sign: 1 | -1): void {
@@ -107,7 +116,7 @@ export class Inventory {
     );
     const ids = new Set([...this.#slicesOfNode.of(node.metadata?.name ?? ""), ...shared].map(poolIdOf));
     return [...ids].sort().map((id) => {
-      return this.#pools.getOrInsertComputed(id, () => poolOf(id, this.#slicesOfPool.of(id)));
+      return this.#pools.getOrInsertComputed(id, () => poolOf(id, this.#slicesOfPool.of(id), [...this.#taintRules]));
     });
   }
 
@@ -127,14 +136,17 @@ function poolIdOf({ spec }: Readonly<ResourceSlice>): string {
   return `${spec.driver}/${spec.pool.name}`;
 }
 
-function poolOf(id: string, all: Readonly<ResourceSlice>[]): Pool {
+function poolOf(id: string, all: Readonly<ResourceSlice>[], rules: readonly Readonly<DeviceTaintRule>[]): Pool {
   const generation = all.reduce((newest, { spec }) => Math.max(newest, spec.pool.generation ?? 0), 0);
   const slices = all.sort((a, b) => `${a.metadata?.name}` < `${b.metadata?.name}` ? -1 : 1).map(({ spec }) => spec)
     .filter(({ pool }) => (pool.generation ?? 0) === generation);
   const offers: AvailableDevice[] = [];
   const pool = { id, slices, offers, isWhole: slices.length === slices[0]?.pool.resourceSliceCount };
   for (const slice of slices) {
-    for (const device of slice.devices ?? []) {
+    for (const published of slice.devices ?? []) {
+      const names = { driver: slice.driver, pool: slice.pool.name, device: published.name };
+      const added = rules.filter((rule) => ruleSelects(rule, names)).map(({ spec }) => spec.taint);
+      const device = added.length === 0 ? published : { ...published, taints: [...published.taints ?? [], ...added] };
       offers.push({
         id: `${id}/${device.name}`,
         device,

@@ -10,6 +10,7 @@ import { Kubelet } from "./kubelet.ts";
 import { Observer } from "./observer.ts";
 import { WriteAudit } from "./write_audit.ts";
 import type { Target } from "../target.ts";
+import type { Features } from "../../../api/versions/mod.ts";
 
 /** One side of the comparison: a control plane, the simulated kubelet, and a copy of its objects. */
 export interface Cluster {
@@ -40,6 +41,7 @@ export async function startTheirCluster(target: Target, stack: AsyncDisposableSt
 /** Our controller manager and scheduler run in this process. */
 export async function startOurCluster(
   server: Server,
+  features: Features,
   stack: AsyncDisposableStack,
 ): Promise<Cluster & { audit: WriteAudit }> {
   const audit = new WriteAudit();
@@ -48,6 +50,7 @@ export async function startOurCluster(
   const read = (file: string) => Deno.readTextFileSync(`${dirname(server.kubeconfig)}/${file}`);
   const election = { leaseDurationMs: hourMs, renewDeadlineMs: hourMs / 2, retryPeriodMs: 10_000 };
   const manager = startControllerManager({
+    features,
     identity: "controller-manager",
     timers: {
       ...election,
@@ -61,7 +64,7 @@ export async function startOurCluster(
   }, { client, platform });
   stack.defer(() => manager.stop());
   const scheduler = startScheduler(
-    { identity: "scheduler", schedulerName: "default-scheduler", seed: 1, timers: election },
+    { identity: "scheduler", schedulerName: "default-scheduler", features, seed: 1, timers: election },
     { client, ...cliPlatform() },
   );
   stack.defer(() => scheduler.stop());

@@ -1,6 +1,7 @@
 /** The same scenarios under Kubernetes's controller manager and scheduler, and under ours. */
 import type { Json } from "../../../api/json_value.ts";
 import { nodes } from "../../../api/resources.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 import type { Difference } from "../compare.ts";
 import { type Server, startSauropod } from "../servers.ts";
 import type { Result, SuiteOptions } from "../suite.ts";
@@ -67,7 +68,7 @@ export async function compareControllers(
   if (chosen.flat().length === 0) return [];
   await using stack = new AsyncDisposableStack();
   const theirs = await startTheirCluster(target, stack);
-  const ours = await startOurCluster(stack.use(await startOurServer(target)), stack);
+  const ours = await startOurCluster(stack.use(await startOurServer(target)), featuresOf(target), stack);
   const clusters = [theirs, ours] as const;
   const shared: Json[] = sharedNodes(chosen.flat().flatMap(({ namespace }) => [namespace, replayNamespace(namespace)]));
   for (const { client } of clusters) for (const node of shared) await client.create(nodes, node);

@@ -1,4 +1,5 @@
 /** The programs of a seed, each of which may die and be started again. */
+import { featuresOf } from "../../../api/versions/mod.ts";
 import { silentLog, type TestServer } from "../../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../../client/mod.ts";
 import { startCloudManager } from "../../../controllers/cloud/mod.ts";
@@ -11,7 +12,7 @@ import { type FaultDeps, faultyClient } from "./faults.ts";
 import type { Play } from "./play.ts";
 import { faultyDriver } from "./storage_stories.ts";
 
-export const featureGates = ["ClusterTrustBundle", "StorageVersionMigrator"] as const;
+export const features = featuresOf({ featureGates: ["ClusterTrustBundle", "StorageVersionMigrator"] });
 
 const timers = {
   leaseDurationMs: 60_000,
@@ -85,7 +86,7 @@ export function controllerManager(process: Process): Component[] {
     identity: process.random.uuid(),
     timers,
     nodeLifecycle: process.inCloud,
-    featureGates,
+    features,
     nodeRanges: { cidr: "127.9.16.0/21" },
     clusterCaPem: "CA",
     loadBalancerCidr: "127.9.3.0/30",

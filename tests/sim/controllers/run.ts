@@ -1,13 +1,12 @@
 /** One seed: the real controller manager and a real apiserver on a virtual clock, with faults between the two. */
 import { setImmediate } from "node:timers/promises";
-import { featuresOf } from "../../../api/versions/mod.ts";
 import { kindOf } from "../../../api/kinds/mod.ts";
 import { customResourceDefinitions, nodes, pathOf } from "../../../api/resources.ts";
 import { start } from "../../../apiserver/testing.ts";
 import { testRandom, VirtualTime } from "../../../platform/testing.ts";
 import { drawOdds, type Fault } from "./faults.ts";
 import { nodeStories } from "./node_stories.ts";
-import { cloudManager, controllerManager, featureGates, scheduler, Supervised } from "./processes.ts";
+import { cloudManager, controllerManager, features, scheduler, Supervised } from "./processes.ts";
 import { Play } from "./play.ts";
 import { movePods, nodeNames } from "./stage.ts";
 import { stories } from "./stories.ts";
@@ -43,7 +42,7 @@ export async function runControllersSeed(
 ): Promise<SeedReport> {
   const random = testRandom(seed);
   const time = new VirtualTime(Date.UTC(2026, 0, 1, 0, 0, 55));
-  await using server = await start({ seed, time, config: { features: featuresOf({ featureGates }) } });
+  await using server = await start({ seed, time, config: { features } });
   // The first definition loads modules, which takes real time: before the clock runs, or a seed would not replay.
   await server.post(`${pathOf(customResourceDefinitions)}?dryRun=All`, kindOf(customResourceDefinitions).example);
   const log = (line: string) => onLog?.(`${Math.round(time.monotonic())} ${line}`);
