@@ -1,8 +1,11 @@
 /** Kills each change of a simulated cluster's shape before each of its effects, and then repeats the command. */
 import assert from "node:assert/strict";
+import type { Node } from "../../api/gen/types.ts";
 import { nodes } from "../../api/resources.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { storeMemberName, storeMembers } from "../../cluster/model/mod.ts";
 import { scaleControlPlanes } from "../../cluster/operations/reshape/control_planes.ts";
+import { checkVersionStep, upgradeKubernetes } from "../../cluster/operations/reshape/kubernetes_upgrade.ts";
 import { addMember, listMembers, removeMember, replaceMember } from "../../cluster/operations/reshape/members.ts";
 import { scaleWorkers } from "../../cluster/operations/reshape/nodes.ts";
 import type { ReconfigureContext } from "../../cluster/operations/reshape/reshaping.ts";
@@ -28,7 +31,7 @@ function runUntilKilled(context: ReconfigureContext, change: Change, step: numbe
     });
   const platform = { ...context.platform, disk: guarded(context.platform.disk, "writeFileAtomic", "remove") };
   const client = guarded(context.client, "delete", "patch");
-  const doomed = guarded({ ...context, platform, client }, "changeSpec", "issueCertificates", "reload");
+  const doomed = guarded({ ...context, platform, client }, "changeSpec", "issueCertificates", "reload", "replace");
   return Promise.race([killed.promise, change(doomed).then(() => false)]);
 }
 
@@ -43,7 +46,10 @@ async function assertShape(context: ReconfigureContext, voters: number, workers:
   assert.deepEqual(running("store"), ids);
   assert.equal(running("apiserver").length, (await context.readSpec()).controlPlanes);
   assert.equal(running("kubelet").length, workers);
-  assert.equal((await context.client.list(nodes)).items.length, workers);
+  const { gitVersion } = featuresOf(await context.readSpec());
+  const { items } = await context.client.list<Node>(nodes);
+  assert.deepEqual(items.map(({ status }) => status?.nodeInfo?.kubeletVersion), Array(workers).fill(gitVersion));
+  assert.equal((await (await context.client.raw("/version")).json()).gitVersion, gitVersion);
 }
 
 /** @param changes each with the numbers of voters and workers that it leaves, starting from one and one */
@@ -95,3 +101,14 @@ Deno.test("a killed addition or removal of a member is finished by repeating it"
 
 Deno.test("a killed replacement of a member is finished by repeating it", () =>
   killAtEachStep([(context) => replaceMember(context, "store-0", context.waitMs), 1, 1]));
+
+Deno.test("a killed upgrade of the Kubernetes version is finished by repeating it", () =>
+  killAtEachStep([
+    async (context) => {
+      checkVersionStep(context.spec, "1.37");
+      await upgradeKubernetes(context, "1.37");
+      assert.equal((await context.readSpec()).kubernetesVersion, "1.37");
+    },
+    1,
+    1,
+  ]));
