@@ -56,7 +56,8 @@ export function strategiesOf(
   const context = () => ({ now: clock.now(), allowLoopbackEndpoints, ipFamilies, features });
   const isServed = (info: ResourceInfo) => servedResource(features, info) !== null;
   return kinds.map((kind) => {
-    const { info, prefix, fields } = kind;
+    const { info, prefix } = kind;
+    const fields = kind.fieldsOf?.(features) ?? kind.fields;
     const cache = new ResourceCache(storedResource(info, prefix, fields, storageMappingOf(kind)));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
     const strategy = kindStrategy(kind, { cache, versions, context, features, isServed });

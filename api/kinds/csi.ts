@@ -13,6 +13,7 @@ import {
   validateDriver,
 } from "../rules/storage.ts";
 import { setVolumeSourceDefaults } from "../rules/volume_sources.ts";
+import type { RuleContext } from "../rules/types.ts";
 import { age, nameOf, truncatedList } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { nodeLabelSelectorWarnings } from "../warnings/node_labels.ts";
@@ -70,8 +71,18 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
   },
 });
 
+/** Empties the status, whose only field is behind the gate CSIVolumeHealth. */
+function resetNodeStatus(object: CSINode, { features }: RuleContext): void {
+  if (features.has("csiNodesHaveStatus")) object.status = {};
+}
+
 export const csiNode = defineKind<CSINode>(csiNodes, {
-  rules: { check: validateCsiNode, checkUpdate: validateCsiNodeUpdate },
+  rules: {
+    check: validateCsiNode,
+    checkUpdate: validateCsiNodeUpdate,
+    prepareForCreate: resetNodeStatus,
+    prepareForUpdate: (next, _, context) => resetNodeStatus(next, context),
+  },
   returnsDeleted: true,
   updatesUnconditionally: false,
   example: { spec: { drivers: [{ name: "d.example.com", nodeID: "n" }] } },

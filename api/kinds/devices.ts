@@ -10,7 +10,7 @@ import type { RuleContext } from "../rules/types.ts";
 import { age, isTerminating, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
-import { defineKind } from "./kind.ts";
+import { defineKind, type Kind } from "./kind.ts";
 
 const namedPrinter: Printer = {
   columns: columns("Name", "Age"),
@@ -81,11 +81,15 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
       return [nameOf(it), node, text(spec["driver"]), text(getPath(spec, "pool", "name")), age(it, now)];
     },
   },
-  fields: (it) => ({
-    "spec.nodeName": text(getPath(it, "spec", "nodeName")),
-    "spec.driver": text(getPath(it, "spec", "driver")),
-  }),
+  fields: sliceFields("nodeName", "driver"),
+  fieldsOf: (features) =>
+    features.has("slicesAreSelectableByPool") ? sliceFields("nodeName", "driver", "pool.name") : undefined,
 });
+
+function sliceFields(...paths: string[]): Kind["fields"] {
+  return (it) =>
+    Object.fromEntries(paths.map((path) => [`spec.${path}`, text(getPath(it, "spec", ...path.split(".")))]));
+}
 
 /** Defaults each device taint's `timeAdded`, from which `tolerationSeconds` is counted. */
 function timestampTaints({ spec }: ResourceSlice, { now }: RuleContext): void {

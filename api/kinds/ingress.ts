@@ -12,7 +12,7 @@ import {
 } from "../rules/ingress.ts";
 import { validateImmutable } from "../rules/meta.ts";
 import { age, nameOf, textOrPlaceholder, truncatedList } from "../table/cells.ts";
-import { columns } from "../table/columns.ts";
+import { columns, type Printer } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
 export const ingress = defineKind<Ingress>(ingresses, {
@@ -60,15 +60,21 @@ export const ingressClass = defineKind<IngressClass>(ingressClasses, {
       if (parameters !== undefined) parameters.scope ??= "Cluster";
     },
   },
-  printer: {
+  printer: classPrinter(true),
+  printerOf: (features) => classPrinter(features.has("ingressClassTableMarksDefault")),
+});
+
+function classPrinter(marksDefault: boolean): Printer {
+  return {
     columns: columns("Name", "Controller", "Parameters", "Age"),
     cells: (it, now) => {
       const parameters = getPath(it, "spec", "parameters");
       const { kind, apiGroup, name } = asRecord(parameters);
       const of = `${text(kind)}${text(apiGroup) === "" ? "" : `.${text(apiGroup)}`}/${text(name)}`;
       const shown = parameters === undefined ? "<none>" : of;
-      const mark = getPath(it, "metadata", "annotations", defaultIngressClassAnnotation) === "true" ? " (default)" : "";
+      const isDefault = getPath(it, "metadata", "annotations", defaultIngressClassAnnotation) === "true";
+      const mark = marksDefault && isDefault ? " (default)" : "";
       return [nameOf(it) + mark, text(getPath(it, "spec", "controller")), shown, age(it, now)];
     },
-  },
-});
+  };
+}

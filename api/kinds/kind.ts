@@ -19,6 +19,8 @@ export interface Kind {
   readonly printerOf?: (features: Features) => Printer | undefined;
   /** Returns all fields that field selectors support, including unset ones, except name and namespace. */
   fields(object: KubeObject): Readonly<Record<string, string>>;
+  /** Returns the selectable fields of a version of Kubernetes that has others than `fields`. */
+  readonly fieldsOf?: (features: Features) => Kind["fields"] | undefined;
   /** PUT to a name that does not exist creates the object. */
   readonly createsOnUpdate: boolean;
   /** Whether a PUT without a resourceVersion overwrites the object. */
@@ -54,6 +56,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly printer?: Printer;
   readonly printerOf?: Kind["printerOf"];
   readonly fields?: Kind["fields"];
+  readonly fieldsOf?: Kind["fieldsOf"];
   readonly createsOnUpdate?: boolean;
   readonly updatesUnconditionally?: boolean;
   readonly returnsDeleted?: boolean;
@@ -68,7 +71,8 @@ export interface KindDefinition<T extends KubeObject> {
 }
 
 export function defineKind<T extends KubeObject>(info: ResourceInfo, definition: KindDefinition<T> = {}): Kind {
-  const { rules = {}, storedAs, storedUnder = info.resource, warnings, convertEarlier, printerOf } = definition;
+  const { rules = {}, storedAs, storedUnder = info.resource, warnings, convertEarlier, printerOf, fieldsOf } =
+    definition;
   return {
     info,
     example: definition.example ?? {},
@@ -78,7 +82,14 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     createsOnUpdate: definition.createsOnUpdate ?? false,
     updatesUnconditionally: definition.updatesUnconditionally ?? true,
     returnsDeleted: definition.returnsDeleted ?? false,
-    ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs, convertEarlier, printerOf }),
+    ...omitUndefined({
+      orphans: definition.orphans,
+      unowned: definition.unowned,
+      storedAs,
+      convertEarlier,
+      printerOf,
+      fieldsOf,
+    }),
     // The codec has already validated both objects as `T`.
     warnings: warnings === undefined
       ? () => []

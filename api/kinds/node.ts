@@ -8,7 +8,7 @@ import { nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { validateTaints } from "../rules/placement.ts";
 import { roundToMilli, validateQuantity } from "../rules/resource_lists.ts";
 import { age, nameOf } from "../table/cells.ts";
-import { columns } from "../table/columns.ts";
+import { columns, type Printer } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
 const metaRule = { namespaced: false, name: nameRules.subdomain } as const;
@@ -45,35 +45,8 @@ export const node = defineKind<Node>(nodes, {
     validateUpdate: (next, old) => validateNodeUpdate(next, old),
     validateStatusUpdate: (next, old) => validateNodeUpdate(next, old),
   },
-  printer: {
-    columns: columns(
-      "Name",
-      "Status",
-      "Roles",
-      "Age",
-      "Version",
-      "Internal-IP*",
-      "External-IP*",
-      "OS-Image*",
-      "Kernel-Version*",
-      "Container-Runtime*",
-    ),
-    cells: (it, now) => {
-      const system = asRecord(getPath(it, "status", "nodeInfo"));
-      return [
-        nameOf(it),
-        nodeStatus(it),
-        nodeRoles(it),
-        age(it, now),
-        text(system["kubeletVersion"]),
-        nodeAddress(it, "InternalIP"),
-        nodeAddress(it, "ExternalIP"),
-        text(system["osImage"]) || "<unknown>",
-        text(system["kernelVersion"]) || "<unknown>",
-        text(system["containerRuntimeVersion"]) || "<unknown>",
-      ];
-    },
-  },
+  printer: nodePrinter(true),
+  printerOf: (features) => nodePrinter(features.has("nodeTableHasArchitecture")),
   fields: (it) => ({ "spec.unschedulable": String(getPath(it, "spec", "unschedulable") === true) }),
   storedUnder: "minions",
 });
@@ -143,4 +116,37 @@ function nodeRoles(node: Json): string {
 function nodeAddress(node: Json, type: string): string {
   const address = items(getPath(node, "status", "addresses")).map(asRecord).find((it) => it["type"] === type);
   return address === undefined ? "<none>" : text(address["address"]);
+}
+
+function nodePrinter(showsArchitecture: boolean): Printer {
+  return {
+    columns: columns(
+      "Name",
+      "Status",
+      "Roles",
+      "Age",
+      "Version",
+      "Internal-IP*",
+      "External-IP*",
+      "OS-Image*",
+      "Kernel-Version*",
+      "Container-Runtime*",
+    ),
+    cells: (it, now) => {
+      const system = asRecord(getPath(it, "status", "nodeInfo"));
+      const architecture = showsArchitecture ? text(system["architecture"]) : "";
+      return [
+        nameOf(it),
+        nodeStatus(it),
+        nodeRoles(it),
+        age(it, now),
+        text(system["kubeletVersion"]),
+        nodeAddress(it, "InternalIP"),
+        nodeAddress(it, "ExternalIP"),
+        text(system["osImage"]) || "<unknown>",
+        (text(system["kernelVersion"]) || "<unknown>") + (architecture && ` (${architecture})`),
+        text(system["containerRuntimeVersion"]) || "<unknown>",
+      ];
+    },
+  };
 }

@@ -17,7 +17,7 @@ import { ensureSpec } from "../rules/generic.ts";
 import { validateImmutable } from "../rules/meta.ts";
 import { validateSignerAndLifetime, validateUserAnnotations } from "../rules/pod_certificates.ts";
 import { missingFieldErrors } from "../rules/schema_rules.ts";
-import { nameOf, textOrPlaceholder } from "../table/cells.ts";
+import { nameOf, selectorText, textOrPlaceholder } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind, type KindDefinition } from "./kind.ts";
 
@@ -96,11 +96,20 @@ const requestDefinition: KindDefinition<V1beta1PodCertificateRequest> = {
     checkStatus,
   },
   printer: {
-    columns: columns("Name", "PodName", "ServiceAccountName", "NodeName", "SignerName", "State"),
+    columns: columns(
+      "Name",
+      "PodName",
+      "ServiceAccountName",
+      "NodeName",
+      "SignerName",
+      "State",
+      "UnverifiedUserAnnotations",
+    ),
     cells: (it) => [
       nameOf(it),
       ...["podName", "serviceAccountName", "nodeName", "signerName"].map((field) => text(getPath(it, "spec", field))),
       textOrPlaceholder(getPath(items(getPath(it, "status", "conditions"))[0], "type"), "Pending"),
+      selectorText(getPath(it, "spec", "unverifiedUserAnnotations")),
     ],
   },
 };

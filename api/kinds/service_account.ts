@@ -13,10 +13,12 @@ export const serviceAccount = defineKind<ServiceAccount>(serviceAccounts, {
         "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets",
     }),
   rules: { check: () => [], prepareForCreate: keepSecretNames, prepareForUpdate: keepSecretNames },
-  printer: {
-    columns: columns("Name", "Secrets", "Age"),
-    cells: (it, now) => [nameOf(it), items(it["secrets"]).length, age(it, now)],
-  },
+  printer: { columns: columns("Name", "Age"), cells: (it, now) => [nameOf(it), age(it, now)] },
+  printerOf: (features) =>
+    features.has("serviceAccountTableLacksSecrets") ? undefined : {
+      columns: columns("Name", "Secrets", "Age"),
+      cells: (it, now) => [nameOf(it), items(it["secrets"]).length, age(it, now)],
+    },
   returnsDeleted: true,
 });
 

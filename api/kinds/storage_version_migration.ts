@@ -46,7 +46,7 @@ const definition: KindDefinition<Migration> = {
   example: { spec: { resource: { group: "apps", resource: "deployments" } } },
   rules: { fixed: ["spec"], check, checkStatus },
   printer: {
-    columns: columns("Name", "Resource", "Status"),
+    columns: columns("Name", "Resource", "Status").map((column) => ({ ...column, format: "" })),
     cells: (it) => [
       nameOf(it),
       ["resource", "group"].flatMap((field) => text(getPath(it, "spec", "resource", field)) || []).join("."),

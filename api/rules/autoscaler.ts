@@ -11,7 +11,7 @@ import type { KubeObject } from "../meta.ts";
 import { parseQuantity } from "../quantity.ts";
 import { type Reference, validateMetrics, validateReference, type VersionCheck } from "./autoscaler_metrics.ts";
 import { nonNegativeText, validateNonNegative } from "./common.ts";
-import { ensureSpec, fieldsOf } from "./generic.ts";
+import { bumpGeneration, ensureSpec, fieldsOf, initGeneration } from "./generic.ts";
 import type { SchemaRuleOptions } from "./schema_rules.ts";
 import type { Rules } from "./types.ts";
 
@@ -20,6 +20,12 @@ const percentPolicy = { type: "Percent", value: 100, periodSeconds: 15 } as cons
 
 export const autoscalerRuleOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler> = {
   anyGenerateName: true,
+  prepareForCreate(object, { features }) {
+    if (features.has("autoscalersHaveGeneration")) initGeneration(object);
+  },
+  prepareForUpdate(next, old, { features }) {
+    if (features.has("autoscalersHaveGeneration")) bumpGeneration(next, old, "spec");
+  },
   setDefaults(object) {
     const metadata = withoutRoundTripAnnotations(object.metadata);
     if (metadata !== undefined) object.metadata = metadata;

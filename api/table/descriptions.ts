@@ -126,6 +126,7 @@ export const columnDescriptions: Readonly<Record<string, string>> = {
   "Timezone": "The time zone of the schedule.",
   "TokenRequests": "The audiences of the tokens that the driver receives.",
   "Type": "The value of the object's type field.",
+  "UnverifiedUserAnnotations": "The pod's own hints to the signer.",
   "Up-to-date": "The number of pods that have the current template.",
   "Users": "The users that are granted the role.",
   "Validations": "The number of validations in the policy.",

@@ -7,7 +7,7 @@ import { validateByType } from "../../api/rules/by_type.ts";
 import type { RuleContext } from "../../api/rules/types.ts";
 import { dropGatedFields } from "../../api/rules/gated_fields.ts";
 import { fieldsOf } from "../../api/rules/generic.ts";
-import { typeAt } from "../../api/schema.ts";
+import { schemaOf, typeAt } from "../../api/schema.ts";
 import { deprecationOf } from "../../api/versions/apis.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
@@ -36,7 +36,7 @@ export function kindStrategy(
   },
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
-  const statusType = typeAt(info.type, "status")?.name;
+  const statusType = schemaOf(info.type, features).fields.has("status") ? typeAt(info.type, "status")?.name : undefined;
   /** Runs the kind's validation, and the overlapping type-based validation only if that passes. */
   function orByType(validate: () => FieldError[], object: KubeObject, part: "status" | "rest"): FieldError[] {
     try {

@@ -52,6 +52,8 @@ export async function handleToken(
   });
   exchange.warnings.push(...decoded.warnings);
   const tokenRequest = decoded.object;
+  // Attestations are behind the gate APIServerWebhookAuthenticationToken, which we do not implement.
+  delete asRecord(getPath(tokenRequest, "spec"))["attestations"];
   checkNames(tokenRequest, request);
   const account = await find(registry, serviceAccounts, request.namespace, request.name);
   const uid = account.metadata?.uid ?? "";

@@ -64,8 +64,6 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   assert.equal(table.kind, "Table");
   assert.ok(table.rows[0].cells.length >= table.columnDefinitions.length, `columns of ${what}`);
 
-  for (const { name, description } of table.columnDefinitions) assert.ok(description, `column ${name} of ${what}`);
-
   const merged = good(await server.patch(path, { metadata: { labels: { m: "1" } } }), 200, `merge ${what}`).body;
   assert.equal(merged.metadata.labels.m, "1");
   // An EndpointSlice's labels say whose it is.

@@ -2,12 +2,15 @@ import assert from "node:assert/strict";
 import * as r from "../../api/resources.ts";
 import { apiVersionOf, pathOf } from "../../api/resources.ts";
 import { lacksApiOf, removedApis, servedResource, storedResources } from "../../api/versions/apis.ts";
-import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
+import { featuresOf, kubernetesVersions, type VersionSettings } from "../../api/versions/mod.ts";
+import { gatedKinds } from "../../api/kinds/gated.ts";
+import { kindOf, kinds } from "../../api/kinds/mod.ts";
 import { podCertificateRequest } from "../../api/kinds/pod_certificates.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import { type AnyJson, start, type StartOptions, type TestResponse } from "../testing.ts";
 
 const featureGates = ["ClusterTrustBundle", "GenericWorkload", "PodCertificateRequest"] as const;
+const asTable = { headers: { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" } };
 const asApply = { headers: { "content-type": "application/apply-patch+yaml" } };
 
 function startAt(settings: VersionSettings, options: StartOptions = {}) {
@@ -129,4 +132,63 @@ Deno.test("a request to a deprecated API gets a warning and counts in apiserver_
     .filter((line) => line.startsWith("apiserver_requested_deprecated_apis{"));
   assert.equal(series.length, 2);
   assert.ok(series.some((line) => /removed_release="1.40"/.test(line) && /clustertrustbundles.* 1$/.test(line)));
+});
+
+Deno.test("1.37 adds HPA generations, a CSINode status, a pool selector, two safe sysctls and the CRD columns", async () => {
+  const observed = [];
+  for (const kubernetesVersion of ["1.36", "1.37"] as const) {
+    await using server = await startAt({ kubernetesVersion });
+    const create = (info: r.ResourceInfo, more: object = {}) =>
+      server.post(pathOf(info, "default"), { metadata: { name: "a" }, ...kindOf(info).example, ...more });
+    await create(r.horizontalPodAutoscalers);
+    const scaled = await server.patch(pathOf(r.firstHorizontalPodAutoscalers, "default", "a"), {
+      spec: { maxReplicas: 9 },
+    });
+    await create(r.resourceSlices);
+    await server.patch(pathOf(r.namespaces, "", "default"), {
+      metadata: { labels: { "pod-security.kubernetes.io/warn": "baseline" } },
+    });
+    const securityContext = { sysctls: [{ name: "net.ipv4.tcp_notsent_lowat", value: "1" }] };
+    const template = { spec: { securityContext, containers: [{ name: "c", image: "i" }] } };
+    await create(r.customResourceDefinitions);
+    const { body: table } = await server.get(pathOf(r.customResourceDefinitions), asTable);
+    observed.push({
+      generation: scaled.body.metadata.generation,
+      status: (await create(r.csiNodes)).body.status,
+      inPool: (await server.get(`${pathOf(r.resourceSlices)}?fieldSelector=spec.pool.name=n`)).body.items?.length,
+      isUnsafe: warningOf(await create(r.podTemplates, { template })).includes("forbidden sysctls"),
+      versions: table.rows[0].cells[2],
+    });
+  }
+  assert.deepEqual(observed, [
+    { generation: undefined, status: undefined, inPool: undefined, isUnsafe: true, versions: undefined },
+    { generation: 2, status: {}, inPool: 1, isUnsafe: false, versions: "v1(storage)" },
+  ]);
+});
+
+Deno.test("a DeviceTaintRule is validated, and its timeAdded restarts when its effect changes", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.37" });
+  const create = (spec: object) => server.post(pathOf(r.deviceTaintRules), { metadata: { name: "a" }, spec });
+  const refused = await create({ deviceSelector: { device: "A_" }, taint: { key: "k", effect: "Other" } });
+  assert.deepEqual(refused.body.details.causes.map(({ field }: AnyJson) => field), [
+    "spec.deviceSelector.device",
+    "spec.taint.effect",
+  ]);
+  const timeAdded = "2020-01-01T00:00:00Z";
+  await create({ taint: { key: "k", effect: "None", timeAdded } });
+  const change = async (taint: object) =>
+    (await server.patch(pathOf(r.deviceTaintRules, "", "a"), { spec: { taint } })).body.spec.taint.timeAdded;
+  assert.equal(await change({ value: "v" }), timeAdded);
+  assert.ok(await change({ effect: "NoExecute" }) > timeAdded);
+});
+
+Deno.test("every Table column of every version has a description", () => {
+  for (const kubernetesVersion of kubernetesVersions) {
+    const features = featuresOf({ kubernetesVersion });
+    for (const { info, printer, printerOf } of [...kinds, ...gatedKinds.flat()]) {
+      for (const { name, description } of (printerOf?.(features) ?? printer).columns) {
+        assert.notEqual(description, "", `${info.kind} ${name} at ${kubernetesVersion}`);
+      }
+    }
+  }
 });

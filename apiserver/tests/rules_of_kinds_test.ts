@@ -1,6 +1,7 @@
 /** These tests cover validation and defaults of Kubernetes 1.36 that are easy to get wrong. */
 import assert from "node:assert/strict";
 import * as r from "../../api/resources.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 import { encodeYaml, parseYaml } from "../../api/codec/yaml.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { reasonText, violations } from "../admission/pod_security/evaluate.ts";
@@ -162,7 +163,8 @@ Deno.test("a bound pod has its node's zone, and a token that lasts; tokens end w
 
 Deno.test("root in a user namespace is restricted enough from v1.35 on", () => {
   const spec = { hostUsers: false, securityContext: { runAsUser: 0 }, containers: [box] };
-  const reasons = (minor: number) => reasonText(violations({ level: "restricted", minor }, { metadata: {}, spec }));
+  const reasons = (minor: number) =>
+    reasonText(violations({ level: "restricted", minor }, { metadata: {}, spec }, defaultFeatures));
   assert.match(reasons(34), /runAsNonRoot.*runAsUser/);
   assert.doesNotMatch(reasons(35), /runAs/);
 });

@@ -144,7 +144,7 @@ Deno.test("rows of the other kinds", () => {
     ["namespaces", { metadata, status: { phase: "Active" } }, ["x", "Active", "60m"]],
     ["configmaps", { metadata, data: { a: "", b: "" }, binaryData: { c: "" } }, ["x", 3, "60m"]],
     ["secrets", { metadata, type: "Opaque", data: {} }, ["x", "Opaque", 0, "60m"]],
-    ["serviceaccounts", { metadata }, ["x", 0, "60m"]],
+    ["serviceaccounts", { metadata }, ["x", "60m"]],
     ["leases", { metadata, spec: { holderIdentity: "me" } }, ["x", "me", "60m"]],
     [
       "deployments",

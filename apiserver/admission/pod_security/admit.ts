@@ -21,10 +21,12 @@ import { asRecord, getPath, isRecord } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
 import type { ObjectDeps, WriteContext } from "../../registry/context.ts";
 import { parseCached } from "../../watchcache/cached.ts";
-import type { AdmissionPluginDefinition } from "../plugin.ts";
+import type { AdmissionDeps, AdmissionPluginDefinition } from "../plugin.ts";
 import type { Subject, Violation } from "./check.ts";
 import { detailText, reasonText, violations } from "./evaluate.ts";
 import { isStricter, levelText, type LevelVersion, type Policy, policyOf, sameLevel } from "./policy.ts";
+
+type Deps = ObjectDeps & Pick<AdmissionDeps, "features">;
 
 /**
  * Rejects pods that violate their namespace's `enforce` level. Violations of the `warn` level, also in the pod
@@ -44,7 +46,7 @@ export const podSecurity: AdmissionPluginDefinition = {
 
 /** @param old null for a new object */
 function admitPodSecurity(
-  objects: ObjectDeps,
+  objects: Deps,
   context: WriteContext,
   info: ResourceInfo,
   object: KubeObject,
@@ -56,20 +58,20 @@ function admitPodSecurity(
   const cached = objects.strategy(namespaces).cache.get("", object.metadata?.namespace ?? "");
   if (cached === undefined) return;
   const { policy } = policyOf(labelsOf(cached.parsed));
-  if (info === pods) enforce(policy, subject, object.metadata?.name ?? "");
-  const warnViolations = violations(policy.warn, subject);
+  if (info === pods) enforce(objects, policy, subject, object.metadata?.name ?? "");
+  const warnViolations = violations(policy.warn, subject, objects.features);
   if (warnViolations.length > 0) {
     context.warnings.push(`would violate PodSecurity "${levelText(policy.warn)}": ${detailText(warnViolations)}`);
   }
 }
 
-function enforce(policy: Policy, subject: Subject, name: string): void {
-  const found = violations(policy.enforce, subject);
+function enforce({ features }: Deps, policy: Policy, subject: Subject, name: string): void {
+  const found = violations(policy.enforce, subject, features);
   if (found.length === 0) return;
   throw forbidden(pods, name, `violates PodSecurity "${levelText(policy.enforce)}": ${detailText(found)}`);
 }
 
-function admitNamespace(objects: ObjectDeps, context: WriteContext, object: KubeObject, old: KubeObject | null): void {
+function admitNamespace(objects: Deps, context: WriteContext, object: KubeObject, old: KubeObject | null): void {
   const newPolicy = policyOf(labelsOf(object));
   const before = old === null ? null : policyOf(labelsOf(old));
   const isNew = JSON.stringify(newPolicy.problems) !== JSON.stringify(before?.problems ?? []);
@@ -85,13 +87,13 @@ function admitNamespace(objects: ObjectDeps, context: WriteContext, object: Kube
 }
 
 /** Returns warnings for existing pods that violate the new level. The pods keep running. */
-function warningsForPods(objects: ObjectDeps, namespace: string, level: LevelVersion): string[] {
+function warningsForPods(objects: Deps, namespace: string, level: LevelVersion): string[] {
   const all = objects.strategy(pods).cache.list(namespace);
   const checkedPods = all.slice(0, limits.podSecurityPods);
   const byReason = new Map<string, string[]>();
   for (const cached of checkedPods) {
     const subject = subjectOf(pods, parseCached(cached));
-    const found: Violation[] = subject === null ? [] : violations(level, subject);
+    const found: Violation[] = subject === null ? [] : violations(level, subject, objects.features);
     if (found.length === 0) continue;
     const reason = reasonText(found);
     byReason.set(reason, [...byReason.get(reason) ?? [], cached.name]);

@@ -1,3 +1,4 @@
+import { type Features, minorOf } from "../../../api/versions/mod.ts";
 import { baselineChecks } from "./baseline.ts";
 import type { Check, Subject, Violation } from "./check.ts";
 import type { LevelVersion } from "./policy.ts";
@@ -7,8 +8,11 @@ import { restrictedChecks } from "./restricted.ts";
 const windowsSince = 25;
 const userNamespacesSince = 35;
 
-export function violations({ level, minor }: LevelVersion, subject: Subject): Violation[] {
+/** @param features caps the policy's version, since a cluster knows no checks of later versions */
+export function violations(policy: LevelVersion, subject: Subject, features: Features): Violation[] {
+  const { level } = policy;
   if (level === "privileged") return [];
+  const minor = Math.min(policy.minor, minorOf(features.version));
   const activeRestricted = level === "restricted"
     ? restrictedChecks.filter((check) => applies(check, minor, subject))
     : [];
