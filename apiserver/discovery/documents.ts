@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../platform/sha256.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { isStored } from "../unstored_resources.ts";
 import type { RemoteVersion } from "../aggregation/remote.ts";
@@ -11,6 +12,7 @@ import { compareVersions } from "./versions.ts";
 /** The resources that this server serves, in discovery order, and the versions that other servers serve. */
 export interface ServedApis {
   readonly resources: readonly ResourceInfo[];
+  readonly features: Features;
   readonly remotes: readonly RemoteVersion[];
   isDynamic(group: string, version: string): boolean;
   strategy(info: ResourceInfo): Strategy | undefined;
@@ -129,12 +131,13 @@ function shortAndCategories(info: ResourceInfo): Json {
 
 /** Builds aggregated discovery (KEP-3352) for /api (if `core`) or /apis. @param version of apidiscovery.k8s.io */
 export function aggregatedDiscovery(served: ServedApis, core: boolean, version: "v2" | "v2beta1"): Json {
+  const unset = served.features.has("unsetCreationTimestampIsOmitted") ? {} : { creationTimestamp: null };
   return {
     kind: "APIGroupDiscoveryList",
     apiVersion: `apidiscovery.k8s.io/${version}`,
     metadata: {},
     items: groupsOf(served).filter(({ name }) => (name === "") === core).map(({ name, versions }) => ({
-      metadata: name === "" ? {} : { name },
+      metadata: name === "" ? unset : { name, ...unset },
       versions: versions.map(({ version, local, remote }) => ({
         version,
         resources: local?.resources.map((info) => discoveryEntry(info, served.isDynamic(name, version))) ??

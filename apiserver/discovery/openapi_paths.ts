@@ -1,168 +1,98 @@
+/** Describes the paths of a resource for OpenAPI. */
 import { pathOf, type ResourceInfo } from "../../api/resources.ts";
 import { findSchema } from "../../api/schema.ts";
 import type { Json } from "../../api/json_value.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { componentStatuses, isCreateOnly } from "../unstored_resources.ts";
+import { metaType, type Operation, pathItem } from "./openapi_operations.ts";
 import type { Dialect } from "./openapi_schema.ts";
 import { subresourceOf } from "./resources.ts";
 
-/** The kind that an operation acts on, for x-kubernetes-group-version-kind. */
-interface Target {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-  readonly type: string;
+// Parameters are space-separated. The suffix `#` marks an integer and `?` a boolean.
+const writeParameters = "dryRun fieldManager fieldValidation pretty";
+const selectParameters =
+  "continue fieldSelector labelSelector limit# resourceVersion resourceVersionMatch sendInitialEvents? timeoutSeconds#";
+const deleteParameters = "dryRun gracePeriodSeconds# ignoreStoreReadErrorWithClusterBreakingPotential? " +
+  "orphanDependents? pretty propagationPolicy";
+const logParameters = "container follow? insecureSkipTLSVerifyBackend? limitBytes# pretty previous? sinceSeconds# " +
+  "stream tailLines# timestamps?";
+const streamParameters = "container stderr? stdin? stdout? tty?";
+
+/** The parameters of the subresources that connect the client to a pod, a Service or a node. */
+const connectParameters: Readonly<Record<string, string>> = {
+  attach: streamParameters,
+  exec: `command ${streamParameters}`,
+  portforward: "ports#",
+  proxy: "path",
+};
+
+type Operations = Readonly<Record<string, Operation>>;
+type Target = Pick<ResourceInfo, "group" | "version" | "kind" | "type">;
+
+export function openApiPaths(info: ResourceInfo, dialect: Dialect, features: Features): Record<string, Json> {
+  return Object.fromEntries(
+    Object.entries(operationsByPath(info, features)).map(([path, all]) => [path, pathItem(path, all, dialect)]),
+  );
 }
 
-const patchTypes = [
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/strategic-merge-patch+json",
-  "application/apply-patch+yaml",
-] as const;
+/** Returns the operations that read and write one object or subresource, by HTTP method. */
+function objectOperations(on: Target) {
+  const write = { on, parameters: writeParameters, body: on.type, response: on.type };
+  // Only built-in types support strategic merge patches.
+  const patchTypes = ["json-patch+json", "merge-patch+json", "strategic-merge-patch+json", "apply-patch+yaml"]
+    .filter((name) => !name.startsWith("strategic") || findSchema(on.type) !== undefined)
+    .map((name) => `application/${name}`);
+  return {
+    get: { action: "get", on, parameters: "pretty", response: on.type },
+    post: { ...write, action: "post" },
+    put: { ...write, action: "put" },
+    patch: { ...write, action: "patch", parameters: `${writeParameters} force?`, body: metaType("Patch"), patchTypes },
+  } satisfies Operations;
+}
 
-const dryRun = ["dryRun", "string"] as const;
-const fieldManager = ["fieldManager", "string"] as const;
-const fieldValidation = ["fieldValidation", "string"] as const;
-const writeParams = [dryRun, fieldManager, fieldValidation] as const;
-const listParameters = [
-  ["allowWatchBookmarks", "boolean"],
-  ["continue", "string"],
-  ["fieldSelector", "string"],
-  ["labelSelector", "string"],
-  ["limit", "integer"],
-  ["resourceVersion", "string"],
-  ["resourceVersionMatch", "string"],
-  ["sendInitialEvents", "boolean"],
-  ["timeoutSeconds", "integer"],
-  ["watch", "boolean"],
-] as const;
-const deleteParameters = [dryRun, ["gracePeriodSeconds", "integer"], ["propagationPolicy", "string"]] as const;
-
-type Parameters = readonly (readonly [name: string, type: string])[];
-
-const deleteOptions = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
-const status = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
-
-/** The type names that operations refer to besides the objects themselves. */
-export const operationTypes: readonly string[] = [
-  deleteOptions,
-  status,
-  "io.k8s.apimachinery.pkg.apis.meta.v1.Patch",
-];
-
-export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<string, Json> {
-  const target: Target = info;
-  const list: Target = { ...info, type: `${info.type}List` };
-  const namespace = info.namespaced ? "{namespace}" : undefined;
-  const collection = pathOf(info, namespace).replace("%7Bnamespace%7D", "{namespace}");
-  const placeholders = info.namespaced ? ["namespace"] : [];
-  const make = (action: string, on: Target, options: Partial<OperationOptions> = {}) =>
-    operation(action, on, { dialect, ...options });
-  const post = make("post", target, { parameters: writeParams, body: target.type });
-  if (isCreateOnly(info)) return { [collection]: pathItem(dialect, placeholders, { post }) };
-  if (info === componentStatuses) {
-    return {
-      [collection]: pathItem(dialect, [], {
-        get: make("list", target, { parameters: listParameters, answer: list.type }),
-      }),
-      [`${collection}/{name}`]: pathItem(dialect, ["name"], { get: make("get", target) }),
-    };
-  }
-  const paths: Record<string, Json> = {
-    [collection]: pathItem(dialect, placeholders, {
-      get: make("list", target, { parameters: listParameters, answer: list.type }),
-      post,
-      ...(info.resource === "namespaces" ? {} : {
-        delete: make("deletecollection", target, {
-          parameters: [...listParameters, ...deleteParameters],
-          body: deleteOptions,
-          answer: status,
-        }),
-      }),
-    }),
-    [`${collection}/{name}`]: pathItem(dialect, [...placeholders, "name"], {
-      get: make("get", target),
-      put: make("put", target, { parameters: writeParams, body: target.type }),
-      patch: make("patch", target, { parameters: [...writeParams, ["force", "boolean"]], patch: true }),
-      delete: make("delete", target, { parameters: deleteParameters, body: deleteOptions, answer: status }),
-    }),
+function operationsByPath(info: ResourceInfo, features: Features): Record<string, Operations> {
+  const isBuiltIn = findSchema(info.type) !== undefined;
+  const everywhere = pathOf(info);
+  const collection = pathOf(info, "{namespace}").replace("%7Bnamespace%7D", "{namespace}");
+  const object = `${collection}/{name}`;
+  const { get, post, put, patch } = objectOperations(info);
+  if (isCreateOnly(info)) return { [collection]: { post } };
+  const select = selectParameters + (features.has("listsHaveShardSelector") ? " shardSelector" : "");
+  const parameters = `allowWatchBookmarks? ${select} pretty watch?`;
+  const list = { action: "list", on: info, parameters, response: `${info.type}List` };
+  if (info === componentStatuses) return { [collection]: { get: list }, [object]: { get } };
+  const deletion = { on: info, body: metaType("DeleteOptions"), response: metaType("Status") };
+  const deleteAll = { ...deletion, action: "deletecollection", parameters: `${select} ${deleteParameters}` };
+  const paths: Record<string, Operations> = {
+    [everywhere]: { get: list },
+    [collection]: { get: list, post, ...info.resource === "namespaces" ? {} : { delete: deleteAll } },
+    [object]: { get, put, patch, delete: { ...deletion, action: "delete", parameters: deleteParameters } },
   };
-  if (info.namespaced) {
-    const all = { get: make("list", target, { parameters: listParameters, answer: list.type }) };
-    paths[pathOf(info)] = pathItem(dialect, [], all);
+  for (const path of isBuiltIn ? Object.keys(paths) : []) {
+    const watch = { ...list, action: path === object ? "watch" : "watchlist", response: metaType("WatchEvent") };
+    paths[path.replace(`/${info.version}/`, "$&watch/")] = { get: watch };
   }
   for (const name of info.subresources) {
-    const sub = subresourceOf(info, name);
-    const operations: Json = {};
-    if (sub.verbs.includes("get")) operations["get"] = make("get", sub);
-    if (sub.verbs.includes("create")) {
-      operations["post"] = make("post", sub, { parameters: writeParams, body: sub.type });
-    }
-    if (sub.verbs.includes("update")) operations["put"] = make("put", sub, { parameters: writeParams, body: sub.type });
-    if (sub.verbs.includes("patch")) operations["patch"] = make("patch", sub, { parameters: writeParams, patch: true });
-    paths[`${collection}/{name}/${name}`] = pathItem(dialect, [...placeholders, "name"], operations);
+    const operations = paths[`${object}/${name}`] = subresourceOperations(info, name);
+    if (name === "proxy") paths[`${object}/proxy/{path}`] = operations;
   }
   return paths;
 }
 
-interface OperationOptions {
-  readonly dialect: Dialect;
-  readonly parameters: Parameters;
-  readonly body: string;
-  readonly patch: boolean;
-  /** The response type, if it differs from the target's. */
-  readonly answer: string;
-}
+const methodsByVerb = { get: "get", create: "post", update: "put", patch: "patch" } as const;
 
-/** Returns the supported patch types. Strategic merge patch is advertised only for built-in types. */
-function patchTypesOf(type: string): readonly string[] {
-  if (findSchema(type) !== undefined) return patchTypes;
-  return patchTypes.filter((each) => each !== "application/strategic-merge-patch+json");
-}
-
-function operation(action: string, on: Target, options: Pick<OperationOptions, "dialect"> & Partial<OperationOptions>) {
-  const { dialect } = options;
-  const responseType = options.answer ?? on.type;
-  const parameters: Json[] = (options.parameters ?? []).map(([name, type]) => query(name, type, dialect));
-  const body = options.patch === true ? "io.k8s.apimachinery.pkg.apis.meta.v1.Patch" : options.body;
-  const json: Json = {
-    parameters,
-    "x-kubernetes-action": action,
-    "x-kubernetes-group-version-kind": { group: on.group, version: on.version, kind: on.kind },
-  };
-  const mediaTypes = options.patch === true ? patchTypesOf(on.type) : ["application/json", "application/yaml"];
-  if (dialect === "v3") {
-    if (body !== undefined) {
-      json["requestBody"] = { content: contents(options.patch ? patchTypesOf(on.type) : ["*/*"], body) };
-    }
-    json["responses"] = { "200": { description: "OK", content: contents(["application/json"], responseType) } };
-  } else {
-    if (body !== undefined) {
-      const schema = { $ref: `#/definitions/${body}` };
-      parameters.push({ in: "body", name: "body", required: action !== "delete", schema });
-    }
-    json["consumes"] = mediaTypes;
-    json["produces"] = ["application/json", "application/yaml"];
-    json["responses"] = { "200": { description: "OK", schema: { $ref: `#/definitions/${responseType}` } } };
+function subresourceOperations(info: ResourceInfo, name: string): Operations {
+  const on = subresourceOf(info, name);
+  if (name === "log") return { get: { action: "get", on, parameters: logParameters } };
+  const parameters = connectParameters[name];
+  if (parameters !== undefined) {
+    const methods = name === "proxy" ? ["get", "put", "post", "delete", "options", "head", "patch"] : ["get", "post"];
+    return Object.fromEntries(methods.map((method) => [method, { action: "connect", on, parameters }]));
   }
-  return json;
-}
-
-function contents(mediaTypes: readonly string[], type: string): Json {
-  const schema = { $ref: `#/components/schemas/${type}` };
-  return Object.fromEntries(mediaTypes.map((mediaType) => [mediaType, { schema }]));
-}
-
-function query(name: string, type: string, dialect: Dialect): Json {
-  const common = { name, in: "query", uniqueItems: true };
-  return dialect === "v3" ? { name, in: "query", schema: { type, uniqueItems: true } } : { ...common, type };
-}
-
-function pathItem(dialect: Dialect, placeholders: readonly string[], operations: Json): Json {
-  const parameters = placeholders.map((name) =>
-    dialect === "v3"
-      ? { name, in: "path", required: true, schema: { type: "string", uniqueItems: true } }
-      : { name, in: "path", required: true, type: "string", uniqueItems: true }
+  const all = objectOperations(on);
+  return Object.fromEntries(
+    Object.entries(methodsByVerb).filter(([verb]) => on.verbs.includes(verb)).map((
+      [, method],
+    ) => [method, all[method]]),
   );
-  return { ...operations, ...(parameters.length > 0 ? { parameters } : {}) };
 }

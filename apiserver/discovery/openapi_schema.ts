@@ -1,31 +1,88 @@
-import { type FieldSchema, type FieldType, findSchema, schemaOf, type SchemaVersion } from "../../api/schema.ts";
+import {
+  elementType,
+  type FieldSchema,
+  type FieldType,
+  findSchema,
+  schemaOf,
+  type SchemaVersion,
+} from "../../api/schema.ts";
 import type { Json } from "../../api/json_value.ts";
 import { isMarkedRequired } from "../../api/versions/fields.ts";
 
 /** The OpenAPI version. References start with `#/components/schemas/` in v3 and `#/definitions/` in v2. */
 export type Dialect = "v3" | "v2";
 
-function refPath(dialect: Dialect, type: string): string {
-  return (dialect === "v3" ? "#/components/schemas/" : "#/definitions/") + type;
+const machinery = "io.k8s.apimachinery.pkg.";
+const extensions = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.";
+
+/** The names under which OpenAPI lists the scalars that are structs in Go. */
+const scalarNames = {
+  time: `${machinery}apis.meta.v1.Time`,
+  microtime: `${machinery}apis.meta.v1.MicroTime`,
+  quantity: `${machinery}api.resource.Quantity`,
+  "int-or-string": `${machinery}util.intstr.IntOrString`,
+} as const;
+
+/** The types of the fields that the schema tables call `any`, by field name. */
+const opaqueNames: Readonly<Record<string, string>> = {
+  additionalItems: `${extensions}JSONSchemaPropsOrBool`,
+  additionalProperties: `${extensions}JSONSchemaPropsOrBool`,
+  data: `${machinery}runtime.RawExtension`,
+  default: `${extensions}JSON`,
+  dependencies: `${extensions}JSONSchemaPropsOrStringArray`,
+  enum: `${extensions}JSON`,
+  example: `${extensions}JSON`,
+  fieldsV1: `${machinery}apis.meta.v1.FieldsV1`,
+  items: `${extensions}JSONSchemaPropsOrArray`,
+  object: `${machinery}runtime.RawExtension`,
+  parameters: `${machinery}runtime.RawExtension`,
+  status: `${extensions}CustomResourceSubresourceStatus`,
+};
+
+export function referenceTo(type: string, dialect: Dialect): Json {
+  return { $ref: (dialect === "v3" ? "#/components/schemas/" : "#/definitions/") + type };
 }
 
 /** Converts a type to an OpenAPI schema, with the x-kubernetes extensions used by kubectl patch and explain. */
 export function openApiSchema(type: string, dialect: Dialect, at: SchemaVersion): Json {
+  const scalar = scalarSchema(type, dialect);
+  if (scalar !== undefined) return scalar;
   const schema = schemaOf(type, at);
   const required = [...schema.fields.values()]
     .filter((field) => isMarkedRequired(type, field.name, at.version) ?? field.required).map((field) => field.name);
   const properties: Json = {};
   for (const field of schema.fields.values()) properties[field.name] = property(field, dialect);
+  // These two kinds belong to every group version, and upstream lists them for each.
+  const [, sharedKind] = /\.meta\.v1\.(DeleteOptions|WatchEvent)$/.exec(type) ?? [];
+  const gvks = sharedKind === undefined ? schema.gvks : [{ group: "", version: "v1", kind: sharedKind }];
   return {
     type: "object",
     ...(schema.opaque ? {} : { properties }),
     ...(required.length > 0 ? { required } : {}),
-    ...(schema.gvks.length > 0 ? { "x-kubernetes-group-version-kind": schema.gvks } : {}),
+    ...(gvks.length > 0 ? { "x-kubernetes-group-version-kind": gvks } : {}),
+    ...(schema.atomic ? { "x-kubernetes-map-type": "atomic" } : {}),
   };
 }
 
+/** Returns the schema of a named type whose JSON is no object, or may be anything. */
+function scalarSchema(type: string, dialect: Dialect): Json | undefined {
+  const either = (...types: string[]) =>
+    dialect === "v3" ? { oneOf: types.map((type) => ({ type })) } : { type: "string" };
+  switch (type) {
+    case scalarNames.time:
+    case scalarNames.microtime:
+      return { type: "string", format: "date-time" };
+    case scalarNames.quantity:
+      return either("string", "number");
+    case scalarNames["int-or-string"]:
+      return { ...either("integer", "string"), format: "int-or-string" };
+    default:
+      return /\.(JSON|JSONSchemaPropsOr\w+)$/.test(type) ? {} : undefined;
+  }
+}
+
 function property(field: FieldSchema, dialect: Dialect): Json {
-  const json = typeSchema(field.type, dialect);
+  const json = typeSchema(field.type, referencedType(field), dialect);
   if (field.listType !== undefined) json["x-kubernetes-list-type"] = field.listType;
   if (field.listKeys !== undefined) json["x-kubernetes-list-map-keys"] = field.listKeys;
   if (field.mapType !== undefined) json["x-kubernetes-map-type"] = field.mapType;
@@ -34,19 +91,23 @@ function property(field: FieldSchema, dialect: Dialect): Json {
   return json;
 }
 
-function typeSchema(type: FieldType, dialect: Dialect): Json {
+/** Returns the name of a field's type, or of its elements' type, if OpenAPI has a name for it. */
+function referencedType({ name, type }: FieldSchema): string | undefined {
+  const element = elementType(type);
+  if (element.kind === "ref") return element.type;
+  return element.kind === "any" ? opaqueNames[name] : (scalarNames as Record<string, string>)[element.kind];
+}
+
+function typeSchema(type: FieldType, referenced: string | undefined, dialect: Dialect): Json {
+  if (type.kind === "list") return { type: "array", items: typeSchema(type.of, referenced, dialect) };
+  if (type.kind === "map") return { type: "object", additionalProperties: typeSchema(type.of, referenced, dialect) };
+  if (referenced !== undefined) {
+    // v3 forbids extensions next to a $ref, so wrap it in allOf. v2 clients do not support allOf.
+    const reference = referenceTo(referenced, dialect);
+    return dialect === "v3" ? { allOf: [reference] } : reference;
+  }
   switch (type.kind) {
-    case "list":
-      return { type: "array", items: typeSchema(type.of, dialect) };
-    case "map":
-      return { type: "object", additionalProperties: typeSchema(type.of, dialect) };
-    case "ref": {
-      // v3 forbids extensions next to a $ref, so wrap it in allOf. v2 clients do not support allOf.
-      const ref = { $ref: refPath(dialect, type.type) };
-      return dialect === "v3" ? { allOf: [ref] } : ref;
-    }
     case "string":
-    case "quantity":
       return { type: "string" };
     case "bool":
       return { type: "boolean" };
@@ -57,30 +118,18 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
       return { type: "number", format: "double" };
     case "bytes":
       return { type: "string", format: "byte" };
-    case "time":
-    case "microtime":
-      return { type: "string", format: "date-time" };
-    case "int-or-string":
-      return dialect === "v3"
-        ? { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] }
-        : { type: "string", format: "int-or-string" };
-    case "any":
-      // Leave it untyped in v2: kubectl validates List items against v2, and defaults and enums can be any type.
-      return dialect === "v2" ? {} : { type: "object" };
+    default:
+      return { type: "object" };
   }
 }
 
-/** Returns the sorted names of `roots` and of all types that they transitively reference. */
-export function typeClosure(roots: readonly string[], at: SchemaVersion): string[] {
-  const found = new Set<string>();
-  const pendingTypes = [...roots];
-  for (let type = pendingTypes.pop(); type !== undefined; type = pendingTypes.pop()) {
-    if (found.has(type) || findSchema(type) === undefined) continue;
-    found.add(type);
-    for (const field of schemaOf(type, at).fields.values()) {
-      let inner = field.type;
-      while (inner.kind === "list" || inner.kind === "map") inner = inner.of;
-      if (inner.kind === "ref") pendingTypes.push(inner.type);
+/** Returns the sorted names of the built-in types among `roots` and of all types that they transitively reference. */
+export function typeClosure(roots: Iterable<string>, at: SchemaVersion): string[] {
+  const found = new Set([...roots].filter((type) => findSchema(type) !== undefined));
+  for (const type of found) {
+    for (const field of findSchema(type, at)?.fields.values() ?? []) {
+      const referenced = referencedType(field);
+      if (referenced !== undefined) found.add(referenced);
     }
   }
   return [...found].sort();

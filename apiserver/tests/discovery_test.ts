@@ -134,7 +134,7 @@ Deno.test("/openapi/v3: the index leads to documents whose hash makes them immut
   await using server = await start();
   const index = await server.get("/openapi/v3");
   const names = new Set(served.map((info) => info.group === "" ? "api/v1" : `apis/${apiVersionOf(info)}`));
-  assert.deepEqual(Object.keys(index.body.paths), [...names]);
+  assert.deepEqual(Object.keys(index.body.paths).filter((name) => /^api.*\/v\d$/.test(name)), [...names]);
   const url = index.body.paths["apis/apps/v1"].serverRelativeURL;
   const document = await server.get(url);
   assert.match(document.headers.get("cache-control") ?? "", /immutable/);

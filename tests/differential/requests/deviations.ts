@@ -93,11 +93,12 @@ export const requestDeviations: readonly KnownDifference[] = [
     reason: "Discovery asked for as protobuf: JSON.",
   },
   {
-    cases: /^discovery: GET \/apis\/(storage|apiextensions|resource)\.k8s\.io\/v1$/,
+    cases: /^discovery: GET \/apis\/(storage|apiextensions|resource|networking)\.k8s\.io\/v1$/,
     categories: ["object"],
     detail:
-      /^resources\.(volumeattributesclasses|customresourcedefinitions|deviceclasses|resource\w+)\.storageVersionHash: "\S+" <there \| here> "/,
-    reason: "`storageVersionHash` of CRDs, VolumeAttributesClasses and device kinds: v1's, which is what is stored.",
+      /^resources\.(volumeattributesclasses|customresourcedefinitions|deviceclasses|ipaddresses|servicecidrs|resource\w+)\.storageVersionHash: "\S+" <there \| here> "/,
+    reason:
+      "`storageVersionHash` of CRDs, VolumeAttributesClasses, IPAddresses, ServiceCIDRs and device kinds: v1's, which is what is stored.",
   },
   {
     categories: ["message"],

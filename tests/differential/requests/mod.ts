@@ -13,6 +13,7 @@ import { deletes } from "./deletes.ts";
 import { defaultRoles, discovery } from "./discovery.ts";
 import { createFixtures } from "./fixtures.ts";
 import { headers } from "./headers.ts";
+import { openApi } from "./openapi.ts";
 import { patches } from "./patches.ts";
 import { paths } from "./paths.ts";
 import { lists, watches } from "./reads.ts";
@@ -44,6 +45,7 @@ export async function requests(options: SuiteOptions): Promise<Result[]> {
     headers,
     paths,
     discovery: await discovery(kubernetes),
+    openapi: await openApi(kubernetes),
     "default roles": await defaultRoles(kubernetes),
   };
   const cases = Object.entries(groups).flatMap(([group, all]) => all.map((each) => ({ group, ...each })))
