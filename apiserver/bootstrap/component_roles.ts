@@ -28,6 +28,8 @@ export const componentRoles: readonly DefaultRole[] = [
   signer("kube-apiserver-client-kubelet", "kube-apiserver-client-kubelet"),
   signer("kubelet-serving", "kubelet-serving"),
   signer("legacy-unknown", "legacy-unknown"),
+  // All service accounts are bound to this role, since any pod could mount the bundles anyway.
+  clusterRole("system:cluster-trust-bundle-discovery", [rule(readVerbs, "certificates.k8s.io", "clustertrustbundles")]),
   clusterRole("system:heapster", [
     rule(readVerbs, "core", "events namespaces nodes pods"),
     rule(readVerbs, "extensions", "deployments"),
@@ -68,14 +70,6 @@ export const componentRoles: readonly DefaultRole[] = [
     rule(readVerbs, "storage.k8s.io", "csidrivers"),
     rule(readVerbs, "storage.k8s.io", "csistoragecapacities"),
     rule(readVerbs, "storage.k8s.io", "volumeattachments"),
-    rule(readVerbs, "resource.k8s.io", "deviceclasses"),
-    rule("create delete get list patch update watch", "resource.k8s.io", "resourceclaims"),
-    rule(readVerbs, "resource.k8s.io", "devicetaintrules"),
-    rule("get list patch update watch", "resource.k8s.io", "resourceclaims/status"),
-    rule("update", "core", "pods/finalizers"),
-    rule(readVerbs, "resource.k8s.io", "resourceslices"),
-    rule(readVerbs, "scheduling.k8s.io", "podgroups"),
-    rule("patch update", "scheduling.k8s.io", "podgroups/status"),
   ]),
   clusterRole("system:kubelet-api-admin", [
     rule(readVerbs, "core", "nodes"),
@@ -103,13 +97,10 @@ export const componentRoles: readonly DefaultRole[] = [
     rule("create delete get patch update", "coordination.k8s.io", "leases"),
     rule("get", "storage.k8s.io", "volumeattachments"),
     rule("create", "core", "serviceaccounts/token"),
-    rule("get", "core", "serviceaccounts"),
     rule("get patch update", "core", "persistentvolumeclaims/status"),
     rule(readVerbs, "storage.k8s.io", "csidrivers"),
     rule("create delete get patch update", "storage.k8s.io", "csinodes"),
     rule(readVerbs, "node.k8s.io", "runtimeclasses"),
-    rule("get", "resource.k8s.io", "resourceclaims"),
-    rule("deletecollection", "resource.k8s.io", "resourceslices"),
   ]),
   clusterRole("system:node-bootstrapper", [
     rule("create get list watch", "certificates.k8s.io", "certificatesigningrequests"),

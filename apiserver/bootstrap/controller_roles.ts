@@ -61,7 +61,7 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
   "device-taint-eviction-controller": [
     rule("delete get list watch", "core", "pods"),
     rule("patch update", "core", "pods/status"),
-    rule("get list watch", "resource.k8s.io", "deviceclasses devicetaintrules resourceclaims resourceslices"),
+    rule("get list watch", "resource.k8s.io", "deviceclasses resourceclaims resourceslices"),
     eventRule,
   ],
   "disruption-controller": [
@@ -105,7 +105,6 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
     rule("patch update", "core", "persistentvolumeclaims/status"),
     rule("get list watch", "core", "persistentvolumeclaims"),
     eventRule,
-    rule("get", "core", "services"),
   ],
   "generic-garbage-collector": [rule("delete get list patch update watch", "*", "*"), eventRule],
   "horizontal-pod-autoscaler": [
@@ -123,6 +122,11 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
     rule("update", "batch", "jobs/status"),
     rule("update", "batch", "jobs/finalizers"),
     rule("create delete list patch watch", "core", "pods"),
+    eventRule,
+  ],
+  "kube-apiserver-serving-clustertrustbundle-publisher": [
+    rule("attest", "certificates.k8s.io", "signers", ["kubernetes.io/kube-apiserver-serving"]),
+    rule("create delete list update watch", "certificates.k8s.io", "clustertrustbundles"),
     eventRule,
   ],
   "legacy-service-account-token-cleaner": [
@@ -151,12 +155,16 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
     rule("list watch", "core", "nodes"),
     eventRule,
     rule("watch", "core", "events"),
-    rule("get", "core", "services"),
   ],
   "pod-garbage-collector": [
     rule("delete list watch", "core", "pods"),
     rule("get list watch", "core", "nodes"),
     rule("patch", "core", "pods/status"),
+  ],
+  "podcertificaterequestcleaner": [rule("delete get list watch", "certificates.k8s.io", "podcertificaterequests")],
+  "podgroup-protection-controller": [
+    rule("get list update watch", "scheduling.k8s.io", "podgroups"),
+    rule("get list watch", "core", "pods"),
   ],
   "pv-protection-controller": [rule("get list update watch", "core", "persistentvolumes"), eventRule],
   "pvc-protection-controller": [
@@ -225,6 +233,12 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
     rule("delete update", "core", "persistentvolumeclaims"),
     rule("update", "core", "pods/finalizers"),
     eventRule,
+  ],
+  "storage-version-migrator-controller": [
+    rule("list patch", "*", "*"),
+    rule("get", "apiextensions.k8s.io", "customresourcedefinitions"),
+    rule("patch", "apiextensions.k8s.io", "customresourcedefinitions/status"),
+    rule("update", "storagemigration.k8s.io", "storageversionmigrations/status"),
   ],
   "ttl-after-finished-controller": [rule("delete get list watch", "batch", "jobs"), eventRule],
   "ttl-controller": [rule("list patch update watch", "core", "nodes"), eventRule],

@@ -18,9 +18,10 @@ import { compactRules, missingRules } from "../authz/policy_rule.ts";
 import type { Subject } from "../authz/rbac.ts";
 import { asRecord, equalJson, getPath, items } from "../../api/json_value.ts";
 import { type DefaultFlowControlObject, defaultLevels, defaultSchemas } from "../flowcontrol/defaults.ts";
-import { defaultBindings, defaultRoles, trustBundleDiscovery } from "./default_roles.ts";
+import { defaultBindings, defaultRoles } from "./default_roles.ts";
 import type { DefaultBinding, DefaultRole } from "./role_terms.ts";
 import type { DefaultObject } from "./types.ts";
+import { hasDefault, withVersionedRules } from "./versioned_rules.ts";
 
 const rbacGroup = "rbac.authorization.k8s.io";
 /** Setting this annotation to `false` stops the server from reconciling a default object. */
@@ -30,14 +31,12 @@ const labels = { "kubernetes.io/bootstrapping": "rbac-defaults" };
 /** @param now unix ms */
 export function defaultObjects(
   now: number,
-  { stored, builtin }: Pick<ResourceCatalog, "stored" | "builtin">,
+  { stored, builtin, features }: ResourceCatalog,
 ): DefaultObject[] {
   return [
-    ...defaultRoles(stored).map(roleObject),
-    ...defaultBindings.map(bindingObject),
-    ...(stored.some(({ kind }) => kind === "ClusterTrustBundle")
-      ? [roleObject(trustBundleDiscovery.role), bindingObject(trustBundleDiscovery.binding)]
-      : []),
+    ...defaultRoles(stored).filter((role) => hasDefault(features, role))
+      .map((role) => roleObject(withVersionedRules(features, role))),
+    ...defaultBindings.filter((binding) => hasDefault(features, binding)).map(bindingObject),
     ...systemPriorities.map(priorityObject),
     ...defaultLevels.map((level) => flowObject(priorityLevelConfigurations, level)),
     ...defaultSchemas.map((schema) => flowObject(flowSchemas, schema, { conditions: [foundLevel(schema.spec)] })),

@@ -6,7 +6,6 @@ import { sauropodRoles } from "./own_roles.ts";
 import {
   bind,
   bindRole,
-  clusterRole,
   type DefaultBinding,
   type DefaultRole,
   eventRule,
@@ -17,7 +16,7 @@ import {
 } from "./role_terms.ts";
 import { userRoles } from "./user_roles.ts";
 
-/** The roles and bindings of every cluster. @see kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy */
+/** The roles of all versions, before `versioned_rules.ts` adapts them. @see kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy */
 export function defaultRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
   return [
     ...userRoles,
@@ -80,6 +79,7 @@ export const defaultBindings: readonly DefaultBinding[] = [
   bind("system:volume-scheduler", [user("system:kube-scheduler")]),
   bind("system:node", []),
   bind("system:service-account-issuer-discovery", [group("system:serviceaccounts")]),
+  bind("system:cluster-trust-bundle-discovery", [group("system:serviceaccounts")]),
   bind("system:sauropod:controllers", [user("system:kube-controller-manager")]),
   bind("system:sauropod:hollow-nodes", [user("system:hollow-nodes")]),
   bind("system:sauropod:proxy", [user("system:kube-proxy")]),
@@ -111,11 +111,3 @@ export const defaultBindings: readonly DefaultBinding[] = [
   })),
   ...controllerBindings,
 ];
-
-/** Lets all service accounts read ClusterTrustBundles, if served. Any pod could mount them anyway. */
-export const trustBundleDiscovery = {
-  role: clusterRole("system:cluster-trust-bundle-discovery", [
-    rule("get list watch", "certificates.k8s.io", "clustertrustbundles"),
-  ]),
-  binding: bind("system:cluster-trust-bundle-discovery", [group("system:serviceaccounts")]),
-};

@@ -47,7 +47,6 @@ export const userRoles: readonly DefaultRole[] = [
     rule(writeVerbs, "policy", "poddisruptionbudgets"),
     rule(writeVerbs, "networking.k8s.io", "ingresses networkpolicies"),
     rule(readWriteVerbs, "coordination.k8s.io", "leases"),
-    rule(writeVerbs, "resource.k8s.io", "resourceclaims resourceclaimtemplates"),
   ], "edit"),
   clusterRole("system:aggregate-to-view", [
     rule(
@@ -80,7 +79,6 @@ export const userRoles: readonly DefaultRole[] = [
     ),
     rule(readVerbs, "policy", "poddisruptionbudgets poddisruptionbudgets/status"),
     rule(readVerbs, "networking.k8s.io", "ingresses ingresses/status networkpolicies"),
-    rule(readVerbs, "resource.k8s.io", "resourceclaims resourceclaims/status resourceclaimtemplates"),
   ], "view"),
   clusterRole("system:basic-user", [
     rule("create", "authorization.k8s.io", "selfsubjectaccessreviews selfsubjectrulesreviews"),
@@ -95,6 +93,5 @@ export const userRoles: readonly DefaultRole[] = [
   clusterRole("system:public-info-viewer", [nonResourceRule("get", "/healthz /livez /readyz /version /version/")]),
   clusterRole("system:monitoring", [
     nonResourceRule("get", "/healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*"),
-    rule("get", "core", "nodes/metrics"),
   ]),
 ];

@@ -64,18 +64,6 @@ export const versionDifferences: readonly VersionDifference[] = [
     source: "apimachinery: pkg/api/validate/content/kube.go",
   },
   {
-    cases: /^discovery: /,
-    detail: /resources\.mutatingadmissionpolic\w+: absent/,
-    reason: "MutatingAdmissionPolicy and its binding reached v1.",
-    source: "api: admissionregistration/v1/types.go",
-  },
-  {
-    cases: /^default roles: .*system:kube-scheduler$/,
-    detail: /podgroups(\/status)?: absent/,
-    reason: "The scheduler reads PodGroups, which 1.34 does not have.",
-    source: "api: scheduling/v1alpha2/types.go",
-  },
-  {
     categories: ["message", "warnings"],
     detail: /no more than 63/,
     normalize: (text) => text.replaceAll("no more than 63 bytes", "no more than 63 characters"),

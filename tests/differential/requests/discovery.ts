@@ -73,6 +73,10 @@ export async function defaultRoles(kubernetes: Server): Promise<Case[]> {
   const cases: Case[] = [];
   for (const resource of ["clusterroles", "clusterrolebindings", "roles", "rolebindings"]) {
     const path = `${root}/${resource}?labelSelector=kubernetes.io/bootstrapping=rbac-defaults`;
+    const names = (list: unknown) =>
+      items(getPath(list, "items")).map((item) => text(getPath(item, "metadata", "name")))
+        .filter((name) => !name.startsWith("system:sauropod:")).sort();
+    cases.push(named(`the names of ${resource}`, only(names, single("GET", path))));
     for (const item of items(getPath((await kubernetes.send(request("GET", path))).body, "items"))) {
       const { name, namespace } = asRecord(getPath(item, "metadata"));
       const place = `${namespace === undefined ? "" : `namespaces/${namespace}/`}${resource}/${name}`;
