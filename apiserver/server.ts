@@ -241,7 +241,7 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
   return [
     addInstanceHeader(deps.random.uuid()),
     addResponseHeaders,
-    compress,
+    compress(parts.features),
     recordRequestMetrics(deps.metrics, deps.clock),
     recoverFromErrors(deps.log),
     ...strangers,

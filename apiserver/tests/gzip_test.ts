@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { start } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
@@ -37,4 +38,25 @@ Deno.test("answers beyond 128 KiB are gzip for who takes it, byte for byte the s
   const watch = await get(`${configMaps}?watch=1`, "gzip");
   assert.equal(watch.headers.get("content-encoding"), null);
   await watch.body?.cancel();
+});
+
+Deno.test("at 1.37 a watch that begins with a list is gzip, and each event arrives without waiting for the next", async () => {
+  const query = "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+  const headers = { "accept-encoding": "gzip" };
+  for (const [kubernetesVersion, path] of [["1.36", query], ["1.37", "?watch=true"]] as const) {
+    await using server = await start({ config: { features: featuresOf({ kubernetesVersion }) } });
+    const plain = await server.raw("GET", configMaps + path, { headers });
+    assert.equal(plain.headers.get("content-encoding"), null);
+    await plain.body?.cancel();
+  }
+  await using server = await start({ config: { features: featuresOf({ kubernetesVersion: "1.37" }) } });
+  const response = await server.raw("GET", configMaps + query, { headers });
+  assert.equal(response.headers.get("content-encoding"), "gzip");
+  assert.ok(response.body !== null);
+  const events = response.body.pipeThrough(new DecompressionStream("gzip")).pipeThrough(new TextDecoderStream())
+    .getReader();
+  assert.match((await events.read()).value ?? "", /initial-events-end.*\n$/);
+  await server.post(configMaps, { metadata: { name: "later" } });
+  assert.match((await events.read()).value ?? "", /"ADDED".*"later".*\n$/);
+  await events.cancel();
 });
