@@ -1,3 +1,4 @@
+import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
 import { services } from "../../api/resources.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import * as common from "../common/manifests.ts";
@@ -17,7 +18,7 @@ export const metricsServer = {
 };
 
 /** Returns the add-on's objects in creation order. @param serving a self-signed certificate */
-export function metricsObjects(serving: KeyPair): common.Manifest[] {
+export function metricsObjects(serving: KeyPair, features: Features = defaultFeatures): common.Manifest[] {
   const labels = common.addOnLabels(name);
   const { port, secret, certificateDirectory } = metricsServer;
   return [
@@ -35,6 +36,8 @@ export function metricsObjects(serving: KeyPair): common.Manifest[] {
       volumeMounts: [{ name: "tls", mountPath: certificateDirectory, readOnly: true }],
       ...common.healthProbes("https", "HTTPS"),
     }, [{ name: "tls", secret: { secretName: secret } }]),
-    ...apis.map((api) => common.apiService(api, { name, port }, serving)),
+    ...apis.filter(({ version }) => version !== "v1" || features.has("metricsApiHasV1")).map((api) =>
+      common.apiService(api, { name, port }, serving)
+    ),
   ];
 }

@@ -10,6 +10,7 @@ import { selectObjects } from "./select.ts";
 
 export const apis = [
   { group: "metrics.k8s.io", version: "v1beta1", resources: () => usageResources, answer: handleUsageRequest },
+  { group: "metrics.k8s.io", version: "v1", resources: () => usageResources, answer: handleUsageRequest },
   { group: "custom.metrics.k8s.io", version: "v1beta2", resources: customResources, answer: answerCustom },
 ];
 

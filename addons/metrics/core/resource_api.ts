@@ -7,9 +7,7 @@ import type { MetricsRequest, MetricsView } from "../types.ts";
 import { selectObjects } from "./select.ts";
 import { sumContainerUsage, type Usage } from "./usage.ts";
 
-/** metrics.k8s.io/v1beta1: the current usage of nodes and pods. */
-
-const apiVersion = "metrics.k8s.io/v1beta1";
+/** metrics.k8s.io, whose v1 and v1beta1 have the same fields: the current usage of nodes and pods. */
 
 export const usageResources = [
   { name: "nodes", singularName: "", namespaced: false, kind: "NodeMetrics", verbs: ["get", "list"] },
@@ -33,6 +31,7 @@ export function handleUsageRequest(question: MetricsRequest, view: MetricsView, 
     ? selectObjects(view.pods(namespace), question).flatMap((pod) => ofPod(pod, view))
     : selectObjects(view.nodes(), question).flatMap((node) => ofNode(node, view));
   const { kind } = apiResource;
+  const apiVersion = `${question.group}/${question.version}`;
   if (name !== "" && usages.length === 0) {
     const what = { group: question.group, resource: kind.toLowerCase() };
     throw notFound(what, namespace === "" ? name : `${namespace}/${name}`);
@@ -83,12 +82,17 @@ function objectOf({ of, total, fields }: ObjectUsage, nowMs: number) {
 }
 
 function tableOf(measured: readonly ObjectUsage[], nowMs: number): object {
-  const columns = { Name: "name", cpu: "quantity", memory: "quantity", Window: "duration" };
+  const columns = [
+    ["Name", "name", "The name of the node or pod."],
+    ["cpu", "quantity", "The CPU used, averaged over the window."],
+    ["memory", "quantity", "The memory in the working set."],
+    ["Window", "duration", "The time over which the usage was measured."],
+  ];
   return {
     kind: "Table",
     apiVersion: "meta.k8s.io/v1",
     metadata: {},
-    columnDefinitions: Object.entries(columns).map(([name, format]) => ({ name, type: "string", format })),
+    columnDefinitions: columns.map(([name, format, description]) => ({ name, type: "string", format, description })),
     rows: measured.map((each) => {
       const { metadata, window } = objectOf(each, nowMs);
       const { cpu, memory } = quantities(each.total);

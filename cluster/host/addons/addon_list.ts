@@ -1,3 +1,4 @@
+import { featuresOf } from "../../../api/versions/mod.ts";
 import type { Manifest } from "../../../addons/common/mod.ts";
 import { storageClasses } from "../../../api/resources.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
@@ -93,9 +94,9 @@ export const addOnDefinitions: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "resource metrics for kubectl top and HPAs",
     isUsual: false,
     program: { runtimes: withRealPods, v8Flags: "--optimize-for-size" },
-    async objects(_spec, certificateFor) {
+    async objects(spec, certificateFor) {
       const { metricsObjects, metricsServer } = await import("../../../addons/metrics/mod.ts");
-      return metricsObjects(await certificateFor(metricsServer));
+      return metricsObjects(await certificateFor(metricsServer), featuresOf(spec));
     },
   },
   logging: {
