@@ -13,7 +13,6 @@ import {
   validatingAdmissionPolicies,
   validatingWebhookConfigurations,
 } from "../api/resources.ts";
-import { servedResource } from "../api/versions/apis.ts";
 import type { Features } from "../api/versions/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { deviceSelectorStrategy } from "./admission/device_selectors.ts";
@@ -54,13 +53,12 @@ export function strategiesOf(
   const ipFamilies = config.serviceCidr.split(",").map(familyOf);
   const { allowLoopbackEndpoints } = config;
   const context = () => ({ now: clock.now(), allowLoopbackEndpoints, ipFamilies, features });
-  const isServed = (info: ResourceInfo) => servedResource(features, info) !== null;
   return kinds.map((kind) => {
     const { info, prefix } = kind;
     const fields = kind.fieldsOf?.(features) ?? kind.fields;
     const cache = new ResourceCache(storedResource(info, prefix, fields, storageMappingOf(kind)));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
-    const strategy = kindStrategy(kind, { cache, versions, context, features, isServed });
+    const strategy = kindStrategy(kind, { cache, versions, context, features });
     return withValidationRatcheting(withServerRules.get(info)?.(strategy, clock) ?? strategy);
   });
 }

@@ -70,7 +70,7 @@ Deno.test("rules never throw for anything that decodes: 80 random objects of eac
       const decode = (): KubeObject => {
         const object = decodeTyped(drawStruct(random, info.type, 0), info.type).object as KubeObject;
         normalizeZeros(object, info.type);
-        rules.setDefaults(object);
+        rules.setDefaults(object, context.features);
         return object;
       };
       const old = decode();

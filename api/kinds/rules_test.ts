@@ -24,8 +24,8 @@ function made(info: resources.ResourceInfo, object: Json): KubeObject {
   const rules = kindOf(info).rules;
   if (info.namespaced) decoded.metadata = { namespace: "default", ...decoded.metadata };
   normalizeZeros(decoded, info.type);
-  rules.setDefaults(decoded);
-  dropGatedFields(info.type, decoded, null, () => true);
+  rules.setDefaults(decoded, context.features);
+  dropGatedFields(info.type, decoded, null, context.features);
   rules.prepareForCreate(decoded, context);
   return decoded;
 }
@@ -43,7 +43,7 @@ function updated(info: resources.ResourceInfo, old: KubeObject, change: (next: J
   change(next as Json);
   const rules = kindOf(info).rules;
   normalizeZeros(next, info.type);
-  rules.setDefaults(next);
+  rules.setDefaults(next, context.features);
   rules.prepareForUpdate(next, old, context);
   return [next, texts(rules.validateUpdate(next, old, context))];
 }
@@ -602,7 +602,7 @@ Deno.test("setDefaults() is idempotent and its result validates again on update"
   for (const [info, object] of all) {
     const once = made(info, object);
     const twice = clone(once);
-    kindOf(info).rules.setDefaults(twice);
+    kindOf(info).rules.setDefaults(twice, context.features);
     deepEqual(twice, once);
     deepEqual(updated(info, once, () => {}), [once, []], info.resource);
   }

@@ -10,12 +10,20 @@ import type {
 import { equalJson, getPath, numberOrZero } from "../json_value.ts";
 import { statefulSets } from "../resources.ts";
 import { setClaimSpecDefaults, validateClaimSpec } from "../rules/claims.ts";
-import { oneOf, unset, validateDnsLabel, validateEach, validateNonNegative } from "../rules/common.ts";
+import {
+  oneOf,
+  unset,
+  validateCountOrPercentage,
+  validateDnsLabel,
+  validateEach,
+  validateNonNegative,
+} from "../rules/common.ts";
 import { ensureSpec } from "../rules/generic.ts";
 import { nameRules } from "../rules/meta.ts";
 import { setPodTemplateDefaults } from "../rules/pod_defaults.ts";
 import {
   isUsableSelector,
+  isZero,
   validateCollisionCount,
   validateReplicaCounts,
   validateSelector,
@@ -47,7 +55,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
     name: nameRules.label,
     anyGenerateName: true,
     generationOf: ["spec"],
-    setDefaults(object) {
+    setDefaults(object, features) {
       const spec = ensureSpec(object);
       if (unset(spec.podManagementPolicy)) spec.podManagementPolicy = "OrderedReady";
       const strategy = spec.updateStrategy ??= {};
@@ -57,6 +65,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
       }
       if (strategy.type === "RollingUpdate" && strategy.rollingUpdate !== undefined) {
         strategy.rollingUpdate.partition ??= 0;
+        if (features.has("MaxUnavailableStatefulSet")) strategy.rollingUpdate.maxUnavailable ??= 1;
       }
       const retention = spec.persistentVolumeClaimRetentionPolicy ??= {};
       if (unset(retention.whenDeleted)) retention.whenDeleted = "Retain";
@@ -155,7 +164,15 @@ function withClaims(spec: StatefulSetSpec | undefined): PodTemplateSpec | undefi
 
 function validateStatefulStrategy(strategy: StatefulSetUpdateStrategy, path: string): FieldError[] {
   const { type, rollingUpdate } = strategy;
-  if (type === "RollingUpdate") return validateNonNegative(rollingUpdate?.partition, `${path}.rollingUpdate.partition`);
+  if (type === "RollingUpdate") {
+    const { partition, maxUnavailable = 1 } = rollingUpdate ?? {};
+    const unavailablePath = `${path}.rollingUpdate.maxUnavailable`;
+    return [
+      ...validateNonNegative(partition, `${path}.rollingUpdate.partition`),
+      ...validateCountOrPercentage(maxUnavailable, unavailablePath),
+      ...isZero(maxUnavailable) ? [invalid(unavailablePath, maxUnavailable, "cannot be 0")] : [],
+    ];
+  }
   if (type !== "OnDelete") return [invalid(path, strategy, "must be 'RollingUpdate' or 'OnDelete'")];
   if (rollingUpdate === undefined) return [];
   return [invalid(`${path}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")];

@@ -21,10 +21,10 @@ const percentPolicy = { type: "Percent", value: 100, periodSeconds: 15 } as cons
 export const autoscalerRuleOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler> = {
   anyGenerateName: true,
   prepareForCreate(object, { features }) {
-    if (features.has("autoscalersHaveGeneration")) initGeneration(object);
+    if (features.has("HPAGeneration")) initGeneration(object);
   },
   prepareForUpdate(next, old, { features }) {
-    if (features.has("autoscalersHaveGeneration")) bumpGeneration(next, old, "spec");
+    if (features.has("HPAGeneration")) bumpGeneration(next, old, "spec");
   },
   setDefaults(object) {
     const metadata = withoutRoundTripAnnotations(object.metadata);
@@ -48,13 +48,14 @@ export const autoscalerRuleOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler>
     (["currentReplicas", "desiredReplicas"] as const).flatMap((name) =>
       validateNonNegative(status?.[name], `status.${name}`)
     ),
-  check(object, old) {
+  check(object, old, { features }) {
     const spec = ensureSpec(object);
     const before = old === undefined ? undefined : old.spec;
     const { minReplicas, maxReplicas = 0, scaleTargetRef: target, metrics = [], behavior } = spec;
     const errors: FieldError[] = [];
-    if (minReplicas !== undefined && minReplicas < 1) {
-      errors.push(invalid("spec.minReplicas", minReplicas, "must be greater than or equal to 1"));
+    const lowest = features.has("HPAScaleToZero") || before?.minReplicas === 0 ? 0 : 1;
+    if (minReplicas !== undefined && minReplicas < lowest) {
+      errors.push(invalid("spec.minReplicas", minReplicas, `must be greater than or equal to ${lowest}`));
     }
     if (maxReplicas === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
     else if (maxReplicas < 0) {
@@ -143,7 +144,7 @@ function mutateAsStored(object: KubeObject, change: (converted: KubeObject) => v
 export function autoscalerV1Rules(rules: Rules): Rules {
   return {
     hasGeneration: rules.hasGeneration,
-    setDefaults: (object) => mutateAsStored(object, (converted) => rules.setDefaults(converted)),
+    setDefaults: (object, features) => mutateAsStored(object, (converted) => rules.setDefaults(converted, features)),
     prepareForCreate: (object, context) =>
       mutateAsStored(object, (converted) => rules.prepareForCreate(converted, context)),
     prepareForUpdate: (next, old, context) =>

@@ -4,6 +4,7 @@ import { asRecord } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import type { ResourceInfo } from "../resources.ts";
 import { type FieldSchema, type FieldType, schemaOf, type TypeSchema } from "../schema.ts";
+import type { Features } from "../versions/mod.ts";
 import { each } from "./common.ts";
 import { bumpGeneration, dedupeErrors, fieldsOf, initGeneration, metadataRules, restoreOldField } from "./generic.ts";
 import {
@@ -27,7 +28,7 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   readonly anyGenerateName?: boolean;
   /** Immutable top-level fields. */
   readonly fixed?: readonly string[];
-  setDefaults?(object: T): void;
+  setDefaults?(object: T, features: Features): void;
   /** Sets server-controlled fields other than the status and generation. */
   prepareForCreate?(object: T, context: RuleContext): void;
   prepareForUpdate?(next: T, old: T, context: RuleContext): void;
@@ -61,7 +62,7 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
   ];
   return {
     ...base,
-    setDefaults: (object) => options.setDefaults?.(object),
+    setDefaults: (object, features) => options.setDefaults?.(object, features),
     hasGeneration: generationFields.length > 0,
     prepareForCreate(object, context) {
       if (hasStatus) fieldsOf(object)["status"] = {};

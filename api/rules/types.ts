@@ -28,7 +28,7 @@ export interface SubresourceRules {
  * `T` is the decoded object's type. Rules are looked up by resource, so they always receive their own type.
  */
 export interface Rules<T extends KubeObject = KubeObject> {
-  setDefaults(object: T): void;
+  setDefaults(object: T, features: Features): void;
   /** Sets server-controlled fields: the initial status, and generation 1 if the kind has generations. */
   prepareForCreate(object: T, context: RuleContext): void;
   /** Reverts changes to the status and updates the generation. */

@@ -8,7 +8,6 @@ interface UngatedChange {
 }
 
 export const ungatedChanges = {
-  autoscalersHaveGeneration: { since: "1.37", source: "pkg/registry/autoscaling/horizontalpodautoscaler/strategy.go" },
   balanceScoreIsRelative: {
     since: "1.36",
     source: "pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go",

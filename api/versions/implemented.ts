@@ -17,4 +17,5 @@ export const implementedGates: ReadonlySet<GateName> = new Set<GateName>([
   "PodCertificateRequest",
   "PodObservedGenerationTracking",
   "StorageVersionMigrator",
+  "WatchListCompression",
 ]);

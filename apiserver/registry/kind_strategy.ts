@@ -27,12 +27,11 @@ function typedCodec({ group, version, kind, type }: ResourceInfo, at: Features):
 /** Builds a built-in kind's strategy. @param versions all versions of the resource, including this one */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
-  { cache, versions, context, features, isServed }: {
+  { cache, versions, context, features }: {
     readonly cache: ResourceCache;
     readonly versions: readonly Kind[];
     readonly context: () => RuleContext;
     readonly features: Features;
-    readonly isServed: (info: ResourceInfo) => boolean;
   },
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
@@ -52,7 +51,7 @@ export function kindStrategy(
   }
   function setDefaults(object: KubeObject): void {
     normalizeZeros(object, info.type);
-    rules.setDefaults(object);
+    rules.setDefaults(object, features);
   }
   /** Fills in Go's zero values for the status, which the prepare step has reset. */
   function normalizeStatus(object: KubeObject): void {
@@ -75,16 +74,16 @@ export function kindStrategy(
     setDefaults,
     upgradeStored: setDefaults,
     prepareForCreate(object) {
-      dropGatedFields(info.type, object, null, isServed);
+      dropGatedFields(info.type, object, null, features);
       rules.prepareForCreate(object, context());
       normalizeStatus(object);
     },
     prepareForUpdate(object, old) {
-      dropGatedFields(info.type, object, old, isServed);
+      dropGatedFields(info.type, object, old, features);
       rules.prepareForUpdate(object, old, context());
     },
     prepareForStatusUpdate(object, old) {
-      dropGatedFields(info.type, object, old, isServed);
+      dropGatedFields(info.type, object, old, features);
       rules.prepareForStatusUpdate(object, old, context());
     },
     validateCreate: (object) => orByType(() => rules.validate(object, context()), object, "rest"),

@@ -192,3 +192,32 @@ Deno.test("every Table column of every version has a description", () => {
     }
   }
 });
+
+Deno.test("1.37 drops its alpha fields, defaults a StatefulSet's maxUnavailable and lets an HPA scale to zero", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.37" });
+  const create = (info: r.ResourceInfo, more: object) =>
+    server.post(`${pathOf(info, "default")}?fieldValidation=Strict`, {
+      metadata: { name: "a" },
+      ...kindOf(info).example,
+      ...more,
+    });
+  const container = {
+    name: "c",
+    image: "i",
+    readinessProbe: { httpGet: { port: 80, protocol: "HTTP2" } },
+    volumeMounts: [{ name: "a", mountPath: "/a", bindMountOptions: ["noexec"] }],
+  };
+  const volumes = [{ name: "a", emptyDir: { mode: 0o700 } }, {
+    name: "b",
+    secret: { secretName: "s", defaultUser: 7 },
+  }];
+  const { code, body } = await create(r.podTemplates, { template: { spec: { containers: [container], volumes } } });
+  assert.equal(code, 201, body.message);
+  assert.doesNotMatch(JSON.stringify(body.template), /HTTP2|bindMountOptions|"mode"|defaultUser/);
+
+  const { body: set } = await create(r.statefulSets, {});
+  assert.deepEqual(set.spec.updateStrategy.rollingUpdate, { partition: 0, maxUnavailable: 1 });
+  const metrics = [{ type: "External", external: { metric: { name: "m" }, target: { type: "Value", value: "1" } } }];
+  const spec = { ...kindOf(r.horizontalPodAutoscalers).example["spec"] as object, minReplicas: 0, metrics };
+  assert.equal((await create(r.horizontalPodAutoscalers, { spec })).code, 201);
+});

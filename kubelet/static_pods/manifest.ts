@@ -36,7 +36,7 @@ export function parseStaticPod(
   { path, nodeName, now, features = defaultFeatures }: ManifestSource,
 ): Pod & KubeObject {
   const pod = decodePod(bytes);
-  podRules.setDefaults(pod);
+  podRules.setDefaults(pod, features);
   if ((pod.metadata?.name ?? "") === "") throw new ManifestError("invalid pod: name is needed for the pod");
   const { metadata = {}, spec = { containers: [] } } = pod;
   const uid = metadata.uid || contentHash(`${sortedJson(pod)}host:${nodeName}file:${path}`);

@@ -7,7 +7,7 @@ export interface Target {
   readonly featureGates: readonly GateName[];
 }
 
-/** These gates are off by default in 1.34 and on in 1.36. With them, 1.34 checks behaviour that has no later binary. */
+/** These gates are off by default in 1.34 and on in 1.36 or 1.37. With them, 1.34 checks behaviour that has no later binary. */
 export const laterGates: readonly GateName[] = [
   "ClearingNominatedNodeNameAfterBinding",
   "ContainerRestartRules",
@@ -19,8 +19,10 @@ export const laterGates: readonly GateName[] = [
   "DeploymentReplicaSetTerminatingReplicas",
   "EnvFiles",
   "HPAConfigurableTolerance",
+  "HPAScaleToZero",
   "HostnameOverride",
   "ImageVolume",
+  "MaxUnavailableStatefulSet",
   "MutableCSINodeAllocatableCount",
   "NominatedNodeNameForExpectation",
   "PodTopologyLabelsAdmission",

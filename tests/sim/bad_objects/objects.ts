@@ -82,7 +82,7 @@ export function drawObjects(random: Prng, now: number): BadObject[] {
       const original: KubeObject = JSON.parse(
         JSON.stringify({ apiVersion: apiVersionOf(info), kind: info.kind, ...example, ...more, ...spec, metadata }),
       );
-      rules.setDefaults(original);
+      rules.setDefaults(original, featuresOf());
       rules.prepareForCreate(original, { now, allowLoopbackEndpoints: false, features: featuresOf() });
       const mutated = structuredClone(original);
       for (let left = 1 + random.int(6); left > 0; left--) mutate(asRecord(mutated), info.type, random);
