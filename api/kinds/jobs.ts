@@ -9,7 +9,7 @@ import { ensureSpec } from "../rules/generic.ts";
 import { jobRules, setJobTemplateDefaults } from "../rules/job.ts";
 import { completionsSoftLimit, highCompletionsParallelismMax, validateJobSpec } from "../rules/job_spec.ts";
 import { age, nameOf, templateCells, templateColumns, textOrPlaceholder } from "../table/cells.ts";
-import { columns } from "../table/columns.ts";
+import { columns, type Printer } from "../table/columns.ts";
 import { formatAge, humanDuration } from "../table/duration.ts";
 import { jobTemplate } from "./examples.ts";
 import { templateWarnings } from "../warnings/pod.ts";
@@ -27,13 +27,8 @@ export const job = defineKind<Job>(jobs, {
     ...(isNewGeneration(next, old) ? jobWarnings(next.spec, "spec") : []),
   ],
   rules: jobRules,
-  printer: {
-    columns: columns("Name", "Status", "Completions", "Duration", "Age", ...templateColumns),
-    cells: (
-      it,
-      now,
-    ) => [nameOf(it), jobState(it), completions(it), duration(it, now), age(it, now), ...templateCells(it)],
-  },
+  printer: jobPrinter("SuccessCriteriaMet"),
+  printerOf: (features) => features.has("jobTableShowsSuccessCriteria") ? undefined : jobPrinter(),
   fields: (it) => ({ "status.successful": String(getPath(it, "status", "succeeded") ?? 0) }),
 });
 
@@ -135,7 +130,25 @@ function validateTimeZone(timeZone: string | undefined): FieldError[] {
   return isTimeZone(timeZone) ? [] : problem(`unknown time zone ${timeZone}`);
 }
 
-function jobState(job: Json): string {
+/** @param laterStates the conditions that only later versions show as a Job's status */
+function jobPrinter(...laterStates: string[]): Printer {
+  return {
+    columns: columns("Name", "Status", "Completions", "Duration", "Age", ...templateColumns),
+    cells: (
+      it,
+      now,
+    ) => [
+      nameOf(it),
+      jobState(it, laterStates),
+      completions(it),
+      duration(it, now),
+      age(it, now),
+      ...templateCells(it),
+    ],
+  };
+}
+
+function jobState(job: Json, laterStates: readonly string[]): string {
   const has = (type: string) =>
     items(getPath(job, "status", "conditions")).map(asRecord).some((it) =>
       it["type"] === type && it["status"] === "True"
@@ -143,7 +156,7 @@ function jobState(job: Json): string {
   if (has("Complete")) return "Complete";
   if (has("Failed")) return "Failed";
   if (text(getPath(job, "metadata", "deletionTimestamp")) !== "") return "Terminating";
-  return ["Suspended", "FailureTarget", "SuccessCriteriaMet"].find(has) ?? "Running";
+  return ["Suspended", "FailureTarget", ...laterStates].find(has) ?? "Running";
 }
 
 function completions(job: Json): string {

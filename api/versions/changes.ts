@@ -21,6 +21,7 @@ export const ungatedChanges = {
   deviceTaintRulesHaveOwnGate: { since: "1.35", source: "pkg/features/kube_features.go" },
   genericWorkloadSchedulesGangs: { since: "1.37", source: "CHANGELOG/CHANGELOG-1.37.md, #139520" },
   ingressClassTableMarksDefault: { since: "1.36", source: "pkg/printers/internalversion/printers.go" },
+  jobTableShowsSuccessCriteria: { since: "1.34", source: "pkg/printers/internalversion/printers.go" },
   listsHaveShardSelector: { since: "1.36", source: "apimachinery/pkg/apis/meta/v1/types.go" },
   metricsApiHasV1: { since: "1.37", source: "metrics/pkg/apis/metrics/v1/types.go" },
   monitoringRoleReadsNodeMetrics: {

@@ -2,13 +2,16 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { encodeBase64 } from "../../base/base64.ts";
-import { resources } from "../../api/resources.ts";
+import { resources as alwaysStored } from "../../api/resources.ts";
+import { gatedKinds } from "../../api/kinds/gated.ts";
 import type { Json } from "../../api/json_value.ts";
 import { start } from "../testing.ts";
 import { decodeProtobuf } from "./decode.ts";
 import { encodeProtobuf } from "./encode.ts";
 import { sampleObject } from "../../api/samples.ts";
 import { readFields } from "./wire.ts";
+
+const resources = [...alwaysStored, ...gatedKinds.flat().map(({ info }) => info)];
 
 /** How many objects are compared: a slice here, 100,000 in `deno task conformance:protobuf`. */
 const samples = Number(Deno.env.get("PROTOBUF_SAMPLES") ?? 1160);
