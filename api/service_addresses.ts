@@ -2,6 +2,7 @@ import { ipText, parseIp } from "../base/ip.ts";
 import type { IPAddress } from "./gen/types.ts";
 import { asRecord, asStrings, getPath, text } from "./json_value.ts";
 import type { KubeObject } from "./meta.ts";
+import { isIpv6, standardIpText } from "./rules/ip_fields.ts";
 
 const managedBy = "ipaddress.kubernetes.io/managed-by";
 const allocator = "ipallocator.k8s.io";
@@ -10,7 +11,7 @@ export type IpFamily = "IPv4" | "IPv6";
 
 /** @param address an IP address or a CIDR */
 export function familyOf(address: string): IpFamily {
-  return address.includes(":") ? "IPv6" : "IPv4";
+  return isIpv6(address) ? "IPv6" : "IPv4";
 }
 
 /** Returns the cluster IPs allocated to a Service, in the canonical form that names their IPAddress objects. */
@@ -21,7 +22,7 @@ export function allocatedClusterIps(service: KubeObject | null): string[] {
   const list = all.length > 0 ? all : [text(spec["clusterIP"])];
   return list.filter((it) => it !== "" && it !== "None").map((it) => {
     const ip = it.includes(":") ? parseIp(it) : undefined;
-    return ip === undefined ? it : ipText(ip);
+    return standardIpText(ip === undefined ? it : ipText(ip));
   });
 }
 

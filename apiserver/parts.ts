@@ -90,7 +90,7 @@ export function createComponents(
     certificates: deps.certificates,
     callHttps: deps.callHttps,
     upgradeHttps: deps.upgradeHttps,
-    expressions: new ExpressionCache(),
+    expressions: new ExpressionCache(features),
     webhookSeconds: deps.metrics.histogram(
       "apiserver_admission_webhook_admission_duration_seconds",
       "Time to a webhook's answer, in seconds.",

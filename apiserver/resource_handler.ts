@@ -188,7 +188,7 @@ async function handleGet(registry: ResourceDeps, exchange: Exchange, request: Re
 
 async function handleList(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
-  const selection = selectionOf(strategy.cache.resource, request.query);
+  const selection = selectionOf(strategy.cache.resource, request.query, registry.features);
   const options = parseListOptions(request.query, false);
   const page = await list(registry, strategy.cache, namespaceOf(request), selection, options);
   return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
@@ -202,14 +202,14 @@ function namespaceOf(request: ResourceRequest): string {
 async function handleWatch(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange, { watch: true });
   const query = watchQuery(request);
-  const options = parseListOptions(query, true);
+  const options = parseListOptions(query, true, registry.features);
   const timeoutSeconds = options.timeoutSeconds > 0 ? options.timeoutSeconds : defaultTimeoutSeconds(registry);
   const slot = reserveLongRunningSlot(registry);
   try {
     const watcher = await startWatch(registry, {
       cache: strategy.cache,
       namespace: namespaceOf(request),
-      selection: selectionOf(strategy.cache.resource, query),
+      selection: selectionOf(strategy.cache.resource, query, registry.features),
       options: { ...options, timeoutSeconds },
       format: watchFormat(request.info, output(registry, exchange, negotiated, strategy)),
       gatherMs: preferredBatchDelayMs(exchange.request.headers.get("prefer")),
@@ -282,7 +282,7 @@ async function handlePatch(registry: ResourceDeps, exchange: Exchange, request: 
 async function handleDelete(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
-  const options = deleteOptions(exchange.body, contentType, request.query);
+  const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
   const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
   const deleted = await remove(registry, context, strategy, namespaceOf(request), request.name, options);
@@ -299,12 +299,12 @@ async function handleDeleteAll(
 ) {
   const negotiated = negotiateResponse(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
-  const options = deleteOptions(exchange.body, contentType, request.query);
+  const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
   const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
   const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
-    selection: selectionOf(strategy.cache.resource, request.query),
+    selection: selectionOf(strategy.cache.resource, request.query, registry.features),
     listOptions: parseListOptions(request.query, false),
   }, options);
   return respondList(request.info, page, output(registry, exchange, negotiated, strategy));

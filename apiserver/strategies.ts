@@ -27,18 +27,19 @@ import { type StorageMapping, storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
 
 /** Wrappers for kinds whose validation needs server-side code: CEL and mandatory flow control objects. */
-const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
-  [customResourceDefinitions, definitionStrategy],
-  [flowSchemas, mandatoryFlowStrategy],
-  [priorityLevelConfigurations, mandatoryFlowStrategy],
-  [mutatingAdmissionPolicies, mutatingPolicyStrategy],
-  [mutatingWebhookConfigurations, webhookStrategy],
-  [validatingAdmissionPolicies, validatingPolicyStrategy],
-  [validatingWebhookConfigurations, webhookStrategy],
-  [deviceClasses, deviceSelectorStrategy],
-  [resourceClaims, deviceSelectorStrategy],
-  [resourceClaimTemplates, deviceSelectorStrategy],
-]);
+const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, features: Features, clock: Clock) => Strategy> =
+  new Map([
+    [customResourceDefinitions, definitionStrategy],
+    [flowSchemas, mandatoryFlowStrategy],
+    [priorityLevelConfigurations, mandatoryFlowStrategy],
+    [mutatingAdmissionPolicies, mutatingPolicyStrategy],
+    [mutatingWebhookConfigurations, webhookStrategy],
+    [validatingAdmissionPolicies, validatingPolicyStrategy],
+    [validatingWebhookConfigurations, webhookStrategy],
+    [deviceClasses, deviceSelectorStrategy],
+    [resourceClaims, deviceSelectorStrategy],
+    [resourceClaimTemplates, deviceSelectorStrategy],
+  ]);
 
 function storageMappingOf(kind: Kind): StorageMapping | undefined {
   const { info, storedAs, convertEarlier } = kind;
@@ -59,6 +60,6 @@ export function strategiesOf(
     const cache = new ResourceCache(storedResource(info, prefix, fields, storageMappingOf(kind)));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
     const strategy = kindStrategy(kind, { cache, versions, context, features });
-    return withValidationRatcheting(withServerRules.get(info)?.(strategy, clock) ?? strategy);
+    return withValidationRatcheting(withServerRules.get(info)?.(strategy, features, clock) ?? strategy);
   });
 }

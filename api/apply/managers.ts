@@ -82,16 +82,16 @@ export interface FieldConflict {
   readonly fields: FieldSet;
 }
 
-/** The managers besides `self` that own any of `fields`. */
+/** The managers besides `self` that own any of the fields that `fieldsFor` returns for them. */
 export function conflictsOf(
   managers: readonly FieldManager[],
   self: Omit<FieldManager, "fields" | "time">,
-  fields: FieldSet,
+  fieldsFor: (manager: FieldManager) => FieldSet,
 ): FieldConflict[] {
   const conflicts: FieldConflict[] = [];
   for (const manager of managers) {
     if (isSameManager(manager, self)) continue;
-    const shared = intersection(manager.fields, fields);
+    const shared = intersection(manager.fields, fieldsFor(manager));
     if (!isEmpty(shared)) conflicts.push({ manager, fields: shared });
   }
   return conflicts.sort((a, b) => compareStrings(identifier(a.manager), identifier(b.manager)));

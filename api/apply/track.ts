@@ -38,6 +38,13 @@ export interface WriterIdentity {
   readonly time: string;
 }
 
+/** The changes of a write in the other API versions that managers have used, where fields may have other names. */
+export type ChangesByVersion = ReadonlyMap<string, Comparison>;
+
+function touchedFieldsOf({ added, modified, removed }: Comparison): FieldSet {
+  return union(union(added, modified), removed);
+}
+
 /** The writer of a non-apply write takes ownership of the fields it changed. @param before null for a create */
 export function managersAfterUpdate(
   managers: readonly FieldManager[],
@@ -45,6 +52,7 @@ export function managersAfterUpdate(
   before: unknown,
   after: unknown,
   type: ApplyType,
+  elsewhere?: ChangesByVersion,
 ): readonly FieldManager[] {
   const { added, modified, removed } = compareValues(ownableFields(before), ownableFields(after), type);
   const changedFields = union(added, modified);
@@ -54,7 +62,8 @@ export function managersAfterUpdate(
   const ownEntry = managers.find((it) => isSameManager(it, self));
   const next: FieldManager[] = [];
   for (const it of managers) {
-    const fields = difference(it.fields, touchedFields);
+    const changes = elsewhere?.get(it.apiVersion);
+    const fields = difference(it.fields, changes === undefined ? touchedFields : touchedFieldsOf(changes));
     if (it !== ownEntry) { if (!isEmpty(fields)) next.push({ ...it, fields }); }
     else if (isEmpty(changedFields) && !isEmpty(fields)) next.push({ ...it, fields });
   }
@@ -83,6 +92,7 @@ export type ApplyResult =
 export interface ApplyOptions {
   readonly writer: WriterIdentity;
   readonly force: boolean;
+  readonly elsewhere?: ChangesByVersion | undefined;
   /** Selects the top-level fields that this endpoint does not write. They are dropped from the configuration. */
   readonly ignored: (field: string) => boolean;
 }
@@ -108,9 +118,10 @@ export function applyConfig(
   const merged = mergeValues(live, applied, type) as Json;
   const object = before === undefined ? merged : pruneFields(merged, before.fields, appliedFields, others, type);
   const changes = compareValues(ownableFields(live), ownableFields(object), type);
-  const conflicts = conflictsOf(others, self, union(changes.added, changes.modified));
+  const changesFor = ({ apiVersion }: FieldManager) => options.elsewhere?.get(apiVersion) ?? changes;
+  const conflicts = conflictsOf(others, self, (it) => union(changesFor(it).added, changesFor(it).modified));
   if (conflicts.length > 0 && !options.force) return { kind: "conflict", conflicts };
-  return { kind: "applied", object, managers: [...withoutChangedFields(others, changes), owner()] };
+  return { kind: "applied", object, managers: [...withoutChangedFields(others, changesFor), owner()] };
 
   function owner(): FieldManager {
     return { ...self, time: isUnchanged(changes) ? before?.time : options.writer.time, fields: appliedFields };
@@ -130,11 +141,13 @@ function pruneFields(
   return isRecord(remaining) ? remaining : {};
 }
 
-function withoutChangedFields(managers: readonly FieldManager[], changes: Comparison): FieldManager[] {
-  const overwrittenFields = union(union(changes.added, changes.modified), changes.removed);
-  return managers.map((it) => ({ ...it, fields: difference(it.fields, overwrittenFields) })).filter((it) =>
-    !isEmpty(it.fields)
-  );
+function withoutChangedFields(
+  managers: readonly FieldManager[],
+  changesFor: (manager: FieldManager) => Comparison,
+): FieldManager[] {
+  return managers.map((it) => ({ ...it, fields: difference(it.fields, touchedFieldsOf(changesFor(it))) })).filter((
+    it,
+  ) => !isEmpty(it.fields));
 }
 
 function isUnchanged(changes: Comparison): boolean {

@@ -1,7 +1,7 @@
 /** The CEL type checker. It accepts the same expressions as cel-go and uses the same error messages. */
 import { type Comprehension, parseComprehension } from "./loops.ts";
 import { type Call, type Node, qualifiedName } from "./parse.ts";
-import { libraryType, type Overload, overloadsOf } from "./signatures.ts";
+import { isAvailable, libraryType, type Overload, overloadsOf } from "./signatures.ts";
 import {
   bool,
   bytes,
@@ -23,6 +23,7 @@ import {
   type Type,
 } from "./types.ts";
 import { moreGeneralType, Unifier } from "./unify.ts";
+import type { Features } from "../versions/mod.ts";
 
 /** The variables, extensions and types that an expression may name beside the standard library. */
 export interface Environment {
@@ -56,8 +57,8 @@ export interface CheckResult {
 }
 
 /** @throws CelError for a type that is too large */
-export function checkTypes(node: Node, environment: Environment): CheckResult {
-  const checker = new Checker(environment);
+export function checkTypes(node: Node, environment: Environment, features: Features): CheckResult {
+  const checker = new Checker(environment, features);
   checker.infer(node, () => undefined);
   return checker;
 }
@@ -85,8 +86,10 @@ class Checker implements CheckResult {
   readonly #types = new Map<Node, Type>();
   readonly #unifier = new Unifier();
   readonly #environment: Environment;
+  readonly #features: Features;
 
-  constructor(environment: Environment) {
+  constructor(environment: Environment, features: Features) {
+    this.#features = features;
     this.#environment = environment;
   }
 
@@ -222,7 +225,7 @@ class Checker implements CheckResult {
 
   #isDeclared(name: string): boolean {
     if (name === "cel.bind" || name === "jsonpatch.escapeKey") return !!this.#environment.extensions?.includes(name);
-    return (overloadsOf(name) ?? overloadsOf(`_.${name}`)) !== undefined;
+    return isAvailable(name, this.#features) && (overloadsOf(name) ?? overloadsOf(`_.${name}`)) !== undefined;
   }
 
   #call(node: Call, locals: Locals): Type {
@@ -275,7 +278,7 @@ class Checker implements CheckResult {
       this.#select(first, node, locals);
       return bool;
     }
-    const loop = parseComprehension(name, args);
+    const loop = isAvailable(name, this.#features) ? parseComprehension(name, args) : undefined;
     if (loop !== undefined) return this.#loop(node, loop, receiver, locals);
     if (first.op !== "id" || second === undefined) return undefined;
     const binding = (type: Type): Locals => (wanted) => wanted === first.name ? type : locals(wanted);

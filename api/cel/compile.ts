@@ -26,7 +26,7 @@ export function compile(
   const failed = (issues: string): Compilation => ({ issues, type: dyn, used: new Set(), cost: 0 });
   try {
     const node = engine.parse(text);
-    const checked = checkTypes(node, environment);
+    const checked = checkTypes(node, environment, engine.features);
     const issues = checked.issues.length > 0 ? checked.issues : literalIssues(node, checked, engine);
     if (issues.length > 0) return failed(report(issues, text));
     return {

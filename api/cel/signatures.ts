@@ -1,6 +1,7 @@
 /** The functions and operators that Kubernetes 1.36 lets a new expression use. @see apiserver pkg/cel/environment */
 import { formatNames } from "./functions/formats.ts";
 import { dyn, namedType, type Type } from "./types.ts";
+import type { Feature, Features } from "../versions/mod.ts";
 
 /** One signature of a function. `A` and `B` are type parameters, instantiated separately for each call. */
 export interface Overload {
@@ -173,4 +174,18 @@ export function overloadsOf(name: string): readonly Overload[] | undefined {
 
 export function functionNames(): string[] {
   return [...declared.keys()].filter((name) => /^(_\.)?[a-z][\w.]*$/.test(name));
+}
+
+/** Maps functions and macros to the change that offers them, which is one release after their library was added. */
+const offeredBy: ReadonlyMap<string, Feature> = new Map(
+  ([
+    ["celHasListExtension", "distinct flatten lists.range reverse slice sort sortBy"],
+    ["celHasSemver", "isSemver major minor patch semver"],
+  ] as const).flatMap(([change, names]) => names.split(" ").map((name) => [name, change] as const)),
+);
+
+/** Returns whether a new expression may use a function or macro. */
+export function isAvailable(name: string, features: Features): boolean {
+  const change = offeredBy.get(name);
+  return change === undefined || features.has(change);
 }

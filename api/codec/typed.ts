@@ -10,6 +10,7 @@ import { quote } from "../go_text.ts";
 import { isRecord, setOwnProperty } from "../json_value.ts";
 import { isInt64 } from "./json.ts";
 import { codecLimits } from "./limits.ts";
+import { noteEmptyField, noteObjectWithEmptyFields } from "../empty_fields.ts";
 
 /** Thrown for a value of the wrong type. The message matches Go's encoding/json. */
 export class TypeMismatchError extends Error {
@@ -35,14 +36,25 @@ interface DecodeState {
   /** The name of the struct that contains the current value. */
   struct: string;
   depth: number;
+  hasEmptyFields: boolean;
 }
 
 /** @param type full type name @param at makes the fields of other versions unknown @throws TypeMismatchError */
 export function decodeTyped(value: unknown, type: string, at?: SchemaVersion): TypedObject {
   const schema = schemaOf(type, at);
-  const walk: DecodeState = { at, unknownFields: [], fields: [], places: [], struct: "", depth: 0 };
+  const walk: DecodeState = {
+    at,
+    unknownFields: [],
+    fields: [],
+    places: [],
+    struct: "",
+    depth: 0,
+    hasEmptyFields: false,
+  };
   if (!isRecord(value)) throw mismatch(walk, value, { kind: "ref", type });
-  return { object: decodeStruct(value, schema, walk), unknownFields: walk.unknownFields };
+  const object = decodeStruct(value, schema, walk);
+  if (walk.hasEmptyFields) noteObjectWithEmptyFields(object);
+  return { object, unknownFields: walk.unknownFields };
 }
 
 function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: DecodeState): Record<string, unknown> {
@@ -64,7 +76,11 @@ function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: 
     const decoded = decodeValue(given, field.type, walk);
     walk.fields.pop();
     walk.places.pop();
-    if (!field.required && isEmptyCollection(decoded, field.type) && schema.name !== scalingRules) continue;
+    if (!field.required && isEmptyCollection(decoded, field.type) && schema.name !== scalingRules) {
+      noteEmptyField(object, key);
+      walk.hasEmptyFields = true;
+      continue;
+    }
     object[key] = decoded;
   }
   walk.struct = outer;

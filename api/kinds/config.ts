@@ -13,6 +13,7 @@ import { nameRules, validateImmutable, validateMeta, validateMetaUpdate } from "
 import { age, count, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
+import { wasGiven } from "../empty_fields.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
@@ -93,7 +94,9 @@ function validateImmutableData(
   const errors: FieldError[] = [];
   if (next.immutable !== true) errors.push(forbidden("immutable", immutableMessage));
   for (const field of fields) {
-    if (!equalJson(next[field] ?? {}, old[field] ?? {})) errors.push(forbidden(field, immutableMessage));
+    // Upstream tells an empty map from an absent one in a ConfigMap. A Secret's `data` is defaulted.
+    const isAdded = fields.includes("binaryData") && wasGiven(next, field) && !wasGiven(old, field);
+    if (isAdded || !equalJson(next[field] ?? {}, old[field] ?? {})) errors.push(forbidden(field, immutableMessage));
   }
   return errors;
 }

@@ -31,7 +31,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
     ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
   ],
   rules: {
-    anyGenerateName: true,
+    anyGenerateName: "updatesIgnoreGenerateName",
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = ensureSpec(object);
@@ -49,7 +49,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
       setPodTemplateDefaults(spec.template);
       setTemplateGeneration(object, templateGeneration(object));
     },
-    check(object) {
+    check(object, _old, { features }) {
       const spec = object.spec;
       const { selector, template }: SelectorAndTemplate = spec ?? {};
       const isEmpty = selector !== undefined && isEmptySelector(selector);
@@ -58,7 +58,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
         ...selector === undefined ? [] : validateLabelSelector(selector, "spec.selector"),
         ...isUsableSelector(selector) ? validateSelectorMatch({ selector, template }, "spec.template") : [],
         ...isEmpty ? [invalid("spec.selector", selector, "empty selector is invalid for daemonset")] : [],
-        ...validateTemplate(template, "spec.template", "DaemonSet"),
+        ...validateTemplate(template, "spec.template", "DaemonSet", features),
         ...validateNonNegative(spec?.minReadySeconds, "spec.minReadySeconds"),
         ...validateNonNegative(spec?.revisionHistoryLimit, "spec.revisionHistoryLimit"),
         ...validateDaemonStrategy(object),

@@ -29,6 +29,7 @@ import { columns } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
 import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
+import type { Features } from "../versions/mod.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 const base = metadataRules(metaRule);
@@ -64,14 +65,14 @@ export const deployment = defineKind<Deployment>(deployments, {
       const { labels: _, ...meta } = next.metadata ?? {};
       next.metadata = labels === undefined ? meta : { ...meta, labels: { ...labels } };
     },
-    validate: (object) => [
+    validate: (object, { features }) => [
       ...validateMeta(object.metadata, metaRule),
-      ...validateDeploymentSpec(object.spec, "spec"),
+      ...validateDeploymentSpec(object.spec, "spec", features),
     ],
-    validateUpdate: (next, old) => [
+    validateUpdate: (next, old, { features }) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
       ...validateMeta(withoutGenerateName(next.metadata), metaRule),
-      ...validateDeploymentSpec(next.spec, "spec"),
+      ...validateDeploymentSpec(next.spec, "spec", features),
       ...validateImmutable(next.spec?.selector, old.spec?.selector, "spec.selector"),
     ],
     validateStatusUpdate: (next, old) => [
@@ -108,11 +109,11 @@ function defaultStrategy(spec: Partial<DeploymentSpec>): void {
   strategy.rollingUpdate.maxSurge ??= "25%";
 }
 
-function validateDeploymentSpec(given: DeploymentSpec | undefined, path: string): FieldError[] {
+function validateDeploymentSpec(given: DeploymentSpec | undefined, path: string, features: Features): FieldError[] {
   // A missing selector or template is reported as such below.
   const spec: Partial<DeploymentSpec> = given ?? {};
   const errors = validateNonNegative(spec.replicas, `${path}.replicas`);
-  errors.push(...validateSelectorAndTemplate(spec, path));
+  errors.push(...validateSelectorAndTemplate(spec, path, features));
   errors.push(...validateStrategy(spec.strategy ?? {}, `${path}.strategy`));
   errors.push(...validateNonNegative(spec.minReadySeconds, `${path}.minReadySeconds`));
   errors.push(...validateNonNegative(spec.revisionHistoryLimit, `${path}.revisionHistoryLimit`));

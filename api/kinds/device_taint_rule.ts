@@ -12,17 +12,18 @@ import { columns } from "../table/columns.ts";
 import { formatAge } from "../table/duration.ts";
 import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
+import type { RuleContext } from "../rules/types.ts";
 
 const conditionsMax = 8;
 
-function check({ spec }: DeviceTaintRule): FieldError[] {
+function check({ spec }: DeviceTaintRule, _old: DeviceTaintRule | undefined, { features }: RuleContext): FieldError[] {
   const { driver, pool, device } = spec.deviceSelector ?? {};
   const path = "spec.deviceSelector";
   return [
     ...driver === undefined ? [] : validateCsiDriverName(driver, `${path}.driver`),
     ...pool === undefined ? [] : validatePoolName(pool, `${path}.pool`),
     ...device === undefined ? [] : validateDnsLabel(device, `${path}.device`),
-    ...validateTaint(spec.taint, "spec.taint"),
+    ...validateTaint(spec.taint, "spec.taint", features),
   ];
 }
 

@@ -30,7 +30,7 @@ export const resourceClaim = defineKind<ResourceV1ResourceClaim>(resourceClaims,
   rules: {
     fixed: ["spec"],
     setDefaults: ({ spec, status }) => setResourceClaimDefaults(spec, status),
-    check: ({ spec }) => validateClaim(spec, "spec"),
+    check: ({ spec }, _old, { features }) => validateClaim(spec, "spec", features),
     checkStatus: validateDeviceClaimStatus,
   },
   printer: {
@@ -55,7 +55,9 @@ export const resourceClaimTemplate = defineKind<ResourceClaimTemplate>(resourceC
     setDefaults: ({ spec }) => setResourceClaimDefaults(spec.spec),
     check: (
       { spec },
-    ) => [...validateTemplateMeta(spec.metadata, "spec.metadata"), ...validateClaim(spec.spec, "spec.spec")],
+      _old,
+      { features },
+    ) => [...validateTemplateMeta(spec.metadata, "spec.metadata"), ...validateClaim(spec.spec, "spec.spec", features)],
   },
   printer: namedPrinter,
 });

@@ -3,7 +3,7 @@ import type { Endpoints, EndpointSlice } from "../gen/types.ts";
 import { asRecord, asStrings, equalJson, items, type Json, numberOrZero, text } from "../json_value.ts";
 import { endpoints, endpointSlices } from "../resources.ts";
 import { validateEndpoints, validateSlice } from "../rules/endpoints.ts";
-import { nonCanonicalWarnings } from "../rules/ip_fields.ts";
+import { ipWarnings } from "../rules/ip_fields.ts";
 import { age, nameOf, truncatedList } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -14,7 +14,7 @@ export const endpointsKind = defineKind<Endpoints>(endpoints, {
   warnings: ({ subsets = [] }) =>
     subsets.flatMap((subset, i) =>
       (["addresses", "notReadyAddresses"] as const).flatMap((list) =>
-        subset[list]?.flatMap(({ ip }, j) => nonCanonicalWarnings(ip, `subsets[${i}].${list}[${j}].ip`)) ?? []
+        subset[list]?.flatMap(({ ip }, j) => ipWarnings(ip, `subsets[${i}].${list}[${j}].ip`)) ?? []
       )
     ),
   rules: {
@@ -38,7 +38,7 @@ export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
     addressType === "FQDN"
       ? old === null ? ["spec.addressType: FQDN endpoints are deprecated"] : []
       : endpoints.flatMap(({ addresses }, i) =>
-        addresses.flatMap((ip, j) => nonCanonicalWarnings(ip, `endpoints[${i}].addresses[${j}]`))
+        addresses.flatMap((ip, j) => ipWarnings(ip, `endpoints[${i}].addresses[${j}]`))
       ),
   rules: {
     generationOf: ["addressType", "endpoints", "ports"],

@@ -26,8 +26,12 @@ export const ingress = defineKind<Ingress>(ingresses, {
     generationOf: ["spec"],
     prepareForCreate: (object) => void (object.status = { loadBalancer: {} }),
     check: validateIngress,
-    checkStatus: ({ status }) =>
-      validateEach(status?.loadBalancer?.ingress, "status.loadBalancer.ingress", validateLoadBalancerIngress),
+    checkStatus: ({ status }, _old, { features }) =>
+      validateEach(
+        status?.loadBalancer?.ingress,
+        "status.loadBalancer.ingress",
+        (point, at) => validateLoadBalancerIngress(point, at, features),
+      ),
   },
   printer: {
     columns: columns("Name", "Class", "Hosts", "Address", "Ports", "Age"),

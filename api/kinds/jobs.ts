@@ -55,7 +55,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       spec.failedJobsHistoryLimit ??= 1;
       setJobTemplateDefaults(spec.jobTemplate?.spec ?? {});
     },
-    check(cron, old) {
+    check(cron, old, { features }) {
       const spec = ensureSpec(cron);
       const errors: FieldError[] = [];
       const name = cron.metadata?.name ?? "";
@@ -70,7 +70,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       errors.push(...validateNonNegative(spec.failedJobsHistoryLimit, "spec.failedJobsHistoryLimit"));
       const job = spec.jobTemplate?.spec;
       if (job === undefined) return [...errors, required("spec.jobTemplate.spec")];
-      errors.push(...validateJobSpec(job, "spec.jobTemplate.spec"));
+      errors.push(...validateJobSpec(job, "spec.jobTemplate.spec", features));
       if (job.selector !== undefined) {
         errors.push(invalid("spec.jobTemplate.spec.selector", job.selector, "`selector` will be auto-generated"));
       }

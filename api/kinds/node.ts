@@ -3,20 +3,22 @@ import type { Node } from "../gen/types.ts";
 import { asRecord, getPath, items, type Json, text } from "../json_value.ts";
 import { nodes } from "../resources.ts";
 import { metadataRules } from "../rules/generic.ts";
-import { hasDuplicateIpFamily, nonCanonicalWarnings, validateCidrField } from "../rules/ip_fields.ts";
+import { cidrWarnings, hasDuplicateIpFamily, validateCidrField } from "../rules/ip_fields.ts";
 import { nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { validateTaints } from "../rules/placement.ts";
 import { roundToMilli, validateQuantity } from "../rules/resource_lists.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
+import type { Features } from "../versions/mod.ts";
+import type { RuleContext } from "../rules/types.ts";
 
 const metaRule = { namespaced: false, name: nameRules.subdomain } as const;
 
 export const node = defineKind<Node>(nodes, {
   warnings: ({ spec }) => [
     ...spec?.externalID === undefined ? [] : ["spec.externalID: this field is deprecated, and is unused by Kubernetes"],
-    ...spec?.podCIDRs?.flatMap((cidr, i) => nonCanonicalWarnings(cidr, `spec.podCIDRs[${i}]`)) ?? [],
+    ...spec?.podCIDRs?.flatMap((cidr, i) => cidrWarnings(cidr, `spec.podCIDRs[${i}]`)) ?? [],
   ],
   rules: {
     ...metadataRules(metaRule),
@@ -33,17 +35,17 @@ export const node = defineKind<Node>(nodes, {
       roundToMilli(status.capacity);
       roundToMilli(status.allocatable);
     },
-    validate: (node) => {
+    validate: (node, { features }) => {
       return [
         ...validateMeta(node.metadata, metaRule),
         // Upstream reports taint errors under `metadata`.
         ...validateTaints(node.spec?.taints, "metadata.taints"),
         ...validateResources(node),
-        ...validateCidrs(node.spec?.podCIDRs ?? []),
+        ...validateCidrs(node.spec?.podCIDRs ?? [], features),
       ];
     },
-    validateUpdate: (next, old) => validateNodeUpdate(next, old),
-    validateStatusUpdate: (next, old) => validateNodeUpdate(next, old),
+    validateUpdate: validateNodeUpdate,
+    validateStatusUpdate: validateNodeUpdate,
   },
   printer: nodePrinter(true),
   printerOf: (features) => nodePrinter(features.has("nodeTableHasArchitecture")),
@@ -61,19 +63,19 @@ function validateResources(node: Node): FieldError[] {
   return errors;
 }
 
-function validateCidrs(cidrs: readonly string[]): FieldError[] {
+function validateCidrs(cidrs: readonly string[], features: Features): FieldError[] {
   const path = "spec.podCIDRs";
-  const errors = cidrs.flatMap((cidr, i) => validateCidrField(cidr, `${path}[${i}]`));
+  const errors = cidrs.flatMap((cidr, i) => validateCidrField(cidr, `${path}[${i}]`, features));
   if (cidrs.length < 2 || (errors.length === 0 && !hasDuplicateIpFamily(cidrs))) return errors;
   return [...errors, invalid(path, cidrs, "may specify no more than one CIDR for each IP family")];
 }
 
-function validateNodeUpdate(next: Node, old: Node): FieldError[] {
+function validateNodeUpdate(next: Node, old: Node, { features }: RuleContext): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validateMeta(next.metadata, metaRule),
     ...validateResources(next),
-    ...validateCidrs(next.spec?.podCIDRs ?? []),
+    ...validateCidrs(next.spec?.podCIDRs ?? [], features),
   ];
   if (next.spec?.externalID !== old.spec?.externalID) errors.push(forbidden("spec.externalID", "may not be updated"));
   const seen = new Set<string>();

@@ -7,7 +7,7 @@ import type { KubeObject } from "../meta.ts";
 import { replicaSets, replicationControllers } from "../resources.ts";
 import { validateNonNegative } from "../rules/common.ts";
 import { bumpGeneration, ensureSpec, initGeneration, metadataRules, restoreOldField } from "../rules/generic.ts";
-import { nameRules, validateImmutable, validateMeta, validateMetaUpdate, withoutGenerateName } from "../rules/meta.ts";
+import { metadataToRevalidate, nameRules, validateImmutable, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { setPodTemplateDefaults } from "../rules/pod_defaults.ts";
 import {
   selectorMismatchError,
@@ -20,6 +20,7 @@ import { columns, type Printer } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
 import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
+import type { Features } from "../versions/mod.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
@@ -57,14 +58,14 @@ export const replicaSet = defineKind<ReplicaSet>(replicaSets, {
       restoreOldField(next, old, "status");
       bumpGeneration(next, old, "spec");
     },
-    validate: (object) => [
+    validate: (object, { features }) => [
       ...validateMeta(object.metadata, metaRule),
-      ...validateReplicaSetSpec(object, "spec"),
+      ...validateReplicaSetSpec(object, "spec", features),
     ],
-    validateUpdate: (next, old) => [
+    validateUpdate: (next, old, { features }) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
-      ...validateMeta(withoutGenerateName(next.metadata), metaRule),
-      ...validateReplicaSetSpec(next, "spec"),
+      ...validateMeta(metadataToRevalidate(next.metadata, features), metaRule),
+      ...validateReplicaSetSpec(next, "spec", features),
       ...validateImmutable(next.spec?.selector, old.spec?.selector, "spec.selector"),
     ],
     validateStatusUpdate: (next, old) => [
@@ -93,7 +94,7 @@ export const replicationController = defineKind<ReplicationController>(replicati
       spec.replicas ??= 1;
       setPodTemplateDefaults(spec.template);
     },
-    check(object) {
+    check(object, _old, { features }) {
       const { selector, template, replicas, minReadySeconds } = ensureSpec(object);
       const errors = [
         ...validateNonNegative(minReadySeconds, "spec.minReadySeconds"),
@@ -105,7 +106,7 @@ export const replicationController = defineKind<ReplicationController>(replicati
       if (!matchesSelector(selectorFromLabels(selector), labels)) {
         errors.push(selectorMismatchError(labels, "spec.template"));
       }
-      return [...errors, ...validateTemplate(template, "spec.template", "ReplicationController")];
+      return [...errors, ...validateTemplate(template, "spec.template", "ReplicationController", features)];
     },
     checkStatus: ({ status = { replicas: 0 } }) =>
       validateReplicaCounts(status, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"]),
@@ -121,10 +122,10 @@ function replicasField(object: KubeObject): Record<string, string> {
   return { "status.replicas": String(getPath(object, "status", "replicas") ?? 0) };
 }
 
-function validateReplicaSetSpec(set: ReplicaSet, path: string): FieldError[] {
+function validateReplicaSetSpec(set: ReplicaSet, path: string, features: Features): FieldError[] {
   return [
     ...validateNonNegative(set.spec?.replicas, `${path}.replicas`),
     ...validateNonNegative(set.spec?.minReadySeconds, `${path}.minReadySeconds`),
-    ...validateSelectorAndTemplate(set.spec ?? {}, path),
+    ...validateSelectorAndTemplate(set.spec ?? {}, path, features),
   ];
 }

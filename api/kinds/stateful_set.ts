@@ -25,6 +25,7 @@ import {
   isUsableSelector,
   isZero,
   validateCollisionCount,
+  validateLongRunning,
   validateReplicaCounts,
   validateSelector,
   validateSelectorMatch,
@@ -36,6 +37,7 @@ import { selector, template } from "./examples.ts";
 import { claimSpecWarnings } from "../warnings/pod_volumes.ts";
 import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
+import { validateTemplateMetadata } from "../rules/pod_spec.ts";
 
 export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   example: { spec: { serviceName: "s", selector, template } },
@@ -78,7 +80,8 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
     prepareForCreate(object) {
       object.status = { replicas: 0, availableReplicas: 0 };
     },
-    check(object, old) {
+    check(object, old, { features }) {
+      const checksTemplates = features.has("statefulSetTemplatesAreValidated");
       const spec = object.spec;
       const { podManagementPolicy: policy = "", serviceName } = spec ?? {};
       const { whenDeleted, whenScaled } = spec?.persistentVolumeClaimRetentionPolicy ?? {};
@@ -93,7 +96,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         // Validate only on create, so that existing objects with an invalid `serviceName` can still be updated.
         ...old === undefined && !unset(serviceName) ? validateDnsLabel(serviceName, "spec.serviceName") : [],
         ...validateEach(
-          old === undefined ? spec?.volumeClaimTemplates : [],
+          old === undefined && checksTemplates ? spec?.volumeClaimTemplates : [],
           "spec.volumeClaimTemplates",
           (claim, at) => validateClaimSpec(claim.spec ?? {}, `${at}.spec`),
         ),
@@ -104,7 +107,11 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         ...isUsableSelector(spec?.selector)
           ? validateSelectorMatch(spec ?? {}, "spec.template")
           : [invalid("spec.selector", spec?.selector, "")],
-        ...validateTemplate(withClaims(spec), "spec.template", "StatefulSet"),
+        ...checksTemplates
+          ? validateTemplate(withClaims(spec), "spec.template", "StatefulSet", features)
+          : validateTemplateMetadata(spec?.template ?? {}, "spec.template").concat(
+            validateLongRunning(spec?.template ?? {}, "spec.template", "StatefulSet"),
+          ),
       ];
     },
     checkStatus: ({ status = { replicas: 0 } }, old) => [

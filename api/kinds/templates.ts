@@ -21,7 +21,7 @@ export const podTemplate = defineKind<PodTemplate>(podTemplates, {
     anyGenerateName: true,
     generationOf: ["template"],
     setDefaults: (object) => setPodTemplateDefaults(object.template),
-    check: ({ template = {} }) => validatePodTemplate(template, "template"),
+    check: ({ template = {} }, _old, { features }) => validatePodTemplate(template, "template", features),
   },
   printer: {
     columns: columns("Name", "Containers", "Images", "Pod Labels"),

@@ -57,7 +57,9 @@ export const autoscalerRuleOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler>
     if (minReplicas !== undefined && minReplicas < lowest) {
       errors.push(invalid("spec.minReplicas", minReplicas, `must be greater than or equal to ${lowest}`));
     }
-    if (maxReplicas === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
+    if (maxReplicas < 1 && !features.has("autoscalerReplicasAreDeclarative")) {
+      errors.push(invalid("spec.maxReplicas", maxReplicas, "must be greater than 0"));
+    } else if (maxReplicas === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
     else if (maxReplicas < 0) {
       errors.push(invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to 1"));
     }
@@ -73,7 +75,7 @@ export const autoscalerRuleOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler>
         ),
       );
     }
-    const checks = checksOfTarget(target, before?.scaleTargetRef);
+    const checks = features.has("autoscalerTargetNeedsGroup") ? checksOfTarget(target, before?.scaleTargetRef) : "none";
     errors.push(...validateReference(target, "spec.scaleTargetRef", checks));
     errors.push(...validateMetrics(metrics, "spec.metrics", before?.metrics));
     errors.push(...validateRules(behavior?.scaleUp, "spec.behavior.scaleUp"));

@@ -13,6 +13,7 @@ import {
   qualifiedNameProblems,
 } from "../names.ts";
 import { validateIpField } from "./ip_fields.ts";
+import type { Features } from "../versions/mod.ts";
 
 export const nonNegativeText = "must be greater than or equal to 0";
 export const immutableText = "field is immutable";
@@ -152,9 +153,10 @@ export function validateNotIpAddress(host: string, path: string): FieldError[] {
 export function validateLoadBalancerIngress(
   { ip, hostname }: { ip?: string; hostname?: string },
   path: string,
+  features: Features,
 ): FieldError[] {
   return [
-    ...(unset(ip) ? [] : validateIpField(ip, `${path}.ip`)),
+    ...(unset(ip) ? [] : validateIpField(ip, `${path}.ip`, features)),
     ...(unset(hostname)
       ? []
       : [...validateDnsSubdomain(hostname, `${path}.hostname`), ...validateNotIpAddress(hostname, `${path}.hostname`)]),

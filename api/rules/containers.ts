@@ -17,8 +17,10 @@ import { type ProbeKind, validateLifecycle, validateProbe } from "./handlers.ts"
 import { validateMounts } from "./mounts.ts";
 import { validateRequirements } from "./resource_lists.ts";
 import { validateContainerSecurity } from "./security.ts";
+import type { Features } from "../versions/mod.ts";
 
 interface PodContext {
+  readonly features: Features;
   readonly volumes: ReadonlyMap<string, Volume>;
   /** All volumes in the spec, including invalid ones. */
   readonly declaredVolumes: ReadonlyMap<string, Volume>;
@@ -32,8 +34,14 @@ const probeKinds: readonly ProbeKind[] = ["livenessProbe", "readinessProbe", "st
 const protocols = ["SCTP", "TCP", "UDP"];
 
 /** Validates all containers of a pod spec. @param path the spec's path */
-export function validateAllContainers(spec: PodSpec, volumes: PodContext["volumes"], path: string): FieldError[] {
+export function validateAllContainers(
+  spec: PodSpec,
+  volumes: PodContext["volumes"],
+  path: string,
+  features: Features,
+): FieldError[] {
   const podContext: PodContext = {
+    features,
     volumes,
     declaredVolumes: new Map(spec.volumes?.toReversed().map((volume) => [volume.name, volume])),
     hostUsers: spec.hostUsers !== false,
@@ -61,7 +69,10 @@ function validateContainers(containers: readonly Container[], podContext: PodCon
     for (const kind of probeKinds) {
       errors.push(...validateProbe(container[kind], kind, podContext.graceSeconds, `${at}.${kind}`));
     }
-    errors.push(...validateRestart(container, at));
+    if (podContext.features.has("ContainerRestartRules")) errors.push(...validateRestart(container, podContext, at));
+    else if (container.restartPolicy !== undefined) {
+      errors.push(forbidden(`${at}.restartPolicy`, "may not be set for non-init containers"));
+    }
   }
   return [...errors, ...hostPortConflicts(containers, path)];
 }
@@ -73,7 +84,8 @@ function validateInitContainers(spec: PodSpec, podContext: PodContext, path: str
     const at = `${path}[${i}]`;
     errors.push(...validateCommon(container, podContext, at));
     const { restartPolicy } = container;
-    errors.push(...validateRestart(container, at));
+    if (podContext.features.has("ContainerRestartRules")) errors.push(...validateRestart(container, podContext, at));
+    else errors.push(...validateOptionalOneOf(restartPolicy, `${at}.restartPolicy`, ["Always"]));
     if (names.has(container.name)) errors.push(duplicate(`${at}.name`, container.name ?? ""));
     else if (!unset(container.name)) names.add(container.name);
     // Init containers run one by one, so each is checked alone.
@@ -218,7 +230,14 @@ const restartRulesMax = 20;
 const exitCodesMax = 255;
 
 /** Validates a container's restart policy and its exit code rules (KEP-5307). */
-function validateRestart({ restartPolicy, restartPolicyRules: rules = [] }: Container, path: string): FieldError[] {
+function validateRestart(
+  { restartPolicy, restartPolicyRules: rules = [] }: Container,
+  { features }: PodContext,
+  path: string,
+): FieldError[] {
+  const actions = features.has("RestartAllContainersOnContainerExits")
+    ? ["Restart", "RestartAllContainers"]
+    : ["Restart"];
   const errors = validateOptionalOneOf(restartPolicy, `${path}.restartPolicy`, ["Always", "Never", "OnFailure"]);
   if (restartPolicy === undefined && rules.length > 0) {
     errors.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
@@ -227,7 +246,7 @@ function validateRestart({ restartPolicy, restartPolicyRules: rules = [] }: Cont
   return errors.concat(validateEach(rules, `${path}.restartPolicyRules`, ({ action = "", exitCodes }, at) => {
     const count = exitCodes?.values?.length ?? 0;
     return [
-      ...validateOptionalOneOf(action, `${at}.action`, ["Restart", "RestartAllContainers"]),
+      ...validateOptionalOneOf(action, `${at}.action`, actions),
       ...(exitCodes === undefined
         ? [required(`${at}.exitCodes`, "must be specified")]
         : validateOptionalOneOf(exitCodes.operator ?? "", `${at}.exitCodes.operator`, ["In", "NotIn"])),

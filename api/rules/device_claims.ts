@@ -41,8 +41,11 @@ import { validateInterfaceAddress } from "./ip_fields.ts";
 import { validateImmutable } from "./meta.ts";
 import { validateNodeSelector } from "./placement.ts";
 import { validateCsiDriverName } from "./volume_sources.ts";
+import type { Features } from "../versions/mod.ts";
 
-export const taintEffects = ["NoExecute", "NoSchedule", "None"];
+export function taintEffectsOf(features: Features): string[] {
+  return ["NoExecute", "NoSchedule", ...features.has("deviceTaintsMayHaveNoEffect") ? ["None"] : []];
+}
 
 /** Returns the claim's exact requests and `firstAvailable` subrequests. */
 function exactRequestsOf({ devices }: ResourceClaimSpec): ExactDeviceRequest[] {
@@ -81,19 +84,25 @@ function referenceCheck({ devices }: ResourceClaimSpec): NameCheck {
   };
 }
 
-export function validateClaim(spec: ResourceClaimSpec, specPath: string): FieldError[] {
+export function validateClaim(spec: ResourceClaimSpec, specPath: string, features: Features): FieldError[] {
   const { requests, constraints, config } = spec.devices ?? {};
   const path = `${specPath}.devices`;
   const isRequest = referenceCheck(spec);
   const references = (names: string[] | undefined, at: string) =>
     validateBoundedList(names, itemsMax, `${at}.requests`, isRequest, "");
   return [
-    ...validateBoundedList(requests, itemsMax, `${path}.requests`, validateRequest, "name"),
+    ...validateBoundedList(
+      requests,
+      itemsMax,
+      `${path}.requests`,
+      (request, at) => validateRequest(request, at, features),
+      "name",
+    ),
     ...validateBoundedList(
       constraints,
       itemsMax,
       `${path}.constraints`,
-      (each, at) => [...references(each.requests, at), ...validateConstraint(each, at)],
+      (each, at) => [...references(each.requests, at), ...validateConstraint(each, at, features)],
     ),
     ...validateBoundedList(
       config,
@@ -104,15 +113,19 @@ export function validateClaim(spec: ResourceClaimSpec, specPath: string): FieldE
   ];
 }
 
-function validateRequest({ name, exactly, firstAvailable }: DeviceRequest, path: string): FieldError[] {
+function validateRequest(
+  { name, exactly, firstAvailable }: DeviceRequest,
+  path: string,
+  features: Features,
+): FieldError[] {
   const errors = [
     ...validateDnsLabel(name, `${path}.name`),
-    ...exactly === undefined ? [] : validateExact(exactly, `${path}.exactly`),
+    ...exactly === undefined ? [] : validateExact(exactly, `${path}.exactly`, features),
     ...validateBoundedList(
       firstAvailable,
       8,
       `${path}.firstAvailable`,
-      (sub, at) => [...validateDnsLabel(sub.name, `${at}.name`), ...validateExact(sub, at)],
+      (sub, at) => [...validateDnsLabel(sub.name, `${at}.name`), ...validateExact(sub, at, features)],
       "name",
     ),
   ];
@@ -124,7 +137,7 @@ function validateRequest({ name, exactly, firstAvailable }: DeviceRequest, path:
   return errors;
 }
 
-function validateExact(request: ExactDeviceRequest, path: string): FieldError[] {
+function validateExact(request: ExactDeviceRequest, path: string, features: Features): FieldError[] {
   const { allocationMode: mode = "", count = 0 } = request;
   const countProblems = mode === "All" && count !== 0
     ? ["must not be specified when allocationMode is 'All'"]
@@ -136,11 +149,15 @@ function validateExact(request: ExactDeviceRequest, path: string): FieldError[] 
     ...validateSelectors(request.selectors, `${path}.selectors`),
     ...validateOptionalOneOf(mode, `${path}.allocationMode`, ["All", "ExactCount"]),
     ...each(countProblems, `${path}.count`, count),
-    ...validateEach(request.tolerations, `${path}.tolerations`, validateToleration),
+    ...validateEach(request.tolerations, `${path}.tolerations`, (each, at) => validateToleration(each, at, features)),
   ];
 }
 
-function validateToleration({ key, operator, value = "", effect }: DeviceToleration, path: string): FieldError[] {
+function validateToleration(
+  { key, operator, value = "", effect }: DeviceToleration,
+  path: string,
+  features: Features,
+): FieldError[] {
   const valueProblems = operator === "Equal"
     ? labelValueProblems(value)
     : operator === "Exists" && value !== ""
@@ -150,14 +167,15 @@ function validateToleration({ key, operator, value = "", effect }: DeviceTolerat
     ...validateIfSet(key, `${path}.key`, validateQualifiedName),
     ...oneOf(operator, `${path}.operator`, ["Equal", "Exists"]),
     ...each(valueProblems, `${path}.value`, value),
-    ...validateOptionalOneOf(effect, `${path}.effect`, taintEffects),
+    ...validateOptionalOneOf(effect, `${path}.effect`, taintEffectsOf(features)),
   ];
 }
 
-function validateConstraint(constraint: DeviceConstraint, path: string): FieldError[] {
+function validateConstraint(constraint: DeviceConstraint, path: string, features: Features): FieldError[] {
   const field = constraint.matchAttribute === undefined ? "distinctAttribute" : "matchAttribute";
   const name = constraint[field];
   if (name === undefined) {
+    if (!features.has("DRAConsumableCapacity")) return [required(`${path}.matchAttribute`)];
     return [
       required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
     ];

@@ -23,7 +23,7 @@ import {
   validateQualifiedName,
   validateRequired,
 } from "./common.ts";
-import { taintEffects } from "./device_claims.ts";
+import { taintEffectsOf } from "./device_claims.ts";
 import {
   itemsMax,
   validateAttributeName,
@@ -34,12 +34,18 @@ import {
 import { validateImmutable } from "./meta.ts";
 import { validateNodeSelector } from "./placement.ts";
 import { validateCsiDriverName } from "./volume_sources.ts";
+import type { Features } from "../versions/mod.ts";
+import type { RuleContext } from "./types.ts";
 
-export function validateResourceSlice({ spec }: ResourceSlice): FieldError[] {
+export function validateResourceSlice(
+  { spec }: ResourceSlice,
+  _old: ResourceSlice | undefined,
+  { features }: RuleContext,
+): FieldError[] {
   const { pool, devices = [], sharedCounters } = spec;
-  const isAdvanced = devices.some(({ taints, consumesCounters }) =>
-    taints !== undefined || consumesCounters !== undefined
-  );
+  const hasOwnSlices = features.has("deviceCountersHaveOwnSlices");
+  const isAdvanced = hasOwnSlices &&
+    devices.some(({ taints, consumesCounters }) => taints !== undefined || consumesCounters !== undefined);
   const errors = [
     ...validateCsiDriverName(spec.driver, "spec.driver"),
     ...validatePoolName(pool.name, "spec.pool.name"),
@@ -58,7 +64,7 @@ export function validateResourceSlice({ spec }: ResourceSlice): FieldError[] {
       devices,
       isAdvanced ? 64 : 128,
       "spec.devices",
-      (device, at) => validateDevice(device, spec, at),
+      (device, at) => validateDevice(device, spec, at, features),
       "name",
     ),
     ...validateBoundedList(sharedCounters, 8, "spec.sharedCounters", ({ name, counters }, at) => [
@@ -66,7 +72,7 @@ export function validateResourceSlice({ spec }: ResourceSlice): FieldError[] {
       ...validateCounters(counters, `${at}.counters`),
     ], "name"),
   ];
-  if (sharedCounters !== undefined && devices.length > 0) {
+  if (hasOwnSlices && sharedCounters !== undefined && devices.length > 0) {
     errors.push(invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed"));
   }
   return errors;
@@ -146,7 +152,7 @@ function eachEntry<T>(
 /** The maximum length of `domain/identifier`. */
 const attributeNameMax = 63 + 1 + 32;
 
-function validateDevice(device: Device, slice: ResourceSliceSpec, path: string): FieldError[] {
+function validateDevice(device: Device, slice: ResourceSliceSpec, path: string, features: Features): FieldError[] {
   const { attributes = {}, capacity = {} } = device;
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
   return [
@@ -166,7 +172,12 @@ function validateDevice(device: Device, slice: ResourceSliceSpec, path: string):
       ...validateAttributeName(name, at),
       ...validatePolicy(value, device.allowMultipleAllocations === true, `${at}.requestPolicy`),
     ]),
-    ...validateBoundedList(device.taints, 16, `${path}.taints`, validateTaint),
+    ...validateBoundedList(
+      device.taints,
+      features.has("deviceTaintsMayHaveNoEffect") ? 16 : 4,
+      `${path}.taints`,
+      (taint, at) => validateTaint(taint, at, features),
+    ),
     ...validateBoundedList(device.consumesCounters, 2, `${path}.consumesCounters`, ({ counterSet, counters }, at) => [
       ...validateRequired(counterSet, `${at}.counterSet`, validateDnsLabel),
       ...validateCounters(counters, `${at}.counters`),
@@ -184,11 +195,19 @@ function validateCounters(counters: Readonly<Record<string, Counter>> | undefine
     : eachEntry(counters, path, 63, (name, _, at) => validateDnsLabel(name, at));
 }
 
-export function validateTaint({ key, value = "", effect }: DeviceTaint, path: string): FieldError[] {
+export function validateTaint(
+  { key, value = "", effect }: DeviceTaint,
+  path: string,
+  features: Features,
+): FieldError[] {
   return [
     ...validateQualifiedName(key, `${path}.key`),
     ...each(labelValueProblems(value), `${path}.value`, value),
-    ...oneOf(effect, `${path}.effect`, taintEffects),
+    ...oneOf(
+      effect,
+      `${path}.effect`,
+      taintEffectsOf(features),
+    ),
   ];
 }
 

@@ -16,14 +16,14 @@ import {
   validateQualifiedName,
   validateRequired,
 } from "./common.ts";
-import { validateIpField, validateNonSpecialIp } from "./ip_fields.ts";
+import { isIpv6, validateIpField, validateNonSpecialIp } from "./ip_fields.ts";
 import type { RuleContext } from "./types.ts";
 
 const protocols = ["SCTP", "TCP", "UDP"];
 
 export function validateEndpoints({ subsets }: Endpoints, context: RuleContext): FieldError[] {
   const addressAt = ({ ip, hostname, nodeName }: EndpointAddress, at: string) => [
-    ...validateIpField(ip, `${at}.ip`),
+    ...validateIpField(ip, `${at}.ip`, context.features),
     ...validateNonSpecialIp(ip, `${at}.ip`, context.allowLoopbackEndpoints),
     ...validateIfSet(hostname, `${at}.hostname`, validateDnsLabel),
     ...nodeName === undefined ? [] : validateDnsSubdomain(nodeName, `${at}.nodeName`),
@@ -70,9 +70,9 @@ function validateEndpoint(endpoint: Endpoint, type: string, context: RuleContext
   const errors = validateEach(addresses, list, (address, at) => {
     if (type === "FQDN") return validateFullyQualifiedName(address.replace(/(?<=.)\.$/, ""), at, 2);
     if (type !== "IPv4" && type !== "IPv6") return [];
-    const problems = validateIpField(address, at);
+    const problems = validateIpField(address, at, context.features);
     if (problems.length > 0) return problems;
-    const isOfType = address.includes(":") === (type === "IPv6");
+    const isOfType = isIpv6(address) === (type === "IPv6");
     return [
       ...isOfType ? [] : [invalid(list, address, `must be an ${type} address`)],
       ...validateNonSpecialIp(address, at, context.allowLoopbackEndpoints),

@@ -23,12 +23,19 @@ import {
   validateRequired,
 } from "./common.ts";
 import { validatePathSegment } from "./schema_rules.ts";
+import type { Features } from "../versions/mod.ts";
+import type { RuleContext } from "./types.ts";
+import { serviceNameRule } from "./meta.ts";
 
 export const ingressClassAnnotation = "kubernetes.io/ingress.class";
 export const defaultIngressClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
 const controllerBytesMax = 250;
 
-export function validateIngress({ metadata, spec = {} }: Ingress, old?: Ingress): FieldError[] {
+export function validateIngress(
+  { metadata, spec = {} }: Ingress,
+  old: Ingress | undefined,
+  { features }: RuleContext,
+): FieldError[] {
   const { defaultBackend, rules = [], tls, ingressClassName } = spec;
   const annotatedClass = metadata?.annotations?.[ingressClassAnnotation] ?? ingressClassName;
   const hasClassConflict = old === undefined && ingressClassName !== undefined && annotatedClass !== ingressClassName;
@@ -36,8 +43,8 @@ export function validateIngress({ metadata, spec = {} }: Ingress, old?: Ingress)
     ...(defaultBackend === undefined && rules.length === 0
       ? [invalid("spec", null, "either `defaultBackend` or `rules` must be specified")]
       : []),
-    ...(defaultBackend === undefined ? [] : validateBackend(defaultBackend, "spec.defaultBackend")),
-    ...validateEach(rules, "spec.rules", validateRule),
+    ...(defaultBackend === undefined ? [] : validateBackend(defaultBackend, "spec.defaultBackend", features)),
+    ...validateEach(rules, "spec.rules", (rule, at) => validateRule(rule, at, features)),
     ...validateEach(tls, "spec.tls", ({ hosts, secretName }, at) => [
       ...validateEach(hosts, `${at}.hosts`, validateHost),
       ...(unset(secretName) ? [] : validateDnsSubdomain(secretName, `${at}.secretName`)),
@@ -72,15 +79,15 @@ function validateHost(host: string, at: string): FieldError[] {
   return host.includes("*") ? each(wildcardSubdomainProblems(host), at, host) : validateDnsSubdomain(host, at);
 }
 
-function validateRule({ host, http }: IngressRule, at: string): FieldError[] {
+function validateRule({ host, http }: IngressRule, at: string, features: Features): FieldError[] {
   return [
     ...(unset(host) ? [] : [...validateNotIpAddress(host, `${at}.host`), ...validateHost(host, `${at}.host`)]),
     ...(http !== undefined && (http.paths ?? []).length === 0 ? [required(`${at}.http.paths`)] : []),
-    ...validateEach(http?.paths, `${at}.http.paths`, validatePath),
+    ...validateEach(http?.paths, `${at}.http.paths`, (path, at) => validatePath(path, at, features)),
   ];
 }
 
-function validatePath({ path = "", pathType, backend }: HTTPIngressPath, at: string): FieldError[] {
+function validatePath({ path = "", pathType, backend }: HTTPIngressPath, at: string, features: Features): FieldError[] {
   if (pathType === undefined) return [required(`${at}.pathType`, "pathType must be specified")];
   const literal = pathType === "Exact" || pathType === "Prefix";
   const mustBeAbsolute = literal || (pathType === "ImplementationSpecific" && path !== "");
@@ -94,18 +101,22 @@ function validatePath({ path = "", pathType, backend }: HTTPIngressPath, at: str
   return [
     ...validateOptionalOneOf(pathType, `${at}.pathType`, ["Exact", "ImplementationSpecific", "Prefix"]),
     ...each(problems, `${at}.path`, path),
-    ...validateBackend(backend ?? {}, `${at}.backend`),
+    ...validateBackend(backend ?? {}, `${at}.backend`, features),
   ];
 }
 
-function validateBackend({ service, resource }: IngressBackend, at: string): FieldError[] {
+function validateBackend({ service, resource }: IngressBackend, at: string, features: Features): FieldError[] {
   if (service === undefined) {
     return resource === undefined
       ? [invalid(at, "", "resource or service backend is required")]
       : validateReference(resource, `${at}.resource`);
   }
   if (resource !== undefined) return [invalid(at, "", "cannot set both resource and service backends")];
-  const errors = validateRequired(service.name, `${at}.service.name`, validateDnsLabel);
+  const errors = validateRequired(
+    service.name,
+    `${at}.service.name`,
+    (name, path) => each(serviceNameRule(features)(name), path, name),
+  );
   const { name = "", number = 0 } = service.port ?? {};
   if (name !== "" && number !== 0) errors.push(invalid(at, "", "cannot set both port name & port number"));
   else if (name !== "") errors.push(...validatePortNumberOrName(name, `${at}.service.port.name`));

@@ -11,6 +11,7 @@ import { validateImmutable } from "./meta.ts";
 import { setPodTemplateDefaults } from "./pod_defaults.ts";
 import type { SchemaRuleOptions } from "./schema_rules.ts";
 import { isUsableSelector, selectorMismatchError } from "./workloads.ts";
+import type { Features } from "../versions/mod.ts";
 
 const maxInt32 = 2_147_483_647;
 const uidLabel = "batch.kubernetes.io/controller-uid";
@@ -42,10 +43,10 @@ export const jobRules: SchemaRuleOptions<Job> = {
     };
     inheritLabels(job);
   },
-  check(job, old) {
+  check(job, old, { features }) {
     const { metadata, spec } = job;
     if (spec === undefined) return [required("spec")];
-    const errors = [...validateJobSpec(spec, "spec"), ...validateSelector(spec)];
+    const errors = [...validateJobSpec(spec, "spec", features), ...validateSelector(spec)];
     const lastHostname = `${metadata?.name ?? ""}-${(spec.completions ?? 0) - 1}`;
     if (
       spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0 && dns1123LabelProblems(lastHostname).length > 0
@@ -62,7 +63,7 @@ export const jobRules: SchemaRuleOptions<Job> = {
       ? errors
       : [...errors, ...validateGenerated(job, spec, old)];
   },
-  checkUpdate({ spec }, old) {
+  checkUpdate({ spec }, old, { features }) {
     const before = old.spec;
     if (spec === undefined || before === undefined) return [];
     const immutableFields = [
@@ -76,7 +77,7 @@ export const jobRules: SchemaRuleOptions<Job> = {
     return [
       ...validateCompletionsUpdate(spec, before),
       ...immutableFields.flatMap((name) => validateImmutable(spec[name], before[name], `spec.${name}`)),
-      ...equalJson(immutableTemplate(spec, old), immutableTemplate(before, old))
+      ...equalJson(immutableTemplate(spec, old, features), immutableTemplate(before, old, features))
         ? []
         : validateImmutable(spec.template, before.template, "spec.template"),
     ];
@@ -134,10 +135,10 @@ function validateCompletionsUpdate({ completionMode, completions, parallelism }:
 }
 
 /** Returns the template's immutable part. A suspended Job without pods may change placement and resources. */
-function immutableTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
+function immutableTemplate({ template }: JobSpec, old: Job, features: Features): PodTemplateSpec {
   const { startTime, active = 0, conditions = [] } = old.status ?? {};
-  const isInactive = startTime === undefined ||
-    (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
+  const isInactive = startTime === undefined || features.has("MutableSchedulingDirectivesForSuspendedJobs") &&
+      (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
   if (old.spec?.suspend !== true || !isInactive) return template;
   const copy = clone(template);
   delete copy.metadata?.labels;
@@ -146,6 +147,7 @@ function immutableTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
   delete copy.spec?.tolerations;
   delete copy.spec?.schedulingGates;
   delete (copy.spec ? copy.spec.affinity ??= {} : {}).nodeAffinity;
+  if (!features.has("MutablePodResourcesForSuspendedJobs")) return copy;
   for (const container of [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []]) {
     delete container.resources?.limits;
     delete container.resources?.requests;

@@ -21,6 +21,7 @@ import {
 } from "./common.ts";
 import { parseIntervals } from "./job_indexes.ts";
 import { validatePodTemplate } from "./pod_spec.ts";
+import type { Features } from "../versions/mod.ts";
 
 /** Above these counts, the list of indexes may not fit in the status. */
 export const completionsSoftLimit = 100_000;
@@ -37,7 +38,7 @@ const counts = [
   "maxFailedIndexes",
 ] as const;
 
-export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
+export function validateJobSpec(spec: JobSpec, path: string, features: Features): FieldError[] {
   const { managedBy, podFailurePolicy: failure, template: { spec: pod } } = spec;
   const containerNames = new Set([...pod?.containers ?? [], ...pod?.initContainers ?? []].map(({ name }) => name));
   const errors = [
@@ -57,7 +58,7 @@ export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
       `${path}.podReplacementPolicy`,
       failure ? ["Failed"] : ["Failed", "TerminatingOrFailed"],
     ),
-    ...validatePodTemplate(spec.template, `${path}.template`),
+    ...validatePodTemplate(spec.template, `${path}.template`, features),
     ...validateRestartPolicy(spec, `${path}.template.spec.restartPolicy`),
   ];
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {

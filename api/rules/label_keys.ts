@@ -3,16 +3,20 @@ import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { Pod, PodAffinityTerm } from "../gen/types.ts";
 import { getPath } from "../json_value.ts";
 import { validateEach, validateQualifiedName } from "./common.ts";
+import type { Features } from "../versions/mod.ts";
 
 type Term = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
 
 /** Merges the label keys into the selectors. This runs only on create, so later label changes have no effect. */
-export function mergeLabelKeys({ metadata, spec }: Pod): void {
+export function mergeLabelKeys({ metadata, spec }: Pod, features: Features): void {
   const terms: (Term | undefined)[] = [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((it) => [
     ...it?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
     ...it?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
   ]);
-  for (const term of terms.concat(spec?.topologySpreadConstraints ?? [])) {
+  if (features.has("MatchLabelKeysInPodTopologySpreadSelectorMerge")) {
+    terms.push(...spec?.topologySpreadConstraints ?? []);
+  }
+  for (const term of terms) {
     if (term?.labelSelector === undefined) continue;
     for (const [operator, keys = []] of [["In", term.matchLabelKeys], ["NotIn", term.mismatchLabelKeys]] as const) {
       for (const key of keys) {
@@ -49,4 +53,21 @@ export function validateLabelKeys(term: Term, path: string): FieldError[] {
     }
   }
   return errors;
+}
+
+/** Validates a spread constraint's keys where the scheduler, not the apiserver, adds them to the selector. */
+export function validateUnmergedLabelKeys({ labelSelector, matchLabelKeys }: Term, at: string): FieldError[] {
+  if (matchLabelKeys === undefined) return [];
+  const path = `${at}.matchLabelKeys`;
+  const selected = new Set([
+    ...Object.keys(labelSelector?.matchLabels ?? {}),
+    ...labelSelector?.matchExpressions?.map(({ key }) => key) ?? [],
+  ]);
+  return [
+    ...labelSelector === undefined ? [forbidden(path, "must not be specified when labelSelector is not set")] : [],
+    ...validateEach(matchLabelKeys, path, (key, at) => [
+      ...validateQualifiedName(key, at),
+      ...selected.has(key) ? [invalid(at, key, "exists in both matchLabelKeys and labelSelector")] : [],
+    ]),
+  ];
 }

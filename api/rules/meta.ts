@@ -4,8 +4,15 @@ import { byteLength, compareStrings } from "../go_text.ts";
 import type { ObjectMeta, OwnerReference } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { validateLabels } from "../labels.ts";
-import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from "../names.ts";
+import {
+  dns1035LabelProblems,
+  dns1123LabelProblems,
+  dns1123SubdomainProblems,
+  qualifiedNameProblems,
+} from "../names.ts";
 import { each, immutableText, unset, validateEach, validateNonNegative } from "./common.ts";
+import type { Features } from "../versions/mod.ts";
+import { givenFields } from "../empty_fields.ts";
 
 /** The maximum total size of all annotation keys and values. */
 const annotationsBytesMax = 256 * 1024;
@@ -154,10 +161,20 @@ export function validateImmutable(next: unknown, old: unknown, path: string): Fi
 
 /** Validates a template's metadata, which may contain only labels and annotations. */
 export function validateTemplateMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
-  const { labels, annotations, ...others } = meta ?? {};
+  const { labels, annotations } = meta ?? {};
+  const others = givenFields(meta ?? {}).filter((field) => field !== "labels" && field !== "annotations");
   return [
     ...validateAnnotations(annotations, `${path}.annotations`),
     ...validateLabels(labels, `${path}.labels`),
-    ...Object.keys(others).map((field) => forbidden(`${path}.${field}`, "cannot be set")),
+    ...others.map((field) => forbidden(`${path}.${field}`, "cannot be set")),
   ];
+}
+
+/** Returns the metadata that an update of a Service or ReplicaSet validates again. */
+export function metadataToRevalidate(meta: ObjectMeta | undefined, features: Features): ObjectMeta | undefined {
+  return features.has("updatesIgnoreGenerateName") ? withoutGenerateName(meta) : meta;
+}
+
+export function serviceNameRule(features: Features): NameRule {
+  return features.has("RelaxedServiceNameValidation") ? nameRules.label : dns1035LabelProblems;
 }

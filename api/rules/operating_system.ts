@@ -4,6 +4,7 @@ import type { PodSpec, WindowsSecurityContextOptions } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
 import { each, oneOf, validateDnsSubdomain } from "./common.ts";
 import { containersWithPaths } from "./pod_containers.ts";
+import { wasGiven } from "../empty_fields.ts";
 
 const podLinuxFields = [
   "appArmorProfile",
@@ -38,7 +39,9 @@ export function validateOperatingSystem(spec: PodSpec, path: string): FieldError
     { context: container.securityContext, path: `${path}.securityContext` }
   ));
   const set = <T extends object>(holder: T | undefined, at: string, fields: readonly (keyof T & string)[]) =>
-    fields.filter((field) => holder?.[field] !== undefined).map((field) => `${at}.${field}`);
+    fields.filter((field) =>
+      holder !== undefined && (field === "sysctls" ? holder[field] !== undefined : wasGiven(holder, field))
+    ).map((field) => `${at}.${field}`);
   if (spec.os.name === "linux") {
     return [
       ...set(spec.securityContext, `${path}.securityContext`, ["windowsOptions"]),

@@ -14,7 +14,8 @@ import { equalJson } from "../json_value.ts";
 import { validateExpression, validateLabelSelector } from "../labels.ts";
 import { dns1123LabelProblems, labelValueProblems } from "../names.ts";
 import { each, oneOf, unset, validateDnsSubdomain, validateOptionalOneOf, validateQualifiedName } from "./common.ts";
-import { validateLabelKeys } from "./label_keys.ts";
+import { validateLabelKeys, validateUnmergedLabelKeys } from "./label_keys.ts";
+import type { Features } from "../versions/mod.ts";
 
 export const taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
@@ -166,6 +167,7 @@ export function validateTaints(taints: readonly Taint[] | undefined, path: strin
 export function validateTopologySpread(
   constraints: readonly TopologySpreadConstraint[] | undefined,
   path: string,
+  features: Features,
 ): FieldError[] {
   if (constraints === undefined) return [];
   const errors: FieldError[] = [];
@@ -197,7 +199,8 @@ export function validateTopologySpread(
     for (const policy of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
       errors.push(...validateOptionalOneOf(constraint[policy], `${at}.${policy}`, ["Honor", "Ignore"]));
     }
-    errors.push(...validateLabelKeys(constraint, at));
+    const isMerged = features.has("MatchLabelKeysInPodTopologySpreadSelectorMerge");
+    errors.push(...(isMerged ? validateLabelKeys : validateUnmergedLabelKeys)(constraint, at));
     errors.push(...validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`));
   }
   return errors;

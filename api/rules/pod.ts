@@ -11,6 +11,7 @@ import { mergeLabelKeys } from "./label_keys.ts";
 import { nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
 import { validateOnlyAddedTolerations } from "./placement.ts";
 import {
+  annotateAppArmorFields,
   applyAppArmorAnnotations,
   mirrorAnnotation,
   validateAnnotatedProfiles,
@@ -37,7 +38,8 @@ export const podRules: Rules<Pod> = {
 
 function prepareForCreate(pod: Pod, context: RuleContext): void {
   pod.metadata = { ...pod.metadata, generation: 1 };
-  mergeLabelKeys(pod);
+  mergeLabelKeys(pod, context.features);
+  if (!context.features.has("appArmorFieldsAreNotAnnotated")) annotateAppArmorFields(pod);
   applyAppArmorAnnotations(pod);
   pod.status = { phase: "Pending", qosClass: podQosClass(pod) };
   if ((pod.spec?.schedulingGates ?? []).length > 0) {
@@ -64,7 +66,7 @@ function nextGeneration(spec: PodSpec | undefined, old: Pod): number {
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
-function validateMetaAndSpec(pod: Pod): FieldError[] {
+function validateMetaAndSpec(pod: Pod, { features }: RuleContext): FieldError[] {
   const errors = [
     ...validateMeta(pod.metadata, metaRule),
     ...validatePodAnnotations(
@@ -72,7 +74,7 @@ function validateMetaAndSpec(pod: Pod): FieldError[] {
       pod.spec ?? { containers: [] },
       "metadata.annotations",
     ),
-    ...validatePodSpec(pod.spec, "spec", pod.metadata?.name ?? ""),
+    ...validatePodSpec(pod.spec, "spec", pod.metadata?.name ?? "", features),
   ];
   if (pod.metadata?.annotations?.[mirrorAnnotation] !== undefined && pod.spec?.resourceClaims !== undefined) {
     errors.push(forbidden("spec.resourceClaims", "static pods do not support resource claims"));
@@ -91,8 +93,8 @@ function validateMetaAndSpec(pod: Pod): FieldError[] {
   return errors;
 }
 
-function validateCreate(pod: Pod): FieldError[] {
-  const errors = validateMetaAndSpec(pod);
+function validateCreate(pod: Pod, context: RuleContext): FieldError[] {
+  const errors = validateMetaAndSpec(pod, context);
   errors.push(...validateAnnotatedProfiles(pod.metadata?.annotations, pod.spec ?? { containers: [] }, "spec"));
   if ((pod.spec?.ephemeralContainers ?? []).length > 0) {
     errors.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
@@ -115,7 +117,7 @@ const int32Max = 2 ** 31 - 1;
 function validatePodUpdate(next: Pod, old: Pod, context: RuleContext): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
-    ...validateMetaAndSpec(next),
+    ...validateMetaAndSpec(next, context),
     ...validatePodAnnotationUpdate(next, old),
   ];
   const spec: PodSpec = next.spec ?? { containers: [] };

@@ -117,3 +117,16 @@ export function validatePodAnnotationUpdate(next: Pod, old: Pod): FieldError[] {
     return [forbidden(`metadata.annotations[${key}]`, `may not ${verb} ${what}`)];
   });
 }
+
+/** Copies a new pod's AppArmor fields to the annotations that kubelets before 1.30 read. */
+export function annotateAppArmorFields({ metadata = {}, spec }: Pod): void {
+  if (spec === undefined || spec.os?.name === "windows") return;
+  for (const { container } of containersWithPaths(spec, "")) {
+    const { type = "", localhostProfile } = container.securityContext?.appArmorProfile ??
+      spec.securityContext?.appArmorProfile ?? {};
+    const annotation = type === "Localhost" && localhostProfile !== undefined
+      ? `localhost/${localhostProfile}`
+      : ["unconfined", "runtime/default"].find((each) => profileOf(each)?.type === type);
+    if (annotation !== undefined) (metadata.annotations ??= {})[appArmorPrefix + container.name] ??= annotation;
+  }
+}

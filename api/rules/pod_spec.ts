@@ -27,21 +27,28 @@ import { validateAffinity, validateTolerations, validateTopologySpread } from ".
 import { validatePodResourceName, validateRequirements } from "./resource_lists.ts";
 import { validatePodSecurity } from "./security.ts";
 import { validateVolumes } from "./volumes.ts";
+import type { Features } from "../versions/mod.ts";
+import { wasGiven } from "../empty_fields.ts";
 
 const int32Max = 2 ** 31 - 1;
 
 /** @param podName undefined for a template's spec */
-export function validatePodSpec(given: PodSpec | undefined, path: string, podName: string | undefined): FieldError[] {
+export function validatePodSpec(
+  given: PodSpec | undefined,
+  path: string,
+  podName: string | undefined,
+  features: Features,
+): FieldError[] {
   const spec: PodSpec = given ?? { containers: [] };
   const errors: FieldError[] = [];
   if (spec.terminationGracePeriodSeconds === undefined) errors.push(required(`${path}.terminationGracePeriodSeconds`));
   const volumes = validateVolumes(spec.volumes ?? [], `${path}.volumes`, podName);
   errors.push(...volumes.errors);
   errors.push(...validateResourceClaims(spec.resourceClaims, `${path}.resourceClaims`));
-  errors.push(...validateAllContainers(spec, volumes.valid, path));
+  errors.push(...validateAllContainers(spec, volumes.valid, path, features));
   errors.push(...validatePodResources(spec, path));
   errors.push(...validateHostNetwork(spec, path, podName !== undefined));
-  errors.push(...validateUserNamespace(spec, path));
+  errors.push(...validateUserNamespace(spec, path, features));
   errors.push(...validateHostProcess(spec, path));
   errors.push(...validateHostnameOverride(spec, `${path}.hostnameOverride`));
   errors.push(...oneOf(spec.restartPolicy, `${path}.restartPolicy`, ["Always", "OnFailure", "Never"]));
@@ -50,9 +57,9 @@ export function validatePodSpec(given: PodSpec | undefined, path: string, podNam
   errors.push(...validateLabels(spec.nodeSelector, `${path}.nodeSelector`));
   errors.push(...validatePodSecurity(spec, `${path}.securityContext`));
   errors.push(...validateAffinity(spec.affinity, `${path}.affinity`));
-  errors.push(...validateDns(spec, `${path}.dnsConfig`));
+  errors.push(...validateDns(spec, `${path}.dnsConfig`, features));
   errors.push(...validateGates(spec, path));
-  errors.push(...validateTopologySpread(spec.topologySpreadConstraints, `${path}.topologySpreadConstraints`));
+  errors.push(...validateTopologySpread(spec.topologySpreadConstraints, `${path}.topologySpreadConstraints`, features));
   errors.push(...validateSubdomains(spec, path, ["serviceAccountName", "nodeName"]));
   const deadline = spec.activeDeadlineSeconds;
   if (deadline !== undefined && (deadline < 1 || deadline > int32Max)) {
@@ -64,7 +71,7 @@ export function validatePodSpec(given: PodSpec | undefined, path: string, podNam
   }
   errors.push(...validateTolerations(spec.tolerations, `${path}.tolerations`));
   for (const [i, alias] of (spec.hostAliases ?? []).entries()) {
-    errors.push(...validateIpField(alias.ip ?? "", `${path}.hostAliases[${i}].ip`));
+    errors.push(...validateIpField(alias.ip ?? "", `${path}.hostAliases[${i}].ip`, features));
     for (const [j, name] of (alias.hostnames ?? []).entries()) {
       errors.push(...validateDnsSubdomain(name, `${path}.hostAliases[${i}].hostnames[${j}]`));
     }
@@ -108,14 +115,14 @@ function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined,
   });
 }
 
-function validateUserNamespace(spec: PodSpec, path: string): FieldError[] {
+function validateUserNamespace(spec: PodSpec, path: string, features: Features): FieldError[] {
   if (spec.hostUsers !== false) return [];
   return [
     ...spec.hostNetwork ? [`${path}.hostNetwork`] : [],
     ...spec.hostPID ? [`${path}.HostPID`] : [],
     ...spec.hostIPC ? [`${path}.HostIPC`] : [],
     ...containersWithPaths(spec, path).flatMap(({ container, path }) =>
-      container.volumeDevices ? [`${path}.volumeDevices`] : []
+      container.volumeDevices && features.has("userNamespacesForbidDevices") ? [`${path}.volumeDevices`] : []
     ),
   ].map((field) => forbidden(field, "when `hostUsers` is false"));
 }
@@ -161,7 +168,7 @@ function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
   const path = `${specPath}.resources`;
   if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
   const errors = validateRequirements(resources, new Set(), path, validatePodResourceName);
-  if (resources.claims !== undefined) {
+  if (wasGiven(resources, "claims")) {
     errors.push(forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level"));
   }
   const requests = new Map(Object.entries(resources.requests ?? {}));
@@ -183,7 +190,7 @@ function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
   return errors;
 }
 
-function validateDns(spec: PodSpec, path: string): FieldError[] {
+function validateDns(spec: PodSpec, path: string, features: Features): FieldError[] {
   const config = spec.dnsConfig;
   const nameservers = config?.nameservers ?? [];
   if (spec.dnsPolicy === "None") {
@@ -197,7 +204,9 @@ function validateDns(spec: PodSpec, path: string): FieldError[] {
   if (nameservers.length > 3) {
     errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
   }
-  for (const [i, server] of nameservers.entries()) errors.push(...validateIpField(server, `${path}.nameservers[${i}]`));
+  for (const [i, server] of nameservers.entries()) {
+    errors.push(...validateIpField(server, `${path}.nameservers[${i}]`, features));
+  }
   const searches = config?.searches ?? [];
   if (searches.length > 32) {
     errors.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
@@ -243,15 +252,22 @@ function validateGates(spec: PodSpec, path: string): FieldError[] {
   return errors;
 }
 
-/** @param path of the template, e.g. `spec.template` */
-export function validatePodTemplate(template: PodTemplateSpec, path: string): FieldError[] {
+export function validateTemplateMetadata(template: PodTemplateSpec, path: string): FieldError[] {
   const { metadata: meta = {}, spec = { containers: [] } } = template;
-  const errors = [
+  return [
     ...validateLabels(meta.labels, `${path}.labels`),
     ...validateAnnotations(meta.annotations, `${path}.annotations`),
     ...validatePodAnnotations(meta.annotations, spec, `${path}.annotations`),
+  ];
+}
+
+/** @param path of the template, e.g. `spec.template` */
+export function validatePodTemplate(template: PodTemplateSpec, path: string, features: Features): FieldError[] {
+  const { metadata: meta = {}, spec = { containers: [] } } = template;
+  const errors = [
+    ...validateTemplateMetadata(template, path),
     ...validateAnnotatedProfiles(meta.annotations, spec, `${path}.spec`),
-    ...validatePodSpec(template.spec, `${path}.spec`, undefined),
+    ...validatePodSpec(template.spec, `${path}.spec`, undefined, features),
   ];
   if ((template.spec?.ephemeralContainers ?? []).length > 0) {
     errors.push(forbidden(`${path}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template"));

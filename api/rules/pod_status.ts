@@ -15,6 +15,8 @@ import { hasDuplicateIpFamily, validateIpField } from "./ip_fields.ts";
 import { validateImmutable, validateMetaUpdate } from "./meta.ts";
 import { validatePodAnnotationUpdate } from "./pod_annotations.ts";
 import { roundToMilli } from "./resource_lists.ts";
+import type { Features } from "../versions/mod.ts";
+import type { RuleContext } from "./types.ts";
 
 /** Defaults a pod status, keeping `podIP` and `podIPs` in sync. If they disagree, `podIP` wins. */
 export function setPodStatusDefaults(status: PodStatus | undefined): void {
@@ -46,7 +48,7 @@ export function preparePodStatusUpdate(next: Pod, before: Pod): void {
 
 const systemConditions = ["PodScheduled", "Ready", "Initialized"];
 
-export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
+export function validatePodStatusUpdate(next: Pod, old: Pod, { features }: RuleContext): FieldError[] {
   const status = next.status ?? {};
   const spec = next.spec ?? { containers: [] };
   const errors = [
@@ -58,13 +60,13 @@ export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
     ]),
     ...nonNegativeGeneration(status.observedGeneration, "status"),
     ...validateImmutable(status.qosClass ?? "", old.status?.qosClass ?? "", "status.qosClass"),
-    ...validateAddresses(status),
+    ...validateAddresses(status, features),
     ...validateClaimStatuses(status, spec),
   ];
   const nominated = status.nominatedNodeName;
   if (!unset(nominated) && nominated !== old.status?.nominatedNodeName) {
     errors.push(...validateDnsSubdomain(nominated, "status.nominatedNodeName"));
-    if (!unset(spec.nodeName)) {
+    if (!unset(spec.nodeName) && features.has("ClearingNominatedNodeNameAfterBinding")) {
       errors.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
     }
   }
@@ -96,13 +98,13 @@ function nonNegativeGeneration(generation: number | undefined, holder: string): 
   return [invalid(`${holder}.observedGeneration`, generation, "must be a non-negative integer")];
 }
 
-function validateAddresses({ podIPs = [], hostIPs = [], hostIP = "" }: PodStatus): FieldError[] {
+function validateAddresses({ podIPs = [], hostIPs = [], hostIP = "" }: PodStatus, features: Features): FieldError[] {
   const errors: FieldError[] = [];
   if (hostIPs.length > 0 && hostIPs[0]?.ip !== hostIP) {
     errors.push(invalid("status.hostIPs[0].ip", hostIPs[0]?.ip, "must be equal to `hostIP`"));
   }
   for (const [path, list] of [["status.podIPs", podIPs], ["status.hostIPs", hostIPs]] as const) {
-    errors.push(...validateEach(list, path, ({ ip }, at) => validateIpField(ip, at)));
+    errors.push(...validateEach(list, path, ({ ip }, at) => validateIpField(ip, at, features)));
     if (list.length > 1 && hasDuplicateIpFamily(list.map(({ ip }) => ip))) {
       errors.push(invalid(path, list, "may specify no more than one IP for each IP family"));
     }

@@ -9,6 +9,8 @@ import { podQosClass } from "../qos.ts";
 import { validateMetaUpdate } from "./meta.ts";
 import { validatePodSpec } from "./pod_spec.ts";
 import type { SubresourceRules } from "./types.ts";
+import type { Features } from "../versions/mod.ts";
+import { compareQuantities, parseQuantity } from "../quantity.ts";
 
 /** Resets `next` to the old pod, keeping its resourceVersion and managedFields, then applies `change` to the spec. */
 function keepAllBut(next: Pod, old: Pod, change: (spec: PodSpec, wanted: PodSpec) => void): void {
@@ -57,10 +59,19 @@ function validateResources(
   return errors;
 }
 
-function validateResize(next: Pod, old: Pod): FieldError[] {
+function validateMemoryLimit(next: Container, old: Container | undefined, path: string): FieldError[] {
+  const policy = next.resizePolicy?.find(({ resourceName }) => resourceName === "memory")?.restartPolicy;
+  const [now, before] = [next.resources?.limits?.memory, old?.resources?.limits?.memory];
+  if (policy === "RestartContainer" || now === undefined) return [];
+  if (before !== undefined && compareQuantities(parseQuantity(now), parseQuantity(before)) >= 0) return [];
+  const text = `memory limits cannot be ${before === undefined ? "added" : "decreased"} unless resizePolicy is`;
+  return [forbidden(`${path}.limits[memory]`, `${text} RestartContainer`)];
+}
+
+function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
-    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? ""),
+    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? "", features),
   ];
   const qosClass = old.status?.qosClass ?? podQosClass(old);
   if (podQosClass(next) !== qosClass) {
@@ -71,6 +82,7 @@ function validateResize(next: Pod, old: Pod): FieldError[] {
       const before = old.spec?.[list]?.[i];
       const path = `spec.${list}[${i}].resources`;
       errors.push(...validateResources(container.resources, before?.resources, path));
+      if (!features.has("memoryLimitsMayShrink")) errors.push(...validateMemoryLimit(container, before, path));
       if (list === "initContainers" && container.restartPolicy !== "Always") {
         if (!equalJson(container.resources, before?.resources)) {
           errors.push(forbidden(path, "only sidecar containers may be resized"));
@@ -82,10 +94,10 @@ function validateResize(next: Pod, old: Pod): FieldError[] {
 }
 
 /** Allows ephemeral containers to be added, but not changed or removed. */
-function validateEphemeral(next: Pod, old: Pod): FieldError[] {
+function validateEphemeral(next: Pod, old: Pod, features: Features): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
-    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? ""),
+    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? "", features),
   ];
   const path = "spec.ephemeralContainers";
   const now = next.spec?.ephemeralContainers ?? [];
@@ -101,21 +113,23 @@ function validateEphemeral(next: Pod, old: Pod): FieldError[] {
   return errors;
 }
 
-export const podSubresourceRules: Readonly<Record<"ephemeralcontainers" | "resize", SubresourceRules>> = {
-  ephemeralcontainers: {
-    prepare: (next, old) =>
-      keepAllBut(next, old, (spec, { ephemeralContainers }) => {
-        if (ephemeralContainers === undefined) delete spec.ephemeralContainers;
-        else spec.ephemeralContainers = clone(ephemeralContainers);
-      }),
-    validate: validateEphemeral,
-  },
-  resize: {
-    prepare: (next, old) =>
-      keepAllBut(next, old, (spec, wanted) => {
-        copyResources(spec.containers, wanted.containers);
-        copyResources(spec.initContainers, wanted.initContainers);
-      }),
-    validate: validateResize,
-  },
-};
+export function podSubresourceRules(features: Features): Record<"ephemeralcontainers" | "resize", SubresourceRules> {
+  return {
+    ephemeralcontainers: {
+      prepare: (next, old) =>
+        keepAllBut(next, old, (spec, { ephemeralContainers }) => {
+          if (ephemeralContainers === undefined) delete spec.ephemeralContainers;
+          else spec.ephemeralContainers = clone(ephemeralContainers);
+        }),
+      validate: (next, old) => validateEphemeral(next, old, features),
+    },
+    resize: {
+      prepare: (next, old) =>
+        keepAllBut(next, old, (spec, wanted) => {
+          copyResources(spec.containers, wanted.containers);
+          copyResources(spec.initContainers, wanted.initContainers);
+        }),
+      validate: (next, old) => validateResize(next, old, features),
+    },
+  };
+}

@@ -4,7 +4,7 @@ import { asRecord } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import type { ResourceInfo } from "../resources.ts";
 import { type FieldSchema, type FieldType, schemaOf, type TypeSchema } from "../schema.ts";
-import type { Features } from "../versions/mod.ts";
+import type { Feature, Features } from "../versions/mod.ts";
 import { each } from "./common.ts";
 import { bumpGeneration, dedupeErrors, fieldsOf, initGeneration, metadataRules, restoreOldField } from "./generic.ts";
 import {
@@ -24,8 +24,8 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   readonly generationOf?: readonly string[];
   /** See {@linkcode MetaRule}. */
   readonly anyFinalizer?: boolean;
-  /** Skips validation of `generateName` on updates. */
-  readonly anyGenerateName?: boolean;
+  /** Skips validation of `generateName` on updates: always, or in the versions that have this feature. */
+  readonly anyGenerateName?: true | Feature;
   /** Immutable top-level fields. */
   readonly fixed?: readonly string[];
   setDefaults?(object: T, features: Features): void;
@@ -35,8 +35,8 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   prepareForStatusUpdate?(next: T, old: T, context: RuleContext): void;
   /** Kind-specific validation. By default only required fields are checked. @param old undefined for a create */
   check?(object: T, old: T | undefined, context: RuleContext): FieldError[];
-  checkUpdate?(next: T, old: T): FieldError[];
-  checkStatus?(next: T, old: T): FieldError[];
+  checkUpdate?(next: T, old: T, context: RuleContext): FieldError[];
+  checkStatus?(next: T, old: T, context: RuleContext): FieldError[];
 }
 
 /**
@@ -53,9 +53,12 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
   const base = metadataRules(metaRule);
   const hasStatus = info.subresources.includes("status");
   const generationFields = options.generationOf ?? [];
+  const { anyGenerateName } = options;
+  const skipsGenerateName = ({ features }: RuleContext) =>
+    anyGenerateName === true || anyGenerateName !== undefined && features.has(anyGenerateName);
   const validate = (object: KubeObject, old: KubeObject | undefined, context: RuleContext) => [
     ...validateMeta(
-      old !== undefined && options.anyGenerateName ? withoutGenerateName(object.metadata) : object.metadata,
+      old !== undefined && skipsGenerateName(context) ? withoutGenerateName(object.metadata) : object.metadata,
       metaRule,
     ),
     ...options.check?.(object, old, context) ?? missingFieldErrors(info, object),
@@ -79,16 +82,16 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
       options.prepareForStatusUpdate?.(next, old, context);
     },
     validate: (object, context) => dedupeErrors(validate(object, undefined, context)),
-    validateStatusUpdate: (next, old) => [
+    validateStatusUpdate: (next, old, context) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
-      ...options.checkStatus?.(next, old) ?? [],
+      ...options.checkStatus?.(next, old, context) ?? [],
     ],
     validateUpdate: (next, old, context) =>
       dedupeErrors([
         ...validateMetaUpdate(next.metadata, old.metadata),
         ...validate(next, old, context),
         ...(options.fixed ?? []).flatMap((name) => validateImmutable(fieldsOf(next)[name], fieldsOf(old)[name], name)),
-        ...options.checkUpdate?.(next, old) ?? [],
+        ...options.checkUpdate?.(next, old, context) ?? [],
       ]),
   };
 }

@@ -18,7 +18,14 @@ import {
 } from "./common.ts";
 import { metadataRules, restoreOldField } from "./generic.ts";
 import { validateCidrField, validateIpField, validateNonSpecialIp } from "./ip_fields.ts";
-import { nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "./meta.ts";
+import {
+  metadataToRevalidate,
+  type MetaRule,
+  nameRules,
+  serviceNameRule,
+  validateMeta,
+  validateMetaUpdate,
+} from "./meta.ts";
 import { validateAddressChange, validateAddresses } from "./service_addresses.ts";
 import {
   dropTypeDependentFields,
@@ -30,10 +37,15 @@ import {
   setServiceDefaults,
 } from "./service_defaults.ts";
 import type { RuleContext, Rules } from "./types.ts";
+import type { Features } from "../versions/mod.ts";
 
 const metaRule = { namespaced: true, name: nameRules.label } as const;
 const base = metadataRules(metaRule);
 const affinitySecondsMax = 86400;
+
+function metaRuleOf(features: Features): MetaRule {
+  return { ...metaRule, name: serviceNameRule(features) };
+}
 
 export const serviceRules: Rules<Service> = {
   ...base,
@@ -57,18 +69,22 @@ export const serviceRules: Rules<Service> = {
     }
     normalizeAddresses(spec, before, context.ipFamilies);
   },
-  validateStatusUpdate: (next, old) => [...validateMetaUpdate(next.metadata, old.metadata), ...validateStatus(next)],
+  validateStatusUpdate: (
+    next,
+    old,
+    { features },
+  ) => [...validateMetaUpdate(next.metadata, old.metadata), ...validateStatus(next, features)],
   validate(service, context) {
-    const errors = validateAddresses(service.spec ?? {}, undefined, context.ipFamilies);
+    const errors = validateAddresses(service.spec ?? {}, undefined, context);
     return errors.length > 0
       ? errors
-      : [...validateMeta(service.metadata, metaRule), ...validateService(service, context)];
+      : [...validateMeta(service.metadata, metaRuleOf(context.features)), ...validateService(service, context)];
   },
   validateUpdate(next, old, context) {
-    const errors = validateAddresses(next.spec ?? {}, old.spec, context.ipFamilies);
+    const errors = validateAddresses(next.spec ?? {}, old.spec, context);
     return errors.length > 0 ? errors : [
       ...validateMetaUpdate(next.metadata, old.metadata),
-      ...validateMeta(withoutGenerateName(next.metadata), metaRule),
+      ...validateMeta(metadataToRevalidate(next.metadata, context.features), metaRuleOf(context.features)),
       ...validateFixedFields(next.spec ?? {}, old.spec ?? {}),
       ...validateService(next, context),
     ];
@@ -80,7 +96,8 @@ type Type = "ClusterIP" | "NodePort" | "LoadBalancer" | "ExternalName";
 const types: readonly Type[] = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 
 function validateService(service: Service, context: RuleContext): FieldError[] {
-  const errors = validateAnnotated(service);
+  const { features } = context;
+  const errors = validateAnnotated(service, features);
   const spec = service.spec ?? {};
   if ((spec.ports ?? []).length === 0 && !isHeadless(spec) && spec.type !== "ExternalName") {
     errors.push(required("spec.ports"));
@@ -92,7 +109,7 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
   errors.push(...validateAffinity(spec));
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
-    const problems = validateIpField(ip, path);
+    const problems = validateIpField(ip, path, features);
     errors.push(...problems);
     if (problems.length === 0) errors.push(...validateNonSpecialIp(ip, path, context.allowLoopbackEndpoints));
   }
@@ -103,7 +120,7 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
     errors.push(forbidden("spec.LoadBalancerSourceRanges", "may only be used when `type` is 'LoadBalancer'"));
   }
   for (const [i, range] of ranges.entries()) {
-    errors.push(...validateCidrField(range.trim(), `spec.LoadBalancerSourceRanges[${i}]`));
+    errors.push(...validateCidrField(range.trim(), `spec.LoadBalancerSourceRanges[${i}]`, features));
   }
   if (spec.allocateLoadBalancerNodePorts !== undefined && spec.type !== "LoadBalancer") {
     errors.push(forbidden("spec.allocateLoadBalancerNodePorts", "may only be used when `type` is 'LoadBalancer'"));
@@ -115,14 +132,14 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
       errors.push(...validateQualifiedName(spec.loadBalancerClass, "spec.loadBalancerClass"));
     }
   }
-  return [...errors, ...validateTraffic(spec)];
+  return [...errors, ...validateTraffic(spec, features)];
 }
 
 const rangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
 const topologyMode = "service.kubernetes.io/topology-mode";
 const topologyHints = "service.kubernetes.io/topology-aware-hints";
 
-function validateAnnotated({ metadata, spec }: Service): FieldError[] {
+function validateAnnotated({ metadata, spec }: Service, features: Features): FieldError[] {
   const { [rangesAnnotation]: ranges, [topologyMode]: mode, [topologyHints]: hints } = metadata?.annotations ?? {};
   const errors = mode === undefined || hints === undefined || mode === hints ? [] : [
     invalid(
@@ -136,7 +153,7 @@ function validateAnnotated({ metadata, spec }: Service): FieldError[] {
   if (spec?.type !== "LoadBalancer") errors.push(forbidden(path, "may only be used when `type` is 'LoadBalancer'"));
   return ranges.trim() === ""
     ? errors
-    : errors.concat(ranges.split(",").flatMap((range) => validateCidrField(range.trim(), path)));
+    : errors.concat(ranges.split(",").flatMap((range) => validateCidrField(range.trim(), path, features)));
 }
 
 function validateByType(spec: ServiceSpec): FieldError[] {
@@ -226,7 +243,7 @@ function validateAffinity(spec: ServiceSpec): FieldError[] {
   return [invalid(`${path}.clientIP.timeoutSeconds`, seconds, text)];
 }
 
-function validateTraffic(spec: ServiceSpec): FieldError[] {
+function validateTraffic(spec: ServiceSpec, features: Features): FieldError[] {
   const errors: FieldError[] = [];
   if (isExternallyAccessible(spec)) {
     errors.push(...oneOf(spec.externalTrafficPolicy, "spec.externalTrafficPolicy", ["Cluster", "Local"]));
@@ -248,7 +265,9 @@ function validateTraffic(spec: ServiceSpec): FieldError[] {
   }
   const policies = ["Cluster", "Local"];
   errors.push(...validateOptionalOneOf(spec.internalTrafficPolicy, "spec.internalTrafficPolicy", policies));
-  const trafficDistributions = ["PreferClose", "PreferSameZone", "PreferSameNode"];
+  const trafficDistributions = features.has("PreferSameTrafficDistribution")
+    ? ["PreferClose", "PreferSameZone", "PreferSameNode"]
+    : ["PreferClose"];
   return [
     ...errors,
     ...validateOptionalOneOf(spec.trafficDistribution, "spec.trafficDistribution", trafficDistributions),
@@ -269,14 +288,14 @@ function validateFixedFields(next: ServiceSpec, old: ServiceSpec): FieldError[] 
   return errors;
 }
 
-function validateStatus({ spec, status }: Service): FieldError[] {
+function validateStatus({ spec, status }: Service, features: Features): FieldError[] {
   const path = "status.loadBalancer.ingress";
   const ingressPoints = status?.loadBalancer?.ingress ?? [];
   if (ingressPoints.length > 0 && spec?.type !== "LoadBalancer") {
     return [forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   }
   return validateEach(ingressPoints, path, (point, at) => [
-    ...validateLoadBalancerIngress(point, at),
+    ...validateLoadBalancerIngress(point, at, features),
     ...(point.ipMode !== undefined && unset(point.ip)
       ? [forbidden(`${at}.ipMode`, "may not be specified when `ip` is not set")]
       : validateOptionalOneOf(point.ipMode, `${at}.ipMode`, ["Proxy", "VIP"])),

@@ -11,22 +11,27 @@ import {
   listsLosingIpFamily,
   needsClusterIp,
 } from "./service_defaults.ts";
+import type { Features } from "../versions/mod.ts";
+import type { RuleContext } from "./types.ts";
 
 /** Validates in stages, before any other check, and reports only the first failing stage, as upstream does. */
 export function validateAddresses(
   spec: ServiceSpec,
   old: ServiceSpec | undefined,
-  configured: readonly string[] = ["IPv4"],
+  { ipFamilies: configured = ["IPv4"], features }: RuleContext,
 ): FieldError[] {
   if (!needsClusterIp(spec) || keepsPreferredFamilies(spec, old)) return [];
-  for (const stage of [validateFields, validatePolicy, validateConfigured]) {
+  for (const stage of [() => validateFields(spec, features), validatePolicy, validateConfigured]) {
     const errors = stage(spec, old, configured);
     if (errors.length > 0) return errors;
   }
   return [];
 }
 
-function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyPolicy }: ServiceSpec): FieldError[] {
+function validateFields(
+  { clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyPolicy }: ServiceSpec,
+  features: Features,
+): FieldError[] {
   const path = "spec.clusterIPs";
   const isRepeat = duplicateDetector();
   const errors = [
@@ -49,7 +54,7 @@ function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyP
   if (isNone && clusterIPs.length > 1) refuse("'None' must be the first and only value");
   if (clusterIPs.length > 2) refuse("may only hold up to 2 values");
   const malformed = clusterIPs.flatMap((address, i) =>
-    i === 0 && isNone ? [] : validateIpField(address, `${path}[${i}]`)
+    i === 0 && isNone ? [] : validateIpField(address, `${path}[${i}]`, features)
   );
   if (isNone || malformed.length > 0) return [...errors, ...malformed];
   if (hasDuplicateIpFamily(clusterIPs)) refuse("may specify no more than one IP for each IP family");

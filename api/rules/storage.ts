@@ -28,6 +28,7 @@ import { validateImmutable } from "./meta.ts";
 import { validateInlineVolume } from "./persistent_volumes.ts";
 import { validateNonNegativeQuantity } from "./resource_lists.ts";
 import { validateCsiDriverName } from "./volume_sources.ts";
+import type { RuleContext } from "./types.ts";
 
 const mapBytesMax = 256 * 1024;
 export const volumeErrorBytesMax = 1024;
@@ -151,11 +152,12 @@ export function validateCsiNode({ spec }: CSINode): FieldError[] {
 }
 
 /** Only the volume count of a registered driver may change. */
-export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode): FieldError[] {
+export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode, { features }: RuleContext): FieldError[] {
   const before = new Map(old.spec.drivers.map((driver) => [driver.name, driver]));
-  return spec.drivers.flatMap((driver) =>
-    validateImmutable(driver, { ...before.get(driver.name) ?? driver, allocatable: driver.allocatable }, "spec.drivers")
-  );
+  return spec.drivers.flatMap((driver) => {
+    const mutable = features.has("MutableCSINodeAllocatableCount") ? { allocatable: driver.allocatable } : {};
+    return validateImmutable(driver, { ...before.get(driver.name) ?? driver, ...mutable }, "spec.drivers");
+  });
 }
 
 export function validateCapacity({ nodeTopology, storageClassName, capacity }: CSIStorageCapacity): FieldError[] {

@@ -39,7 +39,7 @@ export interface Rules<T extends KubeObject = KubeObject> {
   prepareForApproval?(next: T, old: T, context: RuleContext): void;
   validateApproval?(next: T, old: T, context: RuleContext): FieldError[];
   /** Sub-resources, by name, that change one part of the object. */
-  readonly views?: Readonly<Record<string, SubresourceRules>>;
+  readonly views?: (features: Features) => Readonly<Record<string, SubresourceRules>>;
   validate(object: T, context: RuleContext): FieldError[];
   validateUpdate(next: T, old: T, context: RuleContext): FieldError[];
   validateStatusUpdate(next: T, old: T, context: RuleContext): FieldError[];

@@ -2,14 +2,16 @@
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
 import { dns1035LabelProblems, dns1123SubdomainProblems, portNumberProblems } from "../names.ts";
-import { duplicateDetector, each, validateEach, validateRequiredFields } from "./common.ts";
+import { duplicateDetector, each, validateEach } from "./common.ts";
 
 export function validateClientConfig({ url, service }: WebhookClientConfig, path: string): FieldError[] {
   if (url !== undefined && service === undefined) return validateUrl(url, `${path}.url`);
   if (url !== undefined || service === undefined) return [required(path, "exactly one of url or service is required")];
   const { port = 443 } = service;
   return [
-    ...validateRequiredFields(service, `${path}.service`, "name", "namespace"),
+    // Upstream reports each of these two fields under the other's name.
+    ...service.name ? [] : [required(`${path}.service.namespace`)],
+    ...service.namespace ? [] : [required(`${path}.service.name`)],
     ...each(portNumberProblems(port).map((problem) => `port is not valid: ${problem}`), `${path}.service.port`, port),
     ...each(pathProblems(service.path ?? ""), `${path}.service.path`, service.path),
   ];

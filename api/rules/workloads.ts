@@ -4,6 +4,7 @@ import type { IntOrString, LabelSelector, PodTemplateSpec } from "../gen/types.t
 import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
 import { validateNonNegative } from "./common.ts";
 import { validatePodTemplate } from "./pod_spec.ts";
+import type { Features } from "../versions/mod.ts";
 
 export function isEmptySelector(selector: LabelSelector): boolean {
   return Object.keys(selector.matchLabels ?? {}).length === 0 && (selector.matchExpressions ?? []).length === 0;
@@ -16,14 +17,18 @@ export interface SelectorAndTemplate {
 }
 
 /** Validates the selector and the template. Like upstream, it skips some checks if the selector is unusable. */
-export function validateSelectorAndTemplate({ selector, template }: SelectorAndTemplate, path: string): FieldError[] {
+export function validateSelectorAndTemplate(
+  { selector, template }: SelectorAndTemplate,
+  path: string,
+  features: Features,
+): FieldError[] {
   const at = `${path}.selector`;
   const errors = validateSelector(selector, at, "deployment");
   if (!isUsableSelector(selector)) return [...errors, invalid(at, selector, "invalid label selector")];
   return [
     ...errors,
     ...validateSelectorMatch({ selector, template }, `${path}.template`),
-    ...validateTemplate(template, `${path}.template`, "ReplicaSet"),
+    ...validateTemplate(template, `${path}.template`, "ReplicaSet", features),
   ];
 }
 
@@ -55,10 +60,20 @@ export function selectorMismatchError(labels: Readonly<Record<string, string>> |
 }
 
 /** Validates the pod template of a long-running workload. @param kind the kind named in messages */
-export function validateTemplate(template: PodTemplateSpec | undefined, path: string, kind: string): FieldError[] {
+export function validateTemplate(
+  template: PodTemplateSpec | undefined,
+  path: string,
+  kind: string,
+  features: Features,
+): FieldError[] {
   // Upstream treats a missing template as an empty one, which fails for having no containers.
   if (template === undefined) return [required(`${path}.spec.containers`)];
-  const errors = validatePodTemplate(template, path);
+  return [...validatePodTemplate(template, path, features), ...validateLongRunning(template, path, kind)];
+}
+
+/** Checks that a template's pods restart and have no deadline. */
+export function validateLongRunning(template: PodTemplateSpec, path: string, kind: string): FieldError[] {
+  const errors: FieldError[] = [];
   const policy = template.spec?.restartPolicy;
   if (policy !== "Always") errors.push(notSupported(`${path}.spec.restartPolicy`, policy ?? "", ["Always"]));
   if (template.spec?.activeDeadlineSeconds !== undefined) {

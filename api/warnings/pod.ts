@@ -19,6 +19,7 @@ import {
   nodeTermWarnings,
 } from "./node_labels.ts";
 import { volumeWarnings } from "./pod_volumes.ts";
+import { ipWarnings } from "../rules/ip_fields.ts";
 
 const bytes = ["memory", "ephemeral-storage"];
 const noSelector = "a null labelSelector results in matching no pod";
@@ -64,6 +65,8 @@ function specWarnings(
       "security.alpha.kubernetes.io/unsafe-sysctls": 'non-functional in v1.11+; use the "sysctls" field instead',
     }, annotations),
     ...volumeWarnings(spec.volumes ?? [], `${path}.volumes`),
+    ...spec.dnsConfig?.nameservers?.flatMap((ip, i) => ipWarnings(ip, `${path}.dnsConfig.nameservers[${i}]`)) ?? [],
+    ...spec.hostAliases?.flatMap(({ ip }, i) => ipWarnings(ip, `${path}.hostAliases[${i}].ip`)) ?? [],
     ...duplicateWarnings(
       spec.hostAliases,
       ({ ip }) => ip,

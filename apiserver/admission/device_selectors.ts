@@ -11,6 +11,7 @@ import { TypeWalk } from "../../api/rules/type_walk.ts";
 import { limits } from "../limits.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { withExpressionValidation } from "./expressions.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Returns a CEL map type keyed by domain, then by name, with the size limits of a ResourceSlice. */
 function byDomain(value: Type): Type {
@@ -20,12 +21,13 @@ function byDomain(value: Type): Type {
 
 const attribute: Type = { ...any, sizeMax: 64 };
 
-const device = structType("kubernetes.DRADevice", {
+const fields = {
   driver: { ...string, sizeMax: 63 },
   attributes: byDomain(attribute),
   capacity: byDomain(libraryType("Quantity")),
-  allowMultipleAllocations: { ...bool, sizeMax: 1 },
-});
+};
+const exclusiveDevice = structType("kubernetes.DRADevice", fields);
+const device = structType("kubernetes.DRADevice", { ...fields, allowMultipleAllocations: { ...bool, sizeMax: 1 } });
 
 function sizeAt([variable, ...steps]: readonly string[]): number | undefined {
   if (variable !== "device") return undefined;
@@ -34,11 +36,11 @@ function sizeAt([variable, ...steps]: readonly string[]): number | undefined {
   return type && (type.sizeMax ?? 0);
 }
 
-const environment = { variables: { device }, extensions: ["cel.bind"], sizeAt };
-
 function selectorErrors(expression: string, path: string, engine: ExpressionEngine): FieldError[] {
   // The kind's validation already reports an expression that is too long.
   if (byteLength(expression) > textBytesMax) return [];
+  const variables = { device: engine.features.has("DRAConsumableCapacity") ? device : exclusiveDevice };
+  const environment = { variables, extensions: ["cel.bind"], sizeAt };
   const { issues, constantProblem, type, cost } = compile(expression, environment, engine);
   if (issues !== undefined) return [invalid(path, expression, `compilation failed: ${issues}`)];
   if (type.name !== "bool" && type.name !== "any") {
@@ -50,10 +52,10 @@ function selectorErrors(expression: string, path: string, engine: ExpressionEngi
 
 const selectors = new TypeWalk(["io.k8s.api.resource.v1.CELDeviceSelector"]);
 
-export function deviceSelectorStrategy(base: Strategy): Strategy {
+export function deviceSelectorStrategy(base: Strategy, features: Features): Strategy {
   return withExpressionValidation((object, engine) =>
     selectors.find(object, base.info.type).flatMap(({ path, value }) =>
       selectorErrors((value as CELDeviceSelector).expression, `${path}.expression`, engine)
     )
-  )(base);
+  )(base, features);
 }

@@ -23,13 +23,14 @@ import {
   requestVariables,
   variablesType,
 } from "./policies/environment.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Adds `check` to a kind's validation. Decoding has already ensured that the object is a `T`. */
 export function withExpressionValidation<T extends KubeObject>(
   check: (object: T, engine: ExpressionEngine) => FieldError[],
-): (base: Strategy) => Strategy {
-  return (base) => {
-    const expressions = new ExpressionCache();
+): (base: Strategy, features: Features) => Strategy {
+  return (base, features) => {
+    const expressions = new ExpressionCache(features);
     let engine: ExpressionEngine | null = null;
     const errors = (object: KubeObject) => check(object as T, must(engine, "a strategy is prepared before a write"));
     return {

@@ -8,7 +8,6 @@ import type { ExpressionCache } from "../../api/cel/expressions.ts";
 import type { ServerConfig } from "../config.ts";
 import type { ModifyDeps, WriteContext } from "../registry/context.ts";
 import type { Strategy } from "../registry/strategy.ts";
-import type { Features } from "../../api/versions/mod.ts";
 
 export type Operation = "CONNECT" | "CREATE" | "DELETE" | "UPDATE";
 
@@ -55,7 +54,6 @@ export interface AdmissionDeps extends ModifyDeps, Pick<Platform, "clock" | "log
   /** Parses certificate requests. If undefined, they are stored without verification. */
   readonly certificates: Certificates | undefined;
   readonly config: Pick<ServerConfig, "admissionPlugins" | "simulatedCidr" | "isHub">;
-  readonly features: Features;
   /** Creates a namespace as the apiserver itself, unless it exists. */
   createNamespace(name: string): Promise<void>;
   /** The cache of parsed expressions of policies and match conditions. */

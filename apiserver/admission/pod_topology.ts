@@ -3,6 +3,7 @@ import { getPath, text } from "../../api/json_value.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import type { ObjectDeps } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 const topologyLabels = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
@@ -23,7 +24,12 @@ export const podTopologyLabels: AdmissionPluginDefinition = {
 };
 
 /** Returns `metadata` with the node's topology labels. Also used by bindings, which bypass admission. */
-export function withTopologyLabels(objects: ObjectDeps, metadata: ObjectMeta, node: string): ObjectMeta {
+export function withTopologyLabels(
+  objects: ObjectDeps & { readonly features: Features },
+  metadata: ObjectMeta,
+  node: string,
+): ObjectMeta {
+  if (!objects.features.has("PodTopologyLabelsAdmission")) return metadata;
   const labels = objects.strategy(nodes).cache.get("", node)?.labels ?? {};
   const found = topologyLabels.flatMap((key) => labels[key] === undefined ? [] : [[key, labels[key]]]);
   return found.length === 0 ? metadata : { ...metadata, labels: { ...metadata.labels, ...Object.fromEntries(found) } };

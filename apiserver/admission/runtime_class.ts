@@ -7,6 +7,7 @@ import { equalJson } from "../../api/json_value.ts";
 import type { ObjectDeps } from "../registry/context.ts";
 import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
+import { wasGiven } from "../../api/empty_fields.ts";
 
 /**
  * Applies a RuntimeClass's overhead, node selector and tolerations to a pod, and rejects other overhead.
@@ -22,7 +23,8 @@ export const runtimeClass: AdmissionPluginDefinition = {
     },
     validate({ operation, info, subresource, object }) {
       const pod = object as Pod | null;
-      if (operation !== "CREATE" || info !== pods || subresource !== "" || pod?.spec?.overhead === undefined) return;
+      if (operation !== "CREATE" || info !== pods || subresource !== "" || pod?.spec === undefined) return;
+      if (!wasGiven(pod.spec, "overhead")) return;
       return checkOverhead(objects, pod);
     },
   }),

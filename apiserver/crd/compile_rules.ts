@@ -17,15 +17,18 @@ export interface CompiledRule {
   readonly messageCost: number;
 }
 
+/** The longest string that fits in a request. */
+const unboundedStringBytes = 3 * 1024 * 1024 - 2;
+
 export class CompiledRules {
   readonly engine: ExpressionEngine;
   readonly #root: Schema;
   readonly #compiled = new Map<Schema, readonly CompiledRule[] | undefined>();
 
-  constructor(root: Schema, { parse, patterns }: ExpressionEngine) {
+  constructor(root: Schema, { parse, patterns, features }: ExpressionEngine) {
     const nodes = new Map<string, Node>();
     this.#root = root;
-    this.engine = { patterns, parse: (text) => nodes.get(text) ?? remember(nodes, text, parse(text)) };
+    this.engine = { patterns, features, parse: (text) => nodes.get(text) ?? remember(nodes, text, parse(text)) };
   }
 
   /** Whether the schema gives `self` a type. */
@@ -47,8 +50,9 @@ export class CompiledRules {
     const environment = {
       variables: { self, oldSelf: rule.optionalOldSelf === true ? optionalOf(self) : self },
       // As in Kubernetes, the first element of any path is treated as `self`.
-      sizeAt(path: readonly string[]) {
+      sizeAt: (path: readonly string[]) => {
         const type = typeAt(self, path.slice(1));
+        if (type?.name === "dyn" && !this.engine.features.has("celBoundsIntOrString")) return unboundedStringBytes;
         return type && (type.sizeMax ?? 0);
       },
     };

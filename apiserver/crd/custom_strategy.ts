@@ -17,6 +17,8 @@ import type { Schema } from "./schema.ts";
 import type { DefinitionSource } from "./source.ts";
 import { resourceValidation } from "./validate_resource.ts";
 import type { Convert } from "./webhook_conversion.ts";
+import { type ChangesByVersion, compareValues, ownableFields } from "../../api/apply/mod.ts";
+import { compareVersions } from "../discovery/versions.ts";
 
 export interface VersionInput {
   readonly source: DefinitionSource;
@@ -27,7 +29,7 @@ export interface VersionInput {
 }
 
 export function customStrategy(parts: VersionInput): Strategy {
-  const { source, version } = parts;
+  const { source, version, convert } = parts;
   const info = versionInfo(source.outline, version);
   const compiled = () => source.compiled(version.name);
   const cache = new ResourceCache(storedCustom(parts, info));
@@ -42,8 +44,9 @@ export function customStrategy(parts: VersionInput): Strategy {
     },
     ...(source.outline.spec.versions.length === 1 ? {} : {
       convertTo: async (object: KubeObject, apiVersion: string) =>
-        (await parts.convert?.([object], apiVersion))?.[0] ?? { ...object, apiVersion },
+        (await convert?.([object], apiVersion))?.[0] ?? { ...object, apiVersion },
     }),
+    ...(convert === null ? {} : { changesElsewhere: (old, next) => changesElsewhere(source, convert, old, next) }),
     createsOnUpdate: false,
     updatesUnconditionally: false,
     returnsDeleted: false,
@@ -70,10 +73,27 @@ export function customStrategy(parts: VersionInput): Strategy {
       if (status === undefined) delete fields(object)["status"];
       else fields(object)["status"] = status;
     },
-    ...resourceValidation(compiled, info.namespaced, version.subresources?.scale),
+    ...resourceValidation(compiled, info.namespaced, version.subresources?.scale, source.features),
     ...(info.subresources.includes("scale") ? { scale: version.subresources?.scale } : {}),
-    ...warningOf(info, version),
+    ...warningOf(source, info, version),
   };
+}
+
+async function changesElsewhere(
+  source: DefinitionSource,
+  convert: Convert,
+  old: KubeObject,
+  next: KubeObject,
+): Promise<ChangesByVersion> {
+  const changes = new Map<string, ReturnType<typeof compareValues>>();
+  const usedVersions = new Set(old.metadata?.managedFields?.map(({ apiVersion }) => apiVersion));
+  for (const { name } of source.outline.spec.versions) {
+    const apiVersion = `${source.outline.spec.group}/${name}`;
+    if (apiVersion === old.apiVersion || !usedVersions.has(apiVersion)) continue;
+    const [before, after] = (await convert([old, next], apiVersion)).map(ownableFields);
+    changes.set(apiVersion, compareValues(before, after, source.compiled(name).applyType));
+  }
+  return changes;
 }
 
 function fields(object: KubeObject): Json {
@@ -98,9 +118,17 @@ function createRefused(info: ResourceInfo): ApiError {
   return new ApiError({ ...status, message });
 }
 
-function warningOf(info: ResourceInfo, version: CustomResourceDefinitionVersion): Pick<Strategy, "deprecation"> {
+function warningOf(
+  source: DefinitionSource,
+  info: ResourceInfo,
+  version: CustomResourceDefinitionVersion,
+): Pick<Strategy, "deprecation"> {
   if (version.deprecated !== true) return {};
-  const warning = version.deprecationWarning ?? `${apiVersionOf(info)} ${info.kind} is deprecated`;
+  const [best] = source.outline.spec.versions.filter(({ served, deprecated }) => served && deprecated !== true)
+    .map(({ name }) => name).sort(compareVersions);
+  const isNewer = best !== undefined && compareVersions(best, version.name) < 0;
+  const advice = isNewer ? `; use ${info.group}/${best} ${info.kind}` : "";
+  const warning = version.deprecationWarning ?? `${apiVersionOf(info)} ${info.kind} is deprecated${advice}`;
   return { deprecation: { warning, removedRelease: "" } };
 }
 

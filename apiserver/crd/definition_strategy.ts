@@ -11,13 +11,14 @@ import { decodeNestedSchemas } from "./nested_schemas.ts";
 import { allSchemas } from "./schema.ts";
 import { isKnownFormat } from "./validate.ts";
 import { namesErrors, validateDefinition } from "./validate_definition.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 // The cast is safe because the codec has checked the object against the CRD schema.
 const asDefinition = (object: KubeObject): CustomResourceDefinition => object as CustomResourceDefinition;
 
 /** Extends the base strategy with CRD-specific defaulting, validation and deletion. */
-export function definitionStrategy(base: Strategy, clock: Clock): Strategy {
-  const expressions = new ExpressionCache();
+export function definitionStrategy(base: Strategy, features: Features, clock: Clock): Strategy {
+  const expressions = new ExpressionCache(features);
   let engine: ExpressionEngine | null = null;
   const ownErrors = (object: KubeObject, old?: KubeObject) =>
     validateDefinition(
@@ -46,8 +47,9 @@ export function definitionStrategy(base: Strategy, clock: Clock): Strategy {
       ...namesErrors(asDefinition(object).status?.acceptedNames ?? {}, "status.acceptedNames"),
     ],
     warnings(object, old) {
-      const formats = unknownFormats(object);
-      const added = formats.size === 0 || old === null ? formats : formats.difference(unknownFormats(old));
+      if (!features.has("crdWarnsOfUnknownFormats")) return [];
+      const formats = unknownFormats(object, features);
+      const added = formats.size === 0 || old === null ? formats : formats.difference(unknownFormats(old, features));
       return [...added].map((format) => `unrecognized format ${quote(format)}`);
     },
   };
@@ -57,11 +59,12 @@ function schemasOf(object: KubeObject): JSONSchemaProps[] {
   return asDefinition(object).spec.versions.flatMap(({ schema }) => schema?.openAPIV3Schema ?? []);
 }
 
-function unknownFormats(object: KubeObject): Set<string> {
+function unknownFormats(object: KubeObject, features: Features): Set<string> {
   const nodes = schemasOf(object).flatMap((schema) => allSchemas(schema, ""));
+  const isExempt = (type: string) => type !== "string" && !features.has("crdChecksNumberFormats");
   return new Set(
     nodes.flatMap(({ props: { type = "", format } }) =>
-      typeof format !== "string" || isKnownFormat(type, format) ? [] : [format]
+      typeof format !== "string" || isKnownFormat(type, format, features) || isExempt(type) ? [] : [format]
     ),
   );
 }

@@ -116,7 +116,9 @@ class RuleEvaluator {
       this.errors.push(invalid(pathOrNil(place.path), place.schema.type, this.#failureText(result, rule)));
       return;
     }
-    const error = errorFor(rule, place, this.#message(rule, scope));
+    const showsValues = this.#rules.engine.features.has("crdRuleErrorsShowValues");
+    const shown = showsValues ? place : { ...place, value: place.schema.type };
+    const error = errorFor(rule, shown, this.#message(rule, scope));
     const { warn } = this.#options;
     if (warn !== undefined && !isTransition && this.#isUnchanged(place)) warn(fieldErrorText(error));
     else this.errors.push(error);

@@ -16,6 +16,7 @@ import { type CachedObject, parseCached } from "../watchcache/cached.ts";
 import { applyTypeOfSchema } from "./apply_type.ts";
 import { CompiledRules } from "./compile_rules.ts";
 import { compileSchema, type PatternCompiler, type Schema } from "./schema.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 export interface CompiledVersion {
   readonly schema: Schema;
@@ -81,6 +82,10 @@ export class DefinitionSource {
   async prepare(version: string): Promise<void> {
     if (this.#engine !== null || !this.compiled(version).hasExpressions) return;
     this.#engine = await this.#expressions.engine();
+  }
+
+  get features(): Features {
+    return this.#expressions.features;
   }
 
   get engine(): ExpressionEngine {

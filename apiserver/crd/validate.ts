@@ -15,26 +15,35 @@ import { limits } from "../limits.ts";
 import { isUnchanged, oldFieldValue, oldItemLookup } from "./correlate.ts";
 import { childPath, pathOrNil } from "./field_path.ts";
 import type { Schema } from "./schema.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /**
  * @param base the value's path, which prefixes each error's field but not its message
  * @param old the previous value; unchanged parts are not validated (KEP-4008)
  */
-export function validateValue(value: unknown, schema: Schema, base: string, old?: unknown): FieldError[] {
-  const run = new Validator(base);
+export function validateValue(
+  value: unknown,
+  schema: Schema,
+  base: string,
+  features: Features,
+  old?: unknown,
+): FieldError[] {
+  const run = new Validator(base, features);
   run.check(value, schema, "", old);
   return run.errors;
 }
 
 /** Returns whether the format is validated for this type. Unknown formats are ignored. */
-export function isKnownFormat(type: string, format: string): boolean {
-  if (type === "integer") return format === "int32" || format === "int64";
-  if (type === "number") return format === "float" || format === "double";
+export function isKnownFormat(type: string, format: string, features: Features): boolean {
+  const checksNumbers = features.has("crdChecksNumberFormats");
+  if (type === "integer") return checksNumbers && (format === "int32" || format === "int64");
+  if (type === "number") return checksNumbers && (format === "float" || format === "double");
+  if (format.startsWith("k8s") && !features.has("crdHasNameFormats")) return false;
   return (type === "string" || type === "") && isStringFormat(format);
 }
 
-function formatOf({ type, intOrString, props: { format } }: Schema): string {
-  return format !== undefined && isKnownFormat(intOrString ? "" : type, format) ? format : "";
+function formatOf({ type, intOrString, props: { format } }: Schema, features: Features): string {
+  return format !== undefined && isKnownFormat(intOrString ? "" : type, format, features) ? format : "";
 }
 
 function isInteger(value: unknown): value is number | bigint {
@@ -60,10 +69,12 @@ function isMultiple(value: number | bigint, factor: number): boolean {
 class Validator {
   readonly errors: FieldError[] = [];
   readonly #base: string;
+  readonly #features: Features;
   /** Counts the values checked. If all branches fail, the one that checked the most is reported. */
   #visited = 0;
 
-  constructor(base: string) {
+  constructor(base: string, features: Features) {
+    this.#features = features;
     this.#base = base;
   }
 
@@ -106,7 +117,7 @@ class Validator {
     const expectedType = schema.intOrString ? "integer,string" : schema.type;
     const found = typeOf(value);
     if (expectedType.includes(found) || (expectedType === "number" && found === "integer")) return;
-    const format = found === "null" || found === "string" ? "" : formatOf(schema);
+    const format = found === "null" || found === "string" ? "" : formatOf(schema, this.#features);
     if (format !== "" && found !== "array") {
       this.#wrongType(path, format, found === "integer" ? "int64" : found === "number" ? "float64" : "");
     } else if (
@@ -123,15 +134,16 @@ class Validator {
     if (maxLength !== undefined && length > maxLength) this.errors.push(tooLong(this.#field(path), maxLength));
     else if (length < (minLength ?? 0)) this.#invalid(path, value, `be at least ${minLength} chars long`);
     else if (schema.matches?.(value) === false) this.#invalid(path, value, `match '${pattern}'`);
-    const format = formatOf(schema);
+    const format = formatOf(schema, this.#features);
     if (format !== "" && !matchesFormat(format, value)) this.#wrongType(path, format, value);
   }
 
   #number(value: number | bigint, schema: Schema, path: string): void {
     const { maximum, minimum, exclusiveMaximum, exclusiveMinimum, multipleOf } = schema.props;
-    const [type, format] = [schema.intOrString ? "" : schema.type, formatOf(schema)];
+    const [type, format] = [schema.intOrString ? "" : schema.type, formatOf(schema, this.#features)];
     const fits = (number: number | bigint, what: string) => {
       if (isInRange(number, type, format)) return true;
+      if (!this.#features.has("crdChecksNumberFormats")) return true;
       const form = format === "" ? "(default format)" : `with format ${format}`;
       this.#fail(`${what} value must be of type ${type} ${form} in ${path}`);
       return false;
@@ -184,7 +196,7 @@ class Validator {
   #branches(value: unknown, { allOf, anyOf, oneOf, not }: Schema, path: string): void {
     if (allOf.length + anyOf.length + oneOf.length === 0 && not === null) return;
     const validateBranch = (branch: Schema) => {
-      const run = new Validator(this.#base);
+      const run = new Validator(this.#base, this.#features);
       run.check(value, branch, path, undefined);
       return run;
     };

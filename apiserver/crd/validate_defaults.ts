@@ -7,6 +7,7 @@ import { checkRules } from "./rules.ts";
 import type { Schema } from "./schema.ts";
 import { validateValue } from "./validate.ts";
 import { embeddedResourceErrors, typeAndObjectMetaErrors } from "./validate_extensions.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Wraps a value from within apiVersion, kind or metadata in its enclosing resource object. */
 type WrapValue = (value: unknown) => object;
@@ -21,7 +22,7 @@ export function defaultValueErrors(root: Schema, path: string, rules: CompiledRu
     return [
       ...schema.fallback === undefined
         ? []
-        : valueErrors(own, `${at}.default`, surround, () => ruleErrors(schema, at, rules)),
+        : valueErrors(own, `${at}.default`, surround, rules.engine.features, () => ruleErrors(schema, at, rules)),
       ...visit(schema.items, `${at}.items`, surround && ((item) => surround([item]))),
       ...[...schema.properties].flatMap(([name, inner]) => {
         const outer = isResource ? (metaFields.has(name) ? (fields: unknown) => Object(fields) : undefined) : surround;
@@ -37,6 +38,7 @@ function valueErrors(
   schema: Schema,
   path: string,
   surround: WrapValue | undefined,
+  features: Features,
   byRules: () => FieldError[],
 ): FieldError[] {
   const value = schema.fallback;
@@ -50,7 +52,7 @@ function valueErrors(
     const problems = typeAndObjectMetaErrors({ apiVersion: "v1", kind: "Example", ...surround(value) }, "");
     found = problems.length === 0 ? [] : [refuse(`must result in valid metadata: ${joinFieldErrors(problems)}`)];
   }
-  if (found.length === 0) found = validateValue(value, schema, path);
+  if (found.length === 0) found = validateValue(value, schema, path, features);
   return [...errors, ...found.length === 0 ? byRules() : found];
 }
 

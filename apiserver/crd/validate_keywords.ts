@@ -6,6 +6,7 @@ import { duplicateDetector, validateEach, validateOptionalOneOf } from "../../ap
 import { resolveFieldPath } from "./field_path.ts";
 import { metaFields } from "./prune.ts";
 import { allSchemas, compileSchema, type Schema } from "./schema.ts";
+import { wasGiven } from "../../api/empty_fields.ts";
 
 type Props = Readonly<JSONSchemaProps>;
 
@@ -23,7 +24,9 @@ function isTuple({ items }: Props): boolean {
 }
 
 export function keywordErrors(props: Props, path: string): FieldError[] {
-  const errors = unsupported.filter((name) => props[name] !== undefined)
+  const errors = unsupported.filter((name) =>
+    name === "dependencies" ? wasGiven(props, name) : props[name] !== undefined
+  )
     .map((name) => forbidden(`${path}.${name}`, `${name} is not supported`));
   const refuse = (name: string, text: string) => errors.push(forbidden(`${path}.${name}`, text));
   errors.push(...validateOptionalOneOf(props.type, `${path}.type`, types));

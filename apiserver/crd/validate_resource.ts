@@ -12,6 +12,7 @@ import { checkRules } from "./rules.ts";
 import type { CompiledVersion } from "./source.ts";
 import { validateValue } from "./validate.ts";
 import { embeddedResourceErrors, listTypeErrors } from "./validate_extensions.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 type Validation = Pick<Strategy, "validateCreate" | "validateUpdate" | "validateStatusUpdate" | "warnings">;
 
@@ -19,6 +20,7 @@ export function resourceValidation(
   compiled: () => CompiledVersion,
   namespaced: boolean,
   scale: CustomResourceSubresourceScale | undefined,
+  features: Features,
 ): Validation {
   function withRules(errors: FieldError[], object: KubeObject, old?: KubeObject, warn?: Warn): FieldError[] {
     const { schema, rules } = compiled();
@@ -42,13 +44,13 @@ export function resourceValidation(
     validateCreate: (object) =>
       withRules([
         ...validateMeta(object.metadata, { namespaced, name: dns1123SubdomainProblems, anyFinalizer: true }),
-        ...validateValue(object, compiled().schema, ""),
+        ...validateValue(object, compiled().schema, "", features),
         ...partErrors(object),
       ], object),
     validateUpdate(object, old, warn) {
       const errors = [
         ...validateMetaUpdate(object.metadata, old.metadata),
-        ...validateValue(object, compiled().schema, "", old),
+        ...validateValue(object, compiled().schema, "", features, old),
         ...newErrors(partErrors, object, old),
       ];
       return withRules(errors, object, old, warn);
@@ -59,7 +61,7 @@ export function resourceValidation(
         ...validateMetaUpdate(object.metadata, old.metadata),
         ...status === undefined || schema === undefined
           ? []
-          : validateValue(status, schema, "status", getPath(old, "status")),
+          : validateValue(status, schema, "status", features, getPath(old, "status")),
         ...newErrors((each) => scaleStatusErrors(each, scale), object, old),
       ];
       return withRules(errors, object, old, warn);

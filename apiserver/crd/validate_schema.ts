@@ -9,6 +9,7 @@ import { structuralErrors } from "./structural.ts";
 import { defaultValueErrors } from "./validate_defaults.ts";
 import { keywordErrors, metaFieldErrors, usesUnsupportedFeature } from "./validate_keywords.ts";
 import { ruleErrors } from "./validate_rules.ts";
+import { givenFields } from "../../api/empty_fields.ts";
 
 /** Returns keyword errors, plus the errors of the first failing stage among structure, defaults and rules. */
 export function schemaErrors(root: JSONSchemaProps, path: string, engine: ExpressionEngine): FieldError[] {
@@ -52,9 +53,13 @@ export function validateRootForStatusSubresource(root: JSONSchemaProps, path: st
     return [invalid(`${path}.type`, root.type, `only "object" is allowed as the type ${where}`)];
   }
   const goName = (key: string) => key.replace("kubernetes-", "").replace(/(?:^|-)(.)/g, (_, it) => it.toUpperCase());
-  const others = Object.entries(root).filter(([key]) => !allowedWithStatus.includes(goName(key)));
+  const others = givenFields(root).filter((key) => !allowedWithStatus.includes(goName(key)));
   if (others.length === 0) return [];
   return [
-    invalid(path, Object.fromEntries(others), `only [${allowedWithStatus.join(" ")}] fields are allowed ${where}`),
+    invalid(
+      path,
+      Object.fromEntries(Object.entries(root).filter(([key]) => others.includes(key))),
+      `only [${allowedWithStatus.join(" ")}] fields are allowed ${where}`,
+    ),
   ];
 }

@@ -23,8 +23,9 @@ import { customResourceDefinitions } from "../../api/resources.ts";
 import { resolveFieldPath } from "./field_path.ts";
 import { cannotHandleError } from "./codec.ts";
 import { decodeNestedSchemas } from "./nested_schemas.ts";
-import { compileSchema } from "./schema.ts";
+import { allSchemas, compileSchema } from "./schema.ts";
 import { schemaErrors, validateRootForStatusSubresource } from "./validate_schema.ts";
+import { wasGiven } from "../../api/empty_fields.ts";
 
 /** @param stored the versions before an update @throws ApiError 400 for a schema that cannot be decoded */
 export function versionsErrors(
@@ -114,7 +115,10 @@ function versionSchemaErrors(
   const root = users.some(({ subresources }) => subresources?.status !== undefined)
     ? validateRootForStatusSubresource(schema, path)
     : [];
-  if (equalJson(before, schema)) return root;
+  // An empty `dependencies` is refused, though it leaves the decoded schema as it was.
+  const addsDependencies = () =>
+    allSchemas(schema, path).some(({ props }) => props.dependencies === undefined && wasGiven(props, "dependencies"));
+  if (equalJson(before, schema) && !addsDependencies()) return root;
   const problem = decodeNestedSchemas(schema);
   if (problem !== undefined) throw cannotHandleError(customResourceDefinitions, problem);
   const errors = schemaErrors(schema, path, engine);

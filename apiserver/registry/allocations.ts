@@ -23,12 +23,14 @@ export function sideWritesFor(
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
+  isDryRun: boolean,
 ): Allocation {
   if (strategy.info !== services) return noAllocation;
   // Computed lazily, because most Services need no node port.
   let ports: Set<number> | undefined;
   const allocation = allocateIpsAndNodePorts(object, old, {
     cidrs: [...registry.cidrs, ...openRanges(registry.strategy(serviceCidrs))],
+    isDryRun,
     random: registry.random,
     addressTaken: (address) => registry.strategy(ipAddresses).cache.get("", address) !== undefined,
     portTaken: (port) =>

@@ -1,5 +1,6 @@
 import {
   applyConfig,
+  type ChangesByVersion,
   compareValues,
   configProblems,
   conflictReport,
@@ -53,7 +54,7 @@ export async function apply(
       registry,
       context,
       { ...target, applied: true },
-      (live) => mergeApplyConfig(registry, context, target, live, config, request.force),
+      (live) => mergeIntoExisting(registry, context, target, live, config, request.force),
     );
   try {
     return await onExisting();
@@ -148,14 +149,29 @@ function parseText(body: string): ReturnType<typeof parseYaml> {
   return parseYaml(body);
 }
 
-/** Merges the applied configuration into `live` ({} on create) and updates managedFields. */
-export function mergeApplyConfig(
+/** Like {@linkcode mergeApplyConfig}, but also finds the conflicts with managers of webhook-converted versions. */
+export function mergeIntoExisting(
   registry: ApplyDeps,
   context: WriteContext,
   target: UpdateTarget,
   live: KubeObject,
   config: KubeObject,
   force: boolean,
+): KubeObject | Promise<KubeObject> {
+  const merge = (forced: boolean, elsewhere?: ChangesByVersion) =>
+    mergeApplyConfig(registry, context, target, live, config, forced, elsewhere);
+  return target.strategy.changesElsewhere?.(live, merge(true)).then((changes) => merge(force, changes)) ?? merge(force);
+}
+
+/** Merges the applied configuration into `live` ({} on create) and updates managedFields. */
+function mergeApplyConfig(
+  registry: ApplyDeps,
+  context: WriteContext,
+  target: UpdateTarget,
+  live: KubeObject,
+  config: KubeObject,
+  force: boolean,
+  elsewhere?: ChangesByVersion,
 ): KubeObject {
   const { strategy, subresource } = target;
   const type = applyTypeFor(strategy);
@@ -175,6 +191,7 @@ export function mergeApplyConfig(
     applyConfig(managers, withGoNulls({ ...live }, strategy.info.type) as Json, { ...config } as Json, type, {
       writer,
       force: forced,
+      elsewhere,
       ignored,
     });
   let applied = run(force);

@@ -6,6 +6,7 @@ import type { RevisionReadBatcher } from "../watchcache/read_gate.ts";
 import type { EventLeases } from "./event_leases.ts";
 import type { Strategy } from "./strategy.ts";
 import type { WriterQueue } from "./turns.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Access to objects of any kind, through the watch caches or the store. */
 export interface ObjectDeps {
@@ -14,6 +15,7 @@ export interface ObjectDeps {
 }
 
 export interface ModifyDeps extends ObjectDeps {
+  readonly features: Features;
   readonly eventLeases: EventLeases;
   readonly turns: WriterQueue;
 }

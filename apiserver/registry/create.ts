@@ -27,6 +27,7 @@ import { initManagedFields } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { bytesToStore, keyOf, namespaceKey, simulateReadBack, writeObject } from "./write.ts";
 import type { WriteDeps } from "./writing.ts";
+import { errorsInVersion } from "../../api/rules/earlier_wording.ts";
 
 /**
  * Creates an object in upstream's order: defaulting, field tracking, mutating admission, name generation, preparation,
@@ -65,7 +66,11 @@ export async function create(
       if (!reviewed) strategy.prepareForCreate(object);
       const problems = strategy.validateCreate(object);
       if (problems.length > 0) {
-        throw invalid(info, name, withInternalValues(problems, object, info.type, strategy.schemaVersion));
+        throw invalid(
+          info,
+          name,
+          withInternalValues(errorsInVersion(problems, registry.features), object, info.type, strategy.schemaVersion),
+        );
       }
       if (!reviewed) {
         context.warnings.push(...strategy.warnings?.(object, null) ?? []);
@@ -119,7 +124,7 @@ async function insert(
   for (let attempt = 0; attempt < limits.allocationAttempts; attempt++) {
     // Clone a Service so that a retry after an allocation conflict starts without the allocated values.
     const copy = info === services ? clone(object) : object;
-    const allocation: Allocation = sideWritesFor(registry, strategy, copy, null);
+    const allocation: Allocation = sideWritesFor(registry, strategy, copy, null, context.dryRun);
     const stored = await bytesToStore(cache.resource, copy);
     if (context.dryRun) {
       if (cache.get(namespace, name) !== undefined) return "taken";

@@ -1,17 +1,24 @@
 import { decodeRequest } from "../request_body.ts";
 import { type FieldError, invalid as invalidField, notSupported } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { ApiError, badRequest, invalid } from "../../api/status.ts";
+import { ApiError, badRequest, errorWithoutReason, invalid } from "../../api/status.ts";
 import { asStrings, getPath, isRecord, text } from "../../api/json_value.ts";
 import { integerParameter, parseBooleanParameter } from "../query.ts";
 import { dryRunProblems } from "../write_options.ts";
 import type { DeleteOptions } from "./deletion.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 const type = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
 
 /** Parses DeleteOptions from the body, or from the query if there is no body. @throws ApiError 400, 415, 422 */
-export function deleteOptions(body: Uint8Array, contentType: string, query: URLSearchParams): DeleteOptions {
-  const rawOptions: KubeObject = body.length > 0 ? fromBody(body, contentType) : fromQuery(query);
+export function deleteOptions(
+  body: Uint8Array,
+  contentType: string,
+  query: URLSearchParams,
+  features: Features,
+): DeleteOptions {
+  const refuse = features.has("badDeleteOptionsAreBadRequests") ? badRequest : errorWithoutReason;
+  const rawOptions: KubeObject = body.length > 0 ? fromBody(body, contentType, refuse) : fromQuery(query);
   return validatedDeleteOptions(rawOptions, query.getAll("dryRun"));
 }
 
@@ -49,18 +56,18 @@ function precondition(given: unknown, name: string): string | undefined {
   return typeof value === "string" ? value : undefined;
 }
 
-function fromBody(body: Uint8Array, contentType: string): KubeObject {
+function fromBody(body: Uint8Array, contentType: string, refuse: (message: string) => ApiError): KubeObject {
   let object: KubeObject;
   try {
     object = decodeRequest<KubeObject>(body, contentType, type, { fieldValidation: "Ignore" }).object;
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 400) throw error;
     // Strip the decoder's message prefix, which names a resource kind and does not apply to options.
-    throw badRequest(error.message.replace(/^.*?: /, ""));
+    throw refuse(error.message.replace(/^.*?: /, ""));
   }
   const kind = text(getPath(object, "kind"));
   if (kind !== "" && kind !== "DeleteOptions") {
-    throw badRequest(`the body of a DELETE must be DeleteOptions, not ${kind}`);
+    throw refuse(`the body of a DELETE must be DeleteOptions, not ${kind}`);
   }
   return isRecord(object) ? object : {};
 }

@@ -70,7 +70,7 @@ export function kindStrategy(
     deprecation: deprecationOf(features, info),
     ...(kind.unowned === undefined ? {} : { unowned: kind.unowned }),
     warnings: (next, old) => kind.warnings(next, old, features),
-    ...(rules.views === undefined ? {} : { views: rules.views }),
+    ...(rules.views === undefined ? {} : { views: rules.views(features) }),
     setDefaults,
     upgradeStored: setDefaults,
     prepareForCreate(object) {

@@ -7,6 +7,7 @@ import {
 } from "../../api/field_errors.ts";
 import { badRequest, errorWithoutReason, invalid } from "../../api/status.ts";
 import { integerParameter, parseBooleanParameter, uint64ParseError } from "../query.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 
 export interface ListOptions {
   readonly resourceVersion: string;
@@ -21,7 +22,7 @@ export interface ListOptions {
 }
 
 /** Reads and checks the query of a list or watch, as upstream's ValidateListOptions. */
-export function parseListOptions(query: URLSearchParams, watch: boolean): ListOptions {
+export function parseListOptions(query: URLSearchParams, watch: boolean, features = defaultFeatures): ListOptions {
   const resourceVersion = query.get("resourceVersion") ?? "";
   const match = query.get("resourceVersionMatch") ?? "";
   const send = query.get("sendInitialEvents");
@@ -34,7 +35,7 @@ export function parseListOptions(query: URLSearchParams, watch: boolean): ListOp
     sendInitialEvents: send === null ? undefined : parseBooleanParameter(send),
   };
   const problems = watch
-    ? watchProblems(match, options)
+    ? watchProblems(match, options, features.has("WatchList"))
     : listProblems(match, resourceVersion, options.continueToken, options.sendInitialEvents);
   if (problems.length > 0) throw invalid({ group: "meta.k8s.io", kind: "ListOptions" }, "", problems);
   if (watch) checkRevision(resourceVersion);
@@ -84,7 +85,11 @@ function listProblems(match: string, version: string, token: string, send: boole
   return problems;
 }
 
-function watchProblems(match: string, options: Omit<ListOptions, "resourceVersionMatch">): FieldError[] {
+function watchProblems(
+  match: string,
+  options: Omit<ListOptions, "resourceVersionMatch">,
+  hasWatchList: boolean,
+): FieldError[] {
   const { sendInitialEvents: send, resourceVersion, continueToken } = options;
   const problems: FieldError[] = [];
   if (send !== undefined && match !== "NotOlderThan") {
@@ -100,8 +105,12 @@ function watchProblems(match: string, options: Omit<ListOptions, "resourceVersio
   if (match !== "" && match !== "NotOlderThan") {
     problems.push(notSupported(matchField, match, ["NotOlderThan"]));
   }
+  if (send !== undefined && !hasWatchList) {
+    const text = "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled";
+    problems.push(forbidden("sendInitialEvents", text));
+  }
   // For a watch from the current state, upstream implies sendInitialEvents and NotOlderThan.
-  const isImplied = send === undefined && (resourceVersion === "" || resourceVersion === "0");
+  const isImplied = hasWatchList && send === undefined && (resourceVersion === "" || resourceVersion === "0");
   if (continueToken !== "" && (match !== "" || isImplied)) {
     problems.push(forbidden(matchField, "resourceVersionMatch is forbidden when continue is provided"));
   }

@@ -1,6 +1,7 @@
 import {
   type ApplyType,
   applyTypeOf,
+  type ChangesByVersion,
   decodeManagers,
   encodeManagers,
   type FieldManager,
@@ -94,6 +95,7 @@ export function updateManagedFields(
   subresource: string,
   object: KubeObject,
   old: KubeObject,
+  elsewhere?: ChangesByVersion,
 ): void {
   const meta = object.metadata ??= {};
   const givenEntries = meta.managedFields;
@@ -115,6 +117,7 @@ export function updateManagedFields(
     trackable(strategy, old),
     trackable(strategy, object),
     applyTypeFor(strategy),
+    elsewhere,
   );
   if (next !== managers) setManagers(object, next);
 }

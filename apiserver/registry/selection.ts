@@ -6,6 +6,8 @@ import { badRequest } from "../../api/status.ts";
 import { limits } from "../limits.ts";
 import { hasProtobuf } from "../protobuf/types.ts";
 import type { CachedObject, StoredResource } from "../watchcache/cached.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
+import { textInVersion } from "../../api/rules/earlier_wording.ts";
 
 export interface Selection {
   readonly everything: boolean;
@@ -24,13 +26,13 @@ export const selectAll: Selection = {
 };
 
 /** Parses labelSelector and fieldSelector. @throws ApiError 400 if one is invalid or unsupported */
-export function selectionOf(resource: StoredResource, query: URLSearchParams): Selection {
+export function selectionOf(resource: StoredResource, query: URLSearchParams, features = defaultFeatures): Selection {
   const labelText = query.get("labelSelector") ?? "";
   const fieldText = query.get("fieldSelector") ?? "";
   if (labelText.length > limits.selectorLength || fieldText.length > limits.selectorLength) {
     throw badRequest(`selectors are limited to ${limits.selectorLength} characters`);
   }
-  const labels = mapSelectorError(() => parseSelector(labelText));
+  const labels = mapSelectorError(() => parseSelector(labelText), features);
   const fields = mapSelectorError(() => parseFieldSelector(fieldText))
     .map((term) => resource.info === pods && term.field === "spec.host" ? { ...term, field: "spec.nodeName" } : term);
   checkFields(resource, fields);
@@ -78,11 +80,11 @@ function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSe
 }
 
 /** Runs `parse`, converting a SelectorError to ApiError 400. */
-export function mapSelectorError<T>(parse: () => T): T {
+export function mapSelectorError<T>(parse: () => T, features = defaultFeatures): T {
   try {
     return parse();
   } catch (error) {
     if (!(error instanceof SelectorError)) throw error;
-    throw badRequest(error.message);
+    throw badRequest(textInVersion(error.message, features));
   }
 }

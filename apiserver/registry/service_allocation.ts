@@ -15,6 +15,8 @@ const nodePortRange = { first: 30000, last: 32767 } as const;
 export interface AllocationDeps {
   /** The configured ranges, then those of ServiceCIDR objects. An address is picked from the first that has one free. */
   readonly cidrs: readonly Cidr[];
+  /** As upstream, a dry run does not check the range of node ports. */
+  readonly isDryRun?: boolean;
   readonly random: Random;
   /** Returns whether the cache shows the address as allocated. The transaction makes the final check. */
   readonly addressTaken: (address: string) => boolean;
@@ -120,7 +122,7 @@ function allocatePorts(
   const portAllocatedText = "provided port is already allocated";
   function reservePort(asked: number, field: string): void {
     if (asked === 0 || reservedPorts.has(asked)) return;
-    if (asked < nodePortRange.first || asked > nodePortRange.last) {
+    if (deps.isDryRun !== true && (asked < nodePortRange.first || asked > nodePortRange.last)) {
       const range = `${nodePortRange.first}-${nodePortRange.last}`;
       throw refuse(name, field, asked, `provided port is not in the valid range. The range of valid ports is ${range}`);
     }

@@ -1,6 +1,6 @@
 import type { SchemaVersion } from "../../api/schema.ts";
 import type { Deprecation } from "../../api/versions/apis.ts";
-import type { ApplyType } from "../../api/apply/mod.ts";
+import type { ApplyType, ChangesByVersion } from "../../api/apply/mod.ts";
 import type { Decoded, FieldValidation } from "../../api/codec/mod.ts";
 import type { FieldError } from "../../api/field_errors.ts";
 import type { CustomResourceSubresourceScale } from "../../api/gen/types.ts";
@@ -43,6 +43,8 @@ export interface Strategy {
   readonly scale?: CustomResourceSubresourceScale | undefined;
   /** Converts the object to another API version. Undefined if the resource has only one. */
   convertTo?(object: KubeObject, apiVersion: string): Promise<KubeObject>;
+  /** Compares two objects in the other versions that `old`'s managers use. Set only if a webhook converts them. */
+  changesElsewhere?(old: KubeObject, next: KubeObject): Promise<ChangesByVersion>;
   readonly deprecation?: Deprecation | undefined;
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
   /** Loads lazy dependencies of the methods below. Called before each write. */

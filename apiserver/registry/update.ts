@@ -17,6 +17,9 @@ import { checkName, checkVersionAndUid, checkWritePreconditions, revisionOf } fr
 import type { Strategy, Warn } from "./strategy.ts";
 import { type CurrentState, modifyWithRetry, type WriteIntent } from "./write.ts";
 import type { ApplyDeps, WriteDeps } from "./writing.ts";
+import { errorsInVersion } from "../../api/rules/earlier_wording.ts";
+import type { Features } from "../../api/versions/mod.ts";
+import { cloneRequest } from "../../api/empty_fields.ts";
 
 export interface UpdateTarget {
   readonly strategy: Strategy;
@@ -59,7 +62,7 @@ export async function update(
   }
   return await runUpdate(registry, context, target, (old) => {
     checkWritePreconditions(strategy, context, { uid: object.metadata?.uid || undefined }, old);
-    return clone(object);
+    return cloneRequest(object);
   });
 }
 
@@ -111,12 +114,12 @@ export async function runUpdate(
       checkVersionAndUid(strategy, object, old);
       await prepare(registry, context, target, object, old);
       if (target.applied === true) keepTimesIfUnchanged(object, old);
-      validate(target, object, old, (warning) => context.warnings.push(warning));
+      validate(target, registry.features, object, old, (warning) => context.warnings.push(warning));
       await registry.admission.review(admissionOf(target, object, old), context);
       if (isReadyForRemoval(object)) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
       const allocation = target.subresource === ""
-        ? sideWritesFor(registry, strategy, object, old)
+        ? sideWritesFor(registry, strategy, object, old, context.dryRun)
         : { side: [], onTaken: () => {} };
       onTaken = allocation.onTaken;
       return { kind: "put", object, side: allocation.side };
@@ -141,7 +144,8 @@ async function prepare(
   if (!isMainResource) prepareSubresource(target, object, old);
   else if (strategy.info.subresources.includes("status")) restoreOldField(object, old, "status");
   if (target.applied !== true) {
-    updateManagedFields(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old);
+    const elsewhere = strategy.changesElsewhere && await strategy.changesElsewhere(old, object);
+    updateManagedFields(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old, elsewhere);
   }
   const write = admissionOf(target, object, old);
   await registry.admission.admit(write, context);
@@ -197,7 +201,7 @@ function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
   target["spec"] = finalizersOnlySpec;
 }
 
-function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, warn: Warn): void {
+function validate(target: UpdateTarget, features: Features, object: KubeObject, old: KubeObject, warn: Warn): void {
   const { strategy, subresource } = target;
   const all = subresource === "status"
     ? strategy.validateStatusUpdate(object, old, warn)
@@ -212,7 +216,12 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, war
     throw invalid(
       strategy.info,
       target.name,
-      withInternalValues(problems, object, strategy.info.type, strategy.schemaVersion),
+      withInternalValues(
+        errorsInVersion(problems, features),
+        object,
+        strategy.info.type,
+        strategy.schemaVersion,
+      ),
     );
   }
 }

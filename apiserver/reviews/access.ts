@@ -8,14 +8,16 @@ import { type Attributes, fieldSelectorEqualities } from "../authz/attributes.ts
 import { decideWhenLoaded } from "../authz/loaded.ts";
 import { asRecord, asStrings, getPath, isRecord, items, type Json, text } from "../../api/json_value.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
+import type { Features } from "../../api/versions/mod.ts";
+import { errorsInVersion } from "../../api/rules/earlier_wording.ts";
 
-type Deps = { readonly authorizer: Authorizer };
+type Deps = { readonly authorizer: Authorizer; readonly features: Features };
 
 const group = "authorization.k8s.io";
 
 export async function reviewOwnAccess(registry: Deps, user: User, review: KubeObject): Promise<Json> {
   const problems = [...attributeProblems(review), ...metadataProblems(review, [], "must be empty")];
-  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", errorsInVersion(problems, registry.features));
   return await decisionStatus(registry, user, review);
 }
 
@@ -25,7 +27,7 @@ export async function reviewAccess(registry: Deps, review: KubeObject): Promise<
     ...subjectProblems(review),
     ...metadataProblems(review, [], "must be empty"),
   ];
-  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", errorsInVersion(problems, registry.features));
   return await decisionStatus(registry, subjectOf(review), review);
 }
 
@@ -49,7 +51,7 @@ export async function reviewLocalAccess(registry: Deps, namespace: string, revie
   if (isRecord(path)) {
     problems.push(invalidField("spec.nonResourceAttributes", path, "disallowed on this kind of request"));
   }
-  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", errorsInVersion(problems, registry.features));
   return await decisionStatus(registry, subjectOf(review), review);
 }
 

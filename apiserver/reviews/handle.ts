@@ -28,8 +28,10 @@ import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { reviewAccess, reviewLocalAccess, reviewOwnAccess } from "./access.ts";
 import { reviewRules } from "./rules.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 export type ReviewDeps = {
+  readonly features: Features;
   readonly authorizer: Authorizer;
   readonly clock: Clock;
   readonly authenticateToken: TokenAuthenticator;

@@ -16,6 +16,7 @@ import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
 export async function handleBinding(
@@ -53,7 +54,7 @@ export async function handleBinding(
         uid: uid || undefined,
         resourceVersion: resourceVersion || undefined,
       }, object);
-      const pod = bindPod(object, binding, node, formatTime(registry.clock.now()));
+      const pod = bindPod(object, binding, node, formatTime(registry.clock.now()), registry.features);
       if (registry.config.admissionPlugins?.disable?.includes(podTopologyLabels.name) !== true) {
         pod.metadata = withTopologyLabels(registry, pod.metadata ?? {}, node);
       }
@@ -78,7 +79,7 @@ function targetOf(binding: KubeObject): string {
   return name;
 }
 
-function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string): KubeObject {
+function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string, features: Features): KubeObject {
   const meta = pod.metadata ?? {};
   const name = meta.name ?? "";
   const spec = asRecord(getPath(pod, "spec"));
@@ -90,11 +91,12 @@ function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string
   if (items(spec["schedulingGates"]).length > 0) {
     throw conflict(bindings, name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
-  const { nominatedNodeName: _, ...status } = asRecord(getPath(pod, "status"));
+  const status = { ...asRecord(getPath(pod, "status")) };
+  if (features.has("ClearingNominatedNodeNameAfterBinding")) delete status["nominatedNodeName"];
   // Build a shallow copy, leaving the current object unmodified.
   return {
     ...pod,
-    metadata: withMetadataOf(binding, pod),
+    metadata: withMetadataOf(binding, pod, features),
     spec: { ...spec, nodeName: node },
     status: { ...status, conditions: withScheduledCondition(items(status["conditions"]).map(asRecord), now) },
   } as KubeObject;
@@ -102,9 +104,10 @@ function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string
 
 const bindings = { group: "", resource: "pods/binding" };
 
-function withMetadataOf(binding: KubeObject, pod: KubeObject): KubeObject["metadata"] {
+function withMetadataOf(binding: KubeObject, pod: KubeObject, features: Features): KubeObject["metadata"] {
   const meta = { ...pod.metadata };
   for (const field of ["annotations", "labels"] as const) {
+    if (field === "labels" && !features.has("PodTopologyLabelsAdmission")) continue;
     const more = binding.metadata?.[field];
     if (more !== undefined) meta[field] = { ...meta[field], ...more };
   }

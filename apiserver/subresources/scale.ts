@@ -16,7 +16,7 @@ import { columns, type Printer } from "../../api/table/columns.ts";
 import { scaleFieldNames } from "../crd/json_path.ts";
 import type { Exchange } from "../exchange.ts";
 import { isApply, writeOptions } from "../write_options.ts";
-import { decodeApplyConfig, mergeApplyConfig } from "../registry/apply.ts";
+import { decodeApplyConfig, mergeIntoExisting } from "../registry/apply.ts";
 import type { WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkName, checkWritePreconditions, mismatchText, unmetPrecondition } from "../registry/preconditions.ts";
@@ -106,7 +106,7 @@ function applyScale(
   exchange: Exchange,
   context: WriteContext,
   target: UpdateTarget,
-): (current: KubeObject) => KubeObject {
+): (current: KubeObject) => KubeObject | Promise<KubeObject> {
   const { strategy } = target;
   const { force, fieldValidation } = writeOptions(exchange);
   const { warnings, body } = exchange;
@@ -119,7 +119,7 @@ function applyScale(
     setPath(config, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
   }
   const owned = { ...target, subresource: "scale" };
-  return (current) => mergeApplyConfig(registry, context, owned, current, config as KubeObject, force);
+  return (current) => mergeIntoExisting(registry, context, owned, current, config as KubeObject, force);
 }
 
 function readRequestedScale(

@@ -14,9 +14,11 @@ import { respondValue } from "../registry/output.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 type Deps = ObjectDeps & {
   readonly clock: Clock;
+  readonly features: Features;
   readonly random: Random;
   readonly tokens: ServiceAccountTokenIssuer;
 };
@@ -58,7 +60,7 @@ export async function handleToken(
   const account = await find(registry, serviceAccounts, request.namespace, request.name);
   const uid = account.metadata?.uid ?? "";
   const requestedUid = tokenRequest.metadata?.uid ?? "";
-  if (requestedUid !== "" && requestedUid !== uid) {
+  if (requestedUid !== "" && requestedUid !== uid && registry.features.has("TokenRequestServiceAccountUIDValidation")) {
     const why = `the UID in the token request (${requestedUid}) does not match the UID of the service account (${uid})`;
     throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
   }

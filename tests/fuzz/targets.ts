@@ -90,6 +90,7 @@ import { chainStart, decodeSegment, encodeFrame } from "../../store/wal/codec.ts
 import { decodeCommand, decodeEvents, encodeCommand, encodeEvents, unpack, WireError } from "../../store/wire.ts";
 import type { Revision } from "../../store/types.ts";
 import { bytesLike, jsonValue, planted, textOf } from "./input.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 
 /** One parser that reads what strangers, or a damaged disk, may send. */
 export interface Target {
@@ -345,7 +346,11 @@ const texts: readonly Target[] = [
     void evaluate(parseCel(input), scopeOf({ self }), new CostBudget(10_000), { patterns });
   }, [CelError]),
   target("CEL: type-checked, and its cost estimated", textOf(cel), (input) => {
-    const { cost } = compile(input, { variables: { self: dyn }, sizeAt: () => 10 }, { parse: parseCel, patterns });
+    const { cost } = compile(input, { variables: { self: dyn }, sizeAt: () => 10 }, {
+      parse: parseCel,
+      patterns,
+      features: defaultFeatures,
+    });
     ok(cost >= 0, `the cost is ${cost}`);
   }, []),
   target(

@@ -208,3 +208,17 @@ Deno.test("a webhook's failures are told in upstream's words; a watch ends with 
   assert.deepEqual([last.type, last.object.code], ["ERROR", 500]);
   assert.equal(await watch.next(), null);
 });
+
+Deno.test("an apply conflicts with a manager of another version, in which the field has another name", async () => {
+  await using server = await start({ postHttps });
+  await using hook = await openHook();
+  await define(server, definition(hook, "v1"));
+  await server.post(v1, host("a", "left:1"));
+  const config = { apiVersion: "example.com/v2", kind: "Host", metadata: { name: "a" }, port: "2" };
+  const headers = { "content-type": "application/apply-patch+yaml" };
+  const refused = await server.patch(`${v2}/a?fieldManager=second`, config, { headers });
+  assert.deepEqual([refused.code, refused.body.details?.causes[0].field], [409, ".hostPort"]);
+  const forced = await server.patch(`${v2}/a?fieldManager=second&force=true`, config, { headers });
+  assert.equal(forced.body.port, "2");
+  assert.doesNotMatch(JSON.stringify(forced.body.metadata.managedFields), /f:hostPort/);
+});

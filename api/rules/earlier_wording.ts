@@ -1,0 +1,45 @@
+/** Rules word their errors as the latest release does. This module restores the wording of earlier ones. */
+import type { FieldError } from "../field_errors.ts";
+import type { Feature, Features } from "../versions/mod.ts";
+
+/** A pattern in `field: message`, and what earlier releases say in its place. The patterns do not match users' values. */
+type Rewording = readonly [current: RegExp, earlier: string];
+
+const rewordings: Readonly<Partial<Record<Feature, readonly Rewording[]>>> = {
+  EnvFiles: [[/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`"]],
+  labelErrorsAreReworded: [
+    [/(?<=(": |; |name part )must be no more than 63 )bytes(?=$|; )/g, "characters"],
+    [/(?<=": )a valid label key(?= must consist of)/, "a qualified name"],
+  ],
+  validationIsTerser: [
+    [/^status\.allocatedResourceStatuses:/, "status.allocatedResourceStatus:"],
+    [/(?<=Forbidden: when `)hostUsers(?=` is false$)/, "pod.Spec.HostUsers"],
+    [/^\S+onfig\.service\.(name|namespace): Required value$/, "$&: service $1 is required"],
+    [/^\S+\.os\.name: Required value$/, "$&: cannot be empty"],
+    [/^\S*conditions\[\d+\]\.(lastTransitionTime|reason): Required value$/, "$&: must be set"],
+    [/^(\S*ownerReferences\.(kind|name|uid): Invalid value: "": )(?=must not be empty$)/, "$1$2 "],
+    [
+      /^(\S+-validations\[\d+\]\.(message|fieldPath): Invalid value: ".*": )(?=must (be non-empty if specified|not contain line breaks|be a valid path)$)/,
+      "$1$2 ",
+    ],
+    [/^\S+\.openAPIV3Schema: Required value$/, "$&: schemas are required"],
+    [/^spec\.(?:\S*[bB]ackend\.resource|parameters)\.(kind|name): Required value$/, "$&: $1 is required"],
+    [/(?<=Too many: \d+: must have at most 1 item)$/, "s"],
+  ],
+};
+
+/** Returns the text of an error as the cluster's version words it. */
+export function textInVersion(text: string, features: Features): string {
+  return Object.entries(rewordings).flatMap(([feature, rows]) => features.has(feature as Feature) ? [] : rows)
+    .reduce((result, [current, earlier]) => result.replace(current, earlier), text);
+}
+
+export function errorsInVersion(errors: readonly FieldError[], features: Features): FieldError[] {
+  return errors.map((error) => {
+    const text = `${error.field}: ${error.message}`;
+    const earlier = textInVersion(text, features);
+    if (earlier === text) return error;
+    const end = earlier.startsWith(`${error.field}: `) ? error.field.length : earlier.indexOf(": ");
+    return { ...error, field: earlier.slice(0, end), message: earlier.slice(end + 2) };
+  });
+}

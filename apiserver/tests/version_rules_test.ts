@@ -1,0 +1,138 @@
+import assert from "node:assert/strict";
+import type { Json } from "../../api/json_value.ts";
+import * as r from "../../api/resources.ts";
+import { pathOf } from "../../api/resources.ts";
+import { gatedFields } from "../../api/rules/gated_fields.ts";
+import { schemaOf } from "../../api/schema.ts";
+import { featuresOf, kubernetesVersions, type VersionSettings } from "../../api/versions/mod.ts";
+import { start, storeUnchecked, type TestResponse, type TestServer } from "../testing.ts";
+
+const templates = pathOf(r.podTemplates, "default");
+const container = { name: "c", image: "i" };
+
+function startAt(settings: VersionSettings): Promise<TestServer> {
+  return start({ config: { features: featuresOf(settings) } });
+}
+
+function templateOf(spec: Json): Json {
+  return { metadata: { name: "t" }, template: { spec: { containers: [container], ...spec } } };
+}
+
+function definitionOf(field: Json): Json {
+  const schema = { openAPIV3Schema: { type: "object", properties: { a: field } } };
+  return {
+    metadata: { name: "things.example.com" },
+    spec: {
+      group: "example.com",
+      scope: "Cluster",
+      names: { plural: "things", kind: "Thing" },
+      versions: [{ name: "v1", served: true, storage: true, schema }],
+    },
+  };
+}
+
+function ruleOf(rule: string): Json {
+  return definitionOf({ type: "boolean", "x-kubernetes-validations": [{ rule }] });
+}
+
+Deno.test("every gated field is a field of its type", () => {
+  for (const field of Object.values(gatedFields).flat()) {
+    const dot = field.lastIndexOf(".");
+    assert.ok(schemaOf(`io.k8s.api.${field.slice(0, dot)}`).fields.has(field.slice(dot + 1)), field);
+  }
+});
+
+Deno.test("each version accepts and refuses what its release does", async () => {
+  const selector = { matchLabels: { a: "b" } };
+  const set = { selector, template: { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c!" }] } } };
+  const services = pathOf(r.services, "default");
+  const definitions = pathOf(r.customResourceDefinitions);
+  const ports = [{ port: 80 }];
+  // Each row has the status codes of 1.33 to 1.37.
+  const cases: readonly [string, Json, string][] = [
+    [services, { metadata: { name: "1st" }, spec: { ports } }, "422 422 422 201 201"],
+    [services, { metadata: { name: "s" }, spec: { ports, externalIPs: ["010.0.0.1"] } }, "201 201 201 422 422"],
+    [services, { metadata: { name: "s" }, spec: { ports, externalIPs: ["0169.254.0.1"] } }, "422 422 422 422 422"],
+    [
+      services,
+      { metadata: { name: "s" }, spec: { ports, trafficDistribution: "PreferSameNode" } },
+      "422 201 201 201 201",
+    ],
+    [templates, templateOf({ containers: [{ ...container, restartPolicy: "Never" }] }), "422 201 201 201 201"],
+    [pathOf(r.statefulSets, "default"), { metadata: { name: "s" }, spec: set }, "201 422 422 422 422"],
+    [definitions, ruleOf("isSemver('1.0.0')"), "422 201 201 201 201"],
+    [definitions, ruleOf("[2, 1].sort() == [1, 2]"), "422 422 201 201 201"],
+    [definitions, definitionOf({ type: "string", format: "k8s-short-name", default: "A" }), "201 201 422 422 422"],
+    [definitions, definitionOf({ type: "integer", format: "int32", default: 2 ** 31 }), "201 201 201 422 422"],
+  ];
+  const codes = cases.map((): number[] => []);
+  for (const kubernetesVersion of kubernetesVersions) {
+    await using server = await startAt({ kubernetesVersion });
+    for (const [i, [path, body]] of cases.entries()) {
+      codes[i]?.push((await server.post(`${path}?dryRun=All`, body)).code);
+    }
+  }
+  assert.deepEqual(codes.map((row) => row.join(" ")), cases.map(([, , expected]) => expected));
+});
+
+Deno.test("a gate that is off drops an image volume with its mounts, and restart policies except a sidecar's", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.34" });
+  const { body } = await server.post(
+    templates,
+    templateOf({
+      volumes: [{ name: "image", image: { reference: "data" } }, { name: "scratch" }],
+      initContainers: [{ name: "sidecar", image: "i", restartPolicy: "Always" }],
+      containers: [{ ...container, restartPolicy: "Never", volumeMounts: [{ name: "image", mountPath: "/data" }] }],
+    }),
+  );
+  const { volumes, initContainers, containers } = body.template.spec;
+  assert.deepEqual(volumes, [{ name: "scratch", emptyDir: {} }]);
+  assert.equal(initContainers[0].restartPolicy, "Always");
+  assert.deepEqual([containers[0].restartPolicy, containers[0].volumeMounts], [undefined, undefined]);
+});
+
+Deno.test("a field stays after its gate is switched off, if the stored object uses it", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.34" });
+  const template = templateOf({ hostnameOverride: "h" });
+  await server.post(templates, template);
+  assert.equal((await server.put(`${templates}/t`, template)).body.template.spec.hostnameOverride, undefined);
+
+  const metadata = { name: "old", namespace: "default", uid: "u" };
+  await storeUnchecked(server.store, "/registry/podtemplates/default/old", {
+    apiVersion: "v1",
+    kind: "PodTemplate",
+    ...template,
+    metadata,
+  });
+  await server.get(`${templates}/old`);
+  const updated = await server.put(`${templates}/old`, { ...templateOf({ hostnameOverride: "other" }), metadata });
+  assert.equal(updated.body.template.spec.hostnameOverride, "other");
+});
+
+Deno.test("an earlier version has its own wording, and the user's value stays as it is", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.34" });
+  const value = `${"a".repeat(64)} must be no more than 63 bytes`;
+  const { body } = await server.post(pathOf(r.configMaps, "default"), {
+    metadata: { name: "c", labels: { a: value } },
+  });
+  assert.equal(body.details.causes[0].message, `Invalid value: "${value}": must be no more than 63 characters`);
+});
+
+Deno.test("a lenient spelling of a cluster IP cannot allocate it twice", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.35" });
+  const create = (name: string, clusterIP?: string): Promise<TestResponse> =>
+    server.post(pathOf(r.services, "default"), { metadata: { name }, spec: { ports: [{ port: 80 }], clusterIP } });
+  const address = (await create("first")).body.spec.clusterIP;
+  for (const spelling of [`0${address}`, `::ffff:${address}`]) {
+    assert.match((await create("second", spelling)).body.message, /provided IP is already allocated/);
+  }
+});
+
+Deno.test("an empty map or list is refused where Kubernetes refuses it, also in an update", async () => {
+  await using server = await startAt({});
+  const claims = await server.post(templates, templateOf({ resources: { claims: [] } }));
+  assert.match(claims.body.message, /claims may not be set for Resources at pod-level/);
+  const [configMaps, immutable] = [pathOf(r.configMaps, "default"), { metadata: { name: "c" }, immutable: true }];
+  assert.equal((await server.post(configMaps, { ...immutable, binaryData: {} })).code, 201);
+  assert.equal((await server.put(`${configMaps}/c`, { ...immutable, binaryData: {} })).code, 422);
+});
