@@ -1,10 +1,12 @@
 import { definitionDeviations } from "./definitions/deviations.ts";
 import { objectDeviations } from "./objects/deviations.ts";
 import { requestDeviations } from "./requests/deviations.ts";
-import type { KnownDifference } from "./versions.ts";
+import type { KnownDifference } from "./known_difference.ts";
+import { earlierDeviations } from "./earlier_deviations.ts";
+import { conversionDeviations } from "./conversions/deviations.ts";
 
 /**
- * Where Sauropod knowingly differs from Kubernetes 1.36; docs/differences.md lists each. The table counts these as
+ * Where Sauropod knowingly differs from Kubernetes; docs/differences.md lists each. The table counts these as
  * differences, but they do not fail the run.
  */
 export const deviations: readonly KnownDifference[] = [
@@ -20,4 +22,6 @@ export const deviations: readonly KnownDifference[] = [
   },
   ...objectDeviations,
   ...definitionDeviations,
+  ...conversionDeviations,
+  ...earlierDeviations,
 ];

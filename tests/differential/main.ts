@@ -36,7 +36,7 @@ const names = isCorpus || first === undefined ? Object.keys(available) : command
 for (const name of names) if (!Object.hasOwn(available, name)) command.error(`There is no suite "${name}".`);
 let [cases, failed] = [0, 0];
 for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache, target }, available)) {
-  const failures = unexplained(results);
+  const failures = unexplained(results, target);
   console.log([`## ${name}`, ...listing(failures), "", table(results), ""].join("\n"));
   cases += results.length;
   failed += failures.length;

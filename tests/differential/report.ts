@@ -1,8 +1,9 @@
 import { categories } from "./categories.ts";
 import { separator } from "./compare.ts";
 import { deviations } from "./deviations.ts";
+import type { KnownDifference } from "./known_difference.ts";
 import type { Result } from "./suite.ts";
-import { type KnownDifference, versionDifferences } from "./versions.ts";
+import type { Target } from "./target.ts";
 
 function without(known: readonly KnownDifference[], result: Result): Result {
   const differences = result.differences.filter(({ category, detail }) => {
@@ -19,15 +20,17 @@ function without(known: readonly KnownDifference[], result: Result): Result {
   return { ...result, differences };
 }
 
-/** The cases with a difference that neither the versions nor a listed deviation explain. */
-export function unexplained(results: readonly Result[]): Result[] {
-  const known = [...versionDifferences, ...deviations];
+/** The cases with a difference that no listed deviation explains. */
+export function unexplained(results: readonly Result[], target?: Target): Result[] {
+  const known = deviations.filter(({ kubernetesVersion: version }) =>
+    version === undefined || version === target?.kubernetesVersion
+  );
   return results.map((result) => without(known, result)).filter(({ differences }) => differences.length > 0);
 }
 
 /** A Markdown table with a row for each group. */
 export function table(results: readonly Result[]): string {
-  const columns = ["cases", "invalid", "alike", "version", ...categories];
+  const columns = ["cases", "invalid", "alike", ...categories];
   const row = (name: string, cases: readonly Result[]) => {
     const counts = Map.groupBy(cases, columnOf);
     const invalid = cases.filter(({ refused }) => refused).length;
@@ -41,10 +44,8 @@ export function table(results: readonly Result[]): string {
   return rows.map((cells) => `| ${cells.map(pad).join(" | ")} |`).join("\n");
 }
 
-function columnOf(result: Result): string {
-  if (result.differences.length === 0) return "alike";
-  const { differences } = without(versionDifferences, result);
-  return categories.find((category) => differences.some((each) => each.category === category)) ?? "version";
+function columnOf({ differences }: Result): string {
+  return categories.find((category) => differences.some((each) => each.category === category)) ?? "alike";
 }
 
 /** One line for each distinct difference, with the number of cases that have it and the first of them. */

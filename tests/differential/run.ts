@@ -7,6 +7,7 @@ export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   requests: async () => (await import("./requests/mod.ts")).requests,
   objects: async () => (await import("./objects/suite.ts")).objectsSuite,
   definitions: async () => (await import("./definitions/suite.ts")).definitionsSuite,
+  conversions: async () => (await import("./conversions/suite.ts")).conversionsSuite,
   configured: async () => (await import("./configured.ts")).configuredSuite,
   controllers: async () => (await import("./controllers/mod.ts")).compareControllers,
 };

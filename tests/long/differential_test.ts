@@ -1,23 +1,29 @@
 import assert from "node:assert/strict";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 import { listing, unexplained } from "../differential/report.ts";
 import { runSuites, suites } from "../differential/run.ts";
+import { laterGates, type Target } from "../differential/target.ts";
 import { upstreamMissing } from "./upstream.ts";
-import { laterGates } from "../differential/target.ts";
 
-const missing = upstreamMissing();
-const target = { kubernetesVersion: "1.34", featureGates: laterGates } as const;
+const all = Object.keys(suites);
 
-Deno.test(
-  `Sauropod answers as Kubernetes does${missing === null ? "" : ` (skipped: ${missing})`}`,
-  { ignore: missing !== null },
-  async (t) => {
-    for await (
-      const [name, results] of runSuites(Object.keys(suites), { only: /^/, slice: true, cache: false, target })
-    ) {
-      await t.step(name, () => {
-        assert.notEqual(results.length, 0);
-        assert.equal(listing(unexplained(results)).join("\n"), "");
-      });
-    }
-  },
-);
+/** The controllers' scenarios take the longest, so they run only with the gates that are closest to the default version. */
+const runs: readonly [title: string, target: Target, suites: readonly string[]][] = [
+  ["1.34 with the gates of 1.36", { kubernetesVersion: "1.34", featureGates: laterGates }, all],
+  ["1.34", { kubernetesVersion: "1.34", featureGates: [] }, ["objects"]],
+  ["1.33", { kubernetesVersion: "1.33", featureGates: [] }, ["requests", "objects", "definitions", "conversions"]],
+];
+
+for (const [title, target, names] of runs) {
+  Deno.test(
+    skipIf(upstreamMissing(target.kubernetesVersion), `Sauropod answers as Kubernetes ${title} does`),
+    async (t) => {
+      for await (const [name, results] of runSuites(names, { only: /^/, slice: true, cache: false, target })) {
+        await t.step(name, () => {
+          assert.notEqual(results.length, 0);
+          assert.equal(listing(unexplained(results, target)).join("\n"), "");
+        });
+      }
+    },
+  );
+}

@@ -1,4 +1,4 @@
-import type { KnownDifference } from "../versions.ts";
+import type { KnownDifference } from "../known_difference.ts";
 
 export const definitionDeviations: readonly KnownDifference[] = [
   {

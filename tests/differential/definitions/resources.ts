@@ -21,7 +21,7 @@ function sampleOf(kind: string): Json {
 }
 
 /** Repeats a request until its code is the wanted one: definitions take effect with a delay. */
-async function until(server: Server, code: number, request: ApiRequest): Promise<Json> {
+export async function until(server: Server, code: number, request: ApiRequest): Promise<Json> {
   for (let attempt = 0;; attempt++) {
     const response = await server.send(request);
     if (response.code === code) return asRecord(response.body);

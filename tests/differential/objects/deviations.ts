@@ -1,13 +1,7 @@
-import type { KnownDifference } from "../versions.ts";
+import type { KnownDifference } from "../known_difference.ts";
 
 /** In the order of docs/differences.md. */
 export const objectDeviations: readonly KnownDifference[] = [
-  {
-    cases: /^Service:/,
-    categories: ["refused"],
-    detail: /provided port is not in the valid range/,
-    reason: "A dry run checks the range of node ports, as the real write does.",
-  },
   {
     cases: /^Service: .* spec\.ports = /,
     detail: /^500 .*<there \| here> 422 |^(spec\.ports\[\d+\]\.nodePort: Duplicate value: 32769(; )?)+ /,
@@ -82,7 +76,8 @@ export const objectDeviations: readonly KnownDifference[] = [
     reason: "Owners differ for empty lists, for items without their key, and for a few fields that the server sets.",
   },
   {
-    cases: /caBundle = ""|deprecatedTopology/,
+    cases:
+      /caBundle = ""| update .* = (\{\}|\[\])$|deprecatedTopology|^ResourceSlice: \S+ update|^EndpointSlice: .*hints/,
     detail: /^metadata\.generation: /,
     reason: "A change that is not stored makes no new generation.",
   },

@@ -76,8 +76,8 @@ export class Mutator {
   /** For an absent field: often a sibling that conflicts with those present. */
   #additions({ id, type }: Slot): unknown[] {
     const valid = this.#seen.get(id)?.slice(0, 2) ?? [];
-    if (type.kind === "list") return [...valid, [zeroOf(type.of)]];
-    if (type.kind === "map") return [...valid, { "Bad key!": zeroOf(type.of) }];
+    if (type.kind === "list") return [...valid, [zeroOf(type.of)], []];
+    if (type.kind === "map") return [...valid, { "Bad key!": zeroOf(type.of) }, {}];
     if (type.kind === "ref") return [...valid, {}];
     return [...valid, ...scalarValues[type.kind].slice(0, valid.length > 0 ? 2 : 3)];
   }
@@ -89,8 +89,17 @@ export class Mutator {
     ];
     if (type.kind === "list") return [...common, ...Array.isArray(value) ? listChanges(value, type.of) : []];
     if (type.kind === "map") return [...common, ...isRecord(value) ? mapChanges(value, type.of) : []];
+    if (typeof value === "string" && /^\d+(\.\d+){3}(\/\d+)?$/.test(value)) common.push(...lenientAddresses(value));
     return [...common, ...type.kind === "ref" ? [{}] : scalarValues[type.kind]];
   }
+}
+
+/** Returns the spellings of an IPv4 address or CIDR that only the lenient rules accept. */
+function lenientAddresses(text: string): string[] {
+  const [address, prefix] = text.split("/");
+  return prefix === undefined
+    ? [`0${address}`, `::ffff:${address}`]
+    : [`0${text}`, `::ffff:${address}/${Number(prefix) + 96}`, text.replace(".0/", ".1/")];
 }
 
 function listChanges(list: readonly unknown[], of: FieldType): unknown[] {
@@ -150,7 +159,11 @@ function* slotsBelow(id: string, path: Path, type: FieldType, value: unknown): G
 /** A changed copy; what is not on the mutation's path is shared. */
 export function mutate(object: unknown, { path: [step, ...path], value }: Mutation): unknown {
   if (step === undefined) return value;
-  if (Array.isArray(object)) return object.with(Number(step), mutate(object[Number(step)], { path, value }));
+  if (typeof step === "number") {
+    // The server may have dropped items or the whole list, for a gate that is off.
+    const list = Array.isArray(object) ? object : [];
+    return list.toSpliced(step, 1, mutate(list[step], { path, value }));
+  }
   const fields = isRecord(object) ? object : {};
   return { ...fields, [step]: mutate(fields[step], { path, value }) };
 }

@@ -35,7 +35,11 @@ export async function runCases(server: Server, sample: Sample, cases: readonly C
   await run(["create", "create table", "protobuf", "apply"], (each) => create(server, sample, each));
   if (isReview(info) || !cases.some(({ operation }) => /update|status/.test(operation))) return responses;
 
-  const stored = await store(server, sample);
+  // A version may refuse the sample or not serve its kind. The creates have compared that.
+  const stored = await store(server, sample).catch((error) =>
+    error instanceof SampleRefused ? null : Promise.reject(error)
+  );
+  if (stored === null) return responses;
   await run(["update", "status", "status table"], async ({ operation, mutation }) => {
     const path = `${pathOf(info, namespace, name, operation === "update" ? undefined : "status")}?dryRun=All`;
     const headers = operation === "status table" ? tableHeaders : {};
@@ -82,11 +86,13 @@ export function withoutProse(response: ApiResponse): ApiResponse {
   return { ...response, body: { columnDefinitions, rows } };
 }
 
+class SampleRefused extends Error {}
+
 /** Creates the sample, unless it exists, and returns it once it has stopped changing. */
 export async function store(server: Server, { info, namespace, name, object }: Sample): Promise<Json> {
   const created = await server.send({ method: "POST", path: pathOf(info, namespace), body: object });
   if (created.code !== 201 && created.code !== 409) {
-    throw new Error(`${info.kind} ${name} is refused: ${text(getPath(created.body, "message"))}`);
+    throw new SampleRefused(`${info.kind} ${name} is refused: ${text(getPath(created.body, "message"))}`);
   }
   if (info.kind === "ValidatingAdmissionPolicy") {
     // Kubernetes's controller manager reports this, and our apiserver; whichever is first, the outcome is the same.

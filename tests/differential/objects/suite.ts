@@ -9,6 +9,8 @@ import type { Target } from "../target.ts";
 import { describe, type Mutation, Mutator } from "./mutations.ts";
 import { loadFixtures, loadSamples, type Sample } from "./samples.ts";
 import { type Case, runCases, store } from "./session.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
+import { servedResource } from "../../../api/versions/apis.ts";
 
 /** The slice is every so-manieth mutation. */
 const sliceStep = 11;
@@ -18,6 +20,7 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
   const samples = loadSamples();
   const mutator = new Mutator(samples);
   const [kubernetes, sauropod] = [withFixtures(options.kubernetes), withFixtures(options.sauropod)];
+  const features = featuresOf(options.target);
   const results: Result[] = [];
   for (const sample of samples) {
     const group = groupOf(sample);
@@ -25,6 +28,7 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
       `${sample.name} ${operation} ${mutation === undefined ? "unchanged" : describe(mutation)}`;
     const cases = casesOf(sample, mutator.mutationsOf(sample))
       .filter((each, i) => !options.slice || each.mutation === undefined || i % sliceStep === 0)
+      .filter((each) => each.mutation === undefined || servedResource(features, sample.info) !== null)
       .filter((each) => options.only.test(`${group}: ${nameOf(each)}`));
     if (cases.length === 0) continue;
     const ask = (server: () => Promise<Server>) => async (asked: readonly Case[]) =>
@@ -35,11 +39,10 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
     ]);
     for (const [i, each] of cases.entries()) {
       const [their, our] = [theirs[i], ours[i]];
-      // There is nothing to be alike with where kube-apiserver panics, or does not know the field yet.
+      // There is nothing to be alike with where kube-apiserver panics, or where a server refuses the sample to update.
       if (their === undefined || our === undefined || their.code === 0) continue;
       // Two kinds have no Table of their /status there; that says nothing about the object.
       if (their.code === 406) continue;
-      if (their.warnings.some((warning) => warning.startsWith("unknown field"))) continue;
       results.push({
         group,
         name: nameOf(each),

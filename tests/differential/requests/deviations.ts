@@ -1,4 +1,4 @@
-import type { KnownDifference } from "../versions.ts";
+import type { KnownDifference } from "../known_difference.ts";
 
 /** The known differences of the suite `requests`, in the order of docs/differences.md. */
 export const requestDeviations: readonly KnownDifference[] = [

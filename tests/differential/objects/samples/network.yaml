@@ -10,7 +10,7 @@ spec:
   selector: {app: web}
   externalIPs: [192.0.2.1]
   internalTrafficPolicy: Local
-  trafficDistribution: PreferSameNode
+  trafficDistribution: PreferClose
   publishNotReadyAddresses: true
   sessionAffinity: ClientIP
   sessionAffinityConfig: {clientIP: {timeoutSeconds: 60}}
@@ -114,3 +114,8 @@ metadata: {name: objects-range}
 spec: {cidrs: ["2001:db8:1::/112"]}
 status:
   conditions: [{type: Ready, status: "False", reason: Terminating, message: "", lastTransitionTime: 2020-01-01T00:00:00Z}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: same-node}
+spec: {clusterIP: 10.96.0.29, ports: [{port: 80}], trafficDistribution: PreferSameNode}

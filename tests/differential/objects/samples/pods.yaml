@@ -36,7 +36,16 @@ spec:
     - {name: E, valueFrom: {resourceFieldRef: {resource: requests.memory}}}
     - {name: F, valueFrom: {configMapKeyRef: {name: config, key: k, optional: false}}}
     - {name: G, valueFrom: {secretKeyRef: {name: secret, key: k}}}
-    - {name: H, valueFrom: {fileKeyRef: {volumeName: files, path: env.txt, key: K}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: env-file}
+spec:
+  volumes: [{name: files, emptyDir: {}}]
+  containers:
+  - name: web
+    image: web
+    env: [{name: H, valueFrom: {fileKeyRef: {volumeName: files, path: env.txt, key: K}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -93,6 +102,15 @@ spec:
   initContainers:
   - {name: setup, image: "setup:1"}
   - {name: sidecar, image: "sidecar:1", restartPolicy: Always, readinessProbe: {exec: {command: [ready]}}}
+  containers:
+  - name: job
+    image: job:1
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: restart-rules}
+spec:
+  restartPolicy: Never
   containers:
   - name: job
     image: job:1

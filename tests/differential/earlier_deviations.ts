@@ -1,0 +1,119 @@
+import type { KnownDifference } from "./known_difference.ts";
+
+/** Replaces each value that an error shows, whether it is JSON or in Go's syntax. */
+function withoutValues(text: string): string {
+  const token = /"(?:[^"\\]|\\.)*"|[^]/y;
+  const head = /(Invalid|Unsupported|Duplicate) value: |Not found: /g;
+  let result = "";
+  for (let at = 0; at < text.length;) {
+    head.lastIndex = at;
+    if (!head.test(text)) return result + text.slice(at);
+    const start = head.lastIndex;
+    let depth = 0;
+    for (token.lastIndex = start; token.lastIndex < text.length;) {
+      if (depth === 0 && /^[:;] /.test(text.slice(token.lastIndex, token.lastIndex + 2))) break;
+      const next = token.exec(text)?.[0] ?? "";
+      depth += Number("{[(".includes(next)) - Number("}])".includes(next));
+    }
+    result += `${text.slice(at, start)}VALUE`;
+    at = token.lastIndex;
+  }
+  return result;
+}
+
+/** Where Sauropod keeps to later releases when it emulates an earlier one, in the order of docs/differences.md. */
+export const earlierDeviations: readonly KnownDifference[] = [
+  {
+    kubernetesVersion: "1.33",
+    categories: ["message"],
+    detail: /\n/,
+    normalize: (text) => text.replace(/\n(@@ |\s\s(&?core\.|\w+\{))[^]*?\n(?=; |$)/g, "\nDIFF"),
+    reason: "The diff of an immutable spec is a unified diff of JSON, not go-cmp's.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    categories: ["message"],
+    detail: /value: |Not found: /,
+    normalize: withoutValues,
+    reason: "A value in a message is printed as JSON, not in Go's syntax.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    categories: ["zeros", "managedFields"],
+    detail:
+      /creationTimestamp: (null|\{\}) <there \| here> absent|f:metadata\.\.: \{\} <there|f:metadata: \{("\.":\{\},)?"f:creationTimestamp":\{\}\} <there|metadata: \{"creationTimestamp":null\} <there/,
+    reason: "A template's or review's metadata has no `creationTimestamp: null`.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    categories: ["message", "causes"],
+    detail:
+      /CEL identifier|uncountedTerminatedPods needs|\.(apiVersion|kind): Required value: must not|\.type: Required value: must not be empty|selectableFields may only|dnsConfig\.searches|set before startTime|mutually exclusive/,
+    reason: "A few rare errors have the wording or the field path of 1.34.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    cases: /^Pod: projected /,
+    categories: ["warnings"],
+    detail: /overlapping paths: (".*\)) with \1 <there/,
+    reason: "A projected file is not said to overlap with itself.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    cases: /^(writes: PUT configmaps\/absent.*"uid"|custom resources: apply spec\.parts\[0\]\.name removed)/,
+    categories: ["code"],
+    detail: /^(409 .* here> 404|500 .* here> 422)/,
+    reason: "A PUT of an absent object with a uid is 404, and an applied item without its key is 422.",
+  },
+  {
+    kubernetesVersion: "1.33",
+    cases: /^lists: .*resourceVersion=0&limit=1&continue=/,
+    categories: ["object"],
+    detail: /^(items|metadata\.(continue|remainingItemCount))/,
+    reason: "A continued list with resourceVersion 0 ignores its limit.",
+  },
+  {
+    cases:
+      /^(ResourceClaim: \S+ status|Pod: \S+ status|Pod: .*(\.image|pod-resources)|PodTemplate|Deployment|ReplicaSet|HorizontalPod|CSIDriver|VolumeAttachment|PersistentVolume)/,
+    categories: ["managedFields"],
+    detail:
+      /shareID|extendedResourceClaimStatus|allocationTimestamp|f:devices\.k:|observedGeneration|f:image|f:resources|f:resourceClaimStatuses|allocatedResourcesStatus|terminatingReplicas|AttributesClass|modifyVolumeStatus|f:tolerance|f:errorCode|f:nodeAllocatableUpdate/,
+    reason: "managedFields name other parts of a field that a gate drops.",
+  },
+  {
+    categories: ["warnings"],
+    cases: /^\w+: \S+ status /,
+    detail: /^status\.\S+ non-standard IP address .* here> nothing$/,
+    reason: "A non-standard IP address in a status gets no warning.",
+  },
+  {
+    cases: /^rule values: .*(\.sort\(|\.reverse\(|semver\()/,
+    categories: ["causes", "message"],
+    detail: /\.default: .*rule compile error/,
+    reason: "A function of the next release in a rule is also reported at the schema's default.",
+  },
+  {
+    cases: /^deletes: /,
+    categories: ["message"],
+    detail: /^message: .*(cannot unmarshal|no kind|json parse error)/,
+    reason: "DeleteOptions that cannot be decoded get the same code, in other words.",
+  },
+  {
+    cases: /^ResourceSlice:/,
+    categories: ["zeros", "managedFields"],
+    detail: /^spec\.devices: null|f:spec\.f:devices: \{\}/,
+    reason: "A ResourceSlice without devices has no `devices: null`.",
+  },
+  {
+    cases: /^ResourceSlice:/,
+    categories: ["causes"],
+    detail: /must reference a counterSet|total number of shared counters/,
+    reason: "With the alpha gate DRAPartitionableDevices, counters are checked by the rules of 1.35.",
+  },
+  {
+    cases: /^ServiceCIDR:/,
+    categories: ["object", "managedFields", "zeros"],
+    detail: /status/,
+    reason: "Only /status writes a ServiceCIDR's status.",
+  },
+];
