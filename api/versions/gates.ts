@@ -3,8 +3,8 @@
  * `deprecated` or `removed`), `on` if that is the default, and `locked` if it cannot be switched. A removed gate keeps
  * its last default. A history starts with the step that holds in 1.33, and follows the latest known patch release.
  *
- * The sources are pkg/features/kube_features.go and client-go's features/known_features.go at each release's code
- * freeze. tests/long/feature_gates_test.ts compares 1.33 and 1.34 with the real kube-apiservers.
+ * The sources are the `kube_features.go` files of Kubernetes and component-base, and client-go's `known_features.go`,
+ * at each release's code freeze. tests/long/feature_gates_test.ts compares 1.33 and 1.34 with the real programs.
  */
 export const gateHistories = {
   APIResponseCompression: "1.16 beta on",
@@ -49,6 +49,7 @@ export const gateHistories = {
   ClusterTrustBundle: "1.33 beta, 1.37 ga on",
   ClusterTrustBundleProjection: "1.33 beta, 1.37 ga on",
   ComponentFlagz: "1.32 alpha, 1.36 beta on",
+  ComponentSLIs: "1.32 ga on locked, 1.35 removed",
   ComponentStatusz: "1.32 alpha, 1.36 beta on",
   CompositePodGroup: "1.37 alpha",
   ConcurrentWatchObjectDecode: "1.31 beta, 1.37 beta on",
@@ -179,6 +180,7 @@ export const gateHistories = {
   MutatingAdmissionPolicy: "1.32 alpha, 1.34 beta, 1.36 ga on",
   NFTablesNetlink: "1.37 beta on",
   NFTablesProxyMode: "1.33 ga on locked",
+  NativeHistograms: "1.36 alpha, 1.37 beta on",
   NodeControllerLeaseCircuitBreaker: "1.37 beta on",
   NodeDeclaredFeatures: "1.35 alpha, 1.36 beta on, 1.37 ga on locked",
   NodeInclusionPolicyInPodTopologySpread: "1.33 ga on locked",
