@@ -2,7 +2,7 @@ import { ipText, parseIp } from "../base/ip.ts";
 import type { IPAddress } from "./gen/types.ts";
 import { asRecord, asStrings, getPath, text } from "./json_value.ts";
 import type { KubeObject } from "./meta.ts";
-import { isIpv6, standardIpText } from "./rules/ip_fields.ts";
+import { isIpv6, standardIpText } from "./lenient_ip.ts";
 
 const managedBy = "ipaddress.kubernetes.io/managed-by";
 const allocator = "ipallocator.k8s.io";

@@ -6,11 +6,12 @@ import { validateLabelSelector } from "../labels.ts";
 import { networkPolicies } from "../resources.ts";
 import { validateEach, validateOptionalOneOf, validatePortNumberOrName, validateRequired } from "../rules/common.ts";
 import { ensureSpec } from "../rules/generic.ts";
-import { cidrWarnings, parseLenientCidr, validateCidrField } from "../rules/ip_fields.ts";
+import { cidrWarnings, validateCidrField } from "../rules/ip_fields.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 import type { Features } from "../versions/mod.ts";
+import { parseLenientCidr } from "../lenient_ip.ts";
 
 export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
   example: { spec: { podSelector: {} } },

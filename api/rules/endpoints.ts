@@ -16,8 +16,9 @@ import {
   validateQualifiedName,
   validateRequired,
 } from "./common.ts";
-import { isIpv6, validateIpField, validateNonSpecialIp } from "./ip_fields.ts";
+import { validateIpField, validateNonSpecialIp } from "./ip_fields.ts";
 import type { RuleContext } from "./types.ts";
+import { isIpv6 } from "../lenient_ip.ts";
 
 const protocols = ["SCTP", "TCP", "UDP"];
 

@@ -1,25 +1,9 @@
 /** Validates IP address and CIDR fields. The strict rules of KEP-4858 apply to older fields only with their gate. */
-import { cidrText, clearHostBits, ipText, type IpValue, isInAnyCidr, parseCidr, parseIp } from "../../base/ip.ts";
+import { cidrText, clearHostBits, ipText, isInAnyCidr, parseCidr } from "../../base/ip.ts";
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
 import type { Features } from "../versions/mod.ts";
-
-/** Parses an address leniently, as Go does, and flags leading zeros and IPv4-mapped IPv6, which strict rules reject. */
-function readIp(text: string): { ip: IpValue; flaw?: "zeros" | "mapped" } | undefined {
-  const dotted = /^(.*:)?(\d{1,9}(?:\.\d{1,9}){3})$/.exec(text);
-  if (dotted === null) return classify(parseIp(text), false);
-  const [, head, tail = ""] = dotted;
-  const v4 = parseIp(tail.split(".").map(Number).join("."));
-  if (v4 === undefined) return undefined;
-  const groups = `${(v4.bits >> 16n).toString(16)}:${(v4.bits & 0xffffn).toString(16)}`;
-  return classify(head === undefined ? v4 : parseIp(head + groups), ipText(v4) !== tail);
-}
-
-function classify(ip: IpValue | undefined, hasZeros: boolean): ReturnType<typeof readIp> {
-  if (ip === undefined) return undefined;
-  if (hasZeros) return { ip, flaw: "zeros" };
-  return ip.width === 128 && ip.bits >> 32n === 0xffffn ? { ip, flaw: "mapped" } : { ip };
-}
+import { isIpv6, parseLenientCidr, readCidr, readIp, unmapped } from "../lenient_ip.ts";
 
 export function ipProblems(text: string): string[] {
   const parsedIp = readIp(text);
@@ -31,22 +15,6 @@ export function ipProblems(text: string): string[] {
 export function validateIpField(text: string, path: string, features: Features): FieldError[] {
   if (!features.has("StrictIPCIDRValidation") && readIp(text) !== undefined) return [];
   return ipProblems(text).map((problem) => invalid(path, text, problem));
-}
-
-/** Parses a CIDR as leniently as {@linkcode readIp} parses an address. */
-function readCidr(text: string): { ip: IpValue; flaw?: "zeros" | "mapped"; prefix: number } | undefined {
-  const [, address = "", bits = ""] = /^(.*)\/(\d{1,9})$/.exec(text) ?? [];
-  const read = readIp(address);
-  if (read === undefined || Number(bits) > read.ip.width) return undefined;
-  return { ...read, ...(/^0\d/.test(bits) ? { flaw: "zeros" } : {}), prefix: Number(bits) };
-}
-
-/** Parses a CIDR as Go does, which allows leading zeros and reads an IPv4-mapped range as IPv4. */
-export function parseLenientCidr(text: string): ReturnType<typeof parseCidr> {
-  const read = readCidr(text);
-  if (read === undefined) return undefined;
-  const address = unmapped(read.ip);
-  return { address, prefix: Math.max(0, read.prefix - read.ip.width + address.width) };
 }
 
 export function validateCidrField(text: string, path: string, features: Features): FieldError[] {
@@ -102,22 +70,6 @@ export function validateNonSpecialIp(text: string, path: string, allowLoopback: 
 
 export function hasDuplicateIpFamily(texts: readonly string[]): boolean {
   return new Set(texts.map(isIpv6)).size < texts.length;
-}
-
-/** Returns whether an address or CIDR is IPv6. As in Go, an IPv4-mapped address is IPv4. */
-export function isIpv6(text: string): boolean {
-  return text.includes(":") && (readIp(text) ?? readCidr(text))?.flaw !== "mapped";
-}
-
-/** Returns the canonical spelling of an address that only the lenient rules accept, and any other text unchanged. */
-export function standardIpText(text: string): string {
-  // This runs for every Service that a proxy reads, and nearly all addresses are standard.
-  const read = /(^|\.)0\d|:/.test(text) ? readIp(text) : undefined;
-  return read?.flaw === undefined ? text : ipText(unmapped(read.ip));
-}
-
-function unmapped(ip: IpValue): IpValue {
-  return ip.width === 128 && ip.bits >> 32n === 0xffffn ? { width: 32, bits: ip.bits & 0xffffffffn } : ip;
 }
 
 const willBeInvalid = "will be considered invalid in a future Kubernetes release: use";
