@@ -53,6 +53,11 @@ export class Checks {
       assert.match(output, /Runtime container: pods run any image/);
       assert.doesNotMatch(output, /limits|log out|one user|TCP alone/);
     });
+    await this.webPod();
+  }
+
+  /** Starts the pod `web` and its Service. Its page /cgi-bin/who shows the client's address. */
+  async webPod(): Promise<void> {
     await this.step("a pod of an image", async () => {
       const server = "mkdir -p /www/cgi-bin; cd /www; printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/who; " +
         "chmod +x cgi-bin/who; exec httpd -f -p 0.0.0.0:80";
@@ -76,6 +81,22 @@ export class Checks {
         assert.match(await this.run("kubectl exec client -- sh -c 'nc web 81 -e true 2>&1 || true'"), /refused/);
       },
     );
+  }
+
+  /** The cluster must have two workers, and the pod `web`. */
+  async podToPod(): Promise<void> {
+    await this.step("a pod of the other node reaches a pod by its address, and its Service by name", async () => {
+      const { spec, ...rest } = pod("neighbour", "exec sleep 100000");
+      const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { name: "web" } } };
+      const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+      await this.apply({ ...rest, spec: { ...spec, affinity } });
+      await this.run("kubectl wait pod/neighbour --for=condition=Ready --timeout=900s");
+      const [own, web] = (await this.run("kubectl get pod neighbour web -o jsonpath={.items[*].status.podIP}")).split(
+        " ",
+      );
+      const requests = [web, "web"].map((host) => `timeout 30 wget -qO- http://${host}/cgi-bin/who`).join(" && ");
+      assert.equal(await this.run(`kubectl exec neighbour -- sh -c '${requests}'`), `${own}\n${own}`);
+    });
   }
 
   async memoryLimit(): Promise<void> {
@@ -175,11 +196,13 @@ export class Checks {
     await this.#guest.until(this.#user, "kubectl exec web -- wget -qO- http://web/cgi-bin/who");
   }
 
-  async down(command = "sauropod down"): Promise<void> {
+  /** @param rules what {@linkcode listRules} printed before the cluster was created */
+  async down(command = "sauropod down", rules = ""): Promise<void> {
     await this.step("down leaves nothing", async () => {
       await this.run(command);
       // systemd collects an empty scope a moment later.
       await this.#guest.until("root", `! { ${leftovers}; } 2>/dev/null | grep .`, 120_000);
+      assert.equal(await this.#guest.run("root", listRules), rules);
     });
   }
 
@@ -190,7 +213,10 @@ export class Checks {
   }
 }
 
-/** Prints every process, cgroup, unit, mount, link, route, table and file that a cluster has left. Images may stay. */
+/** Prints all firewall rules, those of iptables too, without their counters. */
+export const listRules = "nft --stateless list ruleset";
+
+/** Prints every process, cgroup, unit, mount, link, route and file that a cluster has left. Images may stay. */
 const leftovers = [
   "set +e",
   `pgrep -a '${clusterProcesses}'`,
@@ -199,7 +225,6 @@ const leftovers = [
   "grep sauropod /proc/mounts",
   "ip -o link | grep sp-",
   "ip route show table all | grep -E '\\b10\\.[1-9]'",
-  "nft list tables",
   `ls -d /root/.sauropod/*/ /home/${ordinary.name}/.sauropod/*/ /root/.kube/config /home/${ordinary.name}/.kube/config`,
 ].join("; ");
 

@@ -3,7 +3,7 @@ import { pickPort } from "../../cluster/host/network/slices.ts";
 import type { BaseImage } from "./base_image.ts";
 import { attempt, exists, type Output, succeeded } from "./commands.ts";
 
-export const qemu = "qemu-system-x86_64";
+export const qemuFor = { amd64: "qemu-system-x86_64", arm64: "qemu-system-aarch64" } as const;
 export type Accelerator = "kvm" | "tcg";
 
 const kvmBootMs = 10_000;
@@ -12,9 +12,9 @@ const commandMs = 1_800_000;
 const pollMs = 5_000;
 
 /** /dev/kvm may open and still not run this kernel, as in some nested virtual machines: boot it until it misses its root. */
-export async function chooseAccelerator({ kernel }: BaseImage): Promise<Accelerator> {
-  if (Deno.build.arch !== "x86_64" || !await exists("/dev/kvm")) return "tcg";
-  const machine = [qemu, "-accel", "kvm", "-cpu", "max", "-m", "512M", "-display", "none", "-nic", "none"];
+export async function chooseAccelerator({ architecture, kernel }: BaseImage): Promise<Accelerator> {
+  if (architecture !== "amd64" || !await exists("/dev/kvm")) return "tcg";
+  const machine = [qemuFor.amd64, "-accel", "kvm", "-cpu", "max", "-m", "512M", "-display", "none", "-nic", "none"];
   const boot = ["-no-reboot", "-serial", "stdio", "-kernel", kernel, "-append", "console=ttyS0 panic=-1"];
   const { stdout } = await attempt([...machine, ...boot], { signal: AbortSignal.timeout(kvmBootMs) });
   return stdout.includes("Unable to mount root fs") ? "kvm" : "tcg";
@@ -38,11 +38,14 @@ export class Guest implements AsyncDisposable {
     const { base, payload, accelerator, directory } = options;
     const drive = (file: string) => ["-drive", `file=${file},format=raw,if=virtio,snapshot=on,cache=unsafe`];
     // A newer model would invite AVX and bytewise string instructions, which are slow to emulate.
-    const cpu = accelerator === "kvm" ? "max" : "Nehalem";
+    const amd64 = { machine: "pc", cpu: accelerator === "kvm" ? "max" : "Nehalem", tty: "ttyS0" };
+    const { machine, cpu, tty } = base.architecture === "amd64"
+      ? amd64
+      : { machine: "virt", cpu: "cortex-a72", tty: "ttyAMA0" };
     // The last three spare the emulator work.
-    const kernelOptions = "root=/dev/vda rw console=ttyS0 quiet cryptomgr.notests mitigations=off init_on_alloc=0";
+    const kernelOptions = `root=/dev/vda rw console=${tty} quiet cryptomgr.notests mitigations=off init_on_alloc=0`;
     const args = [
-      ...["-accel", accelerator, "-cpu", cpu, "-m", "4G", "-device", "virtio-rng-pci"],
+      ...["-machine", machine, "-accel", accelerator, "-cpu", cpu, "-m", "4G", "-device", "virtio-rng-pci"],
       // Emulated, its clock advances by its instructions: however slow or busy the host is, no time-out in it trips.
       ...accelerator === "kvm" ? ["-smp", "2"] : ["-icount", "shift=0,sleep=on", "-rtc", "clock=vm"],
       ...["-kernel", base.kernel, "-initrd", base.initrd, "-append", kernelOptions],
@@ -51,7 +54,8 @@ export class Guest implements AsyncDisposable {
       ...["-display", "none", "-serial", `file:${directory}/console.log`],
     ];
     this.#options = options;
-    this.#process = new Deno.Command(qemu, { args, stdin: "null", env: { TMPDIR: directory } }).spawn();
+    this.#process = new Deno.Command(qemuFor[base.architecture], { args, stdin: "null", env: { TMPDIR: directory } })
+      .spawn();
     void this.#process.status.then(() => this.#hasEnded = true);
   }
 
@@ -88,7 +92,8 @@ export class Guest implements AsyncDisposable {
 
   /** Resolves when ordinary users may log in. */
   async booted(): Promise<void> {
-    await this.until("root", "systemctl is-active systemd-user-sessions systemd-logind", commandMs);
+    const hasSystemd = this.#options.base.architecture === "amd64";
+    await this.until("root", hasSystemd ? "systemctl is-active systemd-user-sessions systemd-logind" : "true");
   }
 
   async reboot(): Promise<void> {

@@ -1,7 +1,7 @@
 /** The guest's /opt: this working tree as it is now, Deno with its cache, kubectl and an image. The guest downloads nothing. */
 import { findOnPath } from "../../cluster/system/find_program.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { user } from "./base_image.ts";
+import { type BaseImage, user } from "./base_image.ts";
 import { exists, run } from "./commands.ts";
 
 export const image = { name: "box:1", archive: "/opt/box.tar" } as const;
@@ -45,7 +45,7 @@ chown -R ${user.uid}:${user.uid} /opt/sauropod /opt/deno-cache/${user.uid}
 `;
 
 /** @return the disk image, in `directory` */
-export async function makePayload(directory: string): Promise<string> {
+export async function makePayload(directory: string, architecture: BaseImage["architecture"]): Promise<string> {
   const staging = `${directory}/payload`;
   for (const name of ["bin", "deno", "sauropod", "deno-cache/0"]) {
     await Deno.mkdir(`${staging}/${name}`, { recursive: true });
@@ -70,8 +70,15 @@ export async function makePayload(directory: string): Promise<string> {
     'FROM scratch\nCOPY root/ /\nCMD ["sleep", "1000000"]\n',
   );
   await run(["unshare", "--mount", "sh", "-ec", prepareScript, "sh", staging]);
-  const disk = `${directory}/payload.img`;
+  if (architecture === "arm64") await installArm64Deno(`${staging}/deno`);
+  const disk = `${directory}/payload-${architecture}.img`;
   await run(["mke2fs", "-q", "-t", "ext4", "-d", staging, disk, "6G"]);
   await Deno.remove(staging, { recursive: true });
   return disk;
+}
+
+/** Replaces the Deno in `directory` by the same version's build for arm64, which Deno's makers publish on npm. */
+async function installArm64Deno(directory: string): Promise<void> {
+  const script = 'tar -xzf "$(npm pack --silent "$1")" --strip-components=1 package/deno; chmod 755 deno; rm *.tgz';
+  await run(["sh", "-ec", script, "sh", `@deno/linux-arm64-glibc@${Deno.version.deno}`], { cwd: directory });
 }

@@ -4,6 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { user } from "./base_image.ts";
 import { Checks, clusterProcesses, pod, up, wait } from "./checks.ts";
 import { step } from "./commands.ts";
+import { docker, firewalld, ufw } from "./firewalls.ts";
 import type { Guest } from "./guest.ts";
 import { image, kernelTests } from "./payload.ts";
 
@@ -13,6 +14,10 @@ export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>
   fix,
   cri,
   federation,
+  docker,
+  ufw,
+  firewalld,
+  arm64,
 };
 
 async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
@@ -103,7 +108,7 @@ async function fix(guest: Guest): Promise<void> {
   await checks.step("sudo doctor --fix asks first", async () => {
     assert.match(await checks.run("! echo n | sudo sauropod doctor --fix"), /sysctl\.d[^]*subuid[^]*enable-linger/);
     assert.equal(await checks.run("cat /etc/subuid"), "somebody:100000:65536");
-    await checks.run("echo y | sudo sauropod doctor --fix");
+    await checks.run("echo y | sudo sauropod doctor --fix --low-ports");
     assert.equal(await checks.run("cat /etc/subuid"), `somebody:100000:65536\n${user.name}:165536:65536`);
   });
   await step("reboot", () => guest.reboot());
@@ -111,6 +116,7 @@ async function fix(guest: Guest): Promise<void> {
     assert.match(await checks.run("sauropod doctor --fix 2>&1"), /Nothing to change/);
   });
   await checks.firstUse();
+  await checks.step("an ordinary user maps ports 80 and 443", () => checks.run("sauropod port add 80:30080 443:30443"));
   await checks.survivesLogout(); // although logind now kills what a login has started
   await checks.down();
 }
@@ -186,6 +192,29 @@ async function federation(guest: Guest): Promise<void> {
     },
   );
   await checks.down("sauropod federation down");
+}
+
+async function arm64(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, "root");
+  await checks.step("image build, with RUN", async () => {
+    const lines = [
+      "FROM scratch",
+      "COPY busybox /bin/",
+      'RUN ["/bin/busybox", "--install", "-s", "/bin"]',
+      "RUN mkdir -m 1777 /tmp",
+    ];
+    await checks.run(`mkdir image; cp /usr/bin/busybox image/; echo '${lines.join("\n")}' >image/Dockerfile`);
+    await checks.run(`sauropod image build image -t ${image.name}`);
+  });
+  await checks.step("up, and the node describes the machine", async () => {
+    assert.match(await checks.run(`${up} 2>&1`), /Runtime container: pods run any image/);
+    assert.match(await checks.run("kubectl get nodes -o yaml"), /hugepages-64Ki:[^]*architecture: arm64/);
+  });
+  await checks.webPod();
+  await checks.serviceByName();
+  await checks.memoryLimit();
+  await checks.isolation();
+  await checks.down();
 }
 
 function policyFor(name: string, member: string, objects: readonly KubeObject[]): object {
