@@ -10,6 +10,7 @@ import { envtestModeEnvVar, envtestModes, envtestVersionEnvVar } from "../model/
 import { startTestServer } from "../compat/envtest/server.ts";
 import { runStandIn, type StandInArgs } from "../compat/envtest/stand_in.ts";
 import type { ChildMessage } from "../npm/child_cluster.ts";
+import { resolveVersionSettings } from "../options/version_settings.ts";
 
 async function start({ program, args, report, ...given }: StandInArgs): Promise<Component | void> {
   const mode = envtestModes.find((each) => each === given.mode);
@@ -18,7 +19,9 @@ async function start({ program, args, report, ...given }: StandInArgs): Promise<
   releaseStartupMemory(platform.timers);
   const version = Deno.env.get(envtestVersionEnvVar) || undefined;
   if (program !== "standalone") return await startKubeApiServer(args, { mode, version, warn: report }, platform);
-  const features = featuresOf(JSON.parse(args[0] ?? "{}")); // `startEnvtest` has checked these settings.
+  const send = (message: ChildMessage) => console.log(JSON.stringify(message));
+  const request = { kubernetesVersion: version, ...JSON.parse(args[0] ?? "{}") };
+  const features = featuresOf(resolveVersionSettings(request, (line) => send({ progress: { kind: "log", line } })));
   const keys = await (await import("../compat/envtest/standalone.ts")).createTestKeys("admin");
   const server = await startTestServer({ ...keys, mode, features, host: "127.0.0.1", port: 0 }, platform);
   await server.ready;
@@ -26,7 +29,7 @@ async function start({ program, args, report, ...given }: StandInArgs): Promise<
   addEventListener("unload", () => Deno.removeSync(kubeconfig));
   Deno.writeTextFileSync(kubeconfig, keys.kubeconfig(server.url));
   Deno.stdin.readable.pipeTo(new WritableStream()).finally(() => Deno.exit(0));
-  console.log(JSON.stringify({ ready: { name: "envtest", kubeconfig } } satisfies ChildMessage));
+  send({ ready: { name: "envtest", kubeconfig } });
 }
 
 if (import.meta.main) await runStandIn(start);

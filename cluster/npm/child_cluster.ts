@@ -6,8 +6,7 @@ import { createInterface } from "node:readline";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import { createNodePlatform } from "../../platform/node/mod.ts";
 import { isCompiled, packagedEnvtestBundle, programFile } from "../../platform/program/mod.ts";
-import { engineFlags, type EnvtestMode, envtestVersionEnvVar } from "../model/mod.ts";
-import { resolveVersionSettings } from "../options/mod.ts";
+import { engineFlags, type EnvtestMode } from "../model/mod.ts";
 import type { ClusterOptions, LiveCluster, Progress } from "../operations/lifecycle/mod.ts";
 import { findDeno } from "./find_deno.ts";
 
@@ -28,11 +27,10 @@ export interface EnvtestOptions {
 const errorLengthMax = 8_000;
 
 /** Starts an apiserver with an in-memory store in a child process. */
-export async function startEnvtest({ mode = "api", ...options }: EnvtestOptions = {}): Promise<LiveCluster> {
-  const kubernetesVersion = options.kubernetesVersion ?? (process.env[envtestVersionEnvVar] || undefined);
-  const settings = resolveVersionSettings({ ...options, kubernetesVersion }, console.warn);
+export function startEnvtest({ mode = "api", ...options }: EnvtestOptions = {}): Promise<LiveCluster> {
   const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";
-  return await startChild(entry, ["standalone", String(process.pid), mode, "", JSON.stringify(settings)]);
+  const args = ["standalone", String(process.pid), mode, "", JSON.stringify(options)];
+  return startChild(entry, args, (progress) => progress.kind === "log" && console.warn(progress.line));
 }
 
 export function startClusterInChild({ onProgress, ...options }: ClusterOptions = {}): Promise<LiveCluster> {
