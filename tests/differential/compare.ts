@@ -73,7 +73,7 @@ function compareSets(category: Category, theirs: readonly string[], ours: readon
   return [{ category, detail: both(missing.join("; ") || "nothing", extra.join("; ") || "nothing") }];
 }
 
-/** Replaces what differs between any two runs: UIDs, the present time, allocated addresses and generated names. */
+/** Replaces what differs between any two runs: UIDs, the present time, allocated addresses, generated names and Go pointers. */
 export function mask(text: string): string {
   return text
     .replace(/[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}/g, "UID")
@@ -84,6 +84,7 @@ export function mask(text: string): string {
     .replace(/\b10\.96\.(0\.0\b|[1-9]\d*\.\d+)/g, "CLUSTER-IP")
     .replace(/\bfd00:96::[0-9a-f]{3,4}\b/g, "CLUSTER-IPV6")
     .replace(/:3[0-2]\d{3}\//g, ":NODE-PORT/")
+    .replace(/\(0x[0-9a-f]{8,}\)/g, "(POINTER)")
     .replace(/selfType\d+/g, "selfType")
     .replace(/X509SHA256=[0-9a-f]{64}/g, "FINGERPRINT")
     .replace(/(kube-api-access-|generated-)[a-z0-9]{5}/g, "$1RANDOM");
@@ -119,10 +120,16 @@ function isAssigned(path: string, value: unknown): boolean {
 
 /** Entries are sorted by time, which is not the same on both sides. */
 function byManager(entries: readonly unknown[]): Record<string, unknown> {
-  return Object.fromEntries(entries.map((entry) => {
-    const { manager, operation, subresource = "" } = asRecord(entry);
-    return [`${manager}/${operation}/${subresource}`, entry];
-  }));
+  const groups = Map.groupBy(
+    entries.map(asRecord),
+    ({ manager, operation, subresource = "" }) => `${manager}/${operation}/${subresource}`,
+  );
+  // A manager has an entry for each API version in which it has updated the object.
+  return Object.fromEntries(
+    [...groups].flatMap(([key, group]) =>
+      group.map((entry) => [group.length === 1 ? key : `${entry["apiVersion"]}/${key}`, entry])
+    ),
+  );
 }
 
 function valueCategory(path: string, theirs: unknown, ours: unknown): Category {
