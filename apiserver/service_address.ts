@@ -1,4 +1,5 @@
 import type { EndpointSlice, Service } from "../api/gen/types.ts";
+import { standardIpText } from "../api/lenient_ip.ts";
 import { endpointSlices, services } from "../api/resources.ts";
 import { isInAnyCidr, parseIp } from "../base/ip.ts";
 import type { Random } from "../platform/mod.ts";
@@ -39,7 +40,8 @@ export function pickServiceEndpoint(
     if (target === undefined) continue;
     for (const endpoint of endpoints ?? []) {
       if (endpoint.conditions?.ready === false) continue;
-      for (const hostname of endpoint.addresses) {
+      // A URL parser would read a number with a leading zero as octal, unlike the validation.
+      for (const hostname of endpoint.addresses.map(standardIpText)) {
         if (!isSimulated(lookup, hostname)) candidates.push({ hostname, port: target });
       }
     }

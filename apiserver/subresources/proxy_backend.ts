@@ -1,10 +1,11 @@
+import { standardIpText } from "../../api/lenient_ip.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { endpointSlices, nodes, pods, services } from "../../api/resources.ts";
 import { ApiError, badRequest, failure, notFound } from "../../api/status.ts";
 import { urlHost } from "../../base/ip.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import type { ServerDeps } from "../config.ts";
-import { asRecord, getPath, items, text } from "../../api/json_value.ts";
+import { asRecord, asStrings, getPath, items, text } from "../../api/json_value.ts";
 import { isSimulated, type ServiceLookup } from "../service_address.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
@@ -73,7 +74,7 @@ function numberOf(port: string): number {
 async function podAddress(registry: ServiceLookup, namespace: string, { name, port }: Target): Promise<string> {
   const { object: pod } = await readCurrent(registry, keyOf(registry.strategy(pods), namespace, name));
   if (pod === null) throw notFound(pods, name);
-  const ip = text(getPath(pod, "status", "podIP"));
+  const ip = standardIpText(text(getPath(pod, "status", "podIP")));
   if (ip === "") throw badRequest(`address not allowed`);
   if (isSimulated(registry, ip)) throw unavailable(`pod "${name}" is simulated: nothing answers at its address`);
   const number = port === "" ? firstPort(pod) : numberOf(port);
@@ -116,8 +117,7 @@ function readyAddresses(registry: ServiceLookup, slice: unknown, portName: strin
   if (typeof port !== "number") return [];
   return items(getPath(slice, "endpoints")).flatMap((endpoint) => {
     if (getPath(endpoint, "conditions", "ready") === false) return [];
-    return items(getPath(endpoint, "addresses")).filter((it) => !isSimulated(registry, text(it))).map((it) =>
-      text(it).includes(":") ? `[${it}]:${port}` : `${it}:${port}`
-    );
+    return asStrings(getPath(endpoint, "addresses")).map(standardIpText).filter((ip) => !isSimulated(registry, ip))
+      .map((ip) => `${urlHost(ip)}:${port}`);
   });
 }

@@ -1,15 +1,21 @@
 import assert from "node:assert/strict";
+import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import { start, until } from "../testing.ts";
 
 /** Uses every way by which the server reaches a pod at `ip`. Nothing is sent: returns the ways that asked to dial. */
-async function dialsTo(ip: string): Promise<string[]> {
+async function dialsTo(ip: string, settings: VersionSettings = {}, hosts = new Set<string>()): Promise<string[]> {
   const dialled = new Set<string>();
   function note(url: string): Promise<never> {
+    hosts.add(new URL(url).hostname);
     dialled.add(new URL(url).pathname.split("/")[1] ?? "");
     return Promise.reject(new Error("this test has no network"));
   }
   await using server = await start({
-    config: { simulatedCidr: "100.64.0.0/10", frontProxy: { ca: "", cert: "", key: "", clientCa: "" } },
+    config: {
+      features: featuresOf(settings),
+      simulatedCidr: "100.64.0.0/10",
+      frontProxy: { ca: "", cert: "", key: "", clientCa: "" },
+    },
     postHttps: ({ url }) => note(url),
     callHttps: ({ url }) => note(url),
     backends: { fetch: note, webSocket: note, close() {} },
@@ -76,4 +82,12 @@ async function dialsTo(ip: string): Promise<string[]> {
 Deno.test("a simulated pod is never dialled: not as webhook, converter or extension server, nor by a proxy path", async () => {
   assert.deepEqual(await dialsTo("127.9.0.1"), ["admit", "apis", "convert", "pod", "service"]);
   assert.deepEqual(await dialsTo("100.64.0.1"), []);
+});
+
+Deno.test("an address with leading zeros is dialled as it was validated, in decimal", async () => {
+  const lenient = { kubernetesVersion: "1.35" } as const;
+  for (const ip of ["0100.64.0.1", "::ffff:100.64.0.1"]) assert.deepEqual(await dialsTo(ip, lenient), []);
+  const hosts = new Set<string>();
+  await dialsTo("127.9.0.010", lenient, hosts);
+  assert.deepEqual([...hosts].filter((host) => !host.endsWith(".svc")), ["127.9.0.10"]);
 });
