@@ -2,7 +2,7 @@ import { withInternalValues } from "../../api/internal_form.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { restoreOldField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
-import { invalid, notFound } from "../../api/status.ts";
+import { ApiError, invalid, notFound } from "../../api/status.ts";
 import { copyField } from "../../base/objects.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { clone, equalJson, getPath } from "../../api/json_value.ts";
@@ -144,7 +144,8 @@ async function prepare(
   if (!isMainResource) prepareSubresource(target, object, old);
   else if (strategy.info.subresources.includes("status")) restoreOldField(object, old, "status");
   if (target.applied !== true) {
-    const elsewhere = strategy.changesElsewhere && await strategy.changesElsewhere(old, object);
+    const elsewhere = strategy.changesElsewhere &&
+      await strategy.changesElsewhere(old, object).catch(ignoreFailedConversion);
     updateManagedFields(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old, elsewhere);
   }
   const write = admissionOf(target, object, old);
@@ -152,6 +153,11 @@ async function prepare(
   if (write.object !== null) target.face?.take(object, write.object);
   // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
   if (isMainResource) strategy.prepareForUpdate(object, old);
+}
+
+/** As upstream, an update does not fail because its owners cannot be tracked. Fields are then matched by name. */
+function ignoreFailedConversion(error: unknown): undefined {
+  if (!(error instanceof ApiError)) throw error;
 }
 
 function prepareSubresource(target: UpdateTarget, object: KubeObject, old: KubeObject): void {

@@ -222,3 +222,16 @@ Deno.test("an apply conflicts with a manager of another version, in which the fi
   assert.equal(forced.body.port, "2");
   assert.doesNotMatch(JSON.stringify(forced.body.metadata.managedFields), /f:hostPort/);
 });
+
+Deno.test("an update in the stored version succeeds while the webhook fails, even if another version has a manager", async () => {
+  await using server = await start({ postHttps });
+  let isBroken = false;
+  await using hook = await openHook((converted) => isBroken ? [] : converted);
+  await define(server, definition(hook, "v1"));
+  const metadata = { name: "a", finalizers: ["example.com/keep"] };
+  await server.post(v2, { apiVersion: "example.com/v2", kind: "Host", metadata, host: "left", port: "1" });
+  isBroken = true;
+  const { code, body } = await server.patch(`${v1}/a`, { metadata: { finalizers: null } });
+  assert.equal(code, 200, body.message);
+  assert.equal(body.metadata.finalizers, undefined);
+});
