@@ -39,10 +39,14 @@ export function isIpv6(text: string): boolean {
   return text.includes(":") && (readIp(text) ?? readCidr(text))?.flaw !== "mapped";
 }
 
+/** Returns false for IPv4 without leading zeros, which is the common case and needs no parsing. */
+export function mayBeNonStandard(text: string): boolean {
+  return /(^|\.)0\d|:/.test(text);
+}
+
 /** Returns the canonical spelling of an address that only the lenient rules accept, and any other text unchanged. */
 export function standardIpText(text: string): string {
-  // This runs for every Service that a proxy reads, and nearly all addresses are standard.
-  const read = /(^|\.)0\d|:/.test(text) ? readIp(text) : undefined;
+  const read = mayBeNonStandard(text) ? readIp(text) : undefined;
   return read?.flaw === undefined ? text : ipText(unmapped(read.ip));
 }
 

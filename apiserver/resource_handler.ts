@@ -189,7 +189,7 @@ async function handleGet(registry: ResourceDeps, exchange: Exchange, request: Re
 async function handleList(registry: ResourceDeps, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = negotiateResponse(exchange);
   const selection = selectionOf(strategy.cache.resource, request.query, registry.features);
-  const options = parseListOptions(request.query, false);
+  const options = parseListOptions(request.query, false, registry.features);
   const page = await list(registry, strategy.cache, namespaceOf(request), selection, options);
   return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
 }
@@ -305,7 +305,7 @@ async function handleDeleteAll(
   const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
     selection: selectionOf(strategy.cache.resource, request.query, registry.features),
-    listOptions: parseListOptions(request.query, false),
+    listOptions: parseListOptions(request.query, false, registry.features),
   }, options);
   return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
 }

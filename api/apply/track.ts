@@ -145,9 +145,9 @@ function withoutChangedFields(
   managers: readonly FieldManager[],
   changesFor: (manager: FieldManager) => Comparison,
 ): FieldManager[] {
-  return managers.map((it) => ({ ...it, fields: difference(it.fields, touchedFieldsOf(changesFor(it))) })).filter((
-    it,
-  ) => !isEmpty(it.fields));
+  return managers
+    .map((it) => ({ ...it, fields: difference(it.fields, touchedFieldsOf(changesFor(it))) }))
+    .filter(({ fields }) => !isEmpty(fields));
 }
 
 function isUnchanged(changes: Comparison): boolean {

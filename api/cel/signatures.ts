@@ -1,7 +1,7 @@
 /** The functions and operators that Kubernetes 1.36 lets a new expression use. @see apiserver pkg/cel/environment */
 import { formatNames } from "./functions/formats.ts";
 import { dyn, namedType, type Type } from "./types.ts";
-import type { Feature, Features } from "../versions/mod.ts";
+import { type Feature, type Features, featuresOf, kubernetesVersions } from "../versions/mod.ts";
 
 /** One signature of a function. `A` and `B` are type parameters, instantiated separately for each call. */
 export interface Overload {
@@ -183,6 +183,14 @@ const offeredBy: ReadonlyMap<string, Feature> = new Map(
     ["celHasSemver", "isSemver major minor patch semver"],
   ] as const).flatMap(([change, names]) => names.split(" ").map((name) => [name, change] as const)),
 );
+
+/** Returns the features with which upstream compiles a stored expression: it may use the next release's functions. */
+export function withStoredFunctions(features: Features): Features {
+  const changes = new Set(offeredBy.values());
+  if (changes.values().every((change) => features.has(change))) return features;
+  const next = featuresOf({ kubernetesVersion: kubernetesVersions[kubernetesVersions.indexOf(features.version) + 1] });
+  return { ...features, has: (feature) => (changes.has(feature) ? next : features).has(feature) };
+}
 
 /** Returns whether a new expression may use a function or macro. */
 export function isAvailable(name: string, features: Features): boolean {

@@ -13,6 +13,7 @@ import {
 import { validateImmutable } from "../rules/meta.ts";
 import { age, nameOf, textOrPlaceholder, truncatedList } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
+import { loadBalancerWarnings } from "../warnings/status.ts";
 import { defineKind } from "./kind.ts";
 
 export const ingress = defineKind<Ingress>(ingresses, {
@@ -22,6 +23,7 @@ export const ingress = defineKind<Ingress>(ingresses, {
       spec?.ingressClassName === undefined
       ? [`annotation "${ingressClassAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`]
       : [],
+  statusWarnings: loadBalancerWarnings,
   rules: {
     generationOf: ["spec"],
     prepareForCreate: (object) => void (object.status = { loadBalancer: {} }),

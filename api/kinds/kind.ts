@@ -33,6 +33,8 @@ export interface Kind {
   readonly unowned?: string;
   /** Returns warnings about values that are valid but probably mistakes. @param old null for a create */
   warnings(next: KubeObject, old: KubeObject | null, features: Features): readonly string[];
+  /** Returns the warnings for an update of `/status`. */
+  statusWarnings?(next: KubeObject): readonly string[];
   /** Where kube-apiserver keeps the objects in etcd: `/registry/pods/`. */
   readonly prefix: string;
   /** Set if the objects are stored as another kind. */
@@ -64,6 +66,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly unowned?: string;
   /** Returns warnings in upstream's wording. Shared ones are in `api/warnings/`. */
   readonly warnings?: (next: T, old: T | null, features: Features) => readonly string[];
+  readonly statusWarnings?: (next: T) => readonly string[];
   /** The key prefix below `/registry/`, if it differs from the resource name. */
   readonly storedUnder?: string;
   readonly storedAs?: AlternateVersion;
@@ -89,6 +92,7 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
       convertEarlier,
       printerOf,
       fieldsOf,
+      statusWarnings: definition.statusWarnings as Kind["statusWarnings"],
     }),
     // The codec has already validated both objects as `T`.
     warnings: warnings === undefined

@@ -7,12 +7,14 @@ import { type Cell, columns, type RowCondition } from "../table/columns.ts";
 import { formatAge, humanDuration } from "../table/duration.ts";
 import { template } from "./examples.ts";
 import { podWarnings } from "../warnings/pod.ts";
+import { podStatusWarnings } from "../warnings/status.ts";
 import { defineKind } from "./kind.ts";
 
 /** The Pod kind. Its defaulting and validation start in `api/rules/pod.ts`. */
 export const pod = defineKind<Pod>(pods, {
   example: { spec: template.spec },
   warnings: podWarnings,
+  statusWarnings: podStatusWarnings,
   rules: podRules,
   printer: {
     columns: columns(

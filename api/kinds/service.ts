@@ -5,12 +5,14 @@ import { serviceRules } from "../rules/service.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { serviceWarnings } from "../warnings/service.ts";
+import { loadBalancerWarnings } from "../warnings/status.ts";
 import { defineKind } from "./kind.ts";
 
 /** A Service's rules are in `api/rules/service.ts`. The apiserver allocates its addresses and node ports. */
 export const service = defineKind<Service>(services, {
   example: { spec: { ports: [{ port: 80 }] } },
   warnings: serviceWarnings,
+  statusWarnings: loadBalancerWarnings,
   rules: serviceRules,
   printer: {
     columns: columns("Name", "Type", "Cluster-IP", "External-IP", "Port(s)", "Age", "Selector*"),

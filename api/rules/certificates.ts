@@ -8,6 +8,7 @@ import { clone, equalJson } from "../json_value.ts";
 import { dns1123LabelProblems } from "../names.ts";
 import { readPem } from "../../base/pem.ts";
 import { formatTime } from "../time.ts";
+import type { Features } from "../versions/mod.ts";
 import { each, unset, validateRequiredFields } from "./common.ts";
 import { restoreAllButStatus } from "./generic.ts";
 import { validateMetaUpdate } from "./meta.ts";
@@ -74,8 +75,10 @@ export function signingRequestRules(base: Rules): Rules<CertificateSigningReques
       };
       stampConditions(next, old, context);
     },
-    validateStatusUpdate: (next, old) => checkStatus(next, old, { verdicts: false, certificate: true }),
-    validateApproval: (next, old) => checkStatus(next, old, { verdicts: true, certificate: false }),
+    validateStatusUpdate: (next, old, { features }) =>
+      checkStatus(next, old, { verdicts: false, certificate: true }, features),
+    validateApproval: (next, old, { features }) =>
+      checkStatus(next, old, { verdicts: true, certificate: false }, features),
   };
 }
 
@@ -151,10 +154,11 @@ function checkStatus(
   next: CertificateSigningRequest,
   old: CertificateSigningRequest,
   may: StatusPermissions,
+  features: Features,
 ): FieldError[] {
   const errors = validateMetaUpdate(next.metadata, old.metadata);
   const conditions = next.status?.conditions ?? [];
-  errors.push(...checkConditions(conditions));
+  errors.push(...checkConditions(conditions, features));
   const before = old.status?.conditions ?? [];
   for (const type of permanentConditions) {
     const oldOfType = before.filter((it) => it.type === type);
@@ -185,7 +189,7 @@ function pemProblems(base64: string): string[] {
   return other === undefined ? [] : [`only CERTIFICATE PEM blocks are allowed, found ${quote(other.type)}`];
 }
 
-function checkConditions(conditions: readonly CertificateSigningRequestCondition[]): FieldError[] {
+function checkConditions(conditions: readonly CertificateSigningRequestCondition[], features: Features): FieldError[] {
   const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [index, { type = "", status = "" }] of conditions.entries()) {
@@ -196,7 +200,8 @@ function checkConditions(conditions: readonly CertificateSigningRequestCondition
     else if (!allowed.includes(status)) errors.push(notSupported(`${path}.status`, status, allowed));
     const oppositeType = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : "";
     if (oppositeType !== "" && seen.has(oppositeType)) {
-      errors.push(invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive"));
+      const at = features.has("validationIsTerser") ? "status.conditions" : `${path}.type`;
+      errors.push(invalid(at, type, "Approved and Denied conditions are mutually exclusive"));
     }
     if (seen.has(type)) errors.push(duplicate(`${path}.type`, type));
     seen.add(type);

@@ -2,7 +2,7 @@
 import type { FieldError } from "../field_errors.ts";
 import type { Feature, Features } from "../versions/mod.ts";
 
-/** A pattern in `field: message`, and what earlier releases say in its place. The patterns do not match users' values. */
+/** A pattern in `field: message`, and what earlier releases say in its place. */
 type Rewording = readonly [current: RegExp, earlier: string];
 
 const rewordings: Readonly<Partial<Record<Feature, readonly Rewording[]>>> = {
@@ -24,6 +24,17 @@ const rewordings: Readonly<Partial<Record<Feature, readonly Rewording[]>>> = {
     ],
     [/^\S+\.openAPIV3Schema: Required value$/, "$&: schemas are required"],
     [/^spec\.(?:\S*[bB]ackend\.resource|parameters)\.(kind|name): Required value$/, "$&: $1 is required"],
+    [/(?<=": )must be a valid CEL identifier$/, "name is not a valid CEL identifier"],
+    [/^(status\.(uncountedTerminatedPods): .*: )must be(?= empty for finished job$)/, "$1$2 needs to be"],
+    [/^(status\.(completionTime): .*: )must be equal to or after `startTime`$/, "$1$2 cannot be set before startTime"],
+    [
+      /^(\S+\.selectableFields: Invalid value: "": )(may only be set when )`?([\w.]+)`?/,
+      "$1selectableFields $2$3",
+    ],
+    [
+      /^(\S+\.dnsConfig\.searches\[\d+\]: .* regex used for validation is ')_\?[^']*'\)$/,
+      String.raw`$1[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')`,
+    ],
     [/(?<=Too many: \d+: must have at most 1 item)$/, "s"],
   ],
 };
@@ -32,6 +43,11 @@ const rewordings: Readonly<Partial<Record<Feature, readonly Rewording[]>>> = {
 export function textInVersion(text: string, features: Features): string {
   return Object.entries(rewordings).flatMap(([feature, rows]) => features.has(feature as Feature) ? [] : rows)
     .reduce((result, [current, earlier]) => result.replace(current, earlier), text);
+}
+
+/** Returns the detail that earlier releases add to some `Required value` errors, whose paths no pattern can tell apart. */
+export function emptyFieldDetail(features: Features): string {
+  return features.has("validationIsTerser") ? "" : "must not be empty";
 }
 
 export function errorsInVersion(errors: readonly FieldError[], features: Features): FieldError[] {

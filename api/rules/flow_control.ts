@@ -3,6 +3,8 @@ import { duplicate, type FieldError, forbidden, invalid, notSupported, required 
 import type { FlowcontrolV1Subject, FlowSchema, FlowSchemaSpec, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dns1123LabelProblems } from "../names.ts";
 import { duplicateDetector, each, unset, validateDnsLabel, validateDnsSubdomain, validateEach } from "./common.ts";
+import { emptyFieldDetail } from "./earlier_wording.ts";
+import type { RuleContext } from "./types.ts";
 
 type Rule = NonNullable<FlowSchemaSpec["rules"]>[number];
 type LevelSpec = NonNullable<PriorityLevelConfiguration["spec"]>;
@@ -191,10 +193,14 @@ function responseErrors(response: Limited["limitResponse"], path: string): Field
   return errors;
 }
 
-export function validateFlowStatus({ status }: FlowSchema | PriorityLevelConfiguration): FieldError[] {
+export function validateFlowStatus(
+  { status }: FlowSchema | PriorityLevelConfiguration,
+  _old: unknown,
+  { features }: RuleContext,
+): FieldError[] {
   const isRepeat = duplicateDetector();
   return validateEach(status?.conditions, "status.conditions", ({ type = "" }, at) => [
     ...isRepeat(type) ? [duplicate(`${at}.type`, type)] : [],
-    ...type === "" ? [required(`${at}.type`)] : [],
+    ...type === "" ? [required(`${at}.type`, emptyFieldDetail(features))] : [],
   ]);
 }

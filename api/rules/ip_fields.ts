@@ -3,7 +3,7 @@ import { cidrText, clearHostBits, ipText, isInAnyCidr, parseCidr } from "../../b
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
 import type { Features } from "../versions/mod.ts";
-import { isIpv6, parseLenientCidr, readCidr, readIp, unmapped } from "../lenient_ip.ts";
+import { isIpv6, mayBeNonStandard, parseLenientCidr, readCidr, readIp, unmapped } from "../lenient_ip.ts";
 
 export function ipProblems(text: string): string[] {
   const parsedIp = readIp(text);
@@ -76,8 +76,9 @@ const willBeInvalid = "will be considered invalid in a future Kubernetes release
 
 /** Warns of an address that only the lenient rules accept, or that is not in RFC 5952 canonical form. */
 export function ipWarnings(text: string | undefined, path: string): string[] {
-  const read = text === undefined ? undefined : readIp(text);
-  if (text === undefined || read === undefined) return [];
+  if (text === undefined || !mayBeNonStandard(text)) return [];
+  const read = readIp(text);
+  if (read === undefined) return [];
   const canonical = ipText(unmapped(read.ip));
   if (canonical === text) return [];
   return [

@@ -47,9 +47,9 @@ function valueErrors(
   let found: FieldError[];
   if (surround === undefined) {
     pruneValue(clone(value), schema, "", () => errors[0] ??= refuse("must not have unknown fields"));
-    found = embeddedResourceErrors(value, schema, path);
+    found = embeddedResourceErrors(value, schema, path, features);
   } else {
-    const problems = typeAndObjectMetaErrors({ apiVersion: "v1", kind: "Example", ...surround(value) }, "");
+    const problems = typeAndObjectMetaErrors({ apiVersion: "v1", kind: "Example", ...surround(value) }, "", features);
     found = problems.length === 0 ? [] : [refuse(`must result in valid metadata: ${joinFieldErrors(problems)}`)];
   }
   if (found.length === 0) found = validateValue(value, schema, path, features);

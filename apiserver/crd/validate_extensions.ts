@@ -5,8 +5,10 @@ import { duplicate, type FieldError, invalid, required } from "../../api/field_e
 import type { ObjectMeta } from "../../api/gen/types.ts";
 import { isRecord, type Json, sortKeys } from "../../api/json_value.ts";
 import { dns1035LabelProblems } from "../../api/names.ts";
+import { emptyFieldDetail } from "../../api/rules/earlier_wording.ts";
 import { validateMeta } from "../../api/rules/meta.ts";
 import { pathSegmentNameProblems } from "../../api/rules/schema_rules.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { limits } from "../limits.ts";
 import { childPath } from "./field_path.ts";
 import type { Schema } from "./schema.ts";
@@ -65,19 +67,28 @@ function pick(item: Json, keys: readonly string[]): Json {
 }
 
 /** Validates the apiVersion, kind and metadata of every embedded resource. */
-export function embeddedResourceErrors(root: unknown, rootSchema: Schema, base: string): FieldError[] {
+export function embeddedResourceErrors(
+  root: unknown,
+  rootSchema: Schema,
+  base: string,
+  features: Features,
+): FieldError[] {
   const errors: FieldError[] = [];
   walkValue(root, rootSchema, base, (value, { embedded }, path) => {
     if (embedded && isRecord(value) && errors.length < limits.schemaErrors) {
-      errors.push(...typeAndObjectMetaErrors(value, path));
+      errors.push(...typeAndObjectMetaErrors(value, path, features));
     }
   });
   return errors;
 }
 
-export function typeAndObjectMetaErrors({ apiVersion, kind, metadata }: Json, path: string): FieldError[] {
+export function typeAndObjectMetaErrors(
+  { apiVersion, kind, metadata }: Json,
+  path: string,
+  features: Features,
+): FieldError[] {
   const textErrors = (name: string, value: unknown, problemOf: (text: string) => string) => {
-    if (value === undefined) return [required(childPath(path, name))];
+    if (value === undefined) return [required(childPath(path, name), emptyFieldDetail(features))];
     const problem = typeof value !== "string"
       ? "must be a string"
       : value === ""

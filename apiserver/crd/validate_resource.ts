@@ -38,7 +38,7 @@ export function resourceValidation(
   const partErrors = (object: KubeObject) => [
     ...replicasErrors(object, scale?.specReplicasPath),
     ...scaleStatusErrors(object, scale),
-    ...embeddedResourceErrors(object, compiled().schema, ""),
+    ...embeddedResourceErrors(object, compiled().schema, "", features),
   ];
   return {
     validateCreate: (object) =>

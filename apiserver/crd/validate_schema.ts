@@ -3,6 +3,7 @@ import { PatternError, type RegexEngine } from "../../api/cel/patterns.ts";
 import { type FieldError, forbidden, invalid } from "../../api/field_errors.ts";
 import type { JSONSchemaProps } from "../../api/gen/types.ts";
 import { limits } from "../limits.ts";
+import { withStoredFunctions } from "../../api/cel/signatures.ts";
 import { CompiledRules } from "./compile_rules.ts";
 import { allSchemas, compileSchema } from "./schema.ts";
 import { structuralErrors } from "./structural.ts";
@@ -11,8 +12,16 @@ import { keywordErrors, metaFieldErrors, usesUnsupportedFeature } from "./valida
 import { ruleErrors } from "./validate_rules.ts";
 import { givenFields } from "../../api/empty_fields.ts";
 
-/** Returns keyword errors, plus the errors of the first failing stage among structure, defaults and rules. */
-export function schemaErrors(root: JSONSchemaProps, path: string, engine: ExpressionEngine): FieldError[] {
+/**
+ * Returns keyword errors, plus the errors of the first failing stage among structure, defaults and rules.
+ * @param isRefused whether the caller has already found an error in this schema
+ */
+export function schemaErrors(
+  root: JSONSchemaProps,
+  path: string,
+  engine: ExpressionEngine,
+  isRefused = false,
+): FieldError[] {
   const all = allSchemas(root, path);
   const faults = all.flatMap((node) => keywordErrors(node.props, node.path).map((error) => ({ error, at: node.path })))
     .concat(metaFieldErrors(root, path, true).map((error) => ({ error, at: error.field })))
@@ -20,13 +29,16 @@ export function schemaErrors(root: JSONSchemaProps, path: string, engine: Expres
   const errors = root.nullable === true ? [forbidden(`${path}.nullable`, "nullable cannot be true at the root")] : [];
   errors.push(...faults.map(({ error }) => error));
   if (all.some(({ props }) => usesUnsupportedFeature(props))) {
-    return errors.length > 0 ? errors : [invalid(path, "", "OpenAPIV3Schema 'schema' is not supported")];
+    return errors.length > 0 || isRefused ? errors : [invalid(path, "", "OpenAPIV3Schema 'schema' is not supported")];
   }
   const schema = compileSchema(root, engine.patterns);
   const rules = new CompiledRules(schema, engine);
   let staged = structuralErrors(root, path)
     .concat(all.flatMap(({ props, path: at }) => patternErrors(props.pattern, `${at}.pattern`, engine.patterns)));
-  if (staged.length === 0) staged = defaultValueErrors(schema, path, rules);
+  // As upstream, defaults are checked with the functions of stored rules, so a later function is reported at its rule.
+  const features = withStoredFunctions(engine.features);
+  const storedRules = features === engine.features ? rules : new CompiledRules(schema, { ...engine, features });
+  if (staged.length === 0) staged = defaultValueErrors(schema, path, storedRules);
   if (staged.length === 0) staged = ruleErrors(schema, path, rules, faults.map(({ at }) => at));
   return [...staged.slice(0, limits.schemaErrors), ...errors];
 }

@@ -121,7 +121,7 @@ function versionSchemaErrors(
   if (equalJson(before, schema) && !addsDependencies()) return root;
   const problem = decodeNestedSchemas(schema);
   if (problem !== undefined) throw cannotHandleError(customResourceDefinitions, problem);
-  const errors = schemaErrors(schema, path, engine);
+  const errors = schemaErrors(schema, path, engine, root.length > 0);
   const isComparable = errors.length > 0 && before !== undefined && decodeNestedSchemas(before) === undefined;
   const oldErrors = new Set(isComparable ? schemaErrors(before, path, engine).map(fieldErrorText) : []);
   return [...root, ...errors.filter((error) => !oldErrors.has(fieldErrorText(error)))];

@@ -70,6 +70,7 @@ export function kindStrategy(
     deprecation: deprecationOf(features, info),
     ...(kind.unowned === undefined ? {} : { unowned: kind.unowned }),
     warnings: (next, old) => kind.warnings(next, old, features),
+    statusWarnings: kind.statusWarnings,
     ...(rules.views === undefined ? {} : { views: rules.views(features) }),
     setDefaults,
     upgradeStored: setDefaults,

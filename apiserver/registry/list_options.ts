@@ -43,6 +43,10 @@ export function parseListOptions(query: URLSearchParams, watch: boolean, feature
     const problem = revisionProblem(resourceVersion);
     if (problem !== null) throw badRequest(`invalid resource version: ${problem}`);
   }
+  // Without cache snapshots, upstream continues a list from etcd, which keeps to the limit whatever the version.
+  if (options.continueToken !== "" && resourceVersion === "0" && !watch && !features.has("ListFromCacheSnapshot")) {
+    options.resourceVersion = "";
+  }
   return { ...options, resourceVersionMatch: match as ListOptions["resourceVersionMatch"] };
 }
 

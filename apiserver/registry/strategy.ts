@@ -47,6 +47,7 @@ export interface Strategy {
   changesElsewhere?(old: KubeObject, next: KubeObject): Promise<ChangesByVersion>;
   readonly deprecation?: Deprecation | undefined;
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
+  statusWarnings?: ((next: KubeObject) => readonly string[]) | undefined;
   /** Loads lazy dependencies of the methods below. Called before each write. */
   prepare?(): Promise<void>;
   /** A top-level field that has no owners in managedFields, since no update can change it. */

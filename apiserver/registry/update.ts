@@ -118,6 +118,7 @@ export async function runUpdate(
       await registry.admission.review(admissionOf(target, object, old), context);
       if (isReadyForRemoval(object)) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
+      else if (target.subresource === "status") context.warnings.push(...strategy.statusWarnings?.(object) ?? []);
       const allocation = target.subresource === ""
         ? sideWritesFor(registry, strategy, object, old, context.dryRun)
         : { side: [], onTaken: () => {} };

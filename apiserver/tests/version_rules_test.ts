@@ -136,3 +136,19 @@ Deno.test("an empty map or list is refused where Kubernetes refuses it, also in 
   assert.equal((await server.post(configMaps, { ...immutable, binaryData: {} })).code, 201);
   assert.equal((await server.put(`${configMaps}/c`, { ...immutable, binaryData: {} })).code, 422);
 });
+
+Deno.test("a non-standard IP address in a status gets a warning", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.35" });
+  const services = pathOf(r.services, "default");
+  await server.post(services, { metadata: { name: "s" }, spec: { type: "LoadBalancer", ports: [{ port: 80 }] } });
+  const status = { loadBalancer: { ingress: [{ ip: "0192.0.2.2" }] } };
+  const { headers } = await server.patch(`${services}/s/status`, { status });
+  assert.match(headers.get("warning") ?? "", /status\.loadBalancer\.ingress\[0\]: non-standard IP address/);
+});
+
+Deno.test("a function of the next release is reported at its rule, also if the schema has a default", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.34" });
+  const field = { type: "boolean", default: true, "x-kubernetes-validations": [{ rule: "[2, 1].sort() == [1, 2]" }] };
+  const { body } = await server.post(pathOf(r.customResourceDefinitions), definitionOf(field));
+  assert.match(body.details.causes[0].field, /x-kubernetes-validations\[0\]\.rule$/);
+});

@@ -1,7 +1,15 @@
+import type { Category } from "./categories.ts";
 import type { KnownDifference } from "./known_difference.ts";
 
+/** A gap in the emulation of an earlier version. It may not cover a request that only one side accepts. */
+interface EmulationGap extends KnownDifference {
+  readonly categories: readonly Exclude<Category, "panic" | "accepted" | "refused">[];
+}
+
 /** Replaces each value that an error shows, whether it is JSON or in Go's syntax. */
-function withoutValues(text: string): string {
+function withoutValues(side: string): string {
+  // A Status without causes is compared by its message, which is then quoted.
+  const text = side.replace(/^message: /, "").replaceAll(String.raw`value: \"null\"`, "value: null");
   const token = /"(?:[^"\\]|\\.)*"|[^]/y;
   const head = /(Invalid|Unsupported|Duplicate) value: |Not found: /g;
   let result = "";
@@ -22,7 +30,7 @@ function withoutValues(text: string): string {
 }
 
 /** Where Sauropod keeps to later releases when it emulates an earlier one, in the order of docs/differences.md. */
-export const earlierDeviations: readonly KnownDifference[] = [
+export const earlierDeviations: readonly EmulationGap[] = [
   {
     kubernetesVersion: "1.33",
     categories: ["message"],
@@ -46,13 +54,6 @@ export const earlierDeviations: readonly KnownDifference[] = [
   },
   {
     kubernetesVersion: "1.33",
-    categories: ["message", "causes"],
-    detail:
-      /CEL identifier|uncountedTerminatedPods needs|\.(apiVersion|kind): Required value: must not|\.type: Required value: must not be empty|selectableFields may only|dnsConfig\.searches|set before startTime|mutually exclusive/,
-    reason: "A few rare errors have the wording or the field path of 1.34.",
-  },
-  {
-    kubernetesVersion: "1.33",
     cases: /^Pod: projected /,
     categories: ["warnings"],
     detail: /overlapping paths: (".*\)) with \1 <there/,
@@ -66,31 +67,12 @@ export const earlierDeviations: readonly KnownDifference[] = [
     reason: "A PUT of an absent object with a uid is 404, and an applied item without its key is 422.",
   },
   {
-    kubernetesVersion: "1.33",
-    cases: /^lists: .*resourceVersion=0&limit=1&continue=/,
-    categories: ["object"],
-    detail: /^(items|metadata\.(continue|remainingItemCount))/,
-    reason: "A continued list with resourceVersion 0 ignores its limit.",
-  },
-  {
     cases:
       /^(ResourceClaim: \S+ status|Pod: \S+ status|Pod: .*(\.image|pod-resources)|PodTemplate|Deployment|ReplicaSet|HorizontalPod|CSIDriver|VolumeAttachment|PersistentVolume)/,
     categories: ["managedFields"],
     detail:
       /shareID|extendedResourceClaimStatus|allocationTimestamp|f:devices\.k:|observedGeneration|f:image|f:resources|f:resourceClaimStatuses|allocatedResourcesStatus|terminatingReplicas|AttributesClass|modifyVolumeStatus|f:tolerance|f:errorCode|f:nodeAllocatableUpdate/,
     reason: "managedFields name other parts of a field that a gate drops.",
-  },
-  {
-    categories: ["warnings"],
-    cases: /^\w+: \S+ status /,
-    detail: /^status\.\S+ non-standard IP address .* here> nothing$/,
-    reason: "A non-standard IP address in a status gets no warning.",
-  },
-  {
-    cases: /^rule values: .*(\.sort\(|\.reverse\(|semver\()/,
-    categories: ["causes", "message"],
-    detail: /\.default: .*rule compile error/,
-    reason: "A function of the next release in a rule is also reported at the schema's default.",
   },
   {
     cases: /^deletes: /,
