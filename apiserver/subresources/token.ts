@@ -14,7 +14,7 @@ import { respondValue } from "../registry/output.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
-import type { Features } from "../../api/versions/mod.ts";
+import { type Features, gateState } from "../../api/versions/mod.ts";
 
 type Deps = ObjectDeps & {
   readonly clock: Clock;
@@ -60,9 +60,15 @@ export async function handleToken(
   const account = await find(registry, serviceAccounts, request.namespace, request.name);
   const uid = account.metadata?.uid ?? "";
   const requestedUid = tokenRequest.metadata?.uid ?? "";
-  if (requestedUid !== "" && requestedUid !== uid && registry.features.has("TokenRequestServiceAccountUIDValidation")) {
+  if (requestedUid !== "" && requestedUid !== uid) {
     const why = `the UID in the token request (${requestedUid}) does not match the UID of the service account (${uid})`;
-    throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
+    const gate = "TokenRequestServiceAccountUIDValidation";
+    if (registry.features.has(gate)) {
+      throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
+    }
+    if (gateState(gate, registry.features.version) !== null) {
+      exchange.warnings.push(`${why} but ${gate} is not enabled. In the future, this will return a conflict error`);
+    }
   }
   const seconds = secondsOf(tokenRequest);
   const audiences = asStrings(getPath(tokenRequest, "spec", "audiences"));

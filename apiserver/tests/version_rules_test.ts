@@ -152,3 +152,17 @@ Deno.test("a function of the next release is reported at its rule, also if the s
   const { body } = await server.post(pathOf(r.customResourceDefinitions), definitionOf(field));
   assert.match(body.details.causes[0].field, /x-kubernetes-validations\[0\]\.rule$/);
 });
+
+Deno.test("a token request with another UID is refused, or only warned of if its gate is switched off", async () => {
+  const accounts = pathOf(r.serviceAccounts, "default");
+  const requestToken = async (settings: VersionSettings) => {
+    await using server = await startAt(settings);
+    await server.post(accounts, { metadata: { name: "a" } });
+    const { code, headers } = await server.post(`${accounts}/a/token`, { metadata: { uid: "other" } });
+    return [code, /does not match the UID/.test(headers.get("warning") ?? "")];
+  };
+  const featureGates = ["TokenRequestServiceAccountUIDValidation=false"] as const;
+  assert.deepEqual(await requestToken({ kubernetesVersion: "1.34" }), [409, false]);
+  assert.deepEqual(await requestToken({ kubernetesVersion: "1.34", featureGates }), [201, true]);
+  assert.deepEqual(await requestToken({ kubernetesVersion: "1.33" }), [201, false]);
+});
