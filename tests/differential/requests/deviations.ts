@@ -8,7 +8,7 @@ export const requestDeviations: readonly KnownDifference[] = [
   },
   {
     cases: /^writes: POST .*application\/yaml ---/,
-    detail: /^201 <there \| here> 400 .*multiple documents/,
+    detail: /^201 <there \| here> 400 .*more than one document/,
     reason: "A YAML body of several documents: 400.",
   },
   {
