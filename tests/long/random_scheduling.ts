@@ -31,18 +31,24 @@ export function validPod(random: Prng, name: string): Pod {
 
 const requestPolicy = { default: "2Gi", validRange: { min: "2Gi", step: "2Gi" } };
 
+/**
+ * Shared devices come last, after at least one other. For the nth device of a request, 1.34.3 also checks the capacity
+ * of the slice's nth device, so a shared device that is used up would block the whole node from the front of its slice.
+ */
 export function randomDevices(random: Prng): Device[] {
-  return Array.from({ length: 4 + random.int(12) }, (_, i) => {
+  const devices = Array.from({ length: 4 + random.int(12) }, (_, i): Device => {
     const sorts = {
       whole: random.int(6) === 0 ? { taints: [{ key: "hot", effect: "NoSchedule" }] } : {},
       shared: { allowMultipleAllocations: true, capacity: { memory: { value: "8Gi", requestPolicy } } },
       partition: { consumesCounters: [{ counterSet: "chip", counters: { cores: { value: `${1 + random.int(3)}` } } }] },
     };
-    const sort = randomSort(random);
+    const drawn = randomSort(random);
+    const sort = i === 0 && drawn === "shared" ? "whole" : drawn;
     const version = `1.${random.int(12)}.0`;
     const attributes = { sort: { string: sort }, bus: { int: random.int(3) }, [`${driver}/version`]: { version } };
     return { name: `d${i}`, attributes, capacity: { memory: { value: `${8 << random.int(2)}Gi` } }, ...sorts[sort] };
   });
+  return devices.sort((a, b) => Number(a.allowMultipleAllocations ?? 0) - Number(b.allowMultipleAllocations ?? 0));
 }
 
 function randomSort(random: Prng) {
