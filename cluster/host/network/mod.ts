@@ -22,3 +22,4 @@ export {
 } from "./slices.ts";
 export { addressesForOthers, isFree, withFreePort } from "./taken_addresses.ts";
 export { findInterfaceByAddress, virtualIpClaimProblem, whyNotHoldable } from "./virtual_ip.ts";
+export { readLocalSpecs } from "./linked_clusters.ts";

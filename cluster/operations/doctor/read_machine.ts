@@ -1,4 +1,4 @@
-import { featuresOf } from "../../../api/versions/mod.ts";
+import { featuresOf, type KubernetesVersion } from "../../../api/versions/mod.ts";
 import {
   chooseRuntime,
   endsAtLogout,
@@ -21,10 +21,10 @@ import {
   tryRead,
 } from "../../system/mod.ts";
 import { findIdMappings } from "../../host/rootless/mod.ts";
-import { clusterNames, homeDirectory, requireSpec } from "../../directory/mod.ts";
+import { homeDirectory } from "../../directory/mod.ts";
 import { reservedPorts, runtimeOf } from "../../model/mod.ts";
 import { findCriAddress, type UpRequest } from "../lifecycle/mod.ts";
-import { isFree } from "../../host/network/mod.ts";
+import { isFree, readLocalSpecs } from "../../host/network/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { MachineFacts } from "./machine_checks.ts";
 import { packageManagerNames } from "./packages.ts";
@@ -64,9 +64,7 @@ export async function readMachineFacts(asked: UpRequest["runtime"], platform: Pl
     takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(unusedLoopbackAddress, port)) : [],
     strays: isLinux ? findOrphanProcesses() : [],
     kubectl: await kubectlVersion(platform),
-    kubernetesVersions: await Promise.all(
-      (await clusterNames(disk).catch(() => [])).map(async (name) => featuresOf(await requireSpec(name, disk)).version),
-    ),
+    kubernetesVersions: await readKubernetesVersions(),
   };
 }
 
@@ -110,4 +108,9 @@ async function kubectlVersion(platform: Platform): Promise<string | null> {
   } catch {
     return null; // This kubectl is unusable.
   }
+}
+
+/** Returns the versions of this user's clusters. An unreadable spec or home is left to the checks that report it. */
+export async function readKubernetesVersions(): Promise<KubernetesVersion[]> {
+  return (await readLocalSpecs().catch(() => [])).map((spec) => featuresOf(spec).version);
 }
