@@ -140,3 +140,9 @@ Deno.test("Heapster's model API lists names and gives series, to those who may r
   const refused = [get(`${model}/metrics/memory/usage?end=soon`), get(`${model}/pods`, {}), get(`${model}/other`)];
   assert.deepEqual((await Promise.all(refused)).map(({ code }) => code), [400, 403, 404]);
 });
+
+Deno.test("metrics.k8s.io/v1 answers as v1beta1 does, under its own version", async () => {
+  const { get } = server();
+  const [beta, stable] = [await get(usage), await get(usage.replace("v1beta1", "v1"))];
+  assert.deepEqual(stable, { ...beta, kind: "PodMetricsList", apiVersion: "metrics.k8s.io/v1" });
+});

@@ -74,6 +74,17 @@ export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promis
   }
 }
 
+/** Creates only the add-ons' objects that `before` did not have, so that those which a user has deleted stay deleted. */
+export async function applyNewAddOnObjects(before: ClusterSpec, after: ClusterSpec, client: RestClient): Promise<void> {
+  const idOf = ([info, { metadata }]: Manifest) => `${info.kind}/${metadata?.namespace}/${metadata?.name}`;
+  for (const name of after.addOns ?? []) {
+    const known = new Set((await addOnManifests(name, before, client)).map(idOf));
+    for (const manifest of await addOnManifests(name, after, client)) {
+      if (!known.has(idOf(manifest))) await createIfMissing(manifest, client);
+    }
+  }
+}
+
 /** The ConfigMap that backs up the default StorageClass while it is being replaced. */
 const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
 

@@ -3,6 +3,7 @@ export { addOnDefinitions } from "./addon_list.ts";
 export {
   addOnManifests,
   applyAddOns,
+  applyNewAddOnObjects,
   canRunAddOn,
   chooseAddOns,
   createIfMissing,

@@ -2,9 +2,10 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { asRecord, text } from "../../../api/json_value.ts";
 import { nodes } from "../../../api/resources.ts";
-import { featuresOf, type KubernetesVersion, minorOf } from "../../../api/versions/mod.ts";
+import { featuresOf, type KubernetesVersion, kubernetesVersions, minorOf } from "../../../api/versions/mod.ts";
 import { otherMachineLabel } from "../../../api/volume_binding.ts";
 import { adminTls } from "../../host/access/mod.ts";
+import { applyNewAddOnObjects } from "../../host/addons/mod.ts";
 import { apiAddressOf, type ClusterSpec, definitionOf, isWorkerOnly, otherMachines } from "../../model/mod.ts";
 import { failedError, notReadyError, usageError } from "../../system/mod.ts";
 import { controlPlaneAddresses, directClient, lockRestarts, refreshJoinSettings } from "../machines/mod.ts";
@@ -74,5 +75,9 @@ export async function upgradeKubernetes(
   // The store knows nothing of Kubernetes, so it keeps running and keeps its leader.
   const components = (await context.status()).components.filter((each) => !definitionOf(each).isRaftMember);
   await replaceComponents(context, components, all);
-  if (!isWorkerOnly(spec)) await refreshJoinSettings(context.client, spec);
+  if (isWorkerOnly(spec)) return;
+  await refreshJoinSettings(context.client, spec);
+  // The former version is derived, because after an interruption the spec has the new one already.
+  const former = kubernetesVersions[kubernetesVersions.indexOf(kubernetesVersion) - 1] ?? kubernetesVersion;
+  await applyNewAddOnObjects({ ...spec, kubernetesVersion: former }, spec, context.client);
 }
