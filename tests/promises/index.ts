@@ -11,6 +11,12 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "versions.md": `
+    Going down or skipping a version is refused => tests/long/kubernetes_upgrade_test.ts => cannot skip a version
+    those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
+    If the command is interrupted, run it again => tests/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version
+    refused, as in Kubernetes => api/feature_gates_test.ts => refuses an unknown, removed or locked gate
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => no stranger that has a recorded pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
