@@ -42,6 +42,7 @@ import { loadParser } from "../../api/cel/parse.ts";
 import { CelError, fromJson } from "../../api/cel/values.ts";
 import { JsonPathError, parseJsonPath } from "../../apiserver/crd/json_path.ts";
 import { loadRegexEngine, PatternError } from "../../api/cel/patterns.ts";
+import { checkGates } from "../../api/feature_gates.ts";
 import { parseAccept } from "../../apiserver/negotiate.ts";
 import { decodeProtobuf } from "../../apiserver/protobuf/decode.ts";
 import { encodeProtobuf } from "../../apiserver/protobuf/encode.ts";
@@ -91,6 +92,8 @@ import { decodeCommand, decodeEvents, encodeCommand, encodeEvents, unpack, WireE
 import type { Revision } from "../../store/types.ts";
 import { bytesLike, jsonValue, planted, textOf } from "./input.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
+import { nearestVersion, parseFeatureGates } from "../../cluster/options/mod.ts";
+import { ValueError } from "../../base/values/mod.ts";
 
 /** One parser that reads what strangers, or a damaged disk, may send. */
 export interface Target {
@@ -498,6 +501,18 @@ const texts: readonly Target[] = [
   target("simulated usage", textOf(["1", "0", "m", "e", "Gi", " for ", ",", "-"]), (input) => {
     ok((simulatedAmountAt(input, 1) ?? 0) >= 0);
   }),
+  target(
+    "Kubernetes version",
+    textOf(["1.34", "v1.29", "1.", "3", ".x", "-", ":", "/", "@"]),
+    (input) => void nearestVersion(input, () => {}),
+    [ValueError],
+  ),
+  target(
+    "feature gates",
+    textOf(["AllBeta", "WatchList", "=false", "=", ",", " "]),
+    (input) => void checkGates("1.36", parseFeatureGates(input)),
+    [ValueError],
+  ),
   target("image name", textOf(["a", "/", ":", "@", "sha256", ".", "-", "A", "80"]), (input) => void parseImage(input)),
   target("gRPC status message and timeout", textOf(["%", "2", "F", "1", "S", "m", "u", "H"]), (input) => {
     void decodeGrpcMessage(input);
