@@ -10,7 +10,7 @@ import { Kubelet } from "./kubelet.ts";
 import { Observer } from "./observer.ts";
 import { WriteAudit } from "./write_audit.ts";
 import type { Target } from "../target.ts";
-import type { Features } from "../../../api/versions/mod.ts";
+import { type Features, featuresOf } from "../../../api/versions/mod.ts";
 
 /** One side of the comparison: a control plane, the simulated kubelet, and a copy of its objects. */
 export interface Cluster {
@@ -35,7 +35,7 @@ export async function startTheirCluster(target: Target, stack: AsyncDisposableSt
     ...["--node-eviction-rate=100", "--pvclaimbinder-sync-period=2s", "--horizontal-pod-autoscaler-sync-period=2s"],
   ]);
   await server.upstream.startScheduler({ podMaxBackoffSeconds: 1 });
-  return await observe(server, stack);
+  return await observe(server, featuresOf(target), stack);
 }
 
 /** Our controller manager and scheduler run in this process. */
@@ -69,7 +69,7 @@ export async function startOurCluster(
   );
   stack.defer(() => scheduler.stop());
   await Promise.all([manager.ready, scheduler.ready]);
-  return { ...await observe(server, stack), audit };
+  return { ...await observe(server, features, stack), audit };
 }
 
 function connect(server: Server, stack: AsyncDisposableStack): Transport {
@@ -78,9 +78,9 @@ function connect(server: Server, stack: AsyncDisposableStack): Transport {
   return transport;
 }
 
-async function observe(server: Server, stack: AsyncDisposableStack): Promise<Cluster> {
+async function observe(server: Server, features: Features, stack: AsyncDisposableStack): Promise<Cluster> {
   const client = createRestClient(connect(server, stack), { encoding: "json", userAgent: "differential" });
-  const observer = stack.use(new Observer(client, platform));
+  const observer = stack.use(new Observer(client, features, platform));
   const kubelet = stack.use(new Kubelet(client, observer.pods, platform));
   await observer.synced;
   return { server, client, observer, kubelet };

@@ -59,16 +59,18 @@ export async function compareControllers(
   startOurServer: (target: Target) => Promise<Server> = startSauropod,
   patienceMs = 120_000,
 ): Promise<Result[]> {
+  const features = featuresOf(target);
   let serial = 0;
   const chosen = waves.map((wave) =>
     Object.entries(wave)
       .flatMap(([group, scenarios]) => scenarios.map((scenario) => ({ group, scenario, namespace: `s${++serial}` })))
       .filter(({ group, scenario }) => only.test(`${group}: ${scenario.name}`) && (!slice || scenario.slice))
+      .filter(({ scenario: { needs } }) => needs === undefined || features.has(needs))
   );
   if (chosen.flat().length === 0) return [];
   await using stack = new AsyncDisposableStack();
   const theirs = await startTheirCluster(target, stack);
-  const ours = await startOurCluster(stack.use(await startOurServer(target)), featuresOf(target), stack);
+  const ours = await startOurCluster(stack.use(await startOurServer(target)), features, stack);
   const clusters = [theirs, ours] as const;
   const shared: Json[] = sharedNodes(chosen.flat().flatMap(({ namespace }) => [namespace, replayNamespace(namespace)]));
   for (const { client } of clusters) for (const node of shared) await client.create(nodes, node);

@@ -3,6 +3,8 @@ import { getPath, text } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import { events, pods, preferred, type ResourceInfo } from "../../../api/resources.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import { isServed } from "../../../api/versions/apis.ts";
 import { must } from "../../../base/assert.ts";
 import { atLeast, createInformer, type Informer, type InformerDeps, type RestClient } from "../../../client/mod.ts";
 
@@ -59,10 +61,12 @@ export class Observer implements Disposable {
   readonly #informers = new Map<string, Informer<KubeObject>>();
   readonly #scopes = new Map<string, Scope>();
 
-  constructor(client: RestClient, deps: InformerDeps) {
+  constructor(client: RestClient, features: Features, deps: InformerDeps) {
     this.pods = createInformer<Pod>(client, pods, {}, deps);
     this.#follow("Pod", this.pods);
-    for (const kind of comparedKinds) this.#follow(kind, createInformer(client, infoOf(kind), {}, deps));
+    for (const info of comparedKinds.map(infoOf).filter((each) => isServed(features, each))) {
+      this.#follow(info.kind, createInformer(client, info, {}, deps));
+    }
     const eventInformer = createInformer(client, events, {}, deps);
     const added = (event: Readonly<KubeObject>) => this.#scopeOf(getPath(event, "involvedObject")).addEvent(event);
     eventInformer.subscribe({ added, updated: (_, event) => added(event) });

@@ -3,6 +3,7 @@
  * object's UID.
  */
 import { isRecord, type Json } from "../../../api/json_value.ts";
+import type { Feature } from "../../../api/versions/mod.ts";
 import type { Behaviour } from "./kubelet.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -10,6 +11,8 @@ export interface Scenario {
   readonly name: string;
   /** The last one is a `settle`. */
   readonly steps: readonly Step[];
+  /** The scenario is left out where this feature is off. */
+  readonly needs?: Feature;
   /** Whether `--slice` runs it. */
   readonly slice?: true;
   /** Differences that are not compared, because Kubernetes differs from itself there. A comment says why. */

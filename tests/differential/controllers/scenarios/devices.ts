@@ -44,6 +44,7 @@ const races = /^Event .*FailedScheduling/;
 export const devices: Scenario[] = [
   {
     name: "a claim from a template is allocated, and goes when its pod ends",
+    needs: "DynamicResourceAllocation",
     slice: true,
     races,
     steps: [
@@ -58,6 +59,7 @@ export const devices: Scenario[] = [
   },
   {
     name: "a shared claim is freed with its last pod",
+    needs: "DynamicResourceAllocation",
     races,
     steps: [
       oneDevice,
@@ -71,6 +73,7 @@ export const devices: Scenario[] = [
   },
   {
     name: "a pod waits for the only device",
+    needs: "DynamicResourceAllocation",
     races,
     steps: [
       oneDevice,
@@ -85,10 +88,12 @@ export const devices: Scenario[] = [
   },
   {
     name: "the template is missing",
+    needs: "DynamicResourceAllocation",
     steps: [create(user("a", { resourceClaimTemplateName: "gpu" })), settle(event("FailedResourceClaimCreation"))],
   },
   {
     name: "the first available of two requests",
+    needs: "DynamicResourceAllocation",
     races,
     steps: [
       oneDevice,
@@ -114,6 +119,7 @@ export const devices: Scenario[] = [
   },
   {
     name: "the class is missing",
+    needs: "DynamicResourceAllocation",
     races,
     steps: [
       create(object("ResourceClaim", "gpu", { spec: request })),
@@ -124,6 +130,7 @@ export const devices: Scenario[] = [
   },
   {
     name: "a taint on the device evicts its pod",
+    needs: "DRADeviceTaints",
     races,
     steps: [
       oneDevice,

@@ -330,6 +330,7 @@ export const volumes: Scenario[] = [
   },
   {
     name: "an attributes class is protected while a claim names it",
+    needs: "VolumeAttributesClass",
     steps: [
       create(
         object("VolumeAttributesClass", "$NS-fast", { driverName: "example.com", parameters: { iops: "9" } }),
