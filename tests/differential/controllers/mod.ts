@@ -8,6 +8,7 @@ import type { Result, SuiteOptions } from "../suite.ts";
 import { startOurCluster, startTheirCluster } from "./cluster.ts";
 import { sharedNodes } from "./manifests.ts";
 import { play, replayNamespace, until } from "./play.ts";
+import { scenarioFor } from "./scenario.ts";
 import { accounts, certificates } from "./scenarios/accounts.ts";
 import { autoscalers } from "./scenarios/autoscalers.ts";
 import { cronJobs } from "./scenarios/cron_jobs.ts";
@@ -65,7 +66,10 @@ export async function compareControllers(
     Object.entries(wave)
       .flatMap(([group, scenarios]) => scenarios.map((scenario) => ({ group, scenario, namespace: `s${++serial}` })))
       .filter(({ group, scenario }) => only.test(`${group}: ${scenario.name}`) && (!slice || scenario.slice))
-      .filter(({ scenario: { needs } }) => needs === undefined || features.has(needs))
+      .flatMap((each) => {
+        const scenario = scenarioFor(features, each.scenario);
+        return scenario === null ? [] : { ...each, scenario };
+      })
   );
   if (chosen.flat().length === 0) return [];
   await using stack = new AsyncDisposableStack();

@@ -3,7 +3,7 @@
  * object's UID.
  */
 import { isRecord, type Json } from "../../../api/json_value.ts";
-import type { Feature } from "../../../api/versions/mod.ts";
+import type { Feature, Features } from "../../../api/versions/mod.ts";
 import type { Behaviour } from "./kubelet.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -32,7 +32,22 @@ export type Target = string | { readonly key: string; readonly where?: Json; rea
 
 export interface Expectation {
   readonly text: string;
+  readonly needs?: Feature;
   holds(snapshot: Snapshot): boolean;
+}
+
+/** The expectation is left out where the feature is off. */
+export function given(needs: Feature, expectation: Expectation): Expectation {
+  return { ...expectation, needs };
+}
+
+/** Returns the scenario without the expectations that need a feature which is off, or null if all of it needs one. */
+export function scenarioFor(features: Features, scenario: Scenario): Scenario | null {
+  const applies = ({ needs }: { readonly needs?: Feature }) => needs === undefined || features.has(needs);
+  const steps = scenario.steps.map((step) =>
+    "expectations" in step ? { ...step, expectations: step.expectations.filter(applies) } : step
+  );
+  return applies(scenario) ? { ...scenario, steps } : null;
 }
 
 /** In this order. Names of objects without a namespace begin with `$NS-`. */

@@ -33,11 +33,6 @@ const credentials = new Set(["ca.crt", "token"]);
  * a difference of its own, so that the rest of the message is still compared.
  */
 const rewordings: Readonly<Record<string, (text: string) => string>> = {
-  "lower-case verb": (text) =>
-    text.replace(
-      /(?<=statefulset-controller\): )(create|update|delete)\b/,
-      (verb) => verb.charAt(0).toUpperCase() + verb.slice(1),
-    ),
   "remark about claims": (text) =>
     text.replace(/(no new claims to deallocate|still not schedulable), /, "").replace(
       /(0\/(\d+) nodes are available: .*)\. not found$/,

@@ -15,6 +15,7 @@ import {
   count,
   create,
   event,
+  given,
   gone,
   has,
   patch,
@@ -72,7 +73,11 @@ const scenarios: Scenario[] = [
       create(deployment({ replicas: 2, strategy: { type: "Recreate" }, template: template("ready", slowToStop) })),
       complete(1, 2),
       patch(web, withImage("ready:2")),
-      settle(status(web, { replicas: 0, terminatingReplicas: 2 }), count("ReplicaSet/*", 1)),
+      settle(
+        status(web, { replicas: 0 }),
+        given("DeploymentReplicaSetTerminatingReplicas", status(web, { terminatingReplicas: 2 })),
+        count("ReplicaSet/*", 1),
+      ),
       tell("Pod/*", "exit-0"),
       complete(2, 2),
     ],
@@ -83,7 +88,10 @@ const scenarios: Scenario[] = [
       create(deployment({ replicas: 2, strategy: oneByOne, template: template("ready", slowToStop) })),
       complete(1, 2),
       patch(web, withImage("ready:2")),
-      settle(status(web, { replicas: 2, updatedReplicas: 2, availableReplicas: 2, terminatingReplicas: 2 })),
+      settle(
+        status(web, { replicas: 2, updatedReplicas: 2, availableReplicas: 2 }),
+        given("DeploymentReplicaSetTerminatingReplicas", status(web, { terminatingReplicas: 2 })),
+      ),
     ],
   },
   {

@@ -18,6 +18,7 @@ import {
   count,
   create,
   event,
+  given,
   gone,
   has,
   patch,
@@ -51,7 +52,10 @@ export const garbage: Scenario[] = [
     steps: [
       ...slowDeployment,
       remove("Deployment/web", { propagationPolicy: "Foreground" }),
-      settle(has("ReplicaSet/*", terminating), status("Deployment/web", { terminatingReplicas: 1 })),
+      settle(
+        has("ReplicaSet/*", terminating),
+        given("DeploymentReplicaSetTerminatingReplicas", status("Deployment/web", { terminatingReplicas: 1 })),
+      ),
       tell("Pod/*", "exit-0"),
       settle(gone("Deployment/web")),
     ],

@@ -20,6 +20,7 @@ import {
   count,
   create,
   event,
+  given,
   gone,
   has,
   patch,
@@ -270,7 +271,10 @@ export const volumes: Scenario[] = [
       create(claim("data")),
       settle(event("WaitForFirstConsumer")),
       create(user()),
-      settle(event("ExternalProvisioning"), status("Pod/user", { nominatedNodeName: true })),
+      settle(
+        event("ExternalProvisioning"),
+        given("NominatedNodeNameForExpectation", status("Pod/user", { nominatedNodeName: true })),
+      ),
       create(
         volume("made", "1Gi", {
           ...hostPath,
