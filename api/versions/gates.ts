@@ -199,7 +199,7 @@ export const gateHistories = {
   PodDisruptionConditions: "1.31 ga on locked, 1.34 removed",
   PodGroupPreemptionPolicy: "1.37 alpha",
   PodIndexLabel: "1.32 ga on locked, 1.35 removed",
-  PodLevelResourceManagers: "1.36 alpha, 1.37 beta on",
+  PodLevelResourceManagers: "1.36 alpha, 1.37 beta",
   PodLevelResources: "1.32 alpha, 1.34 beta on",
   PodLevelResourcesFixDefaulting: "1.37 beta on",
   PodLevelResourcesFixKubeletQOSClass: "1.37 beta on",
