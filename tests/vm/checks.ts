@@ -99,12 +99,14 @@ export class Checks {
     });
   }
 
-  async memoryLimit(): Promise<void> {
+  /** @param expected a field of the container's last state, and its value after the kill */
+  async memoryLimit(expected = { field: "reason", value: "OOMKilled" }): Promise<void> {
     await this.step("a memory limit", async () => {
       const limited = { resources: { limits: { memory: "32Mi" } } };
       await this.apply(pod("hog", "exec dd if=/dev/zero of=/dev/null bs=200M count=1", limited, "Never"));
-      const reason = "kubectl get pod hog -o jsonpath={.status.containerStatuses[0].state.terminated.reason} | grep .";
-      assert.equal(await this.#guest.until(this.#user, reason), "OOMKilled");
+      const path = `.status.containerStatuses[0].state.terminated.${expected.field}`;
+      const read = `kubectl get pod hog -o jsonpath={${path}} | grep .`;
+      assert.equal(await this.#guest.until(this.#user, read), expected.value);
     });
   }
 
@@ -213,8 +215,11 @@ export class Checks {
   }
 }
 
-/** Prints all firewall rules, those of iptables too, without their counters. */
-export const listRules = "nft --stateless list ruleset";
+/**
+ * Prints all firewall rules, those of iptables too, without their counters. firewalld keeps the chains of a zone that
+ * was once in use until its next reload, so those of `trusted` are left out. A rule that jumps to one is still printed.
+ */
+export const listRules = String.raw`nft --stateless list ruleset | sed '/^\tchain .*_trusted/,/^\t}/d; /^$/d'`;
 
 /** Prints every process, cgroup, unit, mount, link, route and file that a cluster has left. Images may stay. */
 const leftovers = [

@@ -147,7 +147,8 @@ async function cri(guest: Guest): Promise<void> {
     await checks.run(`kubectl run web --image=${image.name} -- httpd -f`);
     assert.match(await guest.until("root", cgroupOfWeb), /\/sauropod\.slice\/cri-containerd-\w+\.scope/);
   });
-  await checks.memoryLimit();
+  // containerd reports the reason Error if systemd removes the scope first (containerd issue 8893).
+  await checks.memoryLimit({ field: "exitCode", value: "137" });
   await checks.step("down ends the pods", async () => {
     await checks.run("sauropod down");
     await guest.until("root", "! pgrep -a 'deno|httpd|sleep'", 120_000);
