@@ -137,7 +137,7 @@ export function writeContext(exchange: Exchange): WriteContext {
 }
 
 /** Returns admission's audit annotation callback. Distinct values for one key are joined with commas. */
-function auditAnnotator({ audit }: Exchange): Pick<WriteContext, "annotate"> {
+export function auditAnnotator({ audit }: Exchange): Pick<WriteContext, "annotate"> {
   if (audit === undefined) return {};
   const { annotations } = audit;
   return {

@@ -9,6 +9,11 @@ export interface AdmissionChain {
   admit(write: AdmissionAttributes, context: WriteContext): Promise<void>;
   /** Runs validating admission on an object that has passed its kind's validation. */
   review(write: AdmissionAttributes, context: WriteContext): Promise<void>;
+  /**
+   * Runs both phases on a request whose object is not stored, such as a Binding or the options of an exec. Only the
+   * plug-ins that set `seesUnstored` take part.
+   */
+  admitUnstored(request: AdmissionAttributes, context: WriteContext): Promise<void>;
   /** Returns a copy of this chain that uses the given store and webhook client, for a traced request. */
   through(overrides: Pick<AdmissionDeps, "store" | "postHttps">): AdmissionChain;
 }
@@ -20,10 +25,13 @@ export function createAdmissionChain(
 ): AdmissionChain {
   const plugins = definitions.map(({ make }) => make(needs));
   const [early, late] = [stepsOf(plugins, "mutate"), stepsOf(plugins, "validate")];
+  const generic = plugins.filter(({ seesUnstored }) => seesUnstored);
+  const unstored = [...stepsOf(generic, "mutate"), ...stepsOf(generic, "validate")];
   return {
     requiresNamespace: definitions.some(({ name }) => name === "NamespaceLifecycle"),
     admit: (write, context) => runSteps(early, write, context),
     review: (write, context) => runSteps(late, write, context),
+    admitUnstored: (request, context) => runSteps(unstored, request, context),
     through: (overrides) => createAdmissionChain(definitions, { ...needs, ...overrides }),
   };
 }

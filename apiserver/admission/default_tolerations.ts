@@ -10,8 +10,8 @@ export const defaultTolerations: AdmissionPluginDefinition = {
   name: "DefaultTolerationSeconds",
   takesPart: "by default",
   make: ({ podTolerationSeconds }) => ({
-    mutate({ operation, info, subresource, object }) {
-      if (operation === "CONNECT" || info !== pods || subresource !== "" || object === null) return;
+    mutate({ info, subresource, object }) {
+      if (info !== pods || subresource !== "" || object === null) return;
       if (podTolerationSeconds > 0) addTolerations(object, podTolerationSeconds);
     },
   }),

@@ -17,7 +17,7 @@ import { PatternError } from "../../api/cel/patterns.ts";
 import { limits } from "../limits.ts";
 import type { ObjectDeps, WriteContext } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
-import type { Strategy } from "../registry/strategy.ts";
+import { type ObjectReader, readerOfKind } from "./object_reader.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import { checkPolicies } from "./policies/check.ts";
 import { mutateByPolicies } from "./policies/mutate.ts";
@@ -65,6 +65,7 @@ export const policiesAndWebhooks: AdmissionPluginDefinition = {
   name: "PoliciesAndWebhooks",
   takesPart: "always",
   make: (needs) => ({
+    seesUnstored: true,
     mutate(write, context) {
       if (!hasDynamicAdmission(needs)) return;
       return write.operation === "DELETE" ? admitDelete(needs, context, write) : mutate(needs, context, write);
@@ -190,7 +191,7 @@ async function mutate(
   context: WriteContext,
   it: AdmissionAttributes,
 ): Promise<void> {
-  const strategy = it.reader ?? needs.strategy(it.info);
+  const strategy = it.kind === undefined ? needs.strategy(it.info) : readerOfKind(it.kind);
   const reinvocation = new ReinvocationTracker();
   do {
     if (isEnabled(needs, "MutatingAdmissionPolicy")) await mutateByPolicies(needs, context, strategy, it, reinvocation);
@@ -209,7 +210,7 @@ async function mutate(
 function applyWebhookPatch(
   hook: MutatingWebhook,
   { patch }: WebhookResponse,
-  strategy: Strategy,
+  strategy: ObjectReader,
   it: AdmissionAttributes,
 ): boolean {
   const { object } = it;

@@ -38,8 +38,8 @@ export const namespaceExists: AdmissionPluginDefinition = {
   name: "NamespaceExists",
   takesPart: "when enabled",
   make: (objects) => ({
-    async mutate({ operation, info, namespace }) {
-      if (operation === "CONNECT" || !info.namespaced) return;
+    async mutate({ info, namespace }) {
+      if (!info.namespaced) return;
       if (await findObject(objects, namespaces, "", namespace) === null) throw notFound(namespaces, namespace);
     },
   }),

@@ -7,8 +7,8 @@ import { forbidden } from "../../api/status.ts";
 import { type AdmissionAttributes, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 
 /** Returns the spec of the pod that is being created or updated, or undefined for any other write. */
-export function podSpecOf({ operation, info, subresource, object }: AdmissionAttributes): PodSpec | undefined {
-  return operation !== "CONNECT" && info === pods && subresource === "" ? (object as Pod | null)?.spec : undefined;
+export function podSpecOf({ info, subresource, object }: AdmissionAttributes): PodSpec | undefined {
+  return info === pods && subresource === "" ? (object as Pod | null)?.spec : undefined;
 }
 
 function containersOf(spec: PodSpec | undefined) {

@@ -7,7 +7,6 @@ import type { ResourceCatalog } from "../catalog.ts";
 import type { ExpressionCache } from "../../api/cel/expressions.ts";
 import type { ServerConfig } from "../config.ts";
 import type { ModifyDeps, WriteContext } from "../registry/context.ts";
-import type { Strategy } from "../registry/strategy.ts";
 
 export type Operation = "CONNECT" | "CREATE" | "DELETE" | "UPDATE";
 
@@ -19,8 +18,6 @@ export interface AdmissionAttributes {
   readonly requested?: ResourceInfo;
   /** The kind of `object` if it differs from the resource's, such as PodExecOptions or Scale. */
   readonly kind?: GroupVersionKind;
-  /** The strategy that decodes objects of `kind` after a mutation. */
-  readonly reader?: Strategy;
   readonly subresource: string;
   /** Empty for cluster-scoped objects. */
   readonly namespace: string;
@@ -33,6 +30,8 @@ export interface AdmissionAttributes {
 
 /** An admission plug-in. Both methods reject a write by throwing ApiError 403, 404 or 422. */
 export interface AdmissionPlugin {
+  /** Whether it is also called for Bindings, Evictions, TokenRequests and CONNECT requests. */
+  readonly seesUnstored?: true;
   /** Changes `write.object` in place, or refuses the write. */
   mutate?(write: AdmissionAttributes, context: WriteContext): Promise<void> | void;
   /** Refuses the write, and changes nothing. Sees the object as it would be stored, after the kind's own validation. */

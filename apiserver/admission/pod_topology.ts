@@ -23,7 +23,7 @@ export const podTopologyLabels: AdmissionPluginDefinition = {
   }),
 };
 
-/** Returns `metadata` with the node's topology labels. Also used by bindings, which bypass admission. */
+/** Returns `metadata` with the node's topology labels. Also used by bindings, which built-in plug-ins do not see. */
 export function withTopologyLabels(
   objects: ObjectDeps & { readonly features: Features },
   metadata: ObjectMeta,

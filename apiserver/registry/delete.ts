@@ -40,9 +40,21 @@ export async function remove(
   }
   const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
   await registry.admission.admit(write, effectiveContext);
+  return await removeAdmitted(registry, effectiveContext, strategy, namespace, name, options);
+}
+
+/** Deletes an object without DELETE admission. An eviction is admitted as the CREATE of an Eviction instead. */
+export async function removeAdmitted(
+  registry: WriteDeps,
+  context: WriteContext,
+  strategy: Strategy,
+  namespace: string,
+  name: string,
+  options: DeleteOptions,
+): Promise<DeleteResult> {
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
-  const writeResult = await modifyWithRetry(registry, effectiveContext, {
+  const writeResult = await modifyWithRetry(registry, context, {
     strategy,
     namespace,
     name,

@@ -182,8 +182,7 @@ function admissionOf(target: UpdateTarget, object: KubeObject, old: KubeObject):
   const { strategy: { info }, namespace, subresource, face } = target;
   const write = { operation: "UPDATE", info, subresource, namespace, name: object.metadata?.name ?? "" } as const;
   if (face === undefined) return { ...write, object, old };
-  const { kind, reader } = face;
-  return { ...write, subresource: face.subresource, kind, reader, object: face.show(object), old: face.show(old) };
+  return { ...write, subresource: face.subresource, kind: face.kind, object: face.show(object), old: face.show(old) };
 }
 
 function keepServerFields(object: KubeObject, old: KubeObject): void {

@@ -8,8 +8,7 @@ import { badRequest, conflict, errorWithoutReason, notFound } from "../../api/st
 import { formatTime } from "../../api/time.ts";
 import { asRecord, getPath, items, type Json, text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
-import type { ModifyDeps } from "../registry/context.ts";
-import type { Clock } from "../../platform/mod.ts";
+import type { WriteDeps } from "../registry/writing.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkWritePreconditions } from "../registry/preconditions.ts";
 import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
@@ -17,10 +16,13 @@ import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
 import type { Features } from "../../api/versions/mod.ts";
+import { admitPosted } from "../admission/unstored.ts";
+
+const bindingKind = { group: "", version: "v1", kind: "Binding" };
 
 /** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
 export async function handleBinding(
-  registry: ModifyDeps & { readonly clock: Clock; readonly config: ServerConfig },
+  registry: WriteDeps & { readonly config: ServerConfig },
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -42,8 +44,11 @@ export async function handleBinding(
   if (request.name !== "" && name !== request.name) {
     throw badRequest("name in URL does not match name in Binding object");
   }
-  const node = targetOf(binding);
+  // An invalid target is reported before a denial, and admission may then choose another.
+  targetOf(binding);
   if (name === "") throw badRequest("Name parameter required.");
+  await admitPosted(registry.admission, request, context, bindingKind, binding);
+  const node = targetOf(binding);
   await modifyWithRetry(registry, context, {
     strategy,
     namespace: request.namespace,

@@ -13,7 +13,7 @@ import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import type { ReadDeps, WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
-import { checkPreconditions, remove } from "../registry/delete.ts";
+import { checkPreconditions, removeAdmitted } from "../registry/delete.ts";
 import { validatedDeleteOptions } from "../registry/delete_options.ts";
 import type { DeleteOptions } from "../registry/deletion.ts";
 import { list } from "../registry/list.ts";
@@ -27,6 +27,7 @@ import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { parseCachedJson } from "../table/table.ts";
 import { parseCached } from "../watchcache/cached.ts";
+import { admitPosted } from "../admission/unstored.ts";
 
 /**
  * POST pods/NAME/eviction: deletes the pod if its disruption budget allows, and counts it against the budget.
@@ -46,6 +47,8 @@ export async function handleEviction(
     throw badRequest("name in URL does not match name in Eviction object");
   }
   await requireActiveNamespace(registry, pods, namespace, name);
+  const kind = { group: "policy", version: "v1", kind: "Eviction" };
+  await admitPosted(registry.admission, request, writeContext(exchange), kind, eviction);
   const [inQuery, inBody] = [request.query.getAll("dryRun"), asStrings(getPath(eviction, "deleteOptions", "dryRun"))];
   if (inQuery.length > 0 && inBody.length > 0 && inQuery.join() !== inBody.join()) {
     throw errorWithoutReason(
@@ -96,7 +99,10 @@ async function evict(
     const markedPod = await markDisruptionTarget(registry, context, target, wanted);
     // Adding the condition changed the resourceVersion, so use the new one as the precondition.
     const version = wanted.resourceVersion === undefined ? undefined : markedPod.metadata?.resourceVersion;
-    await remove(registry, context, strategy, target.namespace, target.name, { ...wanted, resourceVersion: version });
+    await removeAdmitted(registry, context, strategy, target.namespace, target.name, {
+      ...wanted,
+      resourceVersion: version,
+    });
   };
   for (let attempt = 1;; attempt++) {
     const { object: pod } = await readCurrent(registry, keyOf(strategy, target.namespace, target.name));

@@ -2,17 +2,17 @@ import { getPath, text } from "../../api/json_value.ts";
 import { pods } from "../../api/resources.ts";
 import { badRequest, notFound } from "../../api/status.ts";
 import { invariant } from "../../base/assert.ts";
-import { admitConnect } from "../admission/connect.ts";
+import { admitConnect } from "../admission/unstored.ts";
 import type { ServerConfig, ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { streamOverWebSocket } from "../over_web_socket.ts";
-import type { ObjectDeps, ReadDeps } from "../registry/context.ts";
+import type { ReadDeps, WriteContext } from "../registry/context.ts";
 import type { LongRunningDeps } from "../long_running.ts";
 import type { ServiceAccountTokenIssuer } from "../authn/service_account_tokens.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ApplyDeps } from "../registry/writing.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { writeContext } from "../resource_handler.ts";
+import { auditAnnotator } from "../resource_handler.ts";
 import { handleBinding } from "./binding.ts";
 import { handleEviction } from "./eviction.ts";
 import { handleExecOrAttach } from "./exec.ts";
@@ -53,26 +53,33 @@ export async function handleSubresource(
     case "log":
       return streamOverWebSocket(exchange, await handleLog(registry, deps, request), "bytes");
     case "proxy":
+      await admitConnect(registry.admission, request, connectContext(exchange));
       return await handleProxy(registry, deps, exchange, request);
     case "portforward":
       return await handlePortForward(registry, deps, exchange, request);
     case "exec":
     case "attach":
-      await admitConnect(registry.admission, request, writeContext(exchange));
+      await admitConnect(registry.admission, request, connectContext(exchange));
       return await handleExecOrAttach(registry, deps, exchange, request);
   }
   invariant(false, `sub-resource ${request.subresource} is listed and not handled`);
 }
 
+/** A CONNECT request has no write options: a proxied query belongs to the backend. */
+function connectContext(exchange: Exchange): WriteContext {
+  return { user: exchange.user, dryRun: false, warnings: exchange.warnings, ...auditAnnotator(exchange) };
+}
+
 /** Handles port-forward by proxying the upgraded connection to the kubelet, regardless of protocol. */
 async function handlePortForward(
-  registry: ObjectDeps & LongRunningDeps,
+  registry: SubresourceDeps,
   deps: ServerDeps,
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
   const { namespace, name } = request;
   const ports = portsOf(request.query);
+  await admitConnect(registry.admission, request, connectContext(exchange));
   const { object: pod } = await readCurrent(registry, keyOf(registry.strategy(pods), namespace, name));
   if (pod === null) throw notFound(pods, name);
   const node = text(getPath(pod, "spec", "nodeName"));

@@ -15,8 +15,11 @@ import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { type Features, gateState } from "../../api/versions/mod.ts";
+import { admitPosted } from "../admission/unstored.ts";
+import type { AdmissionChain } from "../admission/admit.ts";
 
 type Deps = ObjectDeps & {
+  readonly admission: AdmissionChain;
   readonly clock: Clock;
   readonly features: Features;
   readonly random: Random;
@@ -70,6 +73,8 @@ export async function handleToken(
       exchange.warnings.push(`${why} but ${gate} is not enabled. In the future, this will return a conflict error`);
     }
   }
+  const kind = { group: "authentication.k8s.io", version: "v1", kind: "TokenRequest" };
+  await admitPosted(registry.admission, request, writeContext(exchange), kind, tokenRequest);
   const seconds = secondsOf(tokenRequest);
   const audiences = asStrings(getPath(tokenRequest, "spec", "audiences"));
   const boundObject = await resolveBoundObject(registry, request.namespace, request.name, tokenRequest);

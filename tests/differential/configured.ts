@@ -4,6 +4,7 @@ import { compareResponses } from "./compare.ts";
 import { type Case, request, sequence, single } from "./requests/case.ts";
 import { serviceCidr, startKubernetes, startSauropod } from "./servers.ts";
 import type { Result, SuiteOptions } from "./suite.ts";
+import { createDenyingPolicies, subresourceAdmission } from "./subresource_admission.ts";
 
 const ranges = `${serviceCidr},fd00:96::/112`;
 const enable = [
@@ -116,12 +117,14 @@ export async function configuredSuite({ only, target }: SuiteOptions): Promise<R
   for (const server of [kubernetes, sauropod]) {
     const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
     await server.send(request("POST", path, { metadata: { name: "absent" }, webhooks: [webhook] }));
+    await createDenyingPolicies(server);
     for (const [name, each] of Object.entries(annotations)) {
       await server.send(request("POST", "/api/v1/namespaces", { metadata: { name, annotations: each } }));
     }
   }
   const results: Result[] = [];
-  for (const [group, cases] of Object.entries({ "dual stack": dualStack, admission })) {
+  const groups = { "dual stack": dualStack, admission, "admission of subresources": subresourceAdmission };
+  for (const [group, cases] of Object.entries(groups)) {
     for (const { name, run } of cases.filter(({ name }) => only.test(`${group}: ${name}`))) {
       const [theirs, ours] = await Promise.all([run(kubernetes), run(sauropod)]);
       results.push({ group, name, refused: theirs.code >= 400, differences: compareResponses(theirs, ours) });

@@ -8,7 +8,7 @@ import { ApiError, forbidden } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
 import type { WriteContext } from "../../registry/context.ts";
-import type { Strategy } from "../../registry/strategy.ts";
+import type { ObjectReader } from "../object_reader.ts";
 import { replaceContents } from "../webhooks/call.ts";
 import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
 import type { ReinvocationTracker } from "../webhooks/rounds.ts";
@@ -31,7 +31,7 @@ class MutationError extends Error {
 export async function mutateByPolicies(
   needs: AdmissionDeps,
   context: WriteContext,
-  strategy: Strategy,
+  strategy: ObjectReader,
   it: AdmissionAttributes,
   rounds: ReinvocationTracker,
 ): Promise<void> {
@@ -56,7 +56,7 @@ export async function mutateByPolicies(
 /** Applies one policy's mutations for one parameter. Returns false if its match conditions are not met. */
 function mutateOnce(
   bound: BoundPolicy,
-  strategy: Strategy,
+  strategy: ObjectReader,
   it: AdmissionAttributes,
   params: unknown,
   sources: () => CelInputs,
@@ -98,7 +98,7 @@ function denialError(it: AdmissionAttributes, problems: readonly string[]): ApiE
   return new ApiError({ ...status, message: first, reason: "Invalid" });
 }
 
-function applyMutation(mutation: Mutation, value: Value, strategy: Strategy, object: KubeObject): void {
+function applyMutation(mutation: Mutation, value: Value, strategy: ObjectReader, object: KubeObject): void {
   const current = clone(object);
   const mutated = mutation.patchType === "JSONPatch" ? patched(current, value) : merged(current, value, strategy);
   const { object: next } = strategy.codec.decodeValue(mutated, "Ignore");
@@ -106,7 +106,7 @@ function applyMutation(mutation: Mutation, value: Value, strategy: Strategy, obj
   strategy.setDefaults(object);
 }
 
-function merged(present: KubeObject, value: Value, strategy: Strategy): unknown {
+function merged(present: KubeObject, value: Value, strategy: ObjectReader): unknown {
   if (!(value instanceof MessageValue)) throw new MutationError(`unsupported return type: ${typeName(value)}`);
   checkTypeNames(value, "Object");
   const type = strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);

@@ -4,11 +4,13 @@ import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { Strategy } from "../../registry/strategy.ts";
 import { replaceContents } from "./call.ts";
 import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
+import type { ObjectReader } from "../object_reader.ts";
+import { isStored } from "../../unstored_resources.ts";
 
 /** The other versions under which a resource's objects are served. */
 export function equivalentResources(needs: AdmissionDeps, info: ResourceInfo): readonly ResourceInfo[] {
   // Only resources with several versions (HPAs and custom resources) have `convertTo`.
-  if (needs.strategy(info).convertTo === undefined) return [];
+  if (!isStored(info) || needs.strategy(info).convertTo === undefined) return [];
   return needs.catalog.resources.filter((each) =>
     each !== info && each.group === info.group && each.resource === info.resource
   );
@@ -28,7 +30,7 @@ export async function convertRequest(
 /** Converts the object that a webhook has changed back into the version that is to be stored. */
 export async function convertToStoredVersion(
   needs: AdmissionDeps,
-  strategy: Strategy,
+  strategy: ObjectReader,
   it: AdmissionAttributes,
   shown: AdmissionAttributes,
 ): Promise<void> {

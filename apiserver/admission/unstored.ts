@@ -1,0 +1,59 @@
+/** Admission of the requests whose object is not stored. */
+import type { Json } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { apiVersionOf } from "../../api/resources.ts";
+import type { GroupVersionKind } from "../../api/schema.ts";
+import type { WriteContext } from "../registry/context.ts";
+import { parseBooleanParameter } from "../query.ts";
+import type { ResourceRequest } from "../request_info.ts";
+import type { AdmissionChain } from "./admit.ts";
+
+/**
+ * Admits a POST of a Binding, an Eviction or a TokenRequest.
+ * @param object the decoded body, which gets its name and type, and which admission may change
+ */
+export function admitPosted(
+  admission: AdmissionChain,
+  { info, namespace, subresource, name: nameInUrl }: ResourceRequest,
+  context: WriteContext,
+  kind: GroupVersionKind,
+  object: KubeObject,
+): Promise<void> {
+  const name = nameInUrl || (object.metadata?.name ?? "");
+  object.kind = kind.kind;
+  object.apiVersion = apiVersionOf(kind);
+  object.metadata = { ...object.metadata, name, namespace };
+  const attributes = { operation: "CREATE", info, kind, namespace, name, subresource, object, old: null } as const;
+  return admission.admitUnstored(attributes, context);
+}
+
+/** Admits an exec, attach, port-forward or proxy request. A change to its options has no effect. */
+export function admitConnect(
+  admission: AdmissionChain,
+  request: ResourceRequest,
+  context: WriteContext,
+): Promise<void> {
+  const { info, namespace, name, subresource } = request;
+  const [action, options] = connectOptions(request);
+  const kind = { group: "", version: "v1", kind: `${info.kind}${action}Options` };
+  // As in upstream, the options object has no metadata.
+  const object = { kind: kind.kind, apiVersion: "v1", ...options };
+  const attributes = { operation: "CONNECT", info, kind, namespace, name, subresource, object, old: null } as const;
+  return admission.admitUnstored(attributes, context);
+}
+
+function connectOptions({ subresource, query, tail }: ResourceRequest): [action: string, options: Json] {
+  if (subresource === "proxy") return ["Proxy", tail === "" ? {} : { path: tail }];
+  if (subresource === "portforward") {
+    const ports = query.getAll("ports").flatMap((each) => each.split(",")).map(Number);
+    return ["PortForward", ports.length === 0 ? {} : { ports }];
+  }
+  const flags = ["stdin", "stdout", "stderr", "tty"].filter((flag) => parseBooleanParameter(query.get(flag)));
+  const command = query.getAll("command");
+  const container = query.get("container") ?? "";
+  return [subresource === "exec" ? "Exec" : "Attach", {
+    ...Object.fromEntries(flags.map((flag) => [flag, true])),
+    ...(container === "" ? {} : { container }),
+    ...(command.length === 0 ? {} : { command }),
+  }];
+}
