@@ -75,7 +75,8 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     await test.ok("run", name, "--image=sauropod.dev/echo:1");
     await test.ok("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=50s");
   }
-  const [file] = /sauropod-[\d.]+\.tgz/.exec(await inside(repository, "npm", "pack")) ?? [];
+  const packed = await inside(repository, "npm", "pack");
+  const [file] = /sauropod-[\d.]+\.tgz/.exec(packed) ?? [];
   const project = await install("from a file", `${repository}/${file}`);
 
   await t.step("from its file, without a download", async () => {
@@ -92,6 +93,7 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
 
   await t.step("it has the version of the checkout that it was built from", async () => {
     assert.equal(JSON.parse(await sauropod(project, "version", "-o", "json")).client.sauropod, ownVersion());
+    assert.ok(packed.includes(ownVersion()), packed);
   });
 
   await t.step("it reads a descriptor with a low number, as zsh makes for -f <(...)", async () => {

@@ -92,9 +92,8 @@ async function build(root: string): Promise<string> {
     );
   }
   await write("sauropod.1", manualPage(verbs, { ...manualText, version: settings.version }));
-  const id = `${settings.version}-${await digestOf(target)}`;
-  await write(buildIdFile, id);
-  return `dist: ${files.length} modules, build ${id}`;
+  await write(buildIdFile, `${settings.version}-${await digestOf(target)}`);
+  return `dist: ${files.length} modules, version ${vendored.version}`;
 }
 
 /** Bundles the add-ons' built-in images, so that an installed package needs no bundler and no network. */
