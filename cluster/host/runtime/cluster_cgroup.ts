@@ -11,7 +11,7 @@
 import type { Platform } from "../../../platform/mod.ts";
 import { type Command, exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
-import { cgroupNameOf, type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
+import { type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
 import { cgroupMount, findDelegatedService, ifAccepted, isLingering, probeScopes } from "./systemd.ts";
 
 /** A script that records its cgroup once and moves into a child, because only leaves may hold processes. */
@@ -89,14 +89,18 @@ function unitOptions(name: string, suffix: string): string[] {
 
 /**
  * Kills and removes the pods' cgroups below the recorded cgroup. systemd removes the empty scope itself.
+ * @param paths the cgroups to remove, relative to the recorded one
  * @return false if no cgroup was recorded, so the pods' cgroups are wherever the kubelet created them
  */
-export async function removeClusterCgroup(spec: ClusterSpec, { timers }: Pick<Platform, "timers">): Promise<boolean> {
+export async function removeClusterCgroup(
+  spec: ClusterSpec,
+  paths: readonly string[],
+  { timers }: Pick<Platform, "timers">,
+): Promise<boolean> {
   if (await readTextIfPresent(recordPath(spec.name)) === null) return false;
   const base = await readClusterCgroup(spec.name);
-  if (base !== null) {
-    const { podCgroup } = await import("../../../containers/mod.ts");
-    const pods = `${base}/${podCgroup({ cluster: cgroupNameOf(spec) })}`;
+  for (const path of base === null ? [] : paths) {
+    const pods = `${base}/${path}`;
     await Deno.writeTextFile(`${pods}/cgroup.kill`, "1", { create: false }).catch(() => {});
     for (let tries = 0; tries < removalTries && !await removeCgroup(pods); tries++) await timers.sleep(removalPauseMs);
   }

@@ -5,11 +5,13 @@ import { criSettingsOf, removeClusterCgroup } from "../../host/runtime/mod.ts";
 import {
   cgroupNameOf,
   type ClusterSpec,
+  hasOtherMachines,
   runtimeOf,
   workerName,
   workerNumberOf,
   workerNumbers,
   workerOf,
+  workersOf,
 } from "../../model/mod.ts";
 import { egressRelayAddress } from "../../host/rootless/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
@@ -17,6 +19,7 @@ import { workerNetworkOf } from "../../host/network/mod.ts";
 import {
   hostBuild,
   identifyProcess,
+  listDirectory,
   resolveSymlinks,
   runningPids,
   signalProcess,
@@ -114,6 +117,17 @@ export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform)
   }
 }
 
+/**
+ * Returns this machine's present and former nodes, or null if the cluster's whole cgroup is this machine's. Machines that
+ * are namespaces or containers of one host share that cgroup.
+ */
+async function ownNodesIfShared(spec: ClusterSpec, directory: string, { disk }: Platform): Promise<string[] | null> {
+  if (!hasOtherMachines(spec)) return null;
+  const entries = await listDirectory(`${directory}/data`, disk) ?? [];
+  const withData = entries.flatMap((entry) => /^kubelet-(.+)$/.exec(entry)?.[1] ?? []);
+  return [...new Set([...workersOf(spec).map(({ node }) => node), ...withData])];
+}
+
 /** Removes the cgroups and mounts of the whole cluster, or of one node if `of.node` is set. */
 async function removeLimitsAndMounts(
   spec: ClusterSpec,
@@ -128,10 +142,13 @@ async function removeLimitsAndMounts(
   const { createLauncher, openCgroups, podCgroup } = await import("../../../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
   const launcher = createLauncher(platform, { directory, processor: hostBuild.arch });
+  const cluster = cgroupNameOf(spec);
+  const nodes = of.node === undefined ? await ownNodesIfShared(spec, of.directory, platform) : [of.node];
+  const paths = nodes?.map((node) => podCgroup({ cluster, node })) ?? [podCgroup({ cluster })];
   // The supervisor removes a single node's cgroups, locating them relative to its own cgroup.
-  if (managesContainers && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
+  if (managesContainers && (of.node !== undefined || !await removeClusterCgroup(spec, paths, platform))) {
     const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
-    await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
+    for (const path of paths) await cgroups.removeTree(path);
   }
   // The kernel reports mount paths with symlinks resolved.
   const real = await platform.disk.realPath(of.directory).catch(() => of.directory);
