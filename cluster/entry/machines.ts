@@ -10,6 +10,7 @@ import { ownAddressOf } from "../operations/machines/readdress.ts";
 import type { VirtualIp } from "../operations/machines/virtual_ip.ts";
 import { topologyOf, workersOf } from "../model/topology.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../host/network/pod_network.ts";
+import { Reflector } from "../host/network/reflector.ts";
 import { findInterfaceByAddress } from "../host/network/virtual_ip.ts";
 import { forwardPort } from "../host/rootless/port_forward.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
@@ -49,10 +50,12 @@ function virtualIpOf({ spec, instance, platform, dataDirectory }: EntryContext):
   };
 }
 
-function podRoutesOf({ spec, instance, platform, dataDirectory }: EntryContext): PodRoutes {
+function podRoutesOf({ spec, currentSpec, instance, platform, dataDirectory }: EntryContext): PodRoutes {
   const directory = `${dataDirectory}/data/${instance.name}/network`;
   const launcher = () => createNetworkLauncher(directory, platform);
+  const reflector = new Reflector(`${directory}/reflector`, platform);
   return {
+    ensureReflector: () => reflector.ensure(currentSpec()),
     async open(neighbour, joinedFrom) {
       const { LaunchError, addPeerRoute, addTunnelRoute } = await import("../../containers/mod.ts");
       const deps = { launcher: await launcher() };

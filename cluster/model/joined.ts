@@ -15,3 +15,6 @@ export const leavingAnnotation = "sauropod.dev/leaving";
 
 /** If this is "true" on a joined machine's Node, all pod traffic to and from that machine uses VXLAN. */
 export const vxlanAnnotation = "sauropod.dev/vxlan";
+
+/** This is "true" on a Node whose range holds a reflector for the probe between machines. Earlier versions run none. */
+export const reflectorAnnotation = "sauropod.dev/reflector";

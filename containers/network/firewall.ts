@@ -7,14 +7,18 @@ import { createPodNetwork } from "./pod_network.ts";
 /** No node has this /24. Unlike in the cluster's other reserved blocks, only its first address is local to the host. */
 const probeBlock = 238;
 const port = 9;
-const labels = { host: "connect to the host", pod: "connect to another pod" } as const;
+const labels = {
+  input: "connect to the host",
+  output: "connect from the host",
+  forward: "connect to another pod",
+} as const;
 
 /**
  * Tests whether a host firewall blocks pods, in a cluster network that is set up. It sends packets from a sandbox instead
  * of reading rules, since there are many kinds of firewall. It takes milliseconds if they pass, and three seconds if not.
  * One probe of a cluster may run at a time.
  * @param config.directory a temporary directory for the sandboxes
- * @return the first destination that a pod could not reach, or null
+ * @return the netfilter hook of the first connection that failed, or null
  */
 export async function findFirewall(
   config: ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">,
@@ -46,13 +50,15 @@ export async function findFirewall(
     await run(client, [
       { side: "host", kind: "listen", label: "listen on the host", address: host },
       { side: "sandbox", kind: "listen", label: "listen in another pod", address: pod, networkOf },
-      { side: "sandbox", kind: "reach", label: labels.host, address: host },
-      { side: "sandbox", kind: "reach", label: labels.pod, address: pod },
+      { side: "sandbox", kind: "reach", label: labels.input, address: host },
+      { side: "host", kind: "reach", label: labels.output, address: pod },
+      { side: "sandbox", kind: "reach", label: labels.forward, address: pod },
     ]);
     return null;
   } catch (error) {
-    if (error instanceof LaunchError && error.step === labels.host) return "host";
-    if (error instanceof LaunchError && error.step === labels.pod) return "pod";
+    for (const hook of ["input", "output", "forward"] as const) {
+      if (error instanceof LaunchError && error.step === labels[hook]) return hook;
+    }
     throw error;
   } finally {
     await deps.launcher.signal(sandboxes.map((sandbox) => sandbox.pid), "SIGKILL");
@@ -61,7 +67,7 @@ export async function findFirewall(
   }
 }
 
-const bareSandbox = {
+export const bareSandbox = {
   hostname: "test",
   hostNetwork: false,
   hostIpc: false,

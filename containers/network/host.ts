@@ -3,6 +3,7 @@ import { writeFile } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { ipv4Bytes, type Ipv4Cidr } from "./addresses.ts";
 import type { Route } from "./links.ts";
+import { linkNamePrefix } from "./own_links.ts";
 
 /** Access to the files in /proc that describe the machine's network. */
 
@@ -81,9 +82,18 @@ export interface ForwardingState {
  * revert.
  */
 export async function enableForwarding(disk: ProcFiles): Promise<ForwardingState> {
-  if (await isRouter(disk)) return { isRouter: true };
-  await setForwarding(disk, "1");
-  return { isRouter: false };
+  const state = { isRouter: await isRouter(disk) };
+  await setForwarding(disk, "1", state.isRouter ? linkNamePrefix : "");
+  return state;
+}
+
+/** Returns the links with this prefix that do not forward. Turning `ip_forward` off resets every link. */
+export async function linksWithoutForwarding(disk: ProcFiles, prefix: string): Promise<string[]> {
+  const links = (await disk.list(`${ipv4Settings}/conf`)).filter((link) => link.startsWith(prefix));
+  // A link may be deleted concurrently.
+  const read = (link: string) => disk.readFile(`${ipv4Settings}/conf/${link}/forwarding`).then(fromUtf8, () => "");
+  const values = await Promise.all(links.map(read));
+  return links.filter((_, i) => values[i]?.trim() === "0");
 }
 
 /** Disables forwarding, unless other software has enabled `ip_forward` in the meantime. */
@@ -95,9 +105,9 @@ export async function isRouter(disk: Pick<Disk, "readFile">): Promise<boolean> {
   return fromUtf8(await disk.readFile(`${ipv4Settings}/ip_forward`)).trim() === "1";
 }
 
-async function setForwarding(disk: ProcFiles, value: "0" | "1"): Promise<void> {
+async function setForwarding(disk: ProcFiles, value: "0" | "1", prefix = ""): Promise<void> {
   for (const link of await disk.list(`${ipv4Settings}/conf`)) {
-    if (link === "all") continue;
+    if (link === "all" || !link.startsWith(prefix)) continue;
     const path = `${ipv4Settings}/conf/${link}/forwarding`;
     try {
       if (fromUtf8(await disk.readFile(path)).trim() === value) continue;

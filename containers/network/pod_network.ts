@@ -59,7 +59,7 @@ export interface PodNetwork {
 }
 
 /** The index of a sandbox's eth0 is not 2, because some kernels create tunnel devices in a new namespace. */
-const innerIndex = 100;
+export const innerIndex = 100;
 
 export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): PodNetwork {
   const { launcher } = deps;
@@ -110,6 +110,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
         routeCall(`set the ARP retry time of ${bridge.name}`, arpRetransmitMessage(bridge.index, neighbourRetryMs)),
         // Pods started by an earlier release are ports of the bridge, and send ARP requests for their neighbours there.
         routeCall(`enable proxy ARP on ${bridge.name}`, proxyArpMessage(bridge.index)),
+        routeCall(`enable forwarding on ${bridge.name}`, enableForwardingMessage(bridge.index)),
         routeCall(`set ${bridge.name} up`, linkUpMessage(bridge.index)),
       ]);
       return facts;

@@ -110,17 +110,22 @@ export function compareExpression(operator: number, value: Uint8Array): Attribut
   return expression("cmp", [[1, valueRegister], [2, operator], [3, [[1, value]]]]);
 }
 
+/** Loads `field & mask ^ xor`, where the field is an address or the four bytes of both ports. */
+export function loadMasked(field: "from" | "to" | "ports", mask: Uint8Array, xor = new Uint8Array(4)): Attribute[] {
+  const [networkHeader, transportHeader] = [1, 2];
+  const header = field === "ports" ? transportHeader : networkHeader;
+  const offset = { from: 12, to: 16, ports: 0 }[field];
+  return [
+    expression("payload", [[1, valueRegister], [2, header], [3, offset], [4, 4]]),
+    expression("bitwise", [[1, valueRegister], [2, valueRegister], [3, 4], [4, [[1, mask]]], [5, [[1, xor]]]]),
+  ];
+}
+
 /** Matches packets whose source or destination address is inside or outside a range. */
 export function address(side: "from" | "to", is: "in" | "outside", range: Ipv4Cidr): Attribute[] {
   const mask = range.address.map((_, i) => 0xff00 >> Math.min(8, Math.max(0, range.bits - 8 * i)) & 0xff);
-  const networkHeader = 1;
-  const offset = side === "from" ? 12 : 16;
   return [
-    expression("payload", [[1, valueRegister], [2, networkHeader], [3, offset], [4, 4]]),
-    expression("bitwise", [[1, valueRegister], [2, valueRegister], [3, 4], [4, [[1, mask]]], [5, [[
-      1,
-      new Uint8Array(4),
-    ]]]]),
+    ...loadMasked(side, mask),
     compareExpression(is === "in" ? equal : notEqual, range.address.map((byte, i) => byte & (mask[i] ?? 0))),
   ];
 }
@@ -250,11 +255,24 @@ export function xorPortRules(hook: Rule["hook"], conditions: readonly Attribute[
 
 /** Returns a rule that DNATs matching TCP connections to an address and port. */
 export function dnatRule(hook: Rule["hook"], conditions: readonly Attribute[], to: Uint8Array, port: number): Rule {
+  return dnatLoadedAddressRule(hook, conditions, [load(valueRegister, to)], port);
+}
+
+function load(into: number, value: Uint8Array): Attribute {
+  return expression("immediate", [[1, into], [2, [[1, value]]]]);
+}
+
+/** Like {@linkcode dnatRule}, to the address that `loadAddress` computes. */
+export function dnatLoadedAddressRule(
+  hook: Rule["hook"],
+  conditions: readonly Attribute[],
+  loadAddress: readonly Attribute[],
+  port: number,
+): Rule {
   const destinationNat = 1;
   const portRegister = 2;
-  const load = (into: number, value: Uint8Array) => expression("immediate", [[1, into], [2, [[1, value]]]]);
   const nat = expression("nat", [[1, destinationNat], [2, afInet], [3, valueRegister], [5, portRegister]]);
-  const target = [load(valueRegister, to), load(portRegister, Uint8Array.of(port >> 8, port & 0xff)), nat];
+  const target = [...loadAddress, load(portRegister, Uint8Array.of(port >> 8, port & 0xff)), nat];
   return { hook, expressions: [...conditions, ...matchProtocol("TCP"), ...target] };
 }
 

@@ -204,7 +204,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await test(), null);
   const dropped = [{ hook: "forward", expressions: drop() }] as const;
   await launcher.changeNetwork([nftablesCall("drop all", replaceTableMessage("other", dropped))]);
-  equal(await test(), "pod");
+  equal(await test(), "forward");
   await launcher.changeNetwork([nftablesCall("forget the other firewall", deleteTableMessage("other"))]);
 
   // These addresses have no owner: one in a bridge's range, one of a removed worker, and one of a Service.

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import type { NetworkPolicy, Pod } from "../../api/gen/types.ts";
+import { networkPolicies, pods } from "../../api/resources.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { type Machine, runShell, subnet } from "../../experiments/machines.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
@@ -37,4 +39,50 @@ asRootInOwnNetwork(import.meta.url, () => {
     await a.ok("down");
     assert.doesNotMatch(await runShell(`${a.enter} iptables -S`), /sauropod/);
   });
+
+  Deno.test(
+    skipIf(requires("nft", "iptables"), "two machines that share a cgroup tree and a cluster name"),
+    async (t) => {
+      await using network = await makeNetwork();
+      const [a, b] = [await network.add("twin"), (await network.add("twin-b")).withCluster("twin")];
+      const on = (machine: Machine, script: string) => runShell(`${machine.enter} sh -ec '${script}'`);
+      await on(a, "echo 0 >/proc/sys/net/ipv4/ip_forward");
+      await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--wait", "3m");
+      using client = a.client();
+      const metadata = { name: "web", namespace: "default" };
+      const containers = [{ name: "web", image: "sauropod.dev/echo:1" }];
+      await client.create<Pod>(pods, { metadata, spec: { nodeName: "worker-1", containers } });
+      // A policy that denies everything must not fail the probe.
+      const denyAll = { podSelector: {}, policyTypes: ["Ingress", "Egress"] };
+      await client.create<NetworkPolicy>(networkPolicies, { metadata, spec: denyAll });
+      assert.doesNotMatch(await b.join([...await a.invite(), "--wait", "3m"]), /VXLAN/);
+
+      await t.step("both notice that one does not forward new connections from the other", async () => {
+        await on(a, "iptables -A FORWARD -i cable -m conntrack --ctstate NEW -j DROP");
+        const results = await Promise.all([a.run(["status"]), b.run(["status"])]);
+        await on(a, "iptables -F FORWARD");
+        for (const { stdout } of results) assert.match(stdout, /Pod traffic does not pass.*\n.*forward chain/);
+        await a.ok("status");
+      });
+
+      await t.step("a Docker that starts later stops no pod traffic", async () => {
+        await on(a, "echo 1 >/proc/sys/net/ipv4/ip_forward; iptables -P FORWARD DROP");
+        await eventually("the rules", async () => /-o sp-.*sauropod/.test(await on(a, "iptables -S FORWARD")));
+        await a.ok("status");
+      });
+
+      await t.step("leave spares the other machine's containers", async () => {
+        await eventually(
+          "web",
+          async () => (await client.get<Pod>(pods, "web", "default")).status?.phase === "Running",
+        );
+        const { uid } = (await client.get<Pod>(pods, "web", "default")).metadata ?? {};
+        const processes = () => runShell(`grep -ls pod${uid} /proc/[0-9]*/cgroup || true`);
+        const before = await processes();
+        assert.notEqual(before, "");
+        await b.ok("leave");
+        assert.equal(await processes(), before);
+      });
+    },
+  );
 });

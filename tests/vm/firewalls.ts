@@ -9,7 +9,7 @@ import { image } from "./payload.ts";
 const upTwoNodes = `sauropod up --all-in-one --workers 2 --timers upstream ${wait}`;
 
 export async function ufw(guest: Guest): Promise<void> {
-  await step("ufw starts", () => guest.run("root", "ufw allow 22/tcp; ufw --force enable"));
+  await step("ufw starts", () => guest.run("root", "ufw allow 22/tcp; ufw default deny outgoing; ufw --force enable"));
   await clustersBehind(guest, "ufw reload", { dropsRules: false });
 }
 

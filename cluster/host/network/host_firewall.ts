@@ -1,41 +1,63 @@
 /**
  * Gets pod traffic past a firewall of the host. An `accept` in the cluster's own nftables table cannot override another
- * table's `drop`, so the rules go where Docker, ufw and firewalld keep theirs. Nothing is added unless a probe fails.
+ * table's `drop`, so the rules go where Docker, ufw and firewalld keep theirs.
  */
 import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { clusterCidr, type ClusterSpec, hasOtherMachines, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
 import { exists, findOnPath, runCommand } from "../../system/mod.ts";
+import { acceptCommands, type Hook } from "./firewall_advice.ts";
 import { clusterNetworkOf, createNetworkLauncher, networkConfigOf } from "./pod_network.ts";
 
 export interface FirewallProblem {
-  readonly blocked: "host" | "pod";
+  readonly blocked: Hook;
   readonly cause: string;
   readonly cure: string;
 }
+
+const effects: Readonly<Record<Hook, string>> = {
+  input: "keeps pods from Services and nodes",
+  output: "keeps probes, DNS queries and proxies from pods",
+  forward: "keeps pods from each other",
+};
 
 /** A rootless cluster's network namespace has no other firewall, and CNI plug-ins have their own paths. */
 export function isBehindHostFirewall(spec: ClusterSpec): boolean {
   return hasOwnPodNetwork(spec) && !isRootless(spec);
 }
 
-/** Sends packets from a pod to the host and to another pod. The caller is root, and holds the lifecycle lock. */
+/** Connects between a pod and the host, both ways, and two pods. The caller is root, and holds the lifecycle lock. */
 export async function probeFirewall(spec: ClusterSpec, platform: Platform): Promise<FirewallProblem | null> {
-  const { findFirewall } = await import("../../../containers/mod.ts");
+  const { findFirewall, linkPrefixOf, linksWithoutForwarding, parseRange } = await import("../../../containers/mod.ts");
+  const range = clusterCidr(spec);
   const owner = await platform.disk.realPath(dataDirectory(spec.name));
   const directory = `${owner}/${clusterPaths.firewall}`;
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
   const blocked = await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
-  if (blocked === null) return null;
-  const range = clusterCidr(spec);
-  const [whom, chain] = blocked === "host" ? ["Services and nodes", "input"] : ["each other", "forward"];
+  if (blocked !== null) return await describeBlock(range, blocked, platform);
+  // The probe's own links are new, and so forward even if those of running pods no longer do.
+  const [link] = await linksWithoutForwarding(platform.disk, linkPrefixOf(parseRange(range)));
+  return link === undefined ? null : {
+    blocked: "forward",
+    cause: `IP forwarding is off on ${link}, which ${effects.forward}`,
+    cure: "find what turns net.ipv4.ip_forward off, such as a file in /etc/sysctl.d",
+  };
+}
+
+async function describeBlock(range: string, blocked: Hook, platform: Platform): Promise<FirewallProblem> {
+  // A connection to the host also fails if its replies are dropped.
+  const hooks = blocked === "input" ? ["input", "output"] as const : [blocked];
+  const commands = acceptCommands(range, hooks, {
+    chains: await run("nft", ["--json", "list", "chains"], platform),
+    iptables: await iptables(["-S"], platform),
+  });
+  const example = commands.length === 0 ? "" : `, such as by ${commands.join(" && ")}`;
   return {
     blocked,
-    cause: `A firewall of this machine keeps pods from ${whom}`,
-    cure: `let ${range} pass its ${chain} chain, such as by nft insert rule inet filter ${chain} ip saddr ${range} ` +
-      `accept, and the same with daddr; an ordinary user's cluster needs no rule`,
+    cause: `A firewall of this machine ${effects[blocked]}`,
+    cure: `let ${range} pass its ${hooks.join(" and ")} chains${example}; an ordinary user's cluster needs no rule`,
   };
 }
 
@@ -44,6 +66,8 @@ export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Pr
   if (!isBehindHostFirewall(spec)) return null;
   const directory = `${await platform.disk.realPath(dataDirectory(spec.name))}/${clusterPaths.firewall}`;
   await (await clusterNetworkOf(spec, `${directory}/launcher`, platform))?.setUp();
+  // The probe cannot tell whether the policy would drop what other machines send.
+  if (hasOtherMachines(spec)) await addIptablesRules(spec, platform, "FORWARD");
   const problem = await probeFirewall(spec, platform);
   if (problem === null) return null;
   const added = [await addIptablesRules(spec, platform), await trustInFirewalld(spec, platform)];
@@ -54,7 +78,11 @@ export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Pr
 export async function removeFirewallRules(spec: ClusterSpec, platform: Platform): Promise<void> {
   if (!isBehindHostFirewall(spec)) return;
   const present = await iptables(["-S"], platform) ?? "";
-  for (const rule of (await iptablesRules(spec)).filter((each) => hasRule(present, each))) {
+  const own = new Map((await iptablesRules(spec)).map((rule) => [`-A ${rule.join(" ")}`, rule]));
+  // A rule is listed twice if a kubelet and `start` added it at the same time.
+  for (const line of present.split("\n")) {
+    const rule = own.get(line);
+    if (rule === undefined) continue;
     if (await iptables(["-D", ...rule], platform) !== null) continue;
     platform.log.error(`cannot remove a firewall rule; try iptables -D ${rule.join(" ")}`);
   }
@@ -64,9 +92,10 @@ export async function removeFirewallRules(spec: ClusterSpec, platform: Platform)
 }
 
 /** Docker and ufw set a chain's policy to DROP. The rules are appended, so all explicit rules stay in force. */
-async function addIptablesRules(spec: ClusterSpec, platform: Platform): Promise<boolean> {
+export async function addIptablesRules(spec: ClusterSpec, platform: Platform, onlyChain?: "FORWARD"): Promise<boolean> {
   const present = await iptables(["-S"], platform) ?? "";
   const missing = (await iptablesRules(spec))
+    .filter(([chain]) => onlyChain === undefined || chain === onlyChain)
     .filter((rule) => present.includes(`-P ${rule[0]} DROP\n`) && !hasRule(present, rule));
   for (const rule of missing) await iptables(["-A", ...rule], platform);
   return missing.length > 0;
@@ -78,8 +107,10 @@ async function iptablesRules(spec: ClusterSpec): Promise<string[][]> {
   const links = `${linkPrefixOf(parseRange(clusterCidr(spec)))}+`;
   // Other machines' traffic arrives by any link. The cluster's own table rejects it from all but the cluster's machines.
   const from = hasOtherMachines(spec) ? [] : ["-i", links];
-  const inputs = ownCidrs(networkConfigOf(spec)).map((cidr) => ["INPUT", "-d", cidr, ...from]);
-  return [["FORWARD", "-i", links], ["FORWARD", "-o", links], ...inputs]
+  const local = ownCidrs(networkConfigOf(spec)).flatMap((
+    cidr,
+  ) => [["INPUT", "-d", cidr, ...from], ["OUTPUT", "-d", cidr]]);
+  return [["FORWARD", "-i", links], ["FORWARD", "-o", links], ...local]
     .map((match) => [...match, "-m", "comment", "--comment", "sauropod", "-j", "ACCEPT"]);
 }
 

@@ -3,48 +3,88 @@ import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import { parseSpec } from "../../directory/mod.ts";
+import { workerOf } from "../../model/mod.ts";
 import { runCommand } from "../../system/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { allowPodTraffic, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
-import { clusterNetworkOf } from "./pod_network.ts";
+import { clusterNetworkOf, workerNetworkOf } from "./pod_network.ts";
+
+const platform = createDenoPlatform({ component: "test", logLevel: "error" });
+const spec = { ...parseSpec(specText("demo"), "spec"), runtime: "container" } as const;
+
+async function shell(script: string): Promise<string> {
+  const { code, stdout, stderr } = await runCommand({ program: "sh", args: ["-ec", script] }, platform);
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+const iptables = (line: string) => shell(`iptables ${line}`);
+
+function test(name: string, body: (home: string) => Promise<void>): void {
+  Deno.test(skipIf(requires("iptables", "nft"), name), async () => {
+    using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
+    try {
+      await body(scratch.path);
+    } finally {
+      await (await clusterNetworkOf(spec, `${scratch.path}/network`, platform))?.tearDown();
+      await shell("iptables -F; for c in INPUT FORWARD OUTPUT; do iptables -P $c ACCEPT; done; nft flush ruleset");
+    }
+  });
+}
 
 inOwnNetwork(import.meta.url, () => {
-  const name = "allowPodTraffic() overrides a DROP policy but no explicit rule, and its rules are removed exactly";
-  Deno.test(skipIf(requires("iptables"), name), async () => {
-    const platform = createDenoPlatform({ component: "test", logLevel: "error" });
-    const spec = { ...parseSpec(specText("demo"), "spec"), runtime: "container" } as const;
-    using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
-    const home = scratch.path;
-    const iptables = async (line: string) => {
-      const { code, stdout, stderr } = await runCommand({ program: "iptables", args: line.split(" ") }, platform);
-      assert.equal(code, 0, stderr);
-      return stdout;
-    };
-    try {
-      assert.equal(await allowPodTraffic(spec, platform), null);
-      assert.doesNotMatch(await iptables("-S"), /sauropod/);
+  test("allowPodTraffic() overrides a DROP policy but no explicit rule, and its rules are removed exactly", async (home) => {
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    assert.doesNotMatch(await iptables("-S"), /sauropod/);
 
-      await iptables("-P FORWARD DROP");
-      const likeDocker = await iptables("-S");
-      assert.equal(await allowPodTraffic(spec, platform), null);
-      assert.equal((await iptables("-S")).match(/^-A FORWARD .*sauropod/gm)?.length, 2);
-      assert.doesNotMatch(await iptables("-S INPUT"), /sauropod/);
-      await removeFirewallRules(spec, platform);
-      assert.equal(await iptables("-S"), likeDocker);
+    await iptables("-P FORWARD DROP");
+    const likeDocker = await iptables("-S");
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    assert.equal((await iptables("-S")).match(/^-A FORWARD .*sauropod/gm)?.length, 2);
+    assert.doesNotMatch(await iptables("-S INPUT"), /sauropod/);
+    await removeFirewallRules(spec, platform);
+    assert.equal(await iptables("-S"), likeDocker);
 
-      await iptables("-P INPUT DROP");
+    await iptables("-P INPUT DROP");
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    await iptables("-I FORWARD -j REJECT");
+    const before = await iptables("-S");
+    assert.match((await allowPodTraffic(spec, platform))?.cause ?? "", /keeps pods from each other/);
+    assert.equal(await iptables("-S"), before);
+    await iptables("-I INPUT -p tcp -j REJECT --reject-with tcp-reset");
+    assert.match((await probeFirewall(spec, platform))?.cause ?? "", /keeps pods from Services/);
+    await Deno.remove(`${home}/demo/run`, { recursive: true });
+    await removeFirewallRules(spec, platform);
+    assert.doesNotMatch(await iptables("-S"), /sauropod/);
+  });
+
+  test("allowPodTraffic() lets the host connect to pods past an OUTPUT policy of DROP", async () => {
+    await iptables("-A OUTPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT");
+    await iptables("-P OUTPUT DROP");
+    const before = await iptables("-S");
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    assert.match(await iptables("-S OUTPUT"), /sauropod/);
+    await removeFirewallRules(spec, platform);
+    assert.equal(await iptables("-S"), before);
+  });
+
+  test("the commands that a problem suggests cure it", async () => {
+    const nft = (hook: string) =>
+      `nft 'table inet mine { chain my_${hook} { type filter hook ${hook} priority 0; ct state new reject; }; }'`;
+    for (const block of [...["forward", "output", "input"].map(nft), "iptables -A FORWARD -j REJECT"]) {
+      await shell(block);
+      const cure = (await allowPodTraffic(spec, platform))?.cure ?? "";
+      await shell(/such as by (.*?)(, and the same|; an ordinary)/.exec(cure)?.[1] ?? "false");
+      assert.equal(await probeFirewall(spec, platform), null, cure);
+    }
+  });
+
+  test("probeFirewall() notices that forwarding was turned off, and allowPodTraffic() turns it on", async (home) => {
+    await (await workerNetworkOf(spec, workerOf(spec, 1), `${home}/network`, platform))?.setUp();
+    for (const setting of ["ip_forward", "conf/sp-*/forwarding"]) {
+      await shell(`cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 | tee ${setting}`);
+      assert.match((await probeFirewall(spec, platform))?.cause ?? "", /forwarding is off/, setting);
       assert.equal(await allowPodTraffic(spec, platform), null);
-      await iptables("-I FORWARD -j REJECT");
-      const before = await iptables("-S");
-      assert.match((await allowPodTraffic(spec, platform))?.cause ?? "", /keeps pods from each other/);
-      assert.equal(await iptables("-S"), before);
-      await iptables("-I INPUT -p tcp -j REJECT --reject-with tcp-reset");
-      assert.match((await probeFirewall(spec, platform))?.cause ?? "", /keeps pods from Services/);
-      await Deno.remove(`${home}/demo/run`, { recursive: true });
-      await removeFirewallRules(spec, platform);
-      assert.doesNotMatch(await iptables("-S"), /sauropod/);
-    } finally {
-      await (await clusterNetworkOf(spec, `${home}/network`, platform))?.tearDown();
     }
   });
 });

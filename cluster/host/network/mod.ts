@@ -8,6 +8,7 @@ export {
   removeFirewallRules,
 } from "./host_firewall.ts";
 export { assignHostPorts, checkMappings, unavailableMappings } from "./port_mappings.ts";
+export { reflectorWorkerOf } from "./reflector.ts";
 export { reservePortBlock } from "./port_blocks.ts";
 export { applyPortMappings } from "./port_client.ts";
 export { checkRanges, cidrsOverlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";

@@ -43,6 +43,7 @@ async function firewallProblem(spec: ClusterSpec, platform: Platform): Promise<P
   });
   if (lock === null || await queryStatus(spec.name, platform) === null) return null;
   const problem = await probeFirewall(spec, platform);
-  const start = `deno task cluster start --name ${spec.name} adds rules for Docker, ufw and firewalld`;
+  const start =
+    `deno task cluster start --name ${spec.name} turns forwarding on and adds rules for Docker, ufw and firewalld`;
   return problem && { cause: problem.cause, cure: `${start}; otherwise ${problem.cure}` };
 }

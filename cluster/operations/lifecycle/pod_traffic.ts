@@ -21,6 +21,8 @@ export async function requirePodTraffic(
   { firewall, ready, isNew, waitMs, onProgress }: BringUpOptions & TrafficCheck,
   platform: Platform,
 ): Promise<void> {
+  // The wait for the nodes, which has just begun, and the probes share one deadline.
+  const deadline = platform.clock.monotonic() + waitMs;
   const report = (line: string) => onProgress({ kind: "log", line });
   await Promise.allSettled([firewall, ready]);
   await ready;
@@ -33,10 +35,10 @@ export async function requirePodTraffic(
   if (problem !== null) {
     const { blocked, cause, cure } = problem;
     // The userspace proxy is the documented way to use Services while forwarded packets are dropped.
-    const workaround = blocked === "pod" && spec.joined === undefined
+    const workaround = blocked === "forward" && spec.joined === undefined
       ? "; with --proxy-mode userspace, Services work anyway"
       : "";
-    if (isNew && (blocked === "host" || spec.proxyMode !== "userspace")) {
+    if (isNew && (blocked !== "forward" || spec.proxyMode !== "userspace")) {
       throw notReadyError(cause, { hint: cure + workaround });
     }
     report(`${cause}: ${cure}`);
@@ -44,5 +46,5 @@ export async function requirePodTraffic(
   if (!isNew || spec.joined === undefined) return;
   const { connectToMachines } = await import("../machines/mod.ts");
   const client = adminClient(spec, platform);
-  await connectToMachines(spec, { node: spec.joined.node, waitMs, report }, { ...platform, client });
+  await connectToMachines(spec, { node: spec.joined.node, deadline, report }, { ...platform, client });
 }

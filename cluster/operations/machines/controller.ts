@@ -7,7 +7,9 @@ import { errorMessage } from "../../../base/errors.ts";
 import { createInformer } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../../platform/mod.ts";
+import { reflectorAnnotation } from "../../model/mod.ts";
 import {
+  hasReflector,
   isServingCsrAllowed,
   type MachineIdentity,
   type MachinePlan,
@@ -23,6 +25,8 @@ export interface PodRoutes {
   close(neighbour: Neighbour): Promise<void>;
   /** Sets the addresses and ranges that may connect to pods. */
   admit(peers: readonly string[]): Promise<void>;
+  /** Keeps the target of other machines' probes running, and returns the name of its node, if there is one. */
+  ensureReflector?(): Promise<string | undefined>;
 }
 
 export interface MachineControllerConfig {
@@ -75,7 +79,17 @@ export function startMachineController(
       for (const request of requests.list()) await collectError(reviewServingRequest(request));
     }
     await connect(neighbours, collectError);
+    if (neighbours.length > 0) await collectError(announceReflector());
     if (failures.length > 0) throw failures[0];
+  }
+
+  async function announceReflector(): Promise<void> {
+    const name = await routes.ensureReflector?.() ?? "";
+    const node = nodes.get(name);
+    if (node === undefined || hasReflector(node)) return;
+    await client.patch(nodeResource, { name }, "merge", {
+      metadata: { annotations: { [reflectorAnnotation]: "true" } },
+    });
   }
 
   async function assign({ node, podCidr }: MachinePlan["assignments"][number]): Promise<void> {

@@ -5,6 +5,7 @@ import {
   hasControlPlane,
   leavingAnnotation,
   podPrefix as podPrefixOf,
+  reflectorAnnotation,
   topologyOf,
   vxlanAnnotation,
 } from "../../model/mod.ts";
@@ -74,6 +75,10 @@ export function planMachines(
 
 export function asksForVxlan({ metadata }: Readonly<Node>): boolean {
   return metadata?.annotations?.[vxlanAnnotation] === "true";
+}
+
+export function hasReflector({ metadata }: Readonly<Node>): boolean {
+  return metadata?.annotations?.[reflectorAnnotation] === "true";
 }
 
 /** Derives this machine's identity from its current spec. */
