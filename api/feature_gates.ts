@@ -47,6 +47,14 @@ export function checkGates(kubernetesVersion: KubernetesVersion, terms: readonly
   };
 }
 
+/** Returns the stored settings that still take effect after upgrades, with a removed gate's successor in its place. */
+export function gatesInForce(version: KubernetesVersion, stored: readonly GateSetting[]): GateSetting[] {
+  const inherited = (Object.keys(successors) as GateName[])
+    .filter((gate) => stored.includes(gate) && gateState(gate, version)?.stage === "removed")
+    .flatMap((gate) => successors[gate] ?? []);
+  return checkGates(version, [...inherited, ...stored]).settings;
+}
+
 function readTerms(version: KubernetesVersion, terms: readonly string[]) {
   const allGates = Object.keys(gateHistories) as GateName[];
   const byLowerCase = new Map(allGates.map((gate) => [gate.toLowerCase(), gate]));

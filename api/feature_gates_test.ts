@@ -45,3 +45,9 @@ Deno.test("checkGates() lets a gate's own setting override AllAlpha, whatever th
     "HPAScaleToZero=false",
   ]);
 });
+
+Deno.test("an unimplemented gate that was set to false follows its default after an upgrade", () => {
+  const { settings: featureGates } = checkGates("1.33", ["DynamicResourceAllocation=false"]);
+  assert.deepEqual(featureGates, ["DynamicResourceAllocation=false"]);
+  assert.equal(featuresOf({ kubernetesVersion: "1.34", featureGates }).has("DynamicResourceAllocation"), true);
+});

@@ -1,5 +1,5 @@
-import { checkGates } from "../api/feature_gates.ts";
-import { defaultKubernetesVersion } from "../api/versions/mod.ts";
+import { checkGates, gatesInForce } from "../api/feature_gates.ts";
+import { defaultKubernetesVersion, featuresOf, type VersionSettings } from "../api/versions/mod.ts";
 import {
   configJsonSchema,
   effectiveValues,
@@ -30,7 +30,7 @@ import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "
 import { withAbsoluteMounts } from "../cluster/host/runtime/mod.ts";
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { print, printNote } from "./output.ts";
-import { nearestVersion, type OptionValues } from "../cluster/options/mod.ts";
+import { nearestVersion, type OptionValues, resolveVersionSettings } from "../cluster/options/mod.ts";
 
 /** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
 
@@ -109,13 +109,30 @@ export async function printConfiguration(
 ): Promise<void> {
   const spec = "name" in source ? await requireSpec(source.name) : null;
   const record = "record" in source ? source.record : await readRecord(source.name);
-  const values = effectiveValues(fields, record, spec === null ? {} : effectiveSettings(spec, record));
+  const values = effectiveValues(
+    fields,
+    withVersionInForce(record, spec),
+    spec === null ? {} : effectiveSettings(spec, record),
+  );
   const extras = spec === null ? record.extras : currentExtras(record.extras, spec);
   print(
     output === "json"
       ? JSON.stringify({ ...values, ...nonEmptyExtras(extras) }, null, 2)
       : renderConfigView(values, extras),
   );
+}
+
+/** Replaces the version and gates that were asked for by those that a cluster has, or that `up` would give it. */
+export function withVersionInForce(
+  { values, origins }: ResolvedSettings,
+  spec: VersionSettings | null,
+): ResolvedSettings {
+  // The cast is safe, because each value came from its flag's parser.
+  const asked = values as OptionValues;
+  const settings = spec ?? resolveVersionSettings(asked, printNote);
+  const gates = gatesInForce(featuresOf(settings).version, settings.featureGates ?? []);
+  const kubernetesVersion = asked.kubernetesVersion && nearestVersion(asked.kubernetesVersion, () => {});
+  return { origins, values: { ...values, kubernetesVersion, featureGates: gates.length > 0 ? gates : undefined } };
 }
 
 /** Returns the file's settings, with the nodes and ports that the cluster has now. */

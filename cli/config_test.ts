@@ -6,6 +6,7 @@ import { configurableFlags } from "./up_flags.ts";
 import { configVerbs } from "./verbs/config.ts";
 import { up } from "./verbs/up.ts";
 import { defineVerb } from "./verb.ts";
+import { withVersionInForce } from "./config.ts";
 
 const examples = new URL("../examples/", import.meta.url);
 
@@ -72,4 +73,14 @@ Deno.test("config view refuses what up refuses", async () => {
   } finally {
     await Deno.remove(file);
   }
+});
+
+Deno.test("config view shows the version and the gates that are in force, so that up accepts its output", () => {
+  const file = {
+    values: { kubernetesVersion: "1.29", featureGates: ["InPlacePodVerticalScaling=false"] },
+    origins: {},
+  };
+  assert.deepEqual(withVersionInForce(file, null).values, { kubernetesVersion: "1.33", featureGates: undefined });
+  const upgraded = { kubernetesVersion: "1.37", featureGates: ["HostnameOverride=false", "GangScheduling"] } as const;
+  assert.deepEqual(withVersionInForce(file, upgraded).values.featureGates, ["GenericWorkload"]);
 });

@@ -2,6 +2,7 @@
 import { type ChangeName, ungatedChanges } from "./changes.ts";
 import { gateHistories, type GateName } from "./gates.ts";
 import { type KubernetesVersion, minorOf, unnamedKubernetesVersion } from "./releases.ts";
+import { implementedGates } from "./implemented.ts";
 
 export * from "./releases.ts";
 
@@ -58,6 +59,8 @@ export function featuresOf({ kubernetesVersion, featureGates = [] }: VersionSett
     if (isChange(feature)) return minorOf(ungatedChanges[feature].since) <= minorOf(version);
     const state = gateState(feature, version);
     if (state === null || state.isLocked) return state?.isOnByDefault ?? false;
+    // An upgrade can turn on the default of a gate that the user had set to false, and components rely on that default.
+    if (state.isOnByDefault && !implementedGates.has(feature)) return true;
     return !featureGates.includes(`${feature}=false`) && (state.isOnByDefault || isRequested(feature));
   }
   function isRequested(gate: GateName): boolean {
