@@ -31,7 +31,8 @@ export function withInternalValues(
   });
 }
 
-function findTypes(
+/** Records in `found` the type of each wanted object that is part of `value`. */
+export function findTypes(
   value: unknown,
   type: FieldType,
   wanted: ReadonlySet<unknown>,
@@ -118,7 +119,8 @@ const zeros: Readonly<Record<string, unknown>> = {
 const initialisms = "api aws cel csi dns fc fs gce gmsa grpc http ip iqn iscsi nfs os pd rbd se ssl tcp tty uid";
 const firstWord = new RegExp(`^(${initialisms.replaceAll(" ", "|")})(?![a-z])|^.`);
 
-function layoutOf(
+/** Returns the fields of a struct's internal type in order, with their Go names. */
+export function layoutOf(
   type: string,
   at: SchemaVersion | undefined,
   shown = internalFields[type.replace("io.k8s.api.", "")],

@@ -7,6 +7,7 @@ import { isRecord, type Json } from "./json_value.ts";
 import { apiVersionOf, listKindOf, served } from "./resources.ts";
 import { elementType, type FieldSchema, findSchema } from "./schema.ts";
 import { versionedResources } from "./versions/apis.ts";
+import type { Features } from "./versions/mod.ts";
 
 /** The paths to a struct's nullable fields, so that a rewrite can skip the rest of the object. */
 interface Plan {
@@ -17,15 +18,19 @@ interface Plan {
 
 type Rewrite = (value: Json, own: Plan["own"]) => Json;
 
-/** Adds Go's nulls, sharing unchanged parts with `object`. @param type full name; custom resources get no nulls */
-export function withGoNulls<T>(object: T, type: string): T {
-  return rewrite(object, planOf(type), addNulls) as T;
+/**
+ * Adds Go's nulls, sharing unchanged parts with `object`.
+ * @param type full name; custom resources get no nulls
+ * @param features decide whether an unset `creationTimestamp` is null; by default it is omitted
+ */
+export function withGoNulls<T>(object: T, type: string, features?: Features): T {
+  return rewrite(object, planOf(type, features?.has("unsetCreationTimestampIsOmitted") === false), addNulls) as T;
 }
 
-/** Removes Go's nulls from a built-in object or list. Other values are returned unchanged. */
+/** Removes the nulls of all versions from a built-in object or list. Other values are returned unchanged. */
 export function withoutGoNulls(object: unknown): unknown {
   const type = isRecord(object) ? types.get(object.apiVersion)?.get(object.kind) : undefined;
-  return type === undefined ? object : rewrite(object, planOf(type), removeNulls);
+  return type === undefined ? object : rewrite(object, planOf(type, true), removeNulls);
 }
 
 const types = new Map<unknown, Map<unknown, string>>();
@@ -80,10 +85,12 @@ function rewriteEach(collection: unknown, plan: Plan, change: Rewrite): unknown 
 }
 
 /** Caches each schema's plan for handling nulls, which depends only on the generated schemas. */
-const plans = new Map<string, Plan>();
+const plansWithTimestamp = new Map<string, Plan>();
+const plansWithoutTimestamp = new Map<string, Plan>();
 const noNulls: Plan = { own: [], nested: [] };
 
-function planOf(type: string): Plan {
+function planOf(type: string, hasNullTimestamp: boolean): Plan {
+  const plans = hasNullTimestamp ? plansWithTimestamp : plansWithoutTimestamp;
   const cachedPlan = plans.get(type);
   if (cachedPlan !== undefined) return cachedPlan;
   const schema = findSchema(type);
@@ -92,11 +99,12 @@ function planOf(type: string): Plan {
   plans.set(type, plan);
   for (const field of schema.fields.values()) {
     const { name } = field;
-    if (isNullable(type, field) && !(name === "items" && type.endsWith("List"))) {
+    const isNull = name === "creationTimestamp" ? hasNullTimestamp : isNullable(type, field);
+    if (isNull && !(name === "items" && type.endsWith("List"))) {
       plan.own.push({ name, list: field.required && field.type.kind === "list" });
     }
     const element = elementType(field.type);
-    const inner = element.kind === "ref" ? planOf(element.type) : noNulls;
+    const inner = element.kind === "ref" ? planOf(element.type, hasNullTimestamp) : noNulls;
     if (inner.own.length + inner.nested.length > 0) {
       plan.nested.push({ name, plan: inner, many: field.type.kind !== "ref" });
     }

@@ -102,7 +102,7 @@ export function output(
   { clock }: Pick<ApplyDeps, "clock">,
   { info, url, request }: Exchange,
   negotiated: NegotiatedFormat,
-  { printer, info: resource }: Pick<Strategy, "printer" | "info">,
+  { printer, info: resource, schemaVersion: features }: Pick<Strategy, "printer" | "info" | "schemaVersion">,
 ): OutputOptions {
   const include = negotiated.shape === "table" && url.searchParams.get("includeObject") || "Metadata";
   if (include !== "None" && include !== "Metadata" && include !== "Object") {
@@ -120,7 +120,7 @@ export function output(
   }
   // Upstream sets the kind only on custom resource items, but our previous release's clients need it on all.
   const typedItems = isList && (!hasProtobuf(resource) || /^sauropod-/.test(request.headers.get("user-agent") ?? ""));
-  return { negotiated, include, printer, clock, typedItems };
+  return { negotiated, include, printer, clock, typedItems, features };
 }
 
 /** Builds the WriteContext from the request's user and write options. @throws ApiError 422 */

@@ -57,7 +57,7 @@ export function strategiesOf(
   return kinds.map((kind) => {
     const { info, prefix } = kind;
     const fields = kind.fieldsOf?.(features) ?? kind.fields;
-    const cache = new ResourceCache(storedResource(info, prefix, fields, storageMappingOf(kind)));
+    const cache = new ResourceCache({ ...storedResource(info, prefix, fields, storageMappingOf(kind)), features });
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
     const strategy = kindStrategy(kind, { cache, versions, context, features });
     return withValidationRatcheting(withServerRules.get(info)?.(strategy, features, clock) ?? strategy);

@@ -15,6 +15,7 @@ import { defineKind } from "./kind.ts";
 
 export const serviceCidr = defineKind<ServiceCIDR>(serviceCidrs, {
   example: { spec: { cidrs: ["10.0.0.0/24"] } },
+  statusProtectedBy: "ServiceCIDRStatusFieldWiping",
   rules: {
     anyGenerateName: true,
     check: ({ spec }, old) =>

@@ -6,7 +6,7 @@ import { type SchemaRuleOptions, schemaRules } from "../rules/schema_rules.ts";
 import type { Rules } from "../rules/types.ts";
 import { nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
-import type { Features } from "../versions/mod.ts";
+import type { Feature, Features } from "../versions/mod.ts";
 
 /** The kind-specific behavior that the apiserver needs to serve one kind. */
 export interface Kind {
@@ -29,6 +29,8 @@ export interface Kind {
   readonly returnsDeleted: boolean;
   /** If set, a DELETE without a propagation policy orphans the dependents and returns this warning. */
   readonly orphans?: { readonly warning: string };
+  /** If this feature is off, a create or update also writes the status, although the kind has `/status`. */
+  readonly statusProtectedBy?: Feature;
   /** A top-level field that has no owners in managedFields. */
   readonly unowned?: string;
   /** Returns warnings about values that are valid but probably mistakes. @param old null for a create */
@@ -63,6 +65,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly updatesUnconditionally?: boolean;
   readonly returnsDeleted?: boolean;
   readonly orphans?: Kind["orphans"];
+  readonly statusProtectedBy?: Feature;
   readonly unowned?: string;
   /** Returns warnings in upstream's wording. Shared ones are in `api/warnings/`. */
   readonly warnings?: (next: T, old: T | null, features: Features) => readonly string[];
@@ -87,6 +90,7 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     returnsDeleted: definition.returnsDeleted ?? false,
     ...omitUndefined({
       orphans: definition.orphans,
+      statusProtectedBy: definition.statusProtectedBy,
       unowned: definition.unowned,
       storedAs,
       convertEarlier,

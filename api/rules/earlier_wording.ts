@@ -1,6 +1,8 @@
 /** Rules word their errors as the latest release does. This module restores the wording of earlier ones. */
 import type { FieldError } from "../field_errors.ts";
 import type { Feature, Features } from "../versions/mod.ts";
+import { withGoSyntax } from "../go_syntax.ts";
+import { withInternalValues } from "../internal_form.ts";
 
 /** A pattern in `field: message`, and what earlier releases say in its place. */
 type Rewording = readonly [current: RegExp, earlier: string];
@@ -58,4 +60,16 @@ export function errorsInVersion(errors: readonly FieldError[], features: Feature
     const end = earlier.startsWith(`${error.field}: `) ? error.field.length : earlier.indexOf(": ");
     return { ...error, field: earlier.slice(0, end), message: earlier.slice(end + 2) };
   });
+}
+
+/** Returns the errors about an object with the wording and the values that the cluster's version prints. */
+export function objectErrorsInVersion(
+  errors: readonly FieldError[],
+  object: object,
+  type: string,
+  features: Features,
+): readonly FieldError[] {
+  const worded = errorsInVersion(errors, features);
+  const printed = features.has("errorValuesAreJson") ? worded : withGoSyntax(worded, object, type, features);
+  return withInternalValues(printed, object, type, features);
 }

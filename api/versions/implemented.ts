@@ -30,6 +30,7 @@ export const implementedGates: ReadonlySet<GateName> = new Set<GateName>([
   "PodTopologyLabelsAdmission",
   "PreferSameTrafficDistribution",
   "RelaxedServiceNameValidation",
+  "ServiceCIDRStatusFieldWiping",
   "StorageVersionMigrator",
   "StrictIPCIDRValidation",
   "TokenRequestServiceAccountUIDValidation",

@@ -28,7 +28,7 @@ import type { WriteContext, WriteResult } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
 import { checkName, revisionOf } from "./preconditions.ts";
-import type { Strategy } from "./strategy.ts";
+import { protectsStatus, type Strategy } from "./strategy.ts";
 import { checkMayCreate, runUpdate, type UpdateTarget } from "./update.ts";
 import type { ApplyDeps } from "./writing.ts";
 
@@ -178,7 +178,7 @@ function mergeApplyConfig(
   const writer = writerOf(registry, context, strategy, subresource);
   const exists = live.metadata?.uid !== undefined;
   let managers = decodeManagers(live.metadata?.managedFields) ?? [];
-  const hasStatus = strategy.info.subresources.includes("status");
+  const hasStatus = protectsStatus(strategy);
   if (exists && managers.length === 0) {
     // Assign untracked fields, except the status, to the `before-first-apply` manager.
     const { status: _status, ...rest } = live as Json;
@@ -188,12 +188,18 @@ function mergeApplyConfig(
   const ignored = (field: string) =>
     subresource === "status" ? field !== "status" && field !== "metadata" : field === "status" && hasStatus;
   const run = (forced: boolean) =>
-    applyConfig(managers, withGoNulls({ ...live }, strategy.info.type) as Json, { ...config } as Json, type, {
-      writer,
-      force: forced,
-      elsewhere,
-      ignored,
-    });
+    applyConfig(
+      managers,
+      withGoNulls({ ...live }, strategy.info.type, strategy.schemaVersion) as Json,
+      { ...config } as Json,
+      type,
+      {
+        writer,
+        force: forced,
+        elsewhere,
+        ignored,
+      },
+    );
   let applied = run(force);
   if (applied.kind === "conflict" && writer.manager === "kubectl" && ownsByAnnotation(live, type, applied.conflicts)) {
     applied = run(true);

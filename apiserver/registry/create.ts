@@ -1,4 +1,3 @@
-import { withInternalValues } from "../../api/internal_form.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import type { ManagedFieldsEntry } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -27,7 +26,7 @@ import { initManagedFields } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { bytesToStore, keyOf, namespaceKey, simulateReadBack, writeObject } from "./write.ts";
 import type { WriteDeps } from "./writing.ts";
-import { errorsInVersion } from "../../api/rules/earlier_wording.ts";
+import { objectErrorsInVersion } from "../../api/rules/earlier_wording.ts";
 
 /**
  * Creates an object in upstream's order: defaulting, field tracking, mutating admission, name generation, preparation,
@@ -66,11 +65,7 @@ export async function create(
       if (!reviewed) strategy.prepareForCreate(object);
       const problems = strategy.validateCreate(object);
       if (problems.length > 0) {
-        throw invalid(
-          info,
-          name,
-          withInternalValues(errorsInVersion(problems, registry.features), object, info.type, strategy.schemaVersion),
-        );
+        throw invalid(info, name, objectErrorsInVersion(problems, object, info.type, registry.features));
       }
       if (!reviewed) {
         context.warnings.push(...strategy.warnings?.(object, null) ?? []);
@@ -130,7 +125,9 @@ async function insert(
       if (cache.get(namespace, name) !== undefined) return "taken";
       return {
         code: 201,
-        bytes: new Uint8Array(encodeForStorage(info, await simulateReadBack(strategy, copy, stored))),
+        bytes: new Uint8Array(
+          encodeForStorage(info, await simulateReadBack(strategy, copy, stored), strategy.schemaVersion),
+        ),
       };
     }
     const outcome = await writeObject(registry, strategy, {

@@ -36,6 +36,7 @@ export function kindStrategy(
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
   const statusType = schemaOf(info.type, features).fields.has("status") ? typeAt(info.type, "status")?.name : undefined;
+  const writesStatus = kind.statusProtectedBy !== undefined && !features.has(kind.statusProtectedBy);
   /** Runs the kind's validation, and the overlapping type-based validation only if that passes. */
   function orByType(validate: () => FieldError[], object: KubeObject, part: "status" | "rest"): FieldError[] {
     try {
@@ -62,6 +63,7 @@ export function kindStrategy(
     cache,
     codec: typedCodec(info, features),
     schemaVersion: features,
+    writesStatus,
     printer: kind.printerOf?.(features) ?? kind.printer,
     createsOnUpdate: kind.createsOnUpdate,
     updatesUnconditionally: kind.updatesUnconditionally,
@@ -76,17 +78,19 @@ export function kindStrategy(
     upgradeStored: setDefaults,
     prepareForCreate(object) {
       dropGatedFields(info.type, object, null, features);
+      const { status } = fieldsOf(object);
       rules.prepareForCreate(object, context());
+      if (writesStatus) fieldsOf(object)["status"] = status;
       normalizeStatus(object);
     },
     prepareForUpdate(object, old) {
       dropGatedFields(info.type, object, old, features);
+      const { status } = fieldsOf(object);
       rules.prepareForUpdate(object, old, context());
+      if (writesStatus) fieldsOf(object)["status"] = status;
     },
-    prepareForStatusUpdate(object, old) {
-      dropGatedFields(info.type, object, old, features);
-      rules.prepareForStatusUpdate(object, old, context());
-    },
+    prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
+    dropGatedStatus: (object, old) => dropGatedFields(info.type, object, old, features),
     validateCreate: (object) => orByType(() => rules.validate(object, context()), object, "rest"),
     validateUpdate: (object, old) => orByType(() => rules.validateUpdate(object, old, context()), object, "rest"),
     validateStatusUpdate: (object, old) =>

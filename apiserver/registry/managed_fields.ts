@@ -19,9 +19,9 @@ import { normalizeZeros } from "../../api/zero_values.ts";
 import { formatTime } from "../../api/time.ts";
 import type { WriteContext } from "./context.ts";
 import type { Clock } from "../../platform/mod.ts";
-import type { Strategy } from "./strategy.ts";
+import { protectsStatus, type Strategy } from "./strategy.ts";
 
-type TrackingStrategy = Pick<Strategy, "info" | "applyType" | "schemaVersion" | "unowned">;
+type TrackingStrategy = Pick<Strategy, "info" | "applyType" | "schemaVersion" | "unowned" | "writesStatus">;
 
 export function applyTypeFor(strategy: TrackingStrategy): ApplyType {
   return strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);
@@ -60,29 +60,30 @@ export function initManagedFields(
   // The creator does not own the status if the kind has a status subresource.
   const whole = trackable(strategy, object);
   const { status: _status, ...rest } = whole;
-  const owned = strategy.info.subresources.includes("status") ? rest : whole;
-  const blank = blankOf(strategy.info.type);
+  const owned = protectsStatus(strategy) ? rest : whole;
+  const blank = blankOf(strategy);
   if (before.length > 0) return setManagers(object, managersAfterUpdate(before, writer, blank, owned, type));
   const managedFields = initialManagedFields(writer, owned, type, blank);
   if (managedFields.length > 0) object.metadata = { ...object.metadata, managedFields };
 }
 
 /** Returns the object with the nulls that Go would serialize, minus the field that cannot be owned. */
-function trackable({ info, unowned }: TrackingStrategy, object: KubeObject): Json {
-  const whole: Json = withGoNulls(object as Json, info.type);
+function trackable({ info, unowned, schemaVersion }: TrackingStrategy, object: KubeObject): Json {
+  const whole: Json = withGoNulls(object as Json, info.type, schemaVersion);
   return unowned === undefined ? whole : { ...whole, [unowned]: undefined };
 }
 
-const blanks = new Map<string, Json>();
+const blanks = new WeakMap<TrackingStrategy, Json>();
 const customBlank: Json = { metadata: {} };
 
 /** Returns Go's zero value of a kind. Fields of a new object that match it get no owner. */
-function blankOf(type: string): Json {
+function blankOf(strategy: TrackingStrategy): Json {
+  const { type } = strategy.info;
   if (findSchema(type) === undefined) return customBlank;
-  let blank = blanks.get(type);
+  let blank = blanks.get(strategy);
   if (blank === undefined) {
     normalizeZeros(blank = {}, type);
-    blanks.set(type, blank = withGoNulls(blank, type));
+    blanks.set(strategy, blank = withGoNulls(blank, type, strategy.schemaVersion));
   }
   return blank;
 }

@@ -27,6 +27,7 @@ import { type CachedObject, type ChangeType, jsonFrame } from "../watchcache/cac
 import { storedJsonPrefix } from "../watchcache/splice.ts";
 import type { Page } from "./list.ts";
 import type { WatchFormat } from "./watch.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 export interface OutputOptions {
   readonly negotiated: NegotiatedFormat;
@@ -35,6 +36,7 @@ export interface OutputOptions {
   readonly clock: Clock;
   /** Whether list items include their kind and apiVersion. */
   readonly typedItems: boolean;
+  readonly features?: Features | undefined;
 }
 
 function tableOptions(options: OutputOptions): TableOptions {
@@ -59,12 +61,15 @@ function responseBytes(bytes: Bytes, negotiated: NegotiatedFormat): Bytes {
 }
 
 /** Returns an object parser that adds Go's explicit nulls for JSON and YAML, but not for binary encodings. */
-function reader(info: ResourceInfo, negotiated: NegotiatedFormat): (object: Pick<CachedObject, "bytes">) => Json {
+function reader(
+  info: ResourceInfo,
+  { negotiated, features }: OutputOptions,
+): (object: Pick<CachedObject, "bytes">) => Json {
   const { encoding, shape } = negotiated;
   const hasNulls = shape === "object" && (encoding === "json" || encoding === "yaml");
   return ({ bytes }) => {
     const object = parseCachedJson({ bytes: responseBytes(bytes, negotiated) });
-    return hasNulls ? withGoNulls(object, info.type) : object;
+    return hasNulls ? withGoNulls(object, info.type, features) : object;
   };
 }
 
@@ -75,7 +80,7 @@ export function respondObject(code: number, info: ResourceInfo, whole: Bytes, op
   if (negotiated.shape === "object" && negotiated.encoding === "json" && !negotiated.pretty) {
     return respondBytes(code, negotiated.contentType, bytes);
   }
-  const object = reader(info, negotiated)({ bytes });
+  const object = reader(info, options)({ bytes });
   if (negotiated.shape === "object" && negotiated.encoding === "protobuf") {
     return respondBytes(code, negotiated.contentType, encodeProtobuf(object, info.type));
   }
@@ -130,7 +135,7 @@ function partialMessage(object: Json): Bytes {
 /** Builds a list response. For plain JSON, the cached bytes of the objects are concatenated. */
 export function respondList(info: ResourceInfo, page: Page, options: OutputOptions): Response {
   const { negotiated } = options;
-  const read = reader(info, negotiated);
+  const read = reader(info, options);
   const meta: Json = {
     resourceVersion: String(page.revision),
     ...(page.continueToken === "" ? {} : { continue: page.continueToken }),
@@ -206,7 +211,7 @@ function jsonList(
 /** Returns a watch's event encoder. Frames of full objects are shared between watchers; others are not. */
 export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFormat {
   const { negotiated } = options;
-  const read = reader(info, negotiated);
+  const read = reader(info, options);
   const line = frameOf[negotiated.encoding];
   const bookmarkObject = (revision: number, initialEnd: boolean): Json => ({
     kind: info.kind,

@@ -1,4 +1,4 @@
-import type { SchemaVersion } from "../../api/schema.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import type { Deprecation } from "../../api/versions/apis.ts";
 import type { ApplyType, ChangesByVersion } from "../../api/apply/mod.ts";
 import type { Decoded, FieldValidation } from "../../api/codec/mod.ts";
@@ -32,7 +32,11 @@ export interface Strategy {
   /** The merge topology for server-side apply. Defaults to that of the built-in schema. */
   readonly applyType?: ApplyType;
   /** The version of Kubernetes whose fields a built-in kind has. */
-  readonly schemaVersion?: SchemaVersion;
+  readonly schemaVersion?: Features;
+  /** Whether a create or update also writes the status, although the kind has `/status`. */
+  readonly writesStatus?: boolean;
+  /** Drops the fields of disabled feature gates from a status update. */
+  dropGatedStatus?(object: KubeObject, old: KubeObject): void;
   readonly createsOnUpdate: boolean;
   /** Whether a PUT without a resourceVersion is allowed. */
   readonly updatesUnconditionally: boolean;
@@ -69,4 +73,9 @@ export interface Strategy {
   validateCreate(object: KubeObject): readonly FieldError[];
   validateUpdate(object: KubeObject, old: KubeObject, warn?: Warn): readonly FieldError[];
   validateStatusUpdate(object: KubeObject, old: KubeObject, warn?: Warn): readonly FieldError[];
+}
+
+/** Returns whether only the status subresource can write the status. */
+export function protectsStatus({ info, writesStatus }: Pick<Strategy, "info" | "writesStatus">): boolean {
+  return info.subresources.includes("status") && writesStatus !== true;
 }

@@ -1,4 +1,3 @@
-import { withInternalValues } from "../../api/internal_form.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { restoreOldField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
@@ -14,10 +13,10 @@ import { checkNamespace, create, dedupeOwners } from "./create.ts";
 import { isReadyForRemoval } from "./deletion.ts";
 import { updateManagedFields } from "./managed_fields.ts";
 import { checkName, checkVersionAndUid, checkWritePreconditions, revisionOf } from "./preconditions.ts";
-import type { Strategy, Warn } from "./strategy.ts";
+import { protectsStatus, type Strategy, type Warn } from "./strategy.ts";
 import { type CurrentState, modifyWithRetry, type WriteIntent } from "./write.ts";
 import type { ApplyDeps, WriteDeps } from "./writing.ts";
-import { errorsInVersion } from "../../api/rules/earlier_wording.ts";
+import { objectErrorsInVersion } from "../../api/rules/earlier_wording.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { cloneRequest } from "../../api/empty_fields.ts";
 
@@ -143,7 +142,7 @@ async function prepare(
   strategy.setDefaults(object);
   // Reset the fields that this endpoint cannot write before tracking, so the client never owns them.
   if (!isMainResource) prepareSubresource(target, object, old);
-  else if (strategy.info.subresources.includes("status")) restoreOldField(object, old, "status");
+  else if (protectsStatus(strategy)) restoreOldField(object, old, "status");
   if (target.applied !== true) {
     const elsewhere = strategy.changesElsewhere &&
       await strategy.changesElsewhere(old, object).catch(ignoreFailedConversion);
@@ -154,6 +153,7 @@ async function prepare(
   if (write.object !== null) target.face?.take(object, write.object);
   // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
   if (isMainResource) strategy.prepareForUpdate(object, old);
+  else if (target.subresource === "status") strategy.dropGatedStatus?.(object, old);
 }
 
 /** As upstream, an update does not fail because its owners cannot be tracked. Fields are then matched by name. */
@@ -219,16 +219,7 @@ function validate(target: UpdateTarget, features: Features, object: KubeObject, 
   // If this update removes the object, check only metadata, so that invalid old objects stay deletable.
   const problems = isReadyForRemoval(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {
-    throw invalid(
-      strategy.info,
-      target.name,
-      withInternalValues(
-        errorsInVersion(problems, features),
-        object,
-        strategy.info.type,
-        strategy.schemaVersion,
-      ),
-    );
+    throw invalid(strategy.info, target.name, objectErrorsInVersion(problems, object, strategy.info.type, features));
   }
 }
 

@@ -241,7 +241,7 @@ export async function simulateReadBack(
 /** @param revision 0 if the object was not stored, in which case it gets no resourceVersion */
 function writtenResult(strategy: Strategy, object: KubeObject, revision: number, code: 200 | 201 = 200): WriteResult {
   const { info, cache } = strategy;
-  const stored = encodeForStorage(info, object);
+  const stored = encodeForStorage(info, object, strategy.schemaVersion);
   if (revision === 0) return { code, bytes: new Uint8Array(stored) };
   return { code, bytes: spliceRevision(info, cache.resource.head, stored, revision) };
 }

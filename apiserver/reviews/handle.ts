@@ -60,7 +60,7 @@ export async function handleReview(
     : object;
   return respondValue(
     201,
-    withGoNulls({ kind: info.kind, apiVersion: apiVersionOf(info), ...base, status }, info.type),
+    withGoNulls({ kind: info.kind, apiVersion: apiVersionOf(info), ...base, status }, info.type, registry.features),
     negotiated,
   );
 }

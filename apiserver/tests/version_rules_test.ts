@@ -166,3 +166,40 @@ Deno.test("a token request with another UID is refused, or only warned of if its
   assert.deepEqual(await requestToken({ kubernetesVersion: "1.34", featureGates }), [201, true]);
   assert.deepEqual(await requestToken({ kubernetesVersion: "1.33" }), [201, false]);
 });
+
+Deno.test("only 1.33 serves a template's creationTimestamp as null, and writing it back changes nothing", async () => {
+  for (const [kubernetesVersion, expected] of [["1.33", { creationTimestamp: null }], ["1.34", {}]] as const) {
+    await using server = await startAt({ kubernetesVersion });
+    const { body: created } = await server.post(templates, templateOf({}));
+    assert.deepEqual(created.template.metadata, expected);
+    assert.deepEqual((await server.get(`${templates}/t?pretty=true`)).body, created);
+    assert.deepEqual((await server.put(`${templates}/t`, created)).body, created);
+  }
+});
+
+Deno.test("1.33 prints the values in its errors in Go's syntax", async () => {
+  await using server = await startAt({ kubernetesVersion: "1.33" });
+  const spec = { selector: {}, template: { metadata: { labels: { a: "b" } }, spec: { containers: [container] } } };
+  const messageFor = async (selector: Json) =>
+    (await server.post(pathOf(r.deployments, "default"), { metadata: { name: "d" }, spec: { ...spec, selector } })).body
+      .message;
+  assert.match(await messageFor({ matchLabels: { a: "c" } }), /Invalid value: map\[string\]string\{"a":"b"\}: /);
+  assert.match(await messageFor({}), /v1.LabelSelector\{MatchLabels:map\[string\]string\(nil\), MatchExpressions:/);
+});
+
+Deno.test("before 1.36, a create or update writes a ServiceCIDR's status", async () => {
+  const path = pathOf(r.serviceCidrs);
+  const statusOf = (reason: string) => ({
+    conditions: [{ type: "Ready", status: "True", reason, message: "", lastTransitionTime: "2025-01-01T00:00:00Z" }],
+  });
+  for (const [kubernetesVersion, expected] of [["1.35", [statusOf("A"), statusOf("B")]], ["1.36", [{}, {}]]] as const) {
+    await using server = await startAt({ kubernetesVersion });
+    const created = await server.post(path, {
+      metadata: { name: "c" },
+      spec: { cidrs: ["10.9.0.0/24"] },
+      status: statusOf("A"),
+    });
+    const patched = await server.patch(`${path}/c`, { status: statusOf("B") });
+    assert.deepEqual([created.body.status, patched.body.status], expected);
+  }
+});

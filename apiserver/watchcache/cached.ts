@@ -11,6 +11,7 @@ import {
   spliceRevision,
   storedJsonPrefix,
 } from "./splice.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** Describes a resource's storage location and selectable fields for the watch cache. */
 export interface StoredResource {
@@ -21,6 +22,8 @@ export interface StoredResource {
   /** Field selector keys and their values, besides metadata.name and metadata.namespace. */
   readonly fields: (object: KubeObject) => Readonly<Record<string, string>>;
   readonly form?: StorageMapping;
+  /** Set for built-in kinds, whose JSON depends on the version of Kubernetes. */
+  readonly features?: Features;
 }
 
 /** Maps stored to served objects, for custom resources (versions, pruning, defaults) and kinds stored as another. */
@@ -58,9 +61,12 @@ export function decodeStoredObject(resource: Pick<StoredResource, "form">, store
   return resource.form === undefined ? object : resource.form.read(object);
 }
 
-export function storedBytes(resource: Pick<StoredResource, "info" | "form">, object: KubeObject): Uint8Array {
-  const { info, form } = resource;
-  return encodeForStorage(form?.info ?? info, form?.write?.(object) ?? object);
+export function storedBytes(
+  resource: Pick<StoredResource, "info" | "form" | "features">,
+  object: KubeObject,
+): Uint8Array {
+  const { info, form, features } = resource;
+  return encodeForStorage(form?.info ?? info, form?.write?.(object) ?? object, features);
 }
 
 function servedBytes(

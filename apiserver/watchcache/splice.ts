@@ -8,6 +8,7 @@ import { withGoNulls, withoutGoNulls } from "../../api/nulls.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
 import { versionedResources } from "../../api/versions/apis.ts";
 import { isEncrypted } from "../encryption/transform.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /**
  * Returns the prefix of all stored objects of a resource: `{"kind":K,"apiVersion":V,"metadata":{`. The fixed prefix
@@ -18,8 +19,12 @@ export function storedJsonPrefix(info: ResourceInfo): Uint8Array {
 }
 
 /** Encodes an object with the canonical prefix and no resourceVersion. The result is pooled; do not retain it. */
-export function encodeForStorage(info: ResourceInfo, object: KubeObject): Uint8Array {
-  const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = withGoNulls(object, info.type) as Record<
+export function encodeForStorage(info: ResourceInfo, object: KubeObject, features?: Features): Uint8Array {
+  const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = withGoNulls(
+    object,
+    info.type,
+    features,
+  ) as Record<
     string,
     unknown
   >;

@@ -43,14 +43,7 @@ export const earlierDeviations: readonly EmulationGap[] = [
     categories: ["message"],
     detail: /value: |Not found: /,
     normalize: withoutValues,
-    reason: "A value in a message is printed as JSON, not in Go's syntax.",
-  },
-  {
-    kubernetesVersion: "1.33",
-    categories: ["zeros", "managedFields"],
-    detail:
-      /creationTimestamp: (null|\{\}) <there \| here> absent|f:metadata\.\.: \{\} <there|f:metadata: \{("\.":\{\},)?"f:creationTimestamp":\{\}\} <there|metadata: \{"creationTimestamp":null\} <there/,
-    reason: "A template's or review's metadata has no `creationTimestamp: null`.",
+    reason: "Some values in messages, such as structs with pointers, are not printed in Go's syntax.",
   },
   {
     kubernetesVersion: "1.33",
@@ -91,11 +84,5 @@ export const earlierDeviations: readonly EmulationGap[] = [
     categories: ["causes"],
     detail: /must reference a counterSet|total number of shared counters/,
     reason: "With the alpha gate DRAPartitionableDevices, counters are checked by the rules of 1.35.",
-  },
-  {
-    cases: /^ServiceCIDR:/,
-    categories: ["object", "managedFields", "zeros"],
-    detail: /status/,
-    reason: "Only /status writes a ServiceCIDR's status.",
   },
 ];
