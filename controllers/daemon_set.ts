@@ -47,6 +47,7 @@ export function daemonSetController(informers: Informers): Controller {
     async reconcile(daemonSet, context, key) {
       const failed = failuresOf(key, daemonSet, context.now);
       const decision = reconcileDaemonSet({
+        features: context.features,
         daemonSet,
         nodes: nodes.list(),
         pods: claimableChildren(pods, daemonSet),

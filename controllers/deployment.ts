@@ -44,7 +44,7 @@ export function deploymentController(informers: Informers): Controller {
         pods: recreate ? owned.flatMap(podsOf) : [],
         // Compute this lazily, because it is rarely needed and hashes the whole template.
         get namesake() {
-          return replicaSets.get(`${namespace}/${replicaSetName(deployment)}`);
+          return replicaSets.get(`${namespace}/${replicaSetName(deployment, context.features)}`);
         },
         createFailure: createFailures.get(key) ?? null,
         rebase: context.rebase,

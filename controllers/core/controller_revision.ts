@@ -12,6 +12,8 @@ import { nameHash } from "../../api/pods.ts";
 import { controllerRevisions, type ResourceInfo } from "../../api/resources.ts";
 import { type Action, compareByCreation } from "./action.ts";
 import { claimChildren, controllerReference } from "./claim.ts";
+import { withGoNulls } from "../../api/nulls.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 /** The owner's name is truncated to this length in revision names, as upstream does. */
 const ownerNameMax = 223;
@@ -45,8 +47,9 @@ export interface RevisionHistory {
  * Returns a strategic merge patch that restores this pod template. Keys are sorted as Go marshals maps, because clients
  * find the current revision by comparing bytes.
  */
-export function templatePatch(template: Readonly<PodTemplateSpec>): Record<string, unknown> {
-  return { spec: { template: withSortedKeys({ ...template, $patch: "replace" }) } };
+export function templatePatch(template: Readonly<PodTemplateSpec>, features?: Features): Record<string, unknown> {
+  const served = withGoNulls(template, "io.k8s.api.core.v1.PodTemplateSpec", features);
+  return { spec: { template: withSortedKeys({ ...served, $patch: "replace" }) } };
 }
 
 function withSortedKeys(value: unknown): unknown {

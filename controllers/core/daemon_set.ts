@@ -24,8 +24,10 @@ import {
 import { type FailedPodBackoff, planDaemonPods } from "./daemon_nodes.ts";
 import { type DaemonPodChanges, type DaemonState, rollingUpdateChanges } from "./daemon_rolling.ts";
 import { createPodsAction, deletePodsAction, msUntilNextAvailable } from "./replica_pods.ts";
+import type { Features } from "../../api/versions/mod.ts";
 
 export interface DaemonSetView {
+  readonly features?: Features | undefined;
   readonly daemonSet: Readonly<DaemonSet>;
   readonly nodes: readonly Readonly<Node>[];
   /** The namespace's pods that the DaemonSet controls or that have no controller. */
@@ -61,7 +63,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
   const history = syncRevisionHistory(
     {
       ...owner,
-      data: templatePatch(spec.template),
+      data: templatePatch(spec.template, view.features),
       labels: spec.template.metadata?.labels,
       hashLabel: revisionLabel,
       collisionCount: status?.collisionCount,

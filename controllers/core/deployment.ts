@@ -175,8 +175,8 @@ function create(view: DeploymentView, sets: DeploymentReplicaSets, replicas: num
     return makeDecision([writeStatus(deployment, { ...status, collisionCount })]);
   }
   const revision = nextRevision(sets.olds);
-  const object = newReplicaSet(deployment, replicas, revision);
-  const name = replicaSetName(deployment);
+  const name = replicaSetName(deployment, view.features);
+  const object = newReplicaSet(deployment, name, replicas, revision);
   const action: Action = {
     kind: "create",
     info: replicaSets,

@@ -6,6 +6,7 @@ import { maxRevisionHistoryChars } from "../limits.ts";
 import { type Action, compareByCreation, type PendingEvent } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { type ReplicaCounts, rolloutLimitsOf } from "./rolling.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
 
 export const hashLabel = "pod-template-hash";
 export const revisionAnnotation = "deployment.kubernetes.io/revision";
@@ -82,9 +83,10 @@ function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec {
   return { ...template, metadata: { ...metadata, labels } };
 }
 
-export function replicaSetName(deployment: Readonly<Deployment>): string {
+export function replicaSetName(deployment: Readonly<Deployment>, features = defaultFeatures): string {
   const suffix = `-${hashOf(deployment)}`;
-  return (deployment.metadata?.name ?? "").slice(0, nameMax - suffix.length) + suffix;
+  const prefixMax = features.has("replicaSetNamesAreTruncated") ? nameMax - suffix.length : nameMax;
+  return (deployment.metadata?.name ?? "").slice(0, prefixMax) + suffix;
 }
 
 function hashOf(deployment: Readonly<Deployment>): string {
@@ -92,13 +94,18 @@ function hashOf(deployment: Readonly<Deployment>): string {
 }
 
 /** Builds a ReplicaSet for the Deployment's template. @param replicas its initial size */
-export function newReplicaSet(deployment: Readonly<Deployment>, replicas: number, revision: bigint): ReplicaSet {
+export function newReplicaSet(
+  deployment: Readonly<Deployment>,
+  name: string,
+  replicas: number,
+  revision: bigint,
+): ReplicaSet {
   const hash = hashOf(deployment);
   const { template, selector, minReadySeconds } = deployment.spec ?? { template: {}, selector: {} };
   const labels = { ...template.metadata?.labels, [hashLabel]: hash };
   return {
     metadata: {
-      name: replicaSetName(deployment),
+      name,
       ...(deployment.metadata?.namespace === undefined ? {} : { namespace: deployment.metadata.namespace }),
       labels,
       annotations: {

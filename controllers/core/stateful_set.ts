@@ -54,7 +54,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
   const history = syncRevisionHistory(
     {
       ...owner,
-      data: templatePatch(spec.template),
+      data: templatePatch(spec.template, view.features),
       labels: spec.template.metadata?.labels,
       hashLabel: "controller.kubernetes.io/hash",
       collisionCount: status?.collisionCount ?? 0,

@@ -51,6 +51,10 @@ export class FilterRunner {
     return this.profile.words(code, this.pod) ?? this.#reasons(this.profile.filterOf(code), node);
   }
 
+  pluginOf(code: number): string | undefined {
+    return this.profile.filterOf(code)?.name;
+  }
+
   /** Whether removing pods from a node with this code could help. */
   isPreemptible(code: number, node: NodeInfo): boolean {
     return this.profile.filterOf(code)?.preemptible(this.pod, node, () => this.texts(code, node)) ?? false;

@@ -71,6 +71,8 @@ export interface PodFilters {
   code(node: NodeInfo): number;
   texts(code: number, node: NodeInfo): readonly string[];
   isPreemptible(code: number, node: NodeInfo): boolean;
+  /** Returns the name of the plugin that rejects nodes with this code. */
+  pluginOf(code: number): string | undefined;
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean;
 }
 

@@ -13,6 +13,8 @@ import {
   preemptionReason,
 } from "../core/plugin.ts";
 import type { Listers } from "../core/listers.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
+import { nodeResourcesFit } from "./node_resources_fit.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
@@ -34,13 +36,14 @@ interface Candidate {
 }
 
 /** Frees resources by preempting the fewest and least important pods. It respects disruption budgets if possible. */
-export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
+export function defaultPreemption(args: DefaultPreemptionArgs = {}, features = defaultFeatures): Plugin {
+  const triesSmallNodes = !features.has("preemptionSkipsSmallNodes");
   return {
     name: "DefaultPreemption",
     postFilter(attempt) {
       const ineligibility = ineligibilityReason(attempt);
       return ineligibility === null
-        ? search(attempt, args)
+        ? search(attempt, args, triesSmallNodes)
         : { kind: "wait", message: `preemption: not eligible due to ${ineligibility}.` };
     },
   };
@@ -59,16 +62,22 @@ function ineligibilityReason({ filterRunner, evaluation }: FailedAttempt): strin
   return node.pods.values().some(isTerminating) ? "a terminating pod on the nominated node" : null;
 }
 
-function search({ filterRunner, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): PostFilterResult {
+/** @param triesSmallNodes whether a node is eligible even if the pod exceeds its allocatable resources */
+function search(
+  { filterRunner, evaluation, random }: FailedAttempt,
+  args: DefaultPreemptionArgs,
+  triesSmallNodes: boolean,
+): PostFilterResult {
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   const { pod, snapshot } = filterRunner;
   const nodeAt = (index: number) => must(snapshot.nodes[index], "the nodes are dense");
+  const lacksResources = (index: number) => filterRunner.pluginOf(evaluation.reason(index)) === nodeResourcesFit.name;
   // Iterate by index, because most node objects are not needed, and reading each would cost a CPU cache miss.
   const eligibleNodes: number[] = [];
   for (let index = 0; index < snapshot.nodes.length; index++) {
     const isEligible = evaluation.isPreemptible(index) ??
       filterRunner.isPreemptible(evaluation.reason(index), nodeAt(index));
-    if (isEligible) eligibleNodes.push(index);
+    if (isEligible || (triesSmallNodes && lacksResources(index))) eligibleNodes.push(index);
   }
   const reasons = new Map<string, number>();
   adjustCount(reasons, notHelpful, snapshot.nodes.length - eligibleNodes.length);

@@ -10,6 +10,7 @@ import { nodeResourcesFit } from "./node_resources_fit.ts";
 import { podTopologySpread } from "./pod_topology_spread.ts";
 import { scoreForStrategy, type ScoringStrategy } from "./scoring_strategy.ts";
 import { absoluteBalance } from "./node_resources_balanced_allocation.ts";
+import { taintNamingToleration } from "./taint_toleration.ts";
 
 /** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
 const extenders = {
@@ -88,8 +89,9 @@ export function profileWithUserPlugins(
   const { scoringStrategy, addedAffinity, defaultConstraints } = args;
   const configuredPlugins: (Plugin | undefined)[] = [
     features.has("balanceScoreIsRelative") ? undefined : absoluteBalance,
+    features.has("schedulerHidesTaints") ? undefined : taintNamingToleration,
     interPodAffinity(args),
-    defaultPreemption(args),
+    defaultPreemption(args, features),
     podTopologySpread(defaultConstraints),
     addedAffinity && withAddedAffinity(addedAffinity),
     scoringStrategy && { ...nodeResourcesFit, score: scoreForStrategy(scoringStrategy) },

@@ -52,3 +52,15 @@ export const taintToleration = {
     }
   },
 } satisfies Plugin;
+
+/** TaintToleration as in earlier releases, whose message names the first untolerated taint. */
+export const taintNamingToleration: Plugin = {
+  ...taintToleration,
+  filter: {
+    reject({ pod }, { node }) {
+      const taint = findUntoleratedTaint(node.spec?.taints ?? [], pod.spec?.tolerations, hardEffects);
+      return taint === undefined ? [] : [`node(s) had untolerated taint {${taint.key}: ${taint.value ?? ""}}`];
+    },
+    compiles: "signature",
+  },
+};

@@ -7,11 +7,17 @@ import { upstreamMissing } from "./upstream.ts";
 
 const all = Object.keys(suites);
 
-/** The controllers' scenarios take the longest, so they run only with the gates that are closest to the default version. */
+/** The controllers' scenarios take the longest, so they run only at the two ends of the range. */
 const runs: readonly [title: string, target: Target, suites: readonly string[]][] = [
   ["1.34 with the gates of 1.36", { kubernetesVersion: "1.34", featureGates: laterGates }, all],
   ["1.34", { kubernetesVersion: "1.34", featureGates: [] }, ["objects"]],
-  ["1.33", { kubernetesVersion: "1.33", featureGates: [] }, ["requests", "objects", "definitions", "conversions"]],
+  ["1.33", { kubernetesVersion: "1.33", featureGates: [] }, [
+    "requests",
+    "objects",
+    "definitions",
+    "conversions",
+    "controllers",
+  ]],
 ];
 
 for (const [title, target, names] of runs) {

@@ -1,7 +1,7 @@
 /** Runs a whole simulated cluster at each version of Kubernetes. */
 import assert from "node:assert/strict";
-import type { Node } from "../../api/gen/types.ts";
-import { jobs, namespaces, nodes } from "../../api/resources.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { controllerRevisions, jobs, namespaces, nodes, pods, replicaSets } from "../../api/resources.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 import { Cluster, type SimCluster } from "../../mod.ts";
 import { parseMetrics } from "../../platform/deno/metrics_testing.ts";
@@ -84,5 +84,33 @@ for (const kubernetesVersion of kubernetesVersions) {
       [(await (await client.raw("/version")).json()).gitVersion, ...versions],
       Array(3).fill(`v${kubernetesVersion}.0`),
     );
+  });
+}
+
+const outcomes = {
+  "1.33": { message: /taint \{a: b\}.* 1 No preemption victims/, replicaSetCount: 0, hasNullTimestamp: true },
+  "1.34": { message: /taint\(s\).* 2 Preemption is not helpful/, replicaSetCount: 1, hasNullTimestamp: false },
+};
+
+for (const kubernetesVersion of ["1.33", "1.34"] as const) {
+  Deno.test(`the scheduler's messages, ReplicaSet names and revisions are those of ${kubernetesVersion}`, async () => {
+    await using sim = await Cluster.sim({ seed: 1, kubernetesVersion, controlPlanes: 1, workers: 2 });
+    const { client } = sim;
+    const name = (await client.list(nodes)).items[0]?.metadata?.name ?? "";
+    await client.patch(nodes, { name }, "merge", {
+      spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] },
+    });
+    await sim.clock.advance("1s");
+    const containers = [{ name: "c", image: "pause", resources: { requests: { cpu: "9000" } } }];
+    await sim.apply(core("Pod", "big", { containers }));
+    await sim.apply({ ...workload("Deployment", "web", {}), metadata: { name: "a".repeat(250), namespace } });
+    await sim.apply(workload("StatefulSet", "db", {}));
+    await sim.clock.advance("2s");
+
+    const { message, replicaSetCount, hasNullTimestamp } = outcomes[kubernetesVersion];
+    assert.match((await client.get<Pod>(pods, "big", namespace)).status?.conditions?.[0]?.message ?? "", message);
+    assert.equal((await client.list(replicaSets, { namespace })).items.length, replicaSetCount);
+    const [revision] = (await client.list(controllerRevisions, { namespace })).items;
+    assert.equal(JSON.stringify(revision).includes('"creationTimestamp":null'), hasNullTimestamp);
   });
 }

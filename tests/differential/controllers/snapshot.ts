@@ -72,11 +72,11 @@ function maskText(value: string, { hashes, reworded }: Context): string {
     masked = reword(masked);
   }
   return masked
-    .replace(/(?<=")web-[bcdf4-9]{6,10}(?=")/g, "web-HASH")
     .replace(/a{200,}/g, "LONG")
-    .replace(/\bs\d+\b/g, "ns")
+    .replace(/(?<="(web|LONG)-)[bcdf4-9]{6,10}(?=")/g, "HASH")
     .replace(/^X509SHA256=.*/, "FINGERPRINT")
     .replace(/-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, "-*")
+    .replace(/\bs\d+\b/g, "ns")
     .replace(/^\d{4}-\d\d-\d\dT[\d:.]+Z$|^NOW$/, "TIME")
     .replace(/\b198\.18\.\d+\.\d+/g, "POD-IP")
     .replace(/^10\.96\.\d+\.\d+$/, "CLUSTER-IP");

@@ -274,7 +274,13 @@ const scenarios: Scenario[] = [
     name: "a name that leaves no room for the hash",
     steps: [
       create(deployment({ replicas: 0 }, { name: "a".repeat(250) })),
-      settle(status("Deployment/*", { conditions: [{ reason: "NewReplicaSetAvailable" }] })),
+      settle(
+        status("Deployment/*", { conditions: [{ type: "Progressing" }] }),
+        given(
+          "replicaSetNamesAreTruncated",
+          status("Deployment/*", { conditions: [{ reason: "NewReplicaSetAvailable" }] }),
+        ),
+      ),
     ],
   },
 ];

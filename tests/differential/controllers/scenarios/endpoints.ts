@@ -122,7 +122,15 @@ const scenarios: Scenario[] = [
     ],
   },
   {
+    name: "traffic distribution to close endpoints",
+    steps: [
+      ...behind(service({ trafficDistribution: "PreferClose" }), pod("a"), pod("b", podSpec("unready", on("b")))),
+      settle(has(slice, { endpoints: [{ hints: { forZones: true } }] })),
+    ],
+  },
+  {
     name: "traffic distribution",
+    needs: "PreferSameTrafficDistribution",
     steps: [
       ...behind(service({ trafficDistribution: "PreferSameZone" }), pod("a"), pod("b", podSpec("unready", on("b")))),
       settle(has(slice, { endpoints: [{ hints: { forZones: true } }] })),
