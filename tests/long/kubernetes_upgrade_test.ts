@@ -4,8 +4,11 @@ import { configMaps } from "../../api/resources.ts";
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import { run, TestHome } from "../e2e/harness.ts";
-import { releasedCli } from "./released.ts";
+import { TestHome } from "../e2e/harness.ts";
+import { releasedCli, releaseMissing } from "./released.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
+
+const missing = await releaseMissing("ac49c45b");
 
 const objects = `
 apiVersion: apps/v1
@@ -54,7 +57,8 @@ function fieldsOf(value: unknown, path = ""): string[] {
   );
 }
 
-Deno.test("a cluster of ac49c45b is upgraded to Kubernetes 1.37 while it serves, and loses no field", async () => {
+const title = "a cluster of ac49c45b is upgraded to Kubernetes 1.37 while it serves, and loses no field";
+Deno.test(skipIf(missing, title), async () => {
   await using test = await TestHome.make();
   const released = await releasedCli(test, "ac49c45b");
   await released(
@@ -73,6 +77,9 @@ Deno.test("a cluster of ac49c45b is upgraded to Kubernetes 1.37 while it serves,
     return items(list["items"]).flatMap((each) => fieldsOf(each, String(asRecord(asRecord(each)["metadata"])["uid"])));
   }
   const before = await storedFields();
+  for (const field of ["hostnameOverride=db", "values.0=42", "=PreferSameNode", "exactly.tolerations", "minCount=2"]) {
+    assert.ok(before.some((each) => each.includes(field)), `${field} is stored before the upgrade`);
+  }
   const upgrade = (...args: string[]) =>
     test.cluster(["upgrade", "--wait=120s", "--kubernetes-version", ...args], { timeoutMs: 400_000 });
   const serverVersion = async () => JSON.parse(await test.ok("get", "--raw", "/version")).gitVersion;
@@ -116,7 +123,7 @@ Deno.test("a cluster of ac49c45b is upgraded to Kubernetes 1.37 while it serves,
   assert.match((await upgrade("1.36")).stderr, /cannot go down to 1.36/);
 });
 
-Deno.test("a backup is restored at its version of Kubernetes, which ac49c45b refuses to run", async () => {
+Deno.test("a backup is restored at its version of Kubernetes, which ac49c45b refuses to run", async (t) => {
   await using test = await TestHome.make();
   const backup = `${test.home}/1.33.backup`;
   const created = await test.clusterOk(
@@ -136,7 +143,11 @@ Deno.test("a backup is restored at its version of Kubernetes, which ac49c45b ref
   await test.ok("get", "resourceclaims");
   await test.clusterOk("backup", "restore", backup);
   assert.equal(JSON.parse(await test.ok("get", "--raw", "/version")).gitVersion, "v1.33.0");
-  if ((await run("git", ["cat-file", "-e", "ac49c45b"])).code !== 0) return;
-  await test.clusterOk("stop");
-  await assert.rejects((await releasedCli(test, "ac49c45b"))("start"), /not a cluster of this version/);
+  await t.step({
+    ...skipIf(missing, "ac49c45b refuses to start it"),
+    async fn() {
+      await test.clusterOk("stop");
+      await assert.rejects((await releasedCli(test, "ac49c45b"))("start"), /not a cluster of this version/);
+    },
+  });
 });
