@@ -45,6 +45,8 @@ export interface ClusterStatus {
   readonly name: string;
   /** The version that this machine's components emulate, such as `v1.36.0`. */
   readonly kubernetesVersion: string;
+  /** The former minor version, such as `1.35`. Present only while an upgrade is unfinished. */
+  readonly upgradingFrom?: string;
   readonly kubeconfig: string;
   readonly apiServer: string;
   /** The etcd v3 client endpoints, one per member. */
@@ -127,6 +129,7 @@ export async function statusJson(
     ...(problems.length === 0 ? {} : { problems }),
     name: spec.name,
     kubernetesVersion: featuresOf(spec).gitVersion,
+    ...spec.upgradingFrom && { upgradingFrom: spec.upgradingFrom },
     kubeconfig: `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`,
     apiServer: balancerUrl(spec),
     etcd: etcdEndpoints(spec),
@@ -183,6 +186,15 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
   ];
 }
 
+function upgradeWarning({ name, upgradingFrom, kubernetesVersion }: ClusterSpec): string[] {
+  if (upgradingFrom === undefined) return [];
+  return [
+    "",
+    `The upgrade to Kubernetes ${kubernetesVersion} has not finished: some components may still run ${upgradingFrom}`,
+    `  If it was interrupted: deno task cluster upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`,
+  ];
+}
+
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await queryStatus(spec.name, platform);
   const detail = `Kubernetes ${featuresOf(spec).gitVersion}`;
@@ -212,6 +224,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
       table(["COMPONENT", "STATE", "ROLE", "PID", "MEMORY", "RESTARTS", "ADDRESS", "DETAIL"], rows),
       ...problems.flatMap(({ name, message, hint }) => ["", `${name}: ${message}`, `  ${hint}`]),
       ...(supervisor?.components ?? []).flatMap((each) => memoryWarning(spec, each)),
+      ...upgradeWarning(spec),
       ...(faults.length > 0 ? ["", "BROKEN ON PURPOSE (deno task cluster chaos heal ends it):"] : []),
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),

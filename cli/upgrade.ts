@@ -61,7 +61,9 @@ async function changeKubernetesVersion(
   const { version } = featuresOf(spec);
   checkVersionStep(spec, target);
   await checkVersionSkew(context, target);
-  if (version === target) {
+  if (spec.upgradingFrom !== undefined) {
+    printNote(`The upgrade to Kubernetes ${target} was interrupted, and is repeated`);
+  } else if (version === target) {
     printNote(`The cluster is set to Kubernetes ${target} already, so an upgrade only restarts it`);
   } else if (!isWorkerOnly(spec)) await reportRemovals(context, target);
   if (dryRun) return printProgress("Nothing was changed");
@@ -72,7 +74,7 @@ async function changeKubernetesVersion(
     printNote("Some processes may be of an earlier release, so all are replaced first, the balancer too");
     await upgradeProgram(context, true);
   }
-  printProgress(`Upgrading from Kubernetes ${version} to ${target}`);
+  printProgress(`Upgrading from Kubernetes ${spec.upgradingFrom ?? version} to ${target}`);
   await upgradeKubernetes(context, target, all);
   printProgress(`Cluster "${spec.name}" runs Kubernetes ${target}`);
 }
@@ -80,9 +82,9 @@ async function changeKubernetesVersion(
 /** Prints the gates and APIs that the upgrade removes. @throws CliError if stored objects would become unreadable */
 async function reportRemovals(context: ReconfigureContext, target: KubernetesVersion): Promise<void> {
   const { spec } = context;
-  for (const problem of checkGates(target, spec.featureGates ?? []).problems) {
-    print(`A setting becomes obsolete: ${problem}`);
-  }
+  const { problems, warnings } = checkGates(target, spec.featureGates ?? []);
+  for (const problem of problems) print(`A setting becomes obsolete: ${problem}`);
+  for (const warning of warnings) print(`After the upgrade, ${warning}`);
   const uses = await findRemovedApiUses(context, featuresOf(spec), featuresOf({ ...spec, kubernetesVersion: target }));
   if (uses.length === 0) return print(`Kubernetes ${target} removes no API that this cluster serves`);
   print(`Kubernetes ${target} removes these APIs:`);

@@ -26,6 +26,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly version: 1 | 2 | 3 | 4;
   /** The version that this machine's components emulate. If this is absent, it is 1.36. Read it with `featuresOf`. */
   readonly kubernetesVersion?: KubernetesVersion;
+  /** The former version, which some components may still emulate. It is set until an upgrade has finished. */
+  readonly upgradingFrom?: KubernetesVersion;
   /** The gates that the user has set to another value than their default. */
   readonly featureGates?: readonly GateSetting[];
   readonly name: string;
@@ -123,6 +125,7 @@ const machineFields = [
   "version",
   // Machines are upgraded one at a time, so each has its own. A joining machine starts with the cluster's.
   "kubernetesVersion",
+  "upgradingFrom",
   "name",
   "controlPlanes",
   "firstControlPlanes",

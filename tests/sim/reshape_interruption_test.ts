@@ -106,8 +106,14 @@ Deno.test("a killed upgrade of the Kubernetes version is finished by repeating i
   killAtEachStep([
     async (context) => {
       checkVersionStep(context.spec, "1.37");
+      if (context.spec.kubernetesVersion === "1.37") {
+        assert.equal(context.spec.upgradingFrom, "1.36");
+        // No version follows 1.37, so the refusal of a further upgrade is checked one version earlier.
+        assert.throws(() => checkVersionStep({ ...context.spec, kubernetesVersion: "1.36" }, "1.37"), /not finished/);
+      }
       await upgradeKubernetes(context, "1.37");
-      assert.equal((await context.readSpec()).kubernetesVersion, "1.37");
+      const { kubernetesVersion, upgradingFrom } = await context.readSpec();
+      assert.deepEqual([kubernetesVersion, upgradingFrom], ["1.37", undefined]);
     },
     1,
     1,

@@ -2,7 +2,7 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { asRecord, text } from "../../../api/json_value.ts";
 import { nodes } from "../../../api/resources.ts";
-import { featuresOf, type KubernetesVersion, kubernetesVersions, minorOf } from "../../../api/versions/mod.ts";
+import { featuresOf, type KubernetesVersion, minorOf } from "../../../api/versions/mod.ts";
 import { otherMachineLabel } from "../../../api/volume_binding.ts";
 import { adminTls } from "../../host/access/mod.ts";
 import { applyNewAddOnObjects } from "../../host/addons/mod.ts";
@@ -22,6 +22,11 @@ export function checkVersionStep(spec: ClusterSpec, target: KubernetesVersion): 
   if (step < 0) {
     throw usageError(`Cluster "${spec.name}" runs Kubernetes ${version}, and cannot go down to ${target}`, {
       hint: "restore a backup from before the upgrade, or create another cluster",
+    });
+  }
+  if (step > 0 && spec.upgradingFrom !== undefined) {
+    throw failedError(`The upgrade of cluster "${spec.name}" to Kubernetes ${version} has not finished`, {
+      hint: `upgrade to ${version} again first`,
     });
   }
   if (step <= 1) return;
@@ -71,13 +76,17 @@ export async function upgradeKubernetes(
   all = false,
 ): Promise<void> {
   await using _lock = await lockRestarts(context, context.waitMs);
-  const spec = await context.changeSpec((current) => ({ ...current, kubernetesVersion }));
+  const spec = await context.changeSpec((current) => {
+    const { version } = featuresOf(current);
+    return { ...current, kubernetesVersion, ...version !== kubernetesVersion && { upgradingFrom: version } };
+  });
   // The store knows nothing of Kubernetes, so it keeps running and keeps its leader.
   const components = (await context.status()).components.filter((each) => !definitionOf(each).isRaftMember);
   await replaceComponents(context, components, all);
-  if (isWorkerOnly(spec)) return;
-  await refreshJoinSettings(context.client, spec);
-  // The former version is derived, because after an interruption the spec has the new one already.
-  const former = kubernetesVersions[kubernetesVersions.indexOf(kubernetesVersion) - 1] ?? kubernetesVersion;
-  await applyNewAddOnObjects({ ...spec, kubernetesVersion: former }, spec, context.client);
+  if (!isWorkerOnly(spec)) {
+    await refreshJoinSettings(context.client, spec);
+    const former = spec.upgradingFrom ?? kubernetesVersion;
+    await applyNewAddOnObjects({ ...spec, kubernetesVersion: former }, spec, context.client);
+  }
+  await context.changeSpec(({ upgradingFrom: _, ...finished }) => finished);
 }
