@@ -19,6 +19,7 @@ import { requireOthersStopped } from "../cluster/operations/machines/mod.ts";
 import { reseedStore } from "../cluster/host/store_client/mod.ts";
 import { print, printNote, printProgress } from "./output.ts";
 import { up, type UpOptions } from "./up.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 
 /** Implements `cluster snapshot`, which saves the store to one file and restores clusters from it. */
 
@@ -106,6 +107,13 @@ async function complete(spec: ClusterSpec, restored: RestoredStore): Promise<voi
   const isCopy = summary.clusterId !== spec.clusterId;
   const root = dataDirectory(spec.name);
   for (const line of await createMissingVolumes(restored, { spec, root, isCopy }, cliPlatform())) printNote(line);
+  const [{ savedVersion }, { version }] = [restored.objects, featuresOf(spec)];
+  if (savedVersion !== undefined && savedVersion !== version) {
+    printNote(
+      `The snapshot's nodes ran Kubernetes ${savedVersion}, and its objects may not fit this cluster's ${version}`,
+    );
+    printNote(`To keep its version, restore it as a new cluster with --kubernetes-version ${savedVersion}`);
+  }
   if (summary.note !== addressNote(spec)) {
     const clusterCidr = serviceCidr(spec);
     printNote(

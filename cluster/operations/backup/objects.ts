@@ -10,6 +10,7 @@ import { readBackup } from "../../../store/mod.ts";
 import type { KeyValue } from "../../../store/types.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import { isReady } from "../../model/mod.ts";
+import { type KubernetesVersion, kubernetesVersions, minorOf } from "../../../api/versions/mod.ts";
 
 const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
   pods: ["spec"],
@@ -86,6 +87,7 @@ export class ObjectRewriter {
   readonly localVolumes = new Map<string, string>();
   /** The names of the PersistentVolumes whose data lie outside the cluster's directory. */
   readonly externalVolumes = new Set<string>();
+  readonly #kubeletMinors = new Set<number>();
   readonly #target: RewriteTarget;
 
   constructor(target: RewriteTarget) {
@@ -97,7 +99,14 @@ export class ObjectRewriter {
     // The casts are safe, because the apiserver validated the objects.
     if (resource === "pods") return this.#markNotReady(objectOf(kv) as Pod | null) ?? kv.value;
     if (resource === "persistentvolumes") return this.#relocate(objectOf(kv) as PersistentVolume | null) ?? kv.value;
-    return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
+    if (!["minions", "nodes"].includes(resource)) return kv.value;
+    this.#kubeletMinors.add(minorOf(text(getPath(objectOf(kv), "status", "nodeInfo", "kubeletVersion"))));
+    return joined === null ? kv.value : readdressed(kv, joined);
+  }
+
+  /** The version of the newest saved Node, which is the only record of a snapshot's version. */
+  get savedVersion(): KubernetesVersion | undefined {
+    return kubernetesVersions.findLast((version) => this.#kubeletMinors.has(minorOf(version)));
   }
 
   /** Marks a local pod as not Ready, so that `kubectl wait` and Services do not trust its stale status. */

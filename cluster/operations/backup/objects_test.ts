@@ -26,3 +26,13 @@ Deno.test("no restored PersistentVolume leads into the saved cluster's volumes, 
     `/new/b/volumes/${handle}`,
   );
 });
+
+Deno.test("a snapshot's version is that of its newest Node", () => {
+  const rewriter = new ObjectRewriter({ savedDirectory: null, directory: "/b", isLocalNode: () => true, joined: null });
+  const versions = [undefined, "fake", "v1.37.0", "v1.36.0"].map((kubeletVersion) => {
+    const value = utf8(JSON.stringify({ status: { nodeInfo: { kubeletVersion } } }));
+    rewriter.rewrite({ key: utf8("/registry/minions/n"), value } as KeyValue);
+    return rewriter.savedVersion;
+  });
+  assert.deepEqual(versions, [undefined, undefined, "1.37", "1.37"]);
+});
