@@ -14,6 +14,8 @@ const versionPattern = /^(?:[a-z][a-z\d]*[-_]|\+)?v?1\.([1-9]\d{1,2})(?:\.(?:\d+
 export function versionNamedBy(text: string): string | null {
   const [reference = ""] = normalizeToAscii(text).split("@");
   const tag = reference.split("/").at(-1)?.split(":").at(-1) ?? "";
+  // The second half of a range such as `1.33-1.35` would otherwise pass for a suffix.
+  if (/^v?1\.[\d.x]+-v?1\.\d\d(\.\w+)?$/i.test(tag)) return null;
   const minor = versionPattern.exec(tag)?.[1];
   return minor === undefined ? null : `1.${minor}`;
 }

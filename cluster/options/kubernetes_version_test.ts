@@ -20,6 +20,7 @@ Deno.test("parseKubernetesVersion() reads the spellings of kind, k3d, kubeadm an
   for (const text of ["", "1", "34", "2.34", "1.3", "1.34.3.1", "kindest/node", `kindest/node${digest}`, "node:dev"]) {
     assert.throws(() => parseKubernetesVersion(text), ValueError, text);
   }
+  for (const range of ["1.33-1.35", "v1.33.0-v1.35.x"]) assert.throws(() => parseKubernetesVersions(range), ValueError);
   assert.equal(versionNamedBy("rancher/k3s:latest"), null);
   assert.deepEqual(parseKubernetesVersions("1.33, v1.37.1"), ["1.33", "1.37"]);
   assert.deepEqual(parseKubernetesVersions("all"), kubernetesVersions);
@@ -49,7 +50,7 @@ Deno.test("resolveVersionSettings() defaults to 1.36, takes the nearest version,
   assert.deepEqual(resolveVersionSettings({}), { kubernetesVersion: "1.36" });
   assert.deepEqual(
     resolveVersionSettings(
-      { kubernetesVersion: "v1.99.0", featureGates: ["HPAScaleToZero=no"] },
+      { kubernetesVersion: "v1.99.0", featureGates: ["kube:HPAScaleToZero=no"] },
       (line) => notes.push(line),
     ),
     { kubernetesVersion: "1.37", featureGates: ["HPAScaleToZero=false"] },
@@ -59,4 +60,10 @@ Deno.test("resolveVersionSettings() defaults to 1.36, takes the nearest version,
     () => resolveVersionSettings({ kubernetesVersion: "1.29", featureGates: ["GangScheduling"] }),
     /GangScheduling \(it is newer than Kubernetes 1.33\)/,
   );
+});
+
+Deno.test("resolveVersionSettings() names the expected type to a caller in plain JavaScript", () => {
+  for (const json of ['{"kubernetesVersion":1.35}', '{"featureGates":"A"}', '{"featureGates":[{"A":true}]}']) {
+    assert.throws(() => resolveVersionSettings(JSON.parse(json)), /must be an? (string|array)/);
+  }
 });

@@ -100,7 +100,7 @@ export function parseAddOnNames(text: string): (AddOn | "none")[] {
  */
 export function parseFeatureGates(text: string): string[] {
   return values.parseNameList(text.replace(/\s*=\s*/g, "=")).map((each) => {
-    const [, name, isOn = "true"] = /^(\w+)(?:=(.*))?$/.exec(each) ?? [];
+    const [, name, isOn = "true"] = /^(?:kube:)?(\w+)(?:=(.*))?$/.exec(each) ?? [];
     if (name === undefined) throw new values.ValueError("Not a feature gate such as NAME or NAME=false.");
     return values.parseBoolean(isOn) ? name : `${name}=false`;
   });

@@ -15,6 +15,14 @@ export function resolveVersionSettings(
   request: Pick<OptionValues, "kubernetesVersion" | "featureGates">,
   report: (line: string) => void = () => {},
 ): { readonly kubernetesVersion: KubernetesVersion; readonly featureGates?: readonly GateSetting[] } {
+  // Callers in plain JavaScript have no type checker, and the number 1.40 would read as 1.4.
+  if (typeof (request.kubernetesVersion ?? "") !== "string") {
+    throw usageError('kubernetesVersion must be a string, such as "1.35"');
+  }
+  const gates: unknown = request.featureGates ?? [];
+  if (!Array.isArray(gates) || gates.some((each) => typeof each !== "string")) {
+    throw usageError('featureGates must be an array of strings, such as ["A", "B=false"]');
+  }
   try {
     const kubernetesVersion = nearestVersion(request.kubernetesVersion ?? defaultKubernetesVersion, report);
     const asked = request.featureGates?.flatMap((each) => parseFeatureGates(each)) ?? [];

@@ -186,3 +186,11 @@ Deno.test("a restriction that cannot be enforced is refused, and the same settin
   }
   match(read(kubelet("cgroupDriver: systemd")).notes.join(), /no setting cgroupDriver/);
 });
+
+Deno.test("feature gates are read from kwokctl's option, and from a mapping in our own format", () => {
+  const texts = [
+    'apiVersion: config.kwok.x-k8s.io/v1alpha1\nkind: KwokctlConfiguration\noptions: {kubeFeatureGates: "A=true,B=false"}',
+    "apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\nfeatureGates: {A: true, B: false}",
+  ];
+  for (const text of texts) equal(read(text).values.get("featureGates")?.value, ["A", "B=false"]);
+});

@@ -45,6 +45,10 @@ function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
       draft.fields(options, {
         kubeApiserverPort: (each) => draft.say("port", each),
         kubeVersion: (each) => readKubernetesVersion(draft, each),
+        kubeFeatureGates(each) {
+          draft.say("featureGates", each);
+          draft.areGatesOptional = true;
+        },
         kubeAuditPolicy: (each) => draft.say("auditPolicy", each),
         disableKubeScheduler: draft.refused("a cluster has a scheduler"),
         disableKubeControllerManager: draft.refused("a cluster has a controller manager"),

@@ -8,6 +8,7 @@ import { checkQuantity, maxPids } from "./kubelet_settings.ts";
 import { labelsOf, NodeDraft, readPortMapping, taintOf } from "./node_fields.ts";
 import { objectReader, scalarReader } from "./readers.ts";
 import { type FieldHandler, ignoreField } from "./reading.ts";
+import { readFeatureGates } from "./cluster_fields.ts";
 
 export const sauropodFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
 
@@ -18,6 +19,11 @@ export function readSauropodConfig(draft: ConfigBuilder, tree: DocumentNode, fie
     ...Object.fromEntries(flags),
     apiVersion: ignoreField,
     kind: ignoreField,
+    featureGates(each) {
+      if (each.kind !== "mapping") return draft.say("featureGates", each);
+      readFeatureGates(draft, each);
+      draft.areGatesOptional = false;
+    },
     nodes: (each) => readNodes(draft, each),
     ports: (each) => draft.items(each).forEach((item) => readPortMapping(draft, item, "nodePort")),
     images(each) {
