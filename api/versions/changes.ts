@@ -19,6 +19,10 @@ export const ungatedChanges = {
   celBoundsIntOrString: { since: "1.34", source: "apiserver/pkg/cel/common/schemas.go" },
   celHasListExtension: { since: "1.35", source: "apiserver/pkg/cel/environment/base.go" },
   celHasSemver: { since: "1.34", source: "apiserver/pkg/cel/environment/base.go" },
+  claimInUseIsReworded: {
+    since: "1.34",
+    source: "pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go",
+  },
   claimsDoNotBlockPodDeletion: { since: "1.35", source: "pkg/controller/resourceclaim/controller.go" },
   crdChecksNumberFormats: { since: "1.36", source: "apiextensions-apiserver/pkg/apiserver/validation/formats.go" },
   crdHasNameFormats: { since: "1.35", source: "apiextensions-apiserver/pkg/apiserver/validation/formats.go" },

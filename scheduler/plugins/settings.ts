@@ -11,6 +11,7 @@ import { podTopologySpread } from "./pod_topology_spread.ts";
 import { scoreForStrategy, type ScoringStrategy } from "./scoring_strategy.ts";
 import { absoluteBalance } from "./node_resources_balanced_allocation.ts";
 import { taintNamingToleration } from "./taint_toleration.ts";
+import { earlierVolumeRestrictions } from "./volume_restrictions.ts";
 
 /** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
 const extenders = {
@@ -90,6 +91,7 @@ export function profileWithUserPlugins(
   const configuredPlugins: (Plugin | undefined)[] = [
     features.has("balanceScoreIsRelative") ? undefined : absoluteBalance,
     features.has("schedulerHidesTaints") ? undefined : taintNamingToleration,
+    features.has("claimInUseIsReworded") ? undefined : earlierVolumeRestrictions,
     interPodAffinity(args),
     defaultPreemption(args, features),
     podTopologySpread(defaultConstraints),

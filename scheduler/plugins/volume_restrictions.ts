@@ -1,5 +1,5 @@
 import type { PodInfo } from "../core/node_info.ts";
-import { noReasons, type Plugin } from "../core/plugin.ts";
+import { type ClusterFilter, noReasons, type Plugin } from "../core/plugin.ts";
 import { inlineDisksOf } from "../core/volumes.ts";
 
 const diskConflictReason = ["node(s) had no available disk"];
@@ -15,24 +15,28 @@ function disksConflict(a: PodInfo, b: PodInfo): boolean {
   return disks(b).some((one) => disks(a).some(({ id, readOnly }) => id === one.id && !(readOnly && one.readOnly)));
 }
 
-/**
- * Enforces that only one pod in the cluster uses a ReadWriteOncePod claim (KEP-2485), and that pods on a node share an
- * inline disk only if all mount it read-only.
- */
-export const volumeRestrictions = {
-  name: "VolumeRestrictions",
-  filter: {
+function filterWith(inUseReason: readonly string[]): ClusterFilter {
+  return {
     prepare(pod, { topologyCounts }) {
       const exclusive = pod.volumes?.exclusive ?? [];
       const hasDisks = disks(pod).length > 0;
       if (exclusive.length === 0 && !hasDisks) return null;
       return ({ pods }) => {
         if (hasDisks && pods.values().some((other) => disksConflict(pod, other))) return diskConflictReason;
-        return exclusive.some((claim) => topologyCounts.isInUse(claim)) ? claimInUseReason : noReasons;
+        return exclusive.some((claim) => topologyCounts.isInUse(claim)) ? inUseReason : noReasons;
       };
     },
     preemptible: () => true,
-  },
+  };
+}
+
+/**
+ * Enforces that only one pod in the cluster uses a ReadWriteOncePod claim (KEP-2485), and that pods on a node share an
+ * inline disk only if all mount it read-only.
+ */
+export const volumeRestrictions = {
+  name: "VolumeRestrictions",
+  filter: filterWith(claimInUseReason),
   hint(pod, event) {
     if (event.kind === "AssignedPodDelete") {
       return disksConflict(pod, event.pod) || event.pod.claims.some((claim) => pod.claims.includes(claim));
@@ -40,3 +44,9 @@ export const volumeRestrictions = {
     return event.kind === "StorageChange" || event.kind === "NodeDelete" || event.kind === "NodeAdd";
   },
 } satisfies Plugin;
+
+/** VolumeRestrictions with the message of earlier releases. */
+export const earlierVolumeRestrictions: Plugin = {
+  ...volumeRestrictions,
+  filter: filterWith(["node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode"]),
+};

@@ -3,7 +3,7 @@
  * object's UID.
  */
 import { isRecord, type Json } from "../../../api/json_value.ts";
-import type { Feature, Features } from "../../../api/versions/mod.ts";
+import type { Feature, Features, KubernetesVersion } from "../../../api/versions/mod.ts";
 import type { Behaviour } from "./kubelet.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -13,6 +13,8 @@ export interface Scenario {
   readonly steps: readonly Step[];
   /** The scenario is left out where this feature is off. */
   readonly needs?: Feature;
+  /** The scenario is left out for a version whose installed patch release has a bug in it. A comment names the fix. */
+  readonly brokenIn?: KubernetesVersion;
   /** Whether `--slice` runs it. */
   readonly slice?: true;
   /** Differences that are not compared, because Kubernetes differs from itself there. A comment says why. */
@@ -41,13 +43,13 @@ export function given(needs: Feature, expectation: Expectation): Expectation {
   return { ...expectation, needs };
 }
 
-/** Returns the scenario without the expectations that need a feature which is off, or null if all of it needs one. */
+/** Returns the scenario without the expectations that need a feature which is off, or null if it is left out. */
 export function scenarioFor(features: Features, scenario: Scenario): Scenario | null {
   const applies = ({ needs }: { readonly needs?: Feature }) => needs === undefined || features.has(needs);
   const steps = scenario.steps.map((step) =>
     "expectations" in step ? { ...step, expectations: step.expectations.filter(applies) } : step
   );
-  return applies(scenario) ? { ...scenario, steps } : null;
+  return applies(scenario) && scenario.brokenIn !== features.version ? { ...scenario, steps } : null;
 }
 
 /** In this order. Names of objects without a namespace begin with `$NS-`. */

@@ -196,6 +196,17 @@ export const jobs: Scenario[] = [
       ready(2),
       patch(work, { spec: { suspend: true } }),
       settle(gone("Pod/*"), status(work, { active: 0, terminating: 0 })),
+    ],
+  },
+  {
+    name: "resume after it has run",
+    // 1.33.4 refuses its own controller's new startTime. kubernetes/kubernetes#135129 fixes that in release-1.33.
+    brokenIn: "1.33",
+    steps: [
+      create(job("ready", { parallelism: 2 })),
+      ready(2),
+      patch(work, { spec: { suspend: true } }),
+      settle(gone("Pod/*"), status(work, { active: 0, terminating: 0 })),
       patch(work, { spec: { suspend: false } }),
       ready(2),
     ],
