@@ -142,6 +142,12 @@ function reportError(error: unknown): number {
     if (error.hint !== undefined) printNote(error.hint);
     return error.code;
   }
+  // The name is compared, because importing the client would slow the start of every command.
+  if (error instanceof Error && error.name === "TransportError") {
+    printFailure(error.message);
+    printNote("deno task cluster status shows which apiservers are ready; then run the command again");
+    return exitCode.failed;
+  }
   if (error instanceof DiskError && !isSystemError(error)) {
     printFailure(error.message);
     return exitCode.failed;

@@ -47,3 +47,15 @@ Deno.test("systemFailure() says what the operating system refused, where, and wh
   const full = systemFailure(new Error("No space left on device (os error 28): writefile '/a/b'"));
   assert.deepEqual(full, { reason: "No space left on device", path: "/a/b", way: "make room on the disk" });
 });
+
+Deno.test("an apiserver that does not answer ends any verb with advice instead of a stack trace", async () => {
+  const script = `
+    import { runVerb } from "${import.meta.resolve("./frame.ts")}";
+    import { defineVerb } from "${import.meta.resolve("./verb.ts")}";
+    import { TransportError } from "${import.meta.resolve("../client/mod.ts")}";
+    const run = () => Promise.reject(new TransportError("unknown", "no apiserver answers"));
+    Deno.exit(await runVerb([defineVerb({ name: "ask", summary: "asks", run })], ["ask"]));`;
+  const { code, stderr } = await new Deno.Command(Deno.execPath(), { args: ["eval", script] }).output();
+  assert.match(new TextDecoder().decode(stderr), /no apiserver answers\n.* status shows .*\n$/);
+  assert.equal(code, 1);
+});
