@@ -22,8 +22,9 @@ export class WriteAudit {
 
   #judge(request: string, code: number, body: unknown): void {
     const message = text(getPath(body, "message"));
-    // A uid in a patch is its precondition.
-    if (code === 400 || (code === 422 && !message.includes("metadata.uid"))) this.faults.add(`${request}: ${message}`);
+    // A uid in a patch is its precondition. One scenario compares the refusal of a ReplicaSet's overlong name.
+    const isExpected = /metadata\.uid|^ReplicaSet\.apps "a{250}-/.test(message);
+    if (code === 400 || (code === 422 && !isExpected)) this.faults.add(`${request}: ${message}`);
     if (code !== 200) return;
     const version = text(getPath(body, "metadata", "resourceVersion"));
     const last = this.#versions.get(request);
