@@ -11,9 +11,9 @@ function enterCallersDirectory(): void {
   }
 }
 
-/** Loads `up` and `start` from the bundle, which they need anyway and which loads three times faster. */
-async function loadBundled(verb: string | undefined): Promise<typeof import("./entry/up.ts") | null> {
-  if (verb !== "up" && verb !== "start") return null;
+/** Loads the verbs that start a cluster from the bundle, which they need anyway and which loads three times faster. */
+async function loadBundled(verb = ""): Promise<typeof import("./entry/up.ts") | null> {
+  if (!["up", "start", "kind", "backup"].includes(verb)) return null;
   const [{ findBundledEntry }, { ownProgram }, { pathToFileURL }] = await Promise.all([
     import("./directory/bundle.ts"),
     import("./directory/program.ts"),

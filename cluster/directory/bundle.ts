@@ -3,6 +3,7 @@
  * their sources in memory (docs/adr/0053). A bundle's name is a fingerprint of the sources, so a stale one is never
  * run. Without a bundle, the sources run directly.
  */
+import { basename } from "node:path";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { isCompiled, packagedEnvtestBundle } from "../../platform/program/mod.ts";
@@ -10,17 +11,15 @@ import { downloadTimeoutMs, exists, runWithTimeout } from "../system/mod.ts";
 import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { scanSources, sourceVersion, versionFile } from "./sources.ts";
-import { type ComponentDefinition, componentKinds, components, entryModuleName } from "../model/mod.ts";
+import { componentKinds, components, entryModuleName } from "../model/mod.ts";
 
 /** Writes one part of a bundle into its directory. Resolves to false if the bundler fails. */
 type Part = (program: Program, into: string) => Promise<boolean>;
 
 const parts: readonly Part[] = [
-  (program, into) => bundleEntries(program, ["supervisor", ...bundledEntries(({ per }) => per !== "host")], into),
-  // Host entries import the other entries, which would turn into inert chunks if bundled together.
-  (program, into) => bundleEntries(program, ["up", ...bundledEntries(({ per }) => per === "host")], into),
+  bundleComponents,
   // Prebundle DNS, which nearly every cluster runs. Otherwise each kubelet would bundle it after every `up`.
-  (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], ["dns"]),
+  (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], [entryFile("dns")]),
 ];
 /** These files are copied next to the output, because the bundler does not support `import source`. */
 const copiedFiles = ["score_module.js", "score.wasm"];
@@ -30,8 +29,27 @@ const minAgeMs = 600_000;
 /** How long a source fingerprint is cached, so that components starting together share one scan. */
 const freshMs = 5_000;
 
-function bundledEntries(test: (definition: ComponentDefinition) => boolean): string[] {
-  return componentKinds.filter((kind) => !components[kind].isUnbundled && test(components[kind])).map(entryModuleName);
+/**
+ * Bundles the CLI, the supervisor and the components in one run of the bundler. An entry file that `all_in_one.ts`
+ * imports ends up in a shared chunk, where `import.meta.main` is false. So each component gets a generated main module,
+ * which runs the export that is named after its kind.
+ */
+async function bundleComponents(program: Program, into: string): Promise<boolean> {
+  const mains = componentKinds.filter((kind) => !components[kind].isUnbundled).map((kind) => {
+    const exported = kind.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    const name = entryModuleName(kind);
+    const imports = `import { ${exported} } from "../../${entryFile(name)}";
+      import { runEntry } from "../../${entryFile("_entry")}";`;
+    return { name, text: `${imports} await runEntry(${exported});` };
+  });
+  // The bundler mirrors the directories of its inputs, so all of them must lie in one.
+  mains.push(...["supervisor", "up"].map((name) => ({ name, text: `export * from "../../${entryFile(name)}";` })));
+  for (const { name, text } of mains) await Deno.writeTextFile(`${into}/${name}.ts`, text);
+  return await bundleFiles(program, mains.map(({ name }) => `${cache}/${basename(into)}/${name}.ts`), into);
+}
+
+function entryFile(name: string): string {
+  return `cluster/entry/${name}.ts`;
 }
 
 /**
@@ -93,13 +111,17 @@ async function makeNamed(program: Program, suffix: string, wanted: readonly Part
 }
 
 /** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. Returns whether it succeeded. */
-export async function bundleEntries(program: Program, entries: readonly string[], into: string): Promise<boolean> {
-  for (const name of copiedFiles) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
-  return await runBundler(program, ["--code-splitting", `--external=./${copiedFiles[0]}`, `--outdir=${into}`], entries);
+export function bundleEntries(program: Program, entries: readonly string[], into: string): Promise<boolean> {
+  return bundleFiles(program, entries.map(entryFile), into);
 }
 
-async function runBundler(program: Program, flags: readonly string[], entries: readonly string[]): Promise<boolean> {
-  const args = ["bundle", "--quiet", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
+async function bundleFiles(program: Program, files: readonly string[], into: string): Promise<boolean> {
+  for (const name of copiedFiles) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
+  return await runBundler(program, ["--code-splitting", `--external=./${copiedFiles[0]}`, `--outdir=${into}`], files);
+}
+
+async function runBundler(program: Program, flags: readonly string[], files: readonly string[]): Promise<boolean> {
+  const args = ["bundle", "--quiet", ...flags, ...files];
   return (await runWithTimeout("the bundler", downloadTimeoutMs, program.deno, {
     args,
     cwd: program.file(""),
@@ -125,7 +147,7 @@ export class EntryFileResolver implements Disposable {
       this.#scannedAt = performance.now();
     }
     const bundle = this.#bundle;
-    if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(`cluster/entry/${name}.ts`);
+    if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(entryFile(name));
     this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
     return `${bundle}/${name}.js`;
   }

@@ -12,8 +12,15 @@ function smallCheckout(): Program & Disposable & { say(source: string): void } {
   }
   Deno.mkdirSync(file("cluster/entry"));
   for (const { name } of Deno.readDirSync(ownProgram.file("cluster/entry"))) {
-    Deno.writeTextFileSync(file(`cluster/entry/${name}`), 'import word from "../../base/word.ts"; console.log(word);');
+    const real = Deno.readTextFileSync(ownProgram.file(`cluster/entry/${name}`));
+    const start = /await runEntry\((\w+)\)/.exec(real)?.[1];
+    const body = `${start === undefined ? "" : `export const ${start} = () => `}console.log(word);`;
+    const main = start === undefined ? "" : `if (import.meta.main) ${start}();`;
+    const hosted = name === "all_in_one.ts" ? 'export * from "./store.ts";' : "";
+    const text = `import word from "../../base/word.ts"; ${hosted} ${body} ${main}`;
+    Deno.writeTextFileSync(file(`cluster/entry/${name}`), text);
   }
+  Deno.writeTextFileSync(file("cluster/entry/_entry.ts"), "export const runEntry = (start) => start();");
   for (const name of ["deno.lock", "asm/score.wasm", "asm/score_module.js"]) Deno.writeTextFileSync(file(name), "");
   Deno.writeTextFileSync(file("deno.json"), '{ "version": "1.2.3", "lock": false }');
   return {
@@ -37,7 +44,7 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   program.say('"one"');
   const lines: string[] = [];
   for (let i = 0; i < 2; i++) assert.equal(await makeBundle(program, (line) => lines.push(line)), true);
-  assert.deepEqual(lines, [1, 2, 3].map((part) => `Bundled the components: part ${part} of 3`));
+  assert.deepEqual(lines, [1, 2].map((part) => `Bundled the components: part ${part} of 2`));
   assert.equal(started(program), "one from a bundle");
   using supervisor = new EntryFileResolver(program);
   const held = supervisor.of("store");
