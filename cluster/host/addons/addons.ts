@@ -67,11 +67,20 @@ export function chooseAddOns(request: AddOnRequest, runtime: WorkerRuntime): rea
   return wanted ?? addOns.filter((name) => hasPods && addOnDefinitions[name].isUsual && canRunAddOn(name, cluster));
 }
 
+/** Objects of these kinds start no work in the cluster, and need no other object but their namespace. */
+const passiveKinds = /^(ServiceAccount|ConfigMap|Secret|StorageClass|(Cluster)?Role(Binding)?)$/;
+
 /** Creates the add-ons' missing objects. It does not update existing ones or wait for pods. */
 export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promise<void> {
-  for (const name of spec.addOns ?? []) {
-    for (const manifest of await addOnManifests(name, spec, client)) await createIfMissing(manifest, client);
-  }
+  const manifests = (await Promise.all((spec.addOns ?? []).map((name) => addOnManifests(name, spec, client)))).flat();
+  const { together = [], inOrder = [] } = Object.groupBy(
+    manifests,
+    ([{ kind }, { metadata }]) =>
+      passiveKinds.test(kind) && (metadata?.namespace ?? "kube-system") === "kube-system" ? "together" : "inOrder",
+  );
+  // Requests are slow once a Deployment's pods are starting, so the passive objects of all add-ons come first.
+  await Promise.all(together.map((manifest) => createIfMissing(manifest, client)));
+  for (const manifest of inOrder) await createIfMissing(manifest, client);
 }
 
 /** Creates only the add-ons' objects that `before` did not have, so that those which a user has deleted stay deleted. */

@@ -3,8 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
-import type { Platform } from "../../../platform/mod.ts";
-import { adminClient, adminTransport } from "../../host/access/mod.ts";
+import { adminTransport } from "../../host/access/mod.ts";
 import { listDirectory, mayExist, readUserBytes, usageError } from "../../system/mod.ts";
 import { parseManifestText } from "./manifest_text.ts";
 import {
@@ -15,6 +14,7 @@ import {
   settingsByNodeName,
 } from "../../model/mod.ts";
 import { applyObjects } from "./apply_objects.ts";
+import type { PlatformWithClient } from "./wait_ready.ts";
 
 /** Reads and parses all manifests up front, so that errors are reported before anything is created. @throws CliError */
 export async function readManifests(sources: readonly ManifestSource[]): Promise<ManifestObject[]> {
@@ -52,11 +52,11 @@ async function filesAt(path: string): Promise<string[]> {
 export async function applyBootstrap(
   spec: ClusterSpec,
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },
-  platform: Platform,
+  platform: PlatformWithClient,
 ): Promise<void> {
   const settings = settingsByNodeName(nodes, spec);
   if (settings.size > 0) {
-    const client = adminClient(spec, platform);
+    const { client } = platform;
     await Promise.all(
       [...settings].map(([name, { labels, taints }]) =>
         client.patch<Node & KubeObject>(nodeResource, { name }, "strategic", {

@@ -68,7 +68,7 @@ import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
 import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
-import { type BringUpOptions, waitReady } from "./wait_ready.ts";
+import { type BringUpOptions, type PlatformWithClient, waitReady } from "./wait_ready.ts";
 
 export interface CreateOptions extends BringUpOptions {
   readonly retain: boolean;
@@ -144,6 +144,7 @@ async function create(
   }
   const { nodes = [], objects = [] } = options.bootstrap ?? {};
   let spec: ClusterSpec;
+  let withClient: PlatformWithClient;
   try {
     spec = await prepare({ directory, hold: (reservation) => resources.use(reservation) });
     await options.seed?.(spec);
@@ -151,16 +152,17 @@ async function create(
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform, options);
     firewall = allowPodTraffic(spec, platform);
-    const ready = waitReady(spec, startedAt, options, platform);
+    withClient = { ...platform, client: adminClient(spec, platform) };
+    const ready = waitReady(spec, startedAt, options, withClient);
     await requirePodTraffic(spec, { ...options, firewall, ready, isNew: true }, platform);
     await warnAboutHost(spec, options, platform);
-    await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
+    await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, withClient);
   } catch (error) {
     // A failure of the clean-up must not hide the original error. `down` tries again.
     if (!options.retain) await undo().catch(() => {});
     throw error;
   }
-  await finishCreation(spec, { nodes, objects }, platform);
+  await finishCreation(spec, { nodes, objects }, withClient);
   return spec;
 }
 
@@ -180,14 +182,14 @@ async function prepareProgram(name: string, { onProgress }: BringUpOptions, { ti
 async function publish(
   spec: ClusterSpec,
   { isNew, merge, waitMs }: { readonly isNew: boolean; readonly merge: boolean; readonly waitMs: number },
-  platform: Platform,
+  platform: PlatformWithClient,
 ): Promise<void> {
   if (isWorkerOnly(spec)) return;
   if (isNew && spec.joined === undefined) {
-    await applyAddOns(spec, adminClient(spec, platform));
-    await publishWellKnownObjects(spec, adminClient(spec, platform));
+    await applyAddOns(spec, platform.client);
+    await publishWellKnownObjects(spec, platform.client);
   }
-  if (!isNew && spec.kindName !== undefined) await removePlaceholderPods(adminClient(spec, platform));
+  if (!isNew && spec.kindName !== undefined) await removePlaceholderPods(platform.client);
   await writeKubeconfig(spec, { merge });
   if (!isNew || spec.joined === undefined) return;
   await (await import("../machines/mod.ts")).finishJoin(spec, waitMs, platform);
@@ -217,7 +219,11 @@ export function requireMembership({ name, isRemoved }: ClusterSpec): void {
 }
 
 /** Applies the bootstrap objects. A rejected manifest is not retried, because the user reapplies it by hand. */
-async function finishCreation(spec: ClusterSpec, bootstrap: BootstrapConfig, platform: Platform): Promise<void> {
+async function finishCreation(
+  spec: ClusterSpec,
+  bootstrap: BootstrapConfig,
+  platform: PlatformWithClient,
+): Promise<void> {
   try {
     await applyBootstrap(spec, bootstrap, platform);
   } catch (error) {
@@ -285,20 +291,17 @@ export async function resumeClusterLocked(
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
   );
-  const ready = withNodeLeasesRenewed(
-    nodes,
-    { ...platform, client: adminClient(spec, platform) },
-    () => waitReady(spec, startedAt, options, platform),
-  );
+  const withClient = { ...platform, client: adminClient(spec, platform) };
+  const ready = withNodeLeasesRenewed(nodes, withClient, () => waitReady(spec, startedAt, options, withClient));
   const firewall = allowPodTraffic(spec, platform);
   await requirePodTraffic(spec, { ...options, firewall, ready, isNew: creation !== null }, platform);
   await warnAboutHost(spec, options, platform);
   await publish(
     spec,
     { isNew: creation !== null, merge: getsKubeconfigContext(spec), waitMs: options.waitMs },
-    platform,
+    withClient,
   );
-  if (creation !== null) await finishCreation(spec, creation, platform);
+  if (creation !== null) await finishCreation(spec, creation, withClient);
   return spec;
 }
 

@@ -3,7 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import { nodes as nodeResource, serviceAccounts } from "../../../api/resources.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { adminClient } from "../../host/access/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
 import { type ClusterSpec, definitionOf, isReady, isStandby, processesOf } from "../../model/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 import { CliError, failedError, notReadyError } from "../../system/mod.ts";
@@ -26,6 +26,9 @@ export interface BringUpOptions {
   readonly onProgress: (progress: Progress) => void;
 }
 
+/** The steps of a start share one administrator's client, because a starting apiserver is slow to accept another. */
+export type PlatformWithClient = Platform & { readonly client: RestClient };
+
 const pollMs = 25;
 /** A component that restarts this often during startup is considered broken. */
 const restartsMax = 6;
@@ -35,13 +38,13 @@ export async function waitReady(
   spec: ClusterSpec,
   startedAt: number,
   options: BringUpOptions,
-  platform: Platform,
+  platform: PlatformWithClient,
 ): Promise<void> {
   // The deadline starts now, because a first start's downloads have their own.
   const deadline = platform.clock.monotonic() + options.waitMs;
   await waitForComponents(spec, startedAt, deadline, options, platform);
   if (spec.storeOnly === true) return;
-  const client = adminClient(spec, platform);
+  const { client } = platform;
   const { joined } = spec;
   const expectedNodes = spec.workers + spec.hollowNodes;
   const seconds = Math.round(options.waitMs / 1000);
