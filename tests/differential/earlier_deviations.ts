@@ -60,12 +60,10 @@ export const earlierDeviations: readonly EmulationGap[] = [
     reason: "A PUT of an absent object with a uid is 404, and an applied item without its key is 422.",
   },
   {
-    cases:
-      /^(ResourceClaim: \S+ status|Pod: \S+ status|Pod: .*(\.image|pod-resources)|PodTemplate|Deployment|ReplicaSet|HorizontalPod|CSIDriver|VolumeAttachment|PersistentVolume)/,
+    cases: /^Pod(Template)?: .*(\.image|pod-resources)/,
     categories: ["managedFields"],
-    detail:
-      /shareID|extendedResourceClaimStatus|allocationTimestamp|f:devices\.k:|observedGeneration|f:image|f:resources|f:resourceClaimStatuses|allocatedResourcesStatus|terminatingReplicas|AttributesClass|modifyVolumeStatus|f:tolerance|f:errorCode|f:nodeAllocatableUpdate/,
-    reason: "managedFields name other parts of a field that a gate drops.",
+    detail: /f:image|f:resources/,
+    reason: "managedFields name the defaults of a field that a gate drops.",
   },
   {
     cases: /^deletes: /,
