@@ -1,13 +1,7 @@
 import { type Launcher, LaunchError, type NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, type Ipv4Cidr, overlaps, parseRange } from "./addresses.ts";
-import {
-  disableForwarding,
-  enableForwarding,
-  hasDefaultRoute,
-  type ProcFiles,
-  readGatewayRoutes,
-  readLinkNames,
-} from "./host.ts";
+import { adoptEarlierForwarding, enableForwarding, type ForwardingLinks, restoreForwarding } from "./forwarding.ts";
+import { hasDefaultRoute, type ProcFiles, readGatewayRoutes, readLinkNames } from "./host.ts";
 import {
   deleteLinkMessage,
   deleteRouteMessage,
@@ -115,14 +109,17 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         ...unreachableRoutes,
         ...localCidrs.map((cidr) => routeCall(`add a local route for ${cidr}`, routeMessage(local(cidr)))),
       ]);
-      const isRouter = await enableForwarding(disk).then((found) => found.isRouter, () => null);
-      const lacking = isRouter === null
-        ? ["Pods cannot reach other networks: /proc/sys/net/ipv4 cannot be written to here"]
-        : [];
-      const made = await makeTable(isRouter ?? true);
+      const lacking: string[] = [];
+      const forwarding = await enableForwarding(disk).catch(() => {
+        lacking.push("Pods cannot reach other networks: /proc/sys/net/ipv4 cannot be written to here");
+        return null;
+      });
+      const made = await makeTable(forwarding);
       return { ...made, lacking: [...lacking, ...made.lacking] };
     },
     async tearDown() {
+      // If the sysctls are read-only, forwarding was never enabled.
+      await adoptEarlierForwarding(disk).catch(() => {});
       const bridges = (await readLinkNames(disk)).filter((name) => name.startsWith(linkPrefixOf(range)));
       const workers = bridges.map((name) => Number(name.slice(linkPrefixOf(range).length))).filter(Number.isInteger);
       const names = [...Object.values(tables), ...workers.map((worker) => nodeTableName(range, worker))];
@@ -142,8 +139,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
       }
-      const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkNamePrefix));
-      if (!others) await disableForwarding(disk).catch(() => {}); // If the sysctl is read-only, it was never enabled.
+      await restoreForwarding(disk).catch(() => {});
     },
     removeUnreachableRoutes: () =>
       launcher.changeNetwork(
@@ -154,7 +150,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   };
 
   /** If the kernel lacks a feature, this retries with fewer rules, dropping the least important first. */
-  async function makeTable(isRouter: boolean): Promise<NetworkCapabilities> {
+  async function makeTable(forwarding: ForwardingLinks | null): Promise<NetworkCapabilities> {
     const linked = (await config.linkedClusters?.() ?? []).map(parseRange);
     const outbound = [
       ...linked.flatMap((other) => linkedClusterRules(range, other)),
@@ -168,7 +164,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     const inbound = config.podsElsewhere === true ? [] : [
       ...tunnelRules(range, peers),
       ...peerRules(range, peers),
-      ...inboundRules(range, cidrs.map(parseRange), { isRouter }),
+      ...inboundRules(range, cidrs.map(parseRange)),
+      ...forwarding === null ? [] : transitRules(cidrs.map(parseRange), forwarding),
     ];
     const attempts = [
       { rules: [...outbound, ...inbound, ...services.flatMap(serviceRules)], lacking: [] },
@@ -291,23 +288,32 @@ function linkedClusterRules(range: Ipv4Cidr, other: Ipv4Cidr): Rule[] {
   ];
 }
 
-/**
- * Rejects connections from other hosts and clusters to pods, nodes and Services. Unless the host was already a router,
- * it also drops forwarded connections that do not come from a pod.
- */
-function inboundRules(range: Ipv4Cidr, own: readonly Ipv4Cidr[], { isRouter }: { readonly isRouter: boolean }): Rule[] {
+/** Rejects connections from other hosts and clusters to pods, nodes and Services. */
+function inboundRules(range: Ipv4Cidr, own: readonly Ipv4Cidr[]): Rule[] {
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...matchNewConnection()];
   const fromExternalLinks = [...matchOtherInputLinks(linkPrefixOf(range)), ...matchOtherInputLinks(loopbackName)];
-  const newFromOtherLinks = [...matchOtherInputLinks(linkNamePrefix), ...matchNewConnection()];
-  // Packets for another cluster's pods are left to that cluster's table, which knows its other hosts.
-  const destinations = [...own.map((each) => address("to", "in", each)), matchOtherOutputLinks(linkNamePrefix)];
   return [
     ...rejectRules("forward", toPods),
     ...own.flatMap((each) => rejectRules("input", [...address("to", "in", each), ...fromExternalLinks])),
-    ...(isRouter ? [] : destinations).map((to): Rule => {
-      return { hook: "forward", expressions: [...newFromOtherLinks, ...to, ...drop()] };
-    }),
   ];
+}
+
+/** Drops the connections that do not come from a pod, and that the host would not forward without a cluster. */
+function transitRules(own: readonly Ipv4Cidr[], { byHost, byCluster }: ForwardingLinks): Rule[] {
+  const named = (side: "from" | "to", links: readonly string[]) =>
+    links.map((link) => matchLinkPrefix(side, `${link}\0`));
+  const withOwnPrefix = [...byHost, ...byCluster].filter((link) => link.startsWith(linkNamePrefix));
+  const fromOthers = [matchOtherInputLinks(linkNamePrefix), ...named("from", withOwnPrefix)];
+  // Packets for another cluster's pods are left to that cluster's table, which knows its other hosts.
+  const toOthers = [matchOtherOutputLinks(linkNamePrefix), ...named("to", withOwnPrefix)];
+  const dropNew = (sources: Rule["expressions"][], destinations: Rule["expressions"][]) =>
+    sources.flatMap((from) => destinations.map((to) => [...from, ...matchNewConnection(), ...to, ...drop()]));
+  // A link that appears before the next reconciliation inherits `default`, so the rules name the links that differ.
+  const transit = byHost.includes("default")
+    ? dropNew(named("from", byCluster), toOthers)
+    : [...named("from", byHost).map((from) => [...from, ...accept()]), ...dropNew(fromOthers, toOthers)];
+  return [...dropNew(fromOthers, own.map((each) => address("to", "in", each))), ...transit]
+    .map((expressions) => ({ hook: "forward", expressions }));
 }
 
 /**

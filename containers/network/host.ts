@@ -1,9 +1,7 @@
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
-import { writeFile } from "../../platform/files.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { ipv4Bytes, type Ipv4Cidr } from "./addresses.ts";
 import type { Route } from "./links.ts";
-import { linkNamePrefix } from "./own_links.ts";
 
 /** Access to the files in /proc that describe the machine's network. */
 
@@ -67,54 +65,4 @@ export function parseGatewayRoutes(text: string): (Route & { kind: "gateway" })[
     const bits = [...bytes(mask)].reduce((sum, byte) => sum + byte.toString(2).replaceAll("0", "").length, 0);
     return [{ kind: "gateway", to: { address: bytes(to), bits }, gateway: bytes(gateway) }];
   });
-}
-
-const ipv4Settings = "/proc/sys/net/ipv4";
-
-export interface ForwardingState {
-  /** Whether other software had already enabled `ip_forward`, and so manages the forwarding policy. */
-  readonly isRouter: boolean;
-}
-
-/**
- * Enables forwarding per interface and leaves the global `ip_forward` unchanged. Docker and libvirt read that flag to
- * decide whether to enable forwarding and add their firewall rules, and `disableForwarding` reads it to decide whether to
- * revert.
- */
-export async function enableForwarding(disk: ProcFiles): Promise<ForwardingState> {
-  const state = { isRouter: await isRouter(disk) };
-  await setForwarding(disk, "1", state.isRouter ? linkNamePrefix : "");
-  return state;
-}
-
-/** Returns the links with this prefix that do not forward. Turning `ip_forward` off resets every link. */
-export async function linksWithoutForwarding(disk: ProcFiles, prefix: string): Promise<string[]> {
-  const links = (await disk.list(`${ipv4Settings}/conf`)).filter((link) => link.startsWith(prefix));
-  // A link may be deleted concurrently.
-  const read = (link: string) => disk.readFile(`${ipv4Settings}/conf/${link}/forwarding`).then(fromUtf8, () => "");
-  const values = await Promise.all(links.map(read));
-  return links.filter((_, i) => values[i]?.trim() === "0");
-}
-
-/** Disables forwarding, unless other software has enabled `ip_forward` in the meantime. */
-export async function disableForwarding(disk: ProcFiles): Promise<void> {
-  if (!await isRouter(disk)) await setForwarding(disk, "0");
-}
-
-export async function isRouter(disk: Pick<Disk, "readFile">): Promise<boolean> {
-  return fromUtf8(await disk.readFile(`${ipv4Settings}/ip_forward`)).trim() === "1";
-}
-
-async function setForwarding(disk: ProcFiles, value: "0" | "1", prefix = ""): Promise<void> {
-  for (const link of await disk.list(`${ipv4Settings}/conf`)) {
-    if (link === "all" || !link.startsWith(prefix)) continue;
-    const path = `${ipv4Settings}/conf/${link}/forwarding`;
-    try {
-      if (fromUtf8(await disk.readFile(path)).trim() === value) continue;
-      await writeFile(disk, path, utf8(value), {});
-    } catch (error) {
-      // Ignore the error if the interface was deleted concurrently.
-      if ((await disk.list(`${ipv4Settings}/conf`)).includes(link)) throw error;
-    }
-  }
 }

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { overlaps, parseRange } from "./addresses.ts";
-import { disableForwarding, enableForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./host.ts";
+import { parseGatewayRoutes, parseRoutedRanges } from "./host.ts";
 
 /** As the kernel writes it: a tree whose leaves are addresses, below each the routes that begin there. */
 const trie = `Main:
@@ -57,39 +56,4 @@ Deno.test("overlaps() agrees with counting addresses, seeded", () => {
   );
   assert.ok(overlaps(parseRange("10.64.0.0/16"), parseRange("10.0.0.0/8")));
   assert.ok(!overlaps(parseRange("10.64.0.0/16"), parseRange("10.65.0.0/16")));
-});
-
-/** /proc/sys/net/ipv4 of a machine with two links. */
-function settings(ipForward: "0" | "1"): ProcFiles & { readonly values: Map<string, string> } {
-  const root = "/proc/sys/net/ipv4";
-  const values = new Map<string, string>([[`${root}/ip_forward`, ipForward]]);
-  for (const link of ["all", "default", "eth0"]) values.set(`${root}/conf/${link}/forwarding`, ipForward);
-  return {
-    values,
-    list: () => Promise.resolve(["all", "default", "eth0"]),
-    readFile: (path) => Promise.resolve(utf8(`${values.get(path)}\n`)),
-    open: (path) =>
-      Promise.resolve({
-        path,
-        writeAt: (_offset: number, bytes: Uint8Array) => Promise.resolve(void values.set(path, fromUtf8(bytes))),
-        readAt: () => Promise.reject(new Error("not needed")),
-        size: () => Promise.resolve(0),
-        truncate: () => Promise.resolve(),
-        sync: () => Promise.resolve(),
-        close: () => {},
-      }),
-  };
-}
-
-Deno.test("enableForwarding() leaves ip_forward alone, and disableForwarding() a machine that has become a router", async () => {
-  const disk = settings("0");
-  const shown = () => [...disk.values.values()].join("");
-  assert.deepEqual(await enableForwarding(disk), { isRouter: false });
-  assert.equal(shown(), "0011", "ip_forward, all, default, eth0");
-  await disableForwarding(disk);
-  assert.equal(shown(), "0000");
-  const router = settings("1");
-  assert.deepEqual(await enableForwarding(router), { isRouter: true });
-  await disableForwarding(router);
-  assert.equal([...router.values.values()].join(""), "1111");
 });

@@ -12,7 +12,8 @@ export {
 export { type ClusterLink, createClusterLink } from "./cluster_link.ts";
 export { findFirewall } from "./firewall.ts";
 export { acquireAddress, releaseAddress } from "./floating_address.ts";
-export { hasDefaultRoute, linksWithoutForwarding, readRoutedRanges, type RoutedRange } from "./host.ts";
+export { linksWithoutForwarding } from "./forwarding.ts";
+export { hasDefaultRoute, readRoutedRanges, type RoutedRange } from "./host.ts";
 export { createNodeNetwork, type NodeNetwork, type PortRange } from "./node_network.ts";
 export { createPodNetwork, type PodNetwork, type PodNetworkConfig } from "./pod_network.ts";
 export { roundTripTarget, startReflector } from "./reflector.ts";

@@ -36,6 +36,12 @@ export function linkIndexFromName(name: string): number | null {
   return indexOf(Uint8Array.of(...prefix, Number(worker), Number(host ?? bridgeHost)));
 }
 
+/** Returns whether a cluster could have made this link. The prefix alone does not prove it. */
+export function isOwnLink(name: string): boolean {
+  const [, network = ""] = /^sp-x(\w+)$/.exec(name) ?? /^sp-(\w+)(?:-\d{1,3}){1,2}$/.exec(name) ?? [];
+  return /^[\da-f]{4}$/.test(network) || (Number(network) < 256 && isDefaultRange(10, Number(network)));
+}
+
 const bridgeHost = 1;
 
 /** Packs an address into a 31-bit interface index, far above those that the kernel assigns. */
