@@ -12,12 +12,12 @@ interface Chain {
 /**
  * Returns the commands that let a range pass the host's chains at these hooks. A packet must pass all of them.
  * @param host.chains the output of `nft --json list chains`, or null without nft
- * @param host.iptables the output of `iptables -S`, or null without iptables
+ * @param host.iptables the output of `-S` for each iptables program
  */
 export function acceptCommands(
   range: string,
   hooks: readonly Hook[],
-  host: Readonly<Record<"chains" | "iptables", string | null>>,
+  host: { readonly chains: string | null; readonly iptables: ReadonlyMap<string, string> },
 ): string[] {
   const { nftables = [] }: { nftables?: { chain?: Chain }[] } = JSON.parse(host.chains || "{}");
   const chains = nftables.flatMap(({ chain }) => chain ?? []).filter(({ family, table, name, type }) =>
@@ -28,11 +28,12 @@ export function acceptCommands(
   return hooks.flatMap((hook) => {
     const builtIn = hook.toUpperCase();
     const sides = { input: ["s"], forward: ["s", "d"], output: ["d"] }[hook];
-    const isInIptables = new RegExp(`^(-P ${builtIn} DROP|-A ${builtIn} )`, "m").test(host.iptables ?? "");
+    const mayBlock = new RegExp(`^(-P ${builtIn} DROP|-A ${builtIn} )`, "m");
+    const programs = [...host.iptables].flatMap(([program, listing]) => mayBlock.test(listing) ? [program] : []);
     const isOfIptables = ({ family, table, name }: Chain) =>
-      host.iptables !== null && `${family} ${table} ${name}` === `ip filter ${builtIn}`;
+      host.iptables.size > 0 && `${family} ${table} ${name}` === `ip filter ${builtIn}`;
     return sides.flatMap((side) => [
-      ...isInIptables ? [`iptables -I ${builtIn} -${side} ${range} -j ACCEPT`] : [],
+      ...programs.map((program) => `${program} -I ${builtIn} -${side} ${range} -j ACCEPT`),
       ...chains.filter((chain) => chain.hook === hook && !isOfIptables(chain))
         .map(({ family, table, name }) => `nft insert rule ${family} ${table} ${name} ip ${side}addr ${range} accept`),
     ]);

@@ -6,7 +6,7 @@ import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { clusterCidr, type ClusterSpec, hasOtherMachines, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
-import { exists, findOnPath, runCommand } from "../../system/mod.ts";
+import { exists, findOnPath, runCommand, tryRead } from "../../system/mod.ts";
 import { acceptCommands, type Hook } from "./firewall_advice.ts";
 import { clusterNetworkOf, createNetworkLauncher, networkConfigOf } from "./pod_network.ts";
 
@@ -51,7 +51,7 @@ async function describeBlock(range: string, blocked: Hook, platform: Platform): 
   const hooks = blocked === "input" ? ["input", "output"] as const : [blocked];
   const commands = acceptCommands(range, hooks, {
     chains: await run("nft", ["--json", "list", "chains"], platform),
-    iptables: await iptables(["-S"], platform),
+    iptables: await listIptables(platform),
   });
   const example = commands.length === 0 ? "" : `, such as by ${commands.join(" && ")}`;
   return {
@@ -77,14 +77,14 @@ export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Pr
 /** Removes what {@linkcode allowPodTraffic} added. Idempotent. */
 export async function removeFirewallRules(spec: ClusterSpec, platform: Platform): Promise<void> {
   if (!isBehindHostFirewall(spec)) return;
-  const present = await iptables(["-S"], platform) ?? "";
   const own = new Map((await iptablesRules(spec)).map((rule) => [`-A ${rule.join(" ")}`, rule]));
-  // A rule is listed twice if a kubelet and `start` added it at the same time.
-  for (const line of present.split("\n")) {
-    const rule = own.get(line);
-    if (rule === undefined) continue;
-    if (await iptables(["-D", ...rule], platform) !== null) continue;
-    platform.log.error(`cannot remove a firewall rule; try iptables -D ${rule.join(" ")}`);
+  for (const [program, listing] of await listIptables(platform)) {
+    // A rule is listed twice if a kubelet and `start` added it at the same time.
+    for (const line of listing.split("\n")) {
+      const rule = own.get(line);
+      if (rule === undefined || await iptables(program, ["-D", ...rule], platform) !== null) continue;
+      platform.log.error(`cannot remove a firewall rule; try ${program} -D ${rule.join(" ")}`);
+    }
   }
   if (!exists(firewalldRecord(spec))) return;
   await run("firewall-cmd", ["--zone=trusted", `--remove-source=${clusterCidr(spec)}`], platform);
@@ -93,12 +93,30 @@ export async function removeFirewallRules(spec: ClusterSpec, platform: Platform)
 
 /** Docker and ufw set a chain's policy to DROP. The rules are appended, so all explicit rules stay in force. */
 export async function addIptablesRules(spec: ClusterSpec, platform: Platform, onlyChain?: "FORWARD"): Promise<boolean> {
-  const present = await iptables(["-S"], platform) ?? "";
-  const missing = (await iptablesRules(spec))
-    .filter(([chain]) => onlyChain === undefined || chain === onlyChain)
-    .filter((rule) => present.includes(`-P ${rule[0]} DROP\n`) && !hasRule(present, rule));
-  for (const rule of missing) await iptables(["-A", ...rule], platform);
-  return missing.length > 0;
+  const rules = (await iptablesRules(spec)).filter(([chain]) => onlyChain === undefined || chain === onlyChain);
+  let hasAdded = false;
+  for (const [program, listing] of await listIptables(platform)) {
+    const missing = rules.filter((rule) => listing.includes(`-P ${rule[0]} DROP\n`) && !hasRule(listing, rule));
+    for (const rule of missing) await iptables(program, ["-A", ...rule], platform);
+    hasAdded ||= missing.length > 0;
+  }
+  return hasAdded;
+}
+
+/** Returns the output of `-S` by program. A packet must pass both backends, and `iptables` shows only one of them. */
+async function listIptables(platform: Platform): Promise<Map<string, string>> {
+  // Listing the legacy table would create it.
+  const hasLegacy = /^filter$/m.test(tryRead("/proc/net/ip_tables_names") ?? "");
+  const listings = new Map<string, string>();
+  const executables = new Set<string>();
+  for (const name of ["iptables", "iptables-nft", ...hasLegacy ? ["iptables-legacy"] : []]) {
+    const executable = await platform.disk.realPath(await pathOf(name)).catch(() => null);
+    if (executable === null || executables.has(executable)) continue;
+    executables.add(executable);
+    const listing = await iptables(name, ["-S"], platform);
+    if (listing !== null) listings.set(name, listing);
+  }
+  return listings;
 }
 
 /** Returns the rules as `iptables -S` prints them. Their comment proves that they are ours. */
@@ -118,8 +136,8 @@ function hasRule(listing: string, rule: readonly string[]): boolean {
   return listing.includes(`-A ${rule.join(" ")}\n`);
 }
 
-function iptables(args: readonly string[], platform: Platform): Promise<string | null> {
-  return run("iptables", ["--wait", "5", ...args], platform);
+function iptables(program: string, args: readonly string[], platform: Platform): Promise<string | null> {
+  return run(program, ["--wait", "5", ...args], platform);
 }
 
 /** Only the runtime configuration changes, so a reload or a reboot drops the source, and `start` adds it again. */
@@ -138,9 +156,13 @@ function firewalldRecord({ name }: ClusterSpec): string {
 
 /** Returns the program's output, or null if it fails or is not installed. */
 async function run(name: string, args: readonly string[], platform: Platform): Promise<string | null> {
-  // `su` and cron leave /usr/sbin out of root's PATH.
-  const program = await findOnPath(name) ?? `/usr/sbin/${name}`;
+  const program = await pathOf(name);
   if (!exists(program)) return null;
   const { code, stdout } = await runCommand({ program, args }, platform);
   return code === 0 ? stdout : null;
+}
+
+/** `su` and cron leave /usr/sbin out of root's PATH. */
+async function pathOf(name: string): Promise<string> {
+  return await findOnPath(name) ?? `/usr/sbin/${name}`;
 }

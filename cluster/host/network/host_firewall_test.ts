@@ -6,7 +6,7 @@ import { parseSpec } from "../../directory/mod.ts";
 import { workerOf } from "../../model/mod.ts";
 import { runCommand } from "../../system/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
-import { allowPodTraffic, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
+import { addIptablesRules, allowPodTraffic, probeFirewall, removeFirewallRules } from "./host_firewall.ts";
 import { clusterNetworkOf, workerNetworkOf } from "./pod_network.ts";
 
 const platform = createDenoPlatform({ component: "test", logLevel: "error" });
@@ -21,7 +21,7 @@ async function shell(script: string): Promise<string> {
 const iptables = (line: string) => shell(`iptables ${line}`);
 
 function test(name: string, body: (home: string) => Promise<void>): void {
-  Deno.test(skipIf(requires("iptables", "nft"), name), async () => {
+  Deno.test(skipIf(requires("iptables", "iptables-legacy", "nft"), name), async () => {
     using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
     try {
       await body(scratch.path);
@@ -66,6 +66,19 @@ inOwnNetwork(import.meta.url, () => {
     assert.match(await iptables("-S OUTPUT"), /sauropod/);
     await removeFirewallRules(spec, platform);
     assert.equal(await iptables("-S"), before);
+  });
+
+  test("iptables-legacy gets rules for its DROP policy, and commands for its explicit rules", async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    cleanUp.defer(async () => void await shell("iptables-legacy -F; iptables-legacy -P FORWARD ACCEPT"));
+    const before = await shell("iptables-legacy -P FORWARD DROP; iptables-legacy -S");
+    assert.ok(await addIptablesRules(spec, platform));
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    await removeFirewallRules(spec, platform);
+    assert.equal(await shell("iptables-legacy -S"), before);
+    await shell("iptables-legacy -A FORWARD -j REJECT");
+    await shell(/such as by (.*?);/.exec((await probeFirewall(spec, platform))?.cure ?? "")?.[1] ?? "false");
+    assert.equal(await probeFirewall(spec, platform), null);
   });
 
   test("the commands that a problem suggests cure it", async () => {
