@@ -35,6 +35,7 @@ export interface LiveCluster extends AsyncDisposable {
 
 export interface LiveClusterOptions {
   readonly controlPlanes: number;
+  readonly allInOne?: boolean;
   /** The number of nodes with a simulated kubelet. With 0, the caller creates bare Node objects. */
   readonly hollowNodes: number;
   /** Real nodes, if any. This process must then run in its own network namespace: see `containers/run.ts`. */
@@ -85,6 +86,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       {
         name,
         controlPlanes: options.controlPlanes,
+        ...options.allInOne && { allInOne: true },
         workers: options.workers?.count ?? 0,
         runtime: options.workers?.runtime ?? "hollow",
         criSocket: options.workers?.criSocket,

@@ -21,6 +21,7 @@ export interface SchedulingOptions {
   readonly rate: number | null;
   readonly concurrency: number;
   readonly controlPlanes: number;
+  readonly allInOne?: boolean;
   readonly seed: number;
   /** If set, each process writes a CPU profile of the measured phase to this directory. */
   readonly profile?: string;
@@ -38,6 +39,7 @@ export interface SchedulingResult {
     readonly rate: number | null;
     readonly concurrency: number | null;
     readonly controlPlanes: number;
+    readonly allInOne?: boolean;
     readonly seed: number;
     readonly timers: string;
   };
@@ -75,6 +77,7 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
   options.log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   await using cluster = await startLiveCluster({
     controlPlanes: options.controlPlanes,
+    allInOne: options.allInOne === true,
     hollowNodes: options.withKubelets ? options.nodes : 0,
     ...(options.profile === undefined ? {} : { profile: options.profile }),
     log: options.log,
@@ -119,6 +122,7 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
       rate: options.rate,
       concurrency: options.rate === null ? options.concurrency : null,
       controlPlanes: options.controlPlanes,
+      allInOne: options.allInOne === true,
       seed: options.seed,
       timers: cluster.spec.timers,
     },

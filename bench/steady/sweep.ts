@@ -22,6 +22,7 @@ export interface SweepOptions {
   readonly initPods: number;
   readonly concurrency: number;
   readonly controlPlanes: number;
+  readonly allInOne?: boolean;
   readonly against: "kubernetes" | undefined;
   readonly log: (line: string) => void;
 }
@@ -53,7 +54,7 @@ const saturatedMs = 1_000;
 
 export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
   const { log, ...input } = options;
-  const { rates, nodes, initPods, controlPlanes, against } = input;
+  const { rates, nodes, initPods, controlPlanes, allInOne = false, against } = input;
   const planned = rates === "sweep" ? sweptRates.slice(0, 1) : rates;
   requireCapacity(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
   const missing = against === undefined ? null : upstreamMissing();
@@ -66,7 +67,7 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
     : ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"];
   for (const subject of order) {
     await using sauropodCluster = subject === "Sauropod"
-      ? await startLiveCluster({ controlPlanes, hollowNodes: 0, log })
+      ? await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log })
       : null;
     await using kubernetesCluster = sauropodCluster === null ? await startKubernetes() : null;
     const cluster = sauropodCluster ?? kubernetesCluster;

@@ -8,6 +8,8 @@ function rates(text: string): readonly number[] | "sweep" {
   return [...new Set(text.split(",").map(count(1, 100_000)))].sort((a, b) => a - b);
 }
 
+const { default: _, ...controlPlanesWithoutDefault } = controlPlanesFlag;
+
 export const scheduling = defineVerb({
   name: "scheduling",
   summary: "create -> bound of scheduler_perf's SchedulingBasic, or of many workloads",
@@ -47,7 +49,8 @@ export const scheduling = defineVerb({
       parse: count(1, 1_024),
       default: 64,
     },
-    controlPlanes: controlPlanesFlag,
+    controlPlanes: { ...controlPlanesWithoutDefault, defaultText: "3; with --all-in-one 1" },
+    allInOne: { help: "run all components in one process, as kind create cluster does" },
     profile: profileFlag,
     seed: { value: "<s>", help: "of the pods' names", parse: count(0, Number.MAX_SAFE_INTEGER), default: 1 },
     suite: {
@@ -72,7 +75,11 @@ export const scheduling = defineVerb({
     failover: { help: "kill the leading scheduler in the middle of each" },
     ...outputFlags,
   },
-  async run({ profile, ...given }) {
+  async run({ profile, ...flags }) {
+    if (flags.allInOne && (flags.failover || flags.kubeconfig !== undefined)) {
+      throw new CliError(exitCode.usage, "--all-in-one goes without --failover and --kubeconfig");
+    }
+    const given = { ...flags, controlPlanes: flags.controlPlanes ?? (flags.allInOne ? 1 : 3) };
     if ((given.suite ?? given.workload) !== undefined) {
       if (profile !== undefined) throw new CliError(exitCode.usage, "--profile goes without --suite and --workload");
       const { benchWorkloads } = await import("../workloads/mod.ts");
@@ -100,8 +107,8 @@ export const scheduling = defineVerb({
       }
       const { benchSweep } = await import("../steady/sweep.ts");
       const { renderLoadSweepHtml, formatLoadSweepText } = await import("../steady/sweep_report.ts");
-      const { seconds, concurrency, controlPlanes, nodes = 1_000, initPods = 1_000 } = given;
-      const sizes = { seconds, pods: given.pods, nodes, initPods, concurrency, controlPlanes };
+      const { seconds, concurrency, controlPlanes, allInOne, nodes = 1_000, initPods = 1_000 } = given;
+      const sizes = { seconds, pods: given.pods, nodes, initPods, concurrency, controlPlanes, allInOne };
       const result = await benchSweep({ rates: rate, ...sizes, against, log });
       await emitResult(given, result, () => formatLoadSweepText(result), {}, renderLoadSweepHtml(result));
       return exitCode.ok;

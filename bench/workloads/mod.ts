@@ -30,6 +30,7 @@ export interface WorkloadOptions {
   readonly against: "kubernetes" | undefined;
   readonly compare: readonly string[] | undefined;
   readonly controlPlanes: number;
+  readonly allInOne?: boolean;
   readonly failover: boolean;
   readonly concurrency: number;
   readonly log: (line: string) => void;
@@ -98,7 +99,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
   const text = all.length === workloads.length ? verdicts : `${verdicts}\n\n${comparisonText(all)}`;
   const input = {
     ...options.workload === undefined ? { nodes: options.nodes } : {},
-    ...kubeconfig === undefined ? { controlPlanes, failover } : {},
+    ...kubeconfig === undefined ? { controlPlanes, failover, ...options.allInOne && { allInOne: true } } : {},
     concurrency,
   };
   return {
@@ -111,9 +112,9 @@ export async function benchWorkloads(options: WorkloadOptions) {
 
 async function onOwnCluster(
   workload: Workload,
-  { controlPlanes, failover, concurrency, log }: WorkloadOptions,
+  { controlPlanes, allInOne = false, failover, concurrency, log }: WorkloadOptions,
 ): Promise<WorkloadMeasurement> {
-  await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
+  await using cluster = await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log });
   const { direct: client, platform } = cluster;
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
   return await new WorkloadRun({ client, maker: new ObjectFactory(client), platform, concurrency, halfway }).perform(
