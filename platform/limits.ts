@@ -88,3 +88,6 @@ export const logRepeatLimits = {
   /** Lines are compared by this many leading characters only. */
   comparedChars: 1_024,
 } as const;
+
+/** How many requests of one in-process client start in one event loop turn. Their writes share one fsync. */
+export const inProcessRequestsPerTurn = 32;

@@ -1,4 +1,4 @@
-import { createDenoPlatform, http2, sha256 } from "../platform/deno/mod.ts";
+import { createDenoPlatform, http2, nextTurn, sha256 } from "../platform/deno/mod.ts";
 import { requires } from "../platform/deno/test_tools.ts";
 import { registerStoreContractTests, type StoreUnderTest } from "./contract.ts";
 import { connectEtcd, createGateway } from "./etcd/mod.ts";
@@ -16,8 +16,8 @@ registerStoreContractTests("in memory", () => {
   return Promise.resolve({ store, close: async () => store.close() });
 });
 
-/** One member with a log, and a client of it over frames. */
-async function remote(): Promise<StoreUnderTest> {
+/** One member with a log, and a client of it over frames or in memory. */
+async function remote({ isDirect = false } = {}): Promise<StoreUnderTest> {
   const directory = await Deno.makeTempDir({ prefix: "store-contract-" });
   const clientAddress = `unix:${directory}/c.sock`;
   const member = await startMember({
@@ -27,7 +27,8 @@ async function remote(): Promise<StoreUnderTest> {
     dataDirectory: `${directory}/data`,
     timers: { tickMs: 10, heartbeatTicks: 1, electionTicks: 10 },
   }, platform);
-  const store = connectStore({ endpoints: [clientAddress] }, platform);
+  const ownMembers = isDirect ? [member.directAccess(nextTurn)] : [];
+  const store = connectStore({ endpoints: [clientAddress] }, { ...platform, ownMembers });
   return {
     store,
     async close() {
@@ -39,6 +40,7 @@ async function remote(): Promise<StoreUnderTest> {
 }
 
 registerStoreContractTests("a member behind frames", remote);
+registerStoreContractTests("a member in the same process", () => remote({ isDirect: true }));
 
 registerStoreContractTests("our gateway behind etcd's API", async () => {
   const behind = await remote();

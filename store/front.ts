@@ -375,6 +375,10 @@ export class StoreFront implements Store {
     this.#hub.closeAll(new StoreError("Unavailable", message));
   }
 
+  get isLeading(): boolean {
+    return this.#leading;
+  }
+
   /** Called when leadership changes. Only the leader expires leases and compacts. */
   setLeading(leading: boolean): void {
     if (leading === this.#leading) return;

@@ -2,6 +2,8 @@ import { omitUndefined } from "../base/objects.ts";
 import type { Component, Metrics, Platform, Random, Timer } from "../platform/mod.ts";
 import type { Tracer } from "../platform/tracing/mod.ts";
 import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
+import { callMetrics } from "./call_metrics.ts";
+import { DirectAccess } from "./direct.ts";
 import { type Consensus, createMemberState, type MachineRule, StoreFront } from "./front.ts";
 import { HashCheck } from "./hash_check.ts";
 import { storeLimits } from "./limits.ts";
@@ -48,6 +50,8 @@ export interface MemberTesting extends ReplicaTesting {
 export interface Member extends Component {
   /** In-process access to this member. Writes reject with NotLeader unless it is the leader. */
   readonly store: Store;
+  /** Returns what `connectStore` needs to call this member from the same process. */
+  directAccess(nextTurn: () => Promise<void>): DirectAccess;
   status(): StoreStatus;
   /** Subscribes to leader changes. Returns a function that unsubscribes. */
   onLeaderChange(listener: () => void): () => void;
@@ -205,6 +209,8 @@ export async function startMember(
   return {
     ready: Promise.resolve(),
     store: front,
+    directAccess: (nextTurn) =>
+      new DirectAccess({ front, nextTurn, metrics: callMetrics(platform.metrics), leads: () => front.isLeading }),
     status: () => front.statusNow(),
     onLeaderChange: (listener) => replica.onLeaderChange(listener),
     stateHash: () => machine.machine.stateHash(),

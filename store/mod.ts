@@ -1,6 +1,7 @@
 export * from "./types.ts";
 export type { CompactionPolicy } from "./auto_compaction.ts";
 export { type CoreBug, createBuggyRaft } from "./bugs.ts";
+export type { DirectAccess } from "./direct.ts";
 export { storeLimits } from "./limits.ts";
 export { createLocalStore, type LocalStore, type LocalStoreDeps } from "./local.ts";
 export { type Member, type MemberConfig, startMember } from "./member.ts";

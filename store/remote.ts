@@ -1,6 +1,7 @@
 import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Address, Network, Platform, Timer } from "../platform/mod.ts";
+import type { DirectAccess } from "./direct.ts";
 import { storeLimits } from "./limits.ts";
 import { ConnectionLostError, type LeaderHint, Link, type Reply } from "./link.ts";
 import { checkTxn } from "./mvcc/check.ts";
@@ -47,6 +48,8 @@ export interface RemoteStoreConfig extends RouteConfig {
 
 export interface RemoteStoreDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly network: Pick<Network, "frames">;
+  /** The members in this process. While one of them leads, reads, writes and new watches go to it directly. */
+  readonly ownMembers?: readonly DirectAccess[] | undefined;
 }
 
 /**
@@ -73,6 +76,8 @@ class RemoteStore implements Store {
   /** The discovery timer, which runs while there is no link to the leader. */
   #discoveryTimer: Timer | null = null;
   readonly #graceTimers = new Set<Timer>();
+  /** The sinks of the open watches on members of this process, which `close` must end. */
+  readonly #directWatches = new Map<WatchSink, Watch>();
   #closed = false;
 
   constructor(config: RemoteStoreConfig, deps: RemoteStoreDeps) {
@@ -106,13 +111,28 @@ class RemoteStore implements Store {
   };
 
   range(request: RangeRequest): Promise<RangeResponse> {
-    return this.#request(methods.range, request);
+    return this.#preferDirect((member) => member.range(request), () => this.#request(methods.range, request));
   }
 
   async txn(request: TxnRequest, trace?: TraceContext): Promise<TxnResponse> {
     const rejection = checkTxn(request);
     if (rejection !== null) throw toStoreError(rejection);
-    return await this.#request(methods.txn, txnCommandOf(request), trace);
+    const command = txnCommandOf(request);
+    return await this.#preferDirect(
+      (member) => member.txn(command, trace),
+      () => this.#request(methods.txn, command, trace),
+    );
+  }
+
+  #ownLeader(): DirectAccess | undefined {
+    return this.#closed ? undefined : this.#deps.ownMembers?.find((member) => member.leads());
+  }
+
+  /** A call that this process's leader has not processed is sent over a connection, which waits for the next leader. */
+  #preferDirect<T>(direct: (member: DirectAccess) => Promise<T>, remote: () => Promise<T>): Promise<T> {
+    const member = this.#ownLeader();
+    if (member === undefined) return remote();
+    return direct(member).catch((error) => wasRefused(error) ? remote() : Promise.reject(error));
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
@@ -124,6 +144,7 @@ class RemoteStore implements Store {
       onClose: (error) => {
         if (state.cancelled) return;
         state.cancelled = true;
+        this.#directWatches.delete(guarded);
         sink.onClose(error);
       },
     };
@@ -132,8 +153,10 @@ class RemoteStore implements Store {
       while (!state.cancelled) {
         const link = await this.#pick(this.#watchRoute, deadlineMs);
         if (state.cancelled) return;
-        state.on = link.watch(request, guarded);
+        const member = this.#ownLeader();
+        state.on = (member ?? link).watch(request, guarded);
         if (state.on === null) continue;
+        if (member !== undefined) this.#directWatches.set(guarded, state.on);
         if (state.wantsProgress) state.on.requestProgress();
         return;
       }
@@ -145,6 +168,7 @@ class RemoteStore implements Store {
     return {
       cancel: () => {
         state.cancelled = true;
+        this.#directWatches.delete(guarded);
         state.on?.cancel();
       },
       requestProgress: () => {
@@ -202,6 +226,10 @@ class RemoteStore implements Store {
     for (const timer of this.#graceTimers) timer.cancel();
     this.#discoveryTimer?.cancel();
     for (const link of this.#links) link.close();
+    for (const [sink, watch] of this.#directWatches) {
+      watch.cancel();
+      sink.onClose(new StoreError("Unavailable", "The store was closed"));
+    }
     this.#wake();
   }
 
@@ -241,8 +269,7 @@ class RemoteStore implements Store {
           if (repeatable && !late) continue;
           throw new StoreError("Unavailable", `The outcome is unknown: ${error.message}`, { cause: error });
         }
-        const refused = error instanceof StoreError && retryableCodes.has(error.code);
-        if (!refused || late) throw error;
+        if (!wasRefused(error) || late) throw error;
         // Our view of the leader is stale, so wait briefly for an update.
         if (attempt > 0 || this.#linkFor(route) === link) {
           await this.#changeWithin(Math.min(storeLimits.clientRetryMs, deadlineMs - this.#deps.clock.monotonic()));
@@ -376,3 +403,7 @@ class RemoteStore implements Store {
 
 /** Errors that mean the request was not processed, so that even a write can be retried. */
 const retryableCodes: ReadonlySet<string> = new Set(["NotLeader", "NoLeader", "Overloaded"]);
+
+function wasRefused(error: unknown): boolean {
+  return error instanceof StoreError && retryableCodes.has(error.code);
+}

@@ -1,6 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { createMetrics, warmUpEntropy } from "../../platform/deno/mod.ts";
+import { withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { ComponentKind } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
@@ -35,11 +36,13 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, StartCompon
 };
 
 /**
- * Runs all components in this process, with the same factories and sockets as separate processes use. This saves about
+ * Runs all components in this process, where they reach the apiserver and the store in memory. This saves about
  * twenty copies of the runtime. In exchange, Raft shares the event loop with everything else, one crash restarts all
  * components, and none can be killed individually.
  */
-export function allInOne(entry: EntryContext): Component {
+export function allInOne(host: EntryContext): Component {
+  const network = { ...host.platform.network, http: withInProcessHttp(host.platform.network.http) };
+  const entry = { ...host, platform: { ...host.platform, network }, ownMembers: [] };
   warmUpEntropy();
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();

@@ -1,4 +1,5 @@
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
+import type { DirectAccess } from "../../store/mod.ts";
 import type { ClusterSpec, ClusterTimers, Instance } from "../model/mod.ts";
 
 /**
@@ -16,6 +17,8 @@ export interface InstanceContext {
   readonly dataDirectory: string;
   /** Returns the certificate and key defined under this name, with their CA certificate. */
   readonly identity: (name: string, authority?: string) => TlsIdentity;
+  /** In an all-in-one process, the store members that have started in it. Each adds itself. */
+  readonly ownMembers?: DirectAccess[];
   /** Reports a new role to the supervisor. It is a no-op without one. */
   readonly reportRole: (role: string, detail?: string) => void;
 }

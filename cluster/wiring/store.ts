@@ -84,7 +84,10 @@ export function isMemberRemovedError(error: unknown): boolean {
 }
 
 /** Returns a client of the cluster's own store members that tries the nearest first. */
-export function connectToStore({ spec, currentSpec, instance, identity, platform }: InstanceContext): Store {
+export function connectToStore(
+  { spec, currentSpec, instance, identity, platform, ownMembers }: InstanceContext,
+): Store {
   const currentEndpoints = () => storeClientAddresses(currentSpec());
-  return connectStore({ ...storeClientConfig(spec, identity, instance.number), currentEndpoints }, platform);
+  const config = { ...storeClientConfig(spec, identity, instance.number), currentEndpoints };
+  return connectStore(config, { ...platform, ownMembers });
 }

@@ -54,7 +54,7 @@ function chainOf(socket: TLSSocket): X509Certificate[] {
   return chain;
 }
 
-function isIssuedBy(certificate: X509Certificate, issuers: readonly X509Certificate[]): boolean {
+export function isIssuedBy(certificate: X509Certificate, issuers: readonly X509Certificate[]): boolean {
   return issuers.some((issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey));
 }
 

@@ -23,6 +23,7 @@ export { measureChecks } from "../health_metrics.ts";
 export { type LogLevel, startRepeatCountFlusher } from "../log.ts";
 export { createDisk } from "./disk.ts";
 export { warmUpEntropy } from "./entropy.ts";
+export { nextTurn } from "./next_turn.ts";
 export { byteConnection } from "./streams.ts";
 export { releaseStartupMemory, startIdleGc } from "./process_memory.ts";
 

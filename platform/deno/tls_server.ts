@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { createServer, type Server, type TlsOptions, type TLSSocket } from "node:tls";
+import { createServer, type PeerCertificate, type Server, type TlsOptions, type TLSSocket } from "node:tls";
 import { handshakeTimeoutMs } from "../limits.ts";
 import { NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 
@@ -30,8 +30,11 @@ function texts(value: unknown): string[] {
 
 /** Returns the verified client's subject, or null. The subject is readable even if `authorized` is false. */
 export function peerOf(socket: TLSSocket): PeerIdentity | null {
-  if (socket.authorized !== true) return null;
-  const certificate = socket.getPeerCertificate();
+  return socket.authorized === true ? identityOf(socket.getPeerCertificate()) : null;
+}
+
+/** Returns the identity in a verified certificate, or null if it has no common name. */
+export function identityOf(certificate: PeerCertificate): PeerIdentity | null {
   const subject: unknown = certificate?.subject;
   if (typeof subject !== "object" || subject === null) return null;
   const commonName = "CN" in subject ? texts(subject.CN)[0] : undefined;

@@ -12,7 +12,7 @@ import {
   type TlsIdentity,
 } from "../../../platform/mod.ts";
 import { createLocalStore, type LocalStore } from "../../../store/mod.ts";
-import { inProcessClient } from "./in_process.ts";
+import { inProcessClient } from "../../../platform/deno/in_process/mod.ts";
 import type { EnvtestMode } from "../../model/mod.ts";
 
 export interface TestServerOptions {
@@ -66,6 +66,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
     dialHttps: (ca) => platform.network.http.client({ ...ca === undefined ? {} : { tls: { ca } }, http2: false }),
     ...{ postHttps, callHttps, upgradeHttps, certificates, filter: options.filter },
   });
+  // The components get no certificates, because the key of envtest's CA is unavailable for signing.
   const clientOf = (commonName: string) =>
     inProcessClient(server.handle, { commonName, organizations: ["system:masters"] });
   let controlPlane: Component | undefined;

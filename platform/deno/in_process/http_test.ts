@@ -1,0 +1,66 @@
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { inProcessRequestsPerTurn } from "../../limits.ts";
+import { type HttpClientOptions, NetworkError } from "../../mod.ts";
+import { nextTurn } from "../next_turn.ts";
+import { createTestAuthority } from "../test_certificates.ts";
+import { inProcessClient, withInProcessHttp } from "./mod.ts";
+
+const url = "https://127.0.0.1:1";
+const peer = { commonName: "a", organizations: [] };
+
+Deno.test("only a component with valid credentials bypasses the network, and only while the server listens", async () => {
+  const [own, other] = [await createTestAuthority("ca"), await createTestAuthority("ca")];
+  const http = withInProcessHttp({
+    serve: async ({ address }) => ({ address, url, close: async () => {} }),
+    client: () => inProcessClient(() => new Response("network"), peer),
+  });
+  const listener = await http.serve({
+    address: "tcp:127.0.0.1:1",
+    tls: { ...await own.issue("server", { names: ["127.0.0.1"] }), clientCertificates: true },
+    handler: (_, context) => new Response(context.peer?.commonName),
+  });
+  const get = async (options: HttpClientOptions, origin = url) =>
+    await (await http.client({ http2: "only", ...options }).fetch(`${origin}/`)).text();
+  const [tls, foreign] = [await own.issue("client"), await other.issue("client")];
+  equal(await get({ tls }), "client");
+  for (
+    const wrong of [{ cert: foreign.cert, key: foreign.key }, { key: foreign.key }, { key: "" }, { ca: other.ca }]
+  ) equal(await get({ tls: { ...tls, ...wrong } }), "network");
+  equal(await get({}), "network");
+  equal(await get({ tls, http2: true }), "network");
+  equal(await get({ tls }, `${url}0`), "network");
+  await listener.close();
+  equal(await get({ tls }), "network");
+});
+
+Deno.test("a client's backlog does not hold up another client", async () => {
+  const order: string[] = [];
+  const clientNamed = (name: string) => inProcessClient(() => (order.push(name), new Response()), peer);
+  const [busy, quiet] = [clientNamed("busy"), clientNamed("quiet")];
+  const backlog = Array.from({ length: 10 * inProcessRequestsPerTurn }, () => busy.fetch(url));
+  await Promise.all([...backlog, quiet.fetch(url)]);
+  equal(order.indexOf("quiet"), inProcessRequestsPerTurn);
+});
+
+Deno.test("an abort skips a queued request, and cancels the late response of a running one", async () => {
+  const response = Promise.withResolvers<Response>();
+  const paths: string[] = [];
+  const client = inProcessClient((request) => (paths.push(new URL(request.url).pathname), response.promise), peer);
+  const controller = new AbortController();
+  const { signal } = controller;
+  const running = client.fetch(`${url}/running`, { signal });
+  await nextTurn();
+  const queued = client.fetch(`${url}/queued`, { signal });
+  controller.abort(new Error("stop"));
+  await Promise.all([rejects(running, /stop/), rejects(queued, /stop/)]);
+  let isCancelled = false;
+  response.resolve(new Response(new ReadableStream({ cancel: () => void (isCancelled = true) })));
+  await nextTurn();
+  deepEqual(paths, ["/running"]);
+  ok(isCancelled);
+});
+
+Deno.test("a handler's exception is a failure with an unknown outcome", async () => {
+  const client = inProcessClient(() => Promise.reject(new Error("bug")), peer);
+  await rejects(client.fetch(url), (error) => error instanceof NetworkError && !error.notSent);
+});

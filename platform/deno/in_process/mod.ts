@@ -1,0 +1,3 @@
+/** Calls between components of one process, without sockets (docs/adr/0059). */
+export { withInProcessHttp } from "./http.ts";
+export { inProcessClient } from "./http_client.ts";
