@@ -34,7 +34,9 @@ export async function runVerb(
   };
   for (const each of verbs) add(root, each, undefined);
   try {
-    await root.parseAsync(repairPastedArgs(args, verbs), { from: "user" });
+    const words = repairPastedArgs(args, verbs);
+    if (words[0] === "--version" && verbs.some(({ name }) => name === "version")) words[0] = "version";
+    await root.parseAsync(words, { from: "user" });
     return status ?? exitCode.ok;
   } catch (error) {
     return reportError(error);

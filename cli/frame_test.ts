@@ -28,6 +28,11 @@ Deno.test("runVerb() hands a listed verb a value for each flag and argument, and
   assert.deepEqual(seen, [["north", [], 2, undefined, false], ["east", ["a", "b"], 3, "red", false]]);
 });
 
+Deno.test("runVerb() takes --version for the verb version", async () => {
+  const version = defineVerb({ name: "version", summary: "for this test", run: async () => 7 });
+  assert.equal(await runVerb([version], ["--version"]), 7);
+});
+
 Deno.test("every verb says what it does, and no two flags of one share a name", () => {
   const all = (each: Verb | VerbGroup): readonly Verb[] => "verbs" in each ? each.verbs : [each];
   for (const { name, summary, flags, takes } of verbs.flatMap(all)) {
