@@ -10,6 +10,7 @@ export {
   changeSpec,
   checkClusterName,
   clusterNames,
+  incompleteHint,
   isClusterName,
   parseSpec,
   readOwnSpec,

@@ -83,6 +83,12 @@ export async function clusterNames(disk?: Disk): Promise<string[]> {
 export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpec> {
   const spec = await readSpec(checkClusterName(name), disk);
   if (spec === null) {
+    const entries = await listDirectory(dataDirectory(name), disk).catch(() => null);
+    if (entries?.includes(clusterPaths.creation) || entries?.includes(clusterPaths.removedSpec)) {
+      throw notReadyError(`No cluster named "${name}": a command that creates or removes it has not finished`, {
+        hint: incompleteHint(name),
+      });
+    }
     const others = await clusterNames(disk);
     throw notReadyError(`No cluster named "${name}"`, {
       hint: others.length > 0
@@ -91,6 +97,11 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
     });
   }
   return spec;
+}
+
+/** Says what to do about the leftovers of an interrupted command. */
+export function incompleteHint(name: string): string {
+  return `repeat an interrupted up or join; deno task cluster down --name ${name} finishes a down or leave`;
 }
 
 /** Writes the spec atomically. */

@@ -1,10 +1,11 @@
 import type { HostProblem } from "./host_problems.ts";
 import { type Check, type Finding, limitedFinding, missingFinding, ok } from "./finding.ts";
+import { incompleteHint } from "../../directory/mod.ts";
 
 export interface ClusterFacts {
   readonly name: string;
   /** `broken`: its spec is missing, or its spec or a key is unreadable. `orphaned`: its processes run without a supervisor. */
-  readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
+  readonly state: "broken" | "incomplete" | "stopped" | "orphaned" | "unresponsive" | "running";
   /** The unreadable files of a broken cluster. The default is its spec. */
   readonly damaged?: readonly string[];
   readonly notReady: readonly string[];
@@ -30,6 +31,8 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
               `or deno task cluster backup restore --replace --name ${name} FILE; ` +
               `deno task cluster down --name ${name} deletes the cluster and its data`,
           );
+        case "incomplete":
+          return missingFinding("A command that creates or removes it has not finished", incompleteHint(name));
         case "stopped":
           return ok("stopped");
         case "orphaned":
@@ -48,7 +51,9 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
-  ...(["clock", "address", "disk", "backups", "firewall"] as const).map((name): Check<ClusterFacts> => ({
+  ...(["clock", "address", "disk", "backups", "firewall", "machines", "creation"] as const).map((
+    name,
+  ): Check<ClusterFacts> => ({
     name,
     judge: ({ problems = [] }) => findingsOf(problems, name),
   })),

@@ -20,9 +20,19 @@ import {
 } from "../../model/mod.ts";
 import { findInvalidCertificate } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
+import { exists } from "../../system/mod.ts";
 
 export interface HostProblem {
-  readonly check: "clock" | "address" | "disk" | "certificates" | "backups" | "firewall" | "supervisor";
+  readonly check:
+    | "clock"
+    | "address"
+    | "disk"
+    | "certificates"
+    | "backups"
+    | "firewall"
+    | "machines"
+    | "supervisor"
+    | "creation";
   readonly cause: string;
   readonly cure: string;
 }
@@ -74,7 +84,16 @@ export async function hostProblems(
       found.push(problem && { check: "backups", ...problem });
     }
   }
-  return found.filter((each) => each !== null);
+  return [...found, creationProblem(spec)].filter((each) => each !== null);
+}
+
+function creationProblem({ name, joined }: ClusterSpec): HostProblem | null {
+  if (!exists(`${dataDirectory(name)}/${clusterPaths.creation}`)) return null;
+  return {
+    check: "creation",
+    cause: `${joined === undefined ? "The cluster's creation" : "This machine's join"} has not finished`,
+    cure: `if that command was interrupted, deno task cluster start --name ${name} finishes it, and down undoes it`,
+  };
 }
 
 /** Reports processes without a supervisor. It finds them by their environment, as the pid files may be deleted. */

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { DeadlineError, isAlive } from "../../system/mod.ts";
-import { clusterDirectories, clusterPaths, dataDirectory, readSpec } from "../../directory/mod.ts";
+import { clusterDirectories, clusterPaths, dataDirectory, directoryState, readSpec } from "../../directory/mod.ts";
 import { queryStatusAfterStandbys, recordedProcesses } from "../control/mod.ts";
 import { findDamagedPkiFiles } from "../../host/pki/mod.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
@@ -16,6 +16,7 @@ export async function readClusterFacts(platform: Platform): Promise<ClusterFacts
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
   const spec = await readSpec(name, platform.disk).catch(() => null);
   const facts = { name, notReady: [], certificate: null, now: platform.clock.now() };
+  if (await directoryState(name, platform.disk) === "discardable") return { ...facts, state: "incomplete" };
   if (spec === null) return { ...facts, state: "broken" };
   const damaged = await findDamagedPkiFiles(name, platform.disk);
   if (damaged.length > 0) return { ...facts, state: "broken", damaged };

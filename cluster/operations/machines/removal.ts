@@ -11,6 +11,7 @@ import { removalBlocker } from "./membership_plan.ts";
 import { announceLeaving } from "./node.ts";
 import { readMachinesOverview } from "./overview.ts";
 import { changeRoster, directClient, readRoster } from "./roster_object.ts";
+import { isNotFound } from "../../../client/mod.ts";
 
 const responseMs = 5_000;
 const pollMs = 200;
@@ -110,7 +111,8 @@ async function deregisterWorker(spec: ClusterSpec, control: MachineControl): Pro
     using client = clientOf(spec, controlPlaneAddresses(spec), control);
     await announceLeaving(client, { name: node, address });
     return null;
-  } catch {
+  } catch (error) {
+    if (isNotFound(error)) return null; // An interrupted `leave`, or the user, has had the Node deleted.
     return `The cluster at ${server} could not be notified. On its machine, run: kubectl delete node ${node}`;
   }
 }
