@@ -87,12 +87,16 @@ export async function start(
   options: Pick<BringUpOptions, "waitMs"> & { output: "text" | "json" },
 ): Promise<void> {
   const startedAt = performance.now();
-  const spec = await resumeCluster(
-    checkClusterName(name),
-    { ...options, onProgress: printProgressEvent },
-    cliPlatform(),
-  );
-  await report(spec, options.output, performance.now() - startedAt);
+  let hasProblems = false;
+  const onProgress = (event: Progress) => {
+    hasProblems ||= event.kind === "notReady";
+    printProgressEvent(event);
+  };
+  const spec = await resumeCluster(checkClusterName(name), { ...options, onProgress }, cliPlatform());
+  if (hasProblems && options.output === "text") {
+    print((await statusTable(spec, cliPlatform())).text);
+    printProgress(`Started, with the problem above. deno task cluster status --name ${name} checks again`);
+  } else await report(spec, options.output, performance.now() - startedAt);
 }
 
 export function printProgressEvent(event: Progress): void {

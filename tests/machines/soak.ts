@@ -207,7 +207,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         await answers();
         const [holder = a, ...others] = await holders();
         assert.deepEqual(others, []);
-        assert.match(await holder.ok("status"), /holds the virtual IP/);
+        assert.match((await holder.run(["status"])).stdout, /holds the virtual IP/);
         await (isPoweredOff ? holder.powerOff() : holder.setLink("down"));
         moves.push(await secondsOf(answers));
         await eventually("the lost machine has given it up", async () => !(await holders()).includes(holder));

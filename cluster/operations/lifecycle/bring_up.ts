@@ -154,7 +154,7 @@ async function create(
     firewall = allowPodTraffic(spec, platform);
     withClient = { ...platform, client: adminClient(spec, platform) };
     const ready = waitReady(spec, startedAt, options, withClient);
-    await requirePodTraffic(spec, { ...options, firewall, ready, isNew: true }, platform);
+    await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: true }, platform);
     await warnAboutHost(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, withClient);
   } catch (error) {
@@ -294,7 +294,7 @@ export async function resumeClusterLocked(
   const withClient = { ...platform, client: adminClient(spec, platform) };
   const ready = withNodeLeasesRenewed(nodes, withClient, () => waitReady(spec, startedAt, options, withClient));
   const firewall = allowPodTraffic(spec, platform);
-  await requirePodTraffic(spec, { ...options, firewall, ready, isNew: creation !== null }, platform);
+  await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: creation !== null }, platform);
   await warnAboutHost(spec, options, platform);
   await publish(
     spec,

@@ -2,7 +2,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import type { FirewallProblem } from "../../host/network/mod.ts";
-import type { ClusterSpec } from "../../model/mod.ts";
+import { type ClusterSpec, hasOtherMachines } from "../../model/mod.ts";
 import { failedError, notReadyError } from "../../system/mod.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 
@@ -13,23 +13,25 @@ export interface TrafficCheck {
   readonly ready: Promise<void>;
   /** A new cluster fails if traffic is blocked. An existing one still starts, with a warning. */
   readonly isNew: boolean;
+  /** When the command began, on the monotonic clock. */
+  readonly startedAt: number;
 }
 
 /** Proves with packets that the pod network of a starting cluster works. */
 export async function requirePodTraffic(
   spec: ClusterSpec,
-  { firewall, ready, isNew, waitMs, onProgress }: BringUpOptions & TrafficCheck,
+  { firewall, ready, isNew, startedAt, waitMs, onProgress }: BringUpOptions & TrafficCheck,
   platform: Platform,
 ): Promise<void> {
-  // The wait for the nodes, which has just begun, and the probes share one deadline.
-  const deadline = platform.clock.monotonic() + waitMs;
+  const deadline = startedAt + waitMs;
+  const warn = (detail: string) => onProgress({ kind: "notReady", name: "pod network:", detail });
   const report = (line: string) => onProgress({ kind: "log", line });
   await Promise.allSettled([firewall, ready]);
   await ready;
   const problem = await firewall.catch((cause) => {
     const message = `Cannot check whether pod traffic flows: ${errorMessage(cause)}`;
     if (isNew) throw failedError(message, { cause });
-    report(message);
+    warn(message);
     return null;
   });
   if (problem !== null) {
@@ -38,13 +40,21 @@ export async function requirePodTraffic(
     const workaround = blocked === "forward" && spec.joined === undefined
       ? "; with --proxy-mode userspace, Services work anyway"
       : "";
-    if (isNew && (blocked !== "forward" || spec.proxyMode !== "userspace")) {
+    const isAccepted = blocked === "forward" && spec.proxyMode === "userspace";
+    if (isNew && !isAccepted) {
       throw notReadyError(cause, { hint: cure + workaround });
     }
-    report(`${cause}: ${cure}`);
+    (isAccepted ? report : warn)(`${cause}: ${cure}`);
   }
-  if (!isNew || spec.joined === undefined) return;
-  const { connectToMachines } = await import("../machines/mod.ts");
-  const client = adminClient(spec, platform);
-  await connectToMachines(spec, { node: spec.joined.node, deadline, report }, { ...platform, client });
+  if (isNew ? spec.joined === undefined : problem !== null || !hasOtherMachines(spec)) return;
+  const { connectToMachines, unreachableAfterStart } = await import("../machines/mod.ts");
+  const deps = { ...platform, client: adminClient(spec, platform) };
+  if (isNew && spec.joined !== undefined) {
+    return await connectToMachines(spec, { node: spec.joined.node, deadline, report }, deps);
+  }
+  // This is no failure, because after a power failure the Nodes of machines that are still off are Ready for a while.
+  await unreachableAfterStart(spec, deps).then(
+    (found) => found && warn(`${found.cause}: ${found.cure}`),
+    (error) => warn(`Cannot check whether pod traffic flows between machines: ${errorMessage(error)}`),
+  );
 }

@@ -61,7 +61,7 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<{ 
     signal: AbortSignal.timeout(responseTimeoutMs),
   }).catch((cause) => {
     throw notReadyError(`No cluster answers at ${server}: ${errorMessage(cause)}`, {
-      hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall",
+      hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall, and the path MTU",
       cause,
     });
   });

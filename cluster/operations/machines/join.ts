@@ -35,6 +35,7 @@ import { fetchKeys, installKeys } from "./shared_keys.ts";
 import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfigMap, joinedMachineSpec, parseJoinData, type SharedSpec } from "./join_objects.ts";
+import { describeMtuLimit, findMtuLimit } from "./path_mtu.ts";
 
 export interface JoinRequest extends JoinTarget {
   readonly name: string;
@@ -64,6 +65,7 @@ export async function provisionJoiningMachine(
   const { name, nodeName, server, token, certificateKey, vxlan = false } = request;
   checkNodeName(nodeName);
   const { hasNftables } = await requireIsolation();
+  await requirePathMtu(server, platform);
   const discovered = await discoverCa(request, { ...platform, callHttps });
   const { ca } = discovered;
   if (certificateKey !== undefined) requireClockSkewWithin(controlPlaneSkewMs, discovered);
@@ -124,6 +126,14 @@ export async function provisionJoiningMachine(
   await writeSpec(directory, spec, platform.disk);
   onFailure.move(); // From here on, removing the directory also deregisters the machine.
   return spec;
+}
+
+/** Runs before the first request, which would hang without naming the cause. */
+async function requirePathMtu(server: string, platform: Platform): Promise<void> {
+  const mtu = await findMtuLimit({ target: `tcp:${server}` }, platform);
+  if (mtu === null) return;
+  const { cause, cure } = describeMtuLimit(server, mtu);
+  throw notReadyError(cause, { hint: cure });
 }
 
 /** Creates the Node, and gets its certificates. @returns the worker's number */

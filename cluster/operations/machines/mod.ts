@@ -21,7 +21,7 @@ export {
 } from "./key_distribution.ts";
 export { runMembershipController } from "./membership_controller.ts";
 export { machineIdentity } from "./neighbours.ts";
-export { connectToMachines, unreachableMachines } from "./pod_traffic.ts";
+export { connectToMachines, unreachableAfterStart, unreachableMachines } from "./pod_traffic.ts";
 export { awaitPodCidr, makeNode, workerNumberOf } from "./node.ts";
 export {
   faultToleranceText,
@@ -44,3 +44,5 @@ export { collectKeys, encryptKeys, isCertificateKey, sharedKeyObjects } from "./
 export { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "./token.ts";
 export { holdVirtualIp, type VirtualIp } from "./virtual_ip.ts";
 export { membershipOf, performStep, stepsToJoin, stepsToLeave } from "./member_steps.ts";
+export { describeMtuLimit, findMtuLimit } from "./path_mtu.ts";
+export { absentMachines } from "./absent_machines.ts";

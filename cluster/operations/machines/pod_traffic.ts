@@ -13,6 +13,7 @@ import { clusterCidr, type ClusterSpec, isReady, kubeletPort, vxlanAnnotation, w
 import { notReadyError, scaledTimeout } from "../../system/mod.ts";
 import { asksForVxlan, hasReflector, machineIdentity, type Neighbour, planMachines } from "./neighbours.ts";
 import { setVxlan, workerNumberOf } from "./node.ts";
+import { describeMtuLimit, findMtuLimit, type ProbePath } from "./path_mtu.ts";
 
 /** The other machines add their routes while this one starts, so a direct path needs little more time. */
 const directMs = 5_000;
@@ -25,13 +26,19 @@ const retryMs = 250;
 
 type ProbeDeps = Pick<Platform, "clock" | "timers" | "network"> & { readonly client: RestClient };
 
+interface Problem {
+  readonly cause: string;
+  readonly cure: string;
+}
+
 interface ProbeResult {
-  readonly reached: Neighbour[];
+  /** Each machine comes with the path that is most like that of pods. */
+  readonly reached: (Neighbour & { readonly path: ProbePath })[];
   readonly failed: Neighbour[];
 }
 
-/** Probes one Ready node of each other machine. @param isJoining if so, this machine's reflector may still be starting */
-async function probe(spec: ClusterSpec, isJoining: boolean, deps: ProbeDeps): Promise<ProbeResult> {
+/** Probes one Ready node of each other machine. @param isStarting if so, this machine's reflector may still be starting */
+async function probe(spec: ClusterSpec, isStarting: boolean, deps: ProbeDeps): Promise<ProbeResult> {
   const { items } = await deps.client.list<Node>(nodes);
   const namesOf = (test: (node: Node) => boolean) => new Set(items.filter(test).map(({ metadata }) => metadata?.name));
   const [ready, reflecting] = [namesOf(isReady), namesOf(hasReflector)];
@@ -42,33 +49,53 @@ async function probe(spec: ClusterSpec, isJoining: boolean, deps: ProbeDeps): Pr
   // The apiserver and the proxy send from the address that the route chooses, which a firewall may treat differently.
   const sources = [{}, ...workersOf(spec).slice(0, 1).map(({ address }) => ({ from: address }))];
   const own = reflectorWorkerOf(spec);
-  const results = await Promise.all(machines.map(async ({ node, podCidr }) => {
-    const kubelet = `tcp:${podCidr.replace(/0\/24$/, "1")}:${kubeletPort}`;
-    const attempts = sources.map((source) => connects(kubelet, source, deps));
-    if (own !== undefined && reflecting.has(node) && (isJoining || reflecting.has(own.node))) {
+  const results = await Promise.all(machines.map(async (neighbour) => {
+    const { node, podCidr } = neighbour;
+    const target = `tcp:${podCidr.replace(/0\/24$/, "1")}:${kubeletPort}`;
+    const paths: ProbePath[] = sources.map((source) => ({ target, ...source }));
+    if (own !== undefined && reflecting.has(node) && (isStarting || reflecting.has(own.node))) {
       const { roundTripTarget } = await import("../../../containers/mod.ts");
-      attempts.push(connects(roundTripTarget(own.podCidr, podCidr), { from: own.address }, deps));
+      paths.push({ target: roundTripTarget(own.podCidr, podCidr), from: own.address });
     }
-    return (await Promise.all(attempts)).every(Boolean);
+    const isReached = (await Promise.all(paths.map((path) => connects(path, deps)))).every(Boolean);
+    return { ...neighbour, path: paths.at(-1) ?? { target }, isReached };
   }));
-  return { reached: machines.filter((_, i) => results[i]), failed: machines.filter((_, i) => !results[i]) };
+  return { reached: results.filter((each) => each.isReached), failed: results.filter((each) => !each.isReached) };
 }
 
-async function connects(target: string, source: { readonly from?: string }, deps: ProbeDeps): Promise<boolean> {
+async function mtuProblem({ reached }: ProbeResult, deps: ProbeDeps): Promise<Problem | null> {
+  const problems = await Promise.all(reached.map(async ({ node, machine, path }) => {
+    const mtu = await findMtuLimit(path, deps);
+    return mtu === null ? null : describeMtuLimit(`${node} (${machine})`, mtu);
+  }));
+  return problems.find(Boolean) ?? null;
+}
+
+async function requireFullPackets(result: ProbeResult, deps: ProbeDeps): Promise<void> {
+  const problem = await mtuProblem(result, deps);
+  if (problem !== null) throw notReadyError(problem.cause, { hint: problem.cure });
+}
+
+async function connects({ target, ...source }: ProbePath, deps: ProbeDeps): Promise<boolean> {
   using expiry = abortAfter(deps.timers, connectMs);
   const connection = await deps.network.streams.dial(target, { ...source, signal: expiry.signal }).catch(() => null);
   connection?.close();
   return connection !== null;
 }
 
-/** Repeats a joining machine's probe until it passes or the time is up, and returns its last result. */
+/** Repeats a starting machine's probe until it passes or the time is up, and returns its last result. */
 async function probeUntil(spec: ClusterSpec, deadline: number, deps: ProbeDeps): Promise<ProbeResult> {
-  while (deps.clock.monotonic() + connectMs < deadline) {
+  while (deps.clock.monotonic() + 2 * connectMs < deadline) {
     const result = await probe(spec, true, deps).catch(() => null);
     if (result?.failed.length === 0) return result;
     await deps.timers.sleep(retryMs);
   }
   return await probe(spec, true, deps);
+}
+
+/** Returns the time by which new routes work, if they ever will. */
+function routesDeadline({ clock }: ProbeDeps): number {
+  return clock.monotonic() + scaledTimeout(directMs) + connectMs;
 }
 
 function describe(failed: readonly Neighbour[]): string {
@@ -84,15 +111,21 @@ function firewallAdvice(spec: ClusterSpec): string {
 }
 
 /** Reports the Ready machines whose pods cannot be reached, for `status` and `doctor`. */
-export async function unreachableMachines(
-  spec: ClusterSpec,
-  deps: ProbeDeps,
-): Promise<{ readonly cause: string; readonly cure: string } | null> {
-  if ((await probe(spec, false, deps)).failed.length === 0) return null;
+export async function unreachableMachines(spec: ClusterSpec, deps: ProbeDeps): Promise<Problem | null> {
+  const first = await probe(spec, false, deps);
   // The second attempt rules out a lost packet.
-  const { failed: lost } = await probe(spec, false, deps);
+  return await problemOf(spec, first.failed.length === 0 ? first : await probe(spec, false, deps), deps);
+}
+
+/** Like {@linkcode unreachableMachines}, for `start`: it gives this machine's routes and reflector time to appear. */
+export async function unreachableAfterStart(spec: ClusterSpec, deps: ProbeDeps): Promise<Problem | null> {
+  return await problemOf(spec, await probeUntil(spec, routesDeadline(deps), deps), deps);
+}
+
+async function problemOf(spec: ClusterSpec, result: ProbeResult, deps: ProbeDeps): Promise<Problem | null> {
+  const lost = result.failed;
+  if (lost.length === 0) return await mtuProblem(result, deps);
   const direct = lost.find(({ needsVxlan }) => !needsVxlan);
-  if (lost.length === 0) return null;
   const annotate = `if the network drops pods' addresses, use VXLAN: kubectl annotate node ${
     spec.joined?.node ?? direct?.node
   } ${vxlanAnnotation}=true`;
@@ -101,7 +134,7 @@ export async function unreachableMachines(
 
 /**
  * Waits until a machine that is joining reaches the pods of all others, and switches it to VXLAN if direct routes fail.
- * @param options.deadline on the monotonic clock. Each kind of route is tried once even if it has passed.
+ * @param options.deadline on the monotonic clock. Each kind of route is tried for a few seconds even if it has passed.
  * @throws CliError if VXLAN fails too
  */
 export async function connectToMachines(
@@ -114,18 +147,16 @@ export async function connectToMachines(
   deps: ProbeDeps,
 ): Promise<void> {
   const { client } = deps;
-  const direct = await probeUntil(
-    spec,
-    Math.min(deadline, deps.clock.monotonic() + scaledTimeout(directMs) + connectMs),
-    deps,
-  );
-  if (direct.failed.length === 0) return;
+  const direct = await probeUntil(spec, routesDeadline(deps), deps);
+  if (direct.failed.length === 0) return await requireFullPackets(direct, deps);
   const wasForced = asksForVxlan(await client.get<Node>(nodes, node));
   if (!wasForced) report(`${describe(direct.failed)} by a direct route: trying VXLAN`);
   await setVxlan(client, node, true);
   await deps.timers.sleep(scaledTimeout(routeChangeMs));
-  const { reached, failed } = await probeUntil(spec, deadline, deps);
+  const tunnelled = await probeUntil(spec, Math.max(deadline, routesDeadline(deps)), deps);
+  const { reached, failed } = tunnelled;
   if (failed.length > 0) throw notReadyError(describe(failed), { hint: firewallAdvice(spec) });
+  await requireFullPackets(tunnelled, deps);
   // If those machines have become NotReady since, they were off, and the direct routes were not at fault.
   const hasHelped = reached.some(({ machine }) => direct.failed.some((each) => each.machine === machine));
   if (!wasForced && !hasHelped) await setVxlan(client, node, false);
