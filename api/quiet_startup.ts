@@ -1,2 +1,2 @@
-/** If "true", startup probes emit no Unhealthy Event before half the failure threshold, so normal starts are quiet. */
+/** If "true", startup probes are retried early at first, and emit no Unhealthy Event before half the failure threshold. */
 export const quietStartupAnnotation = "sauropod.dev/quiet-startup";

@@ -5,6 +5,7 @@ import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import {
   createProbe,
+  earlyRetryDelayMs,
   mayRun,
   type ProbeKind,
   type ProbeState,
@@ -149,6 +150,13 @@ export class Prober {
     }
     const outcome = await semaphore.run(() => this.#execute(probed, probe));
     if (this.#stopped || this.#probed.get(probed.container.id) !== probed) return;
+    const retryMs = outcome.ok
+      ? null
+      : earlyRetryDelayMs(probe, this.#isQuiet, clock.monotonic() - this.#startedAt(probed.container));
+    if (retryMs !== null) {
+      probe.nextAtMs = clock.monotonic() + retryMs;
+      return this.#scheduleProbe(probed, probe);
+    }
     if (!outcome.ok && shouldEmitFailureEvent(probe, this.#isQuiet)) {
       this.#onFailure(probed.spec.name, probe.kind, outcome.output);
     }

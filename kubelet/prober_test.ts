@@ -6,9 +6,10 @@ import type { ObservedContainer } from "./core/types.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { Prober, type ProberDeps } from "./prober.ts";
 import { ClockSteps } from "../platform/clock_steps.ts";
+import { quietStartupAnnotation } from "../api/quiet_startup.ts";
 
 /** For a container that listens after 500 ms. @returns when its readiness was probed in the first 15 s */
-async function readinessProbeTimes(initialDelaySeconds: number): Promise<number[]> {
+async function readinessProbeTimes(initialDelaySeconds: number, annotations = {}): Promise<number[]> {
   const time = new VirtualTime();
   const times: number[] = [];
   async function dial(address: string) {
@@ -28,7 +29,10 @@ async function readinessProbeTimes(initialDelaySeconds: number): Promise<number[
   } as unknown as ProberDeps;
   const startupProbe = { tcpSocket: { port: 1 }, periodSeconds: 1 };
   const readinessProbe = { tcpSocket: { port: 2 }, periodSeconds: 10, initialDelaySeconds };
-  const pod: Pod = { spec: { containers: [{ name: "main", startupProbe, readinessProbe }] } };
+  const pod: Pod = {
+    metadata: { annotations },
+    spec: { containers: [{ name: "main", startupProbe, readinessProbe }] },
+  };
   const container = { id: "1", name: "main", state: "running", startedAtMs: time.now() } as ObservedContainer;
   const prober = new Prober(deps, () => {}, () => {});
   prober.sync(pod, [container], "10.0.0.1");
@@ -44,4 +48,8 @@ Deno.test("readiness is probed as soon as the startup probe has passed, and then
 
 Deno.test("a startup probe that passes early does not shorten the readiness probe's initial delay", async () => {
   assert.deepEqual(await readinessProbeTimes(3), [3_000, 13_005]);
+});
+
+Deno.test("a quiet pod's startup probe is retried early, without using up its failure threshold", async () => {
+  assert.deepEqual(await readinessProbeTimes(0, { [quietStartupAnnotation]: "true" }), [500, 10_505]);
 });

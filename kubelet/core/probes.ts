@@ -69,6 +69,14 @@ export function shouldEmitFailureEvent(probe: ProbeState, isQuiet: boolean): boo
   return !isQuiet || probe.kind !== "startup" || probe.run + 1 >= probe.failureThreshold / 2;
 }
 
+/** For this long after its container's start, a quiet pod's failed startup probe is retried early and not counted. */
+const earlyRetriesMs = 3_000;
+
+/** Returns the delay before an uncounted retry of a failed run, or null if the failure counts. */
+export function earlyRetryDelayMs({ kind }: ProbeState, isQuiet: boolean, containerAgeMs: number): number | null {
+  return isQuiet && kind === "startup" && containerAgeMs < earlyRetriesMs ? Math.max(50, containerAgeMs / 10) : null;
+}
+
 /** Returns whether a probe may run. Liveness and readiness probes wait for the startup probe to succeed. */
 export function mayRun(probe: ProbeState, started: boolean): boolean {
   return !probe.done && (probe.kind === "startup" ? !started : started);
