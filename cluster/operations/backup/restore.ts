@@ -2,7 +2,8 @@ import { resolve } from "node:path";
 import type { Pod } from "../../../api/gen/types.ts";
 import { pods } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { createInformer } from "../../../client/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { defaultWaitMs, failedError, notReadyError, usageError } from "../../system/mod.ts";
@@ -225,11 +226,25 @@ export async function waitForPods({ spec, readyPods }: RestoreResult, timeoutMs:
   const isNotReadyYet = (pod: Readonly<Pod>) =>
     readyPods.has(pod.metadata?.uid ?? "") && !isReady(pod) &&
     !["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
-  let unreadyPods: readonly Readonly<Pod>[] = [];
-  // Each poll lists all pods, so the interval grows with the cluster's size.
-  await poll(platform, { timeoutMs, intervalMs: 50 + readyPods.size }, async () => {
-    unreadyPods = (await client.list<Pod>(pods)).items.filter(isNotReadyYet);
-    return unreadyPods.length === 0;
-  });
+  const informer = createInformer<Pod & KubeObject>(client, pods, {}, platform);
+  const waiting = new Set<string | undefined>();
+  const done = Promise.withResolvers<void>();
+  function check(): void {
+    if (informer.hasSynced && waiting.size === 0) done.resolve();
+  }
+  function changed(before: Readonly<Pod> | null, after: Readonly<Pod> | null): void {
+    waiting.delete(before?.metadata?.uid);
+    if (after !== null && isNotReadyYet(after)) waiting.add(after.metadata?.uid);
+    check();
+  }
+  informer.subscribe({ added: (pod) => changed(null, pod), updated: changed, deleted: (pod) => changed(pod, null) });
+  informer.start();
+  void informer.synced.then(check);
+  const timer = platform.timers.schedule(timeoutMs, done.resolve);
+  await done.promise;
+  timer.cancel();
+  const cached = informer.hasSynced ? informer.list() : null;
+  informer.stop();
+  const unreadyPods = (cached ?? (await client.list<Pod>(pods)).items).filter(isNotReadyYet);
   return unreadyPods.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`);
 }
