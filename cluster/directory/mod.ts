@@ -30,3 +30,4 @@ export {
   requireUnusedName,
   writeCreationProgress,
 } from "./state.ts";
+export { isPkiPending } from "./pending_pki.ts";

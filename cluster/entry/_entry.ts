@@ -25,12 +25,17 @@ import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { hostSystem } from "../system/host.ts";
 import { components } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
+import { waitForPki } from "../directory/pending_pki.ts";
+import type { DiskFaults } from "../../platform/faults/mod.ts";
 
 /** The CPU usage, as a fraction of a core, below which an all-in-one process counts as idle. */
 const hostBusyShare = 0.15;
 
 /** A component instance's context in a real process. Entry files add host-only dependencies to the shared `wiring/`. */
-export type EntryContext = InstanceContext;
+export interface EntryContext extends InstanceContext {
+  /** The faults that apply to `platform.disk`. */
+  readonly diskFaults: DiskFaults;
+}
 
 /** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
 export async function runEntry(start: (entry: EntryContext) => Promise<Component> | Component): Promise<void> {
@@ -66,12 +71,14 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
       ...report,
     });
 
+  await waitForPki(".", platform.timers);
   const component = await start({
     spec,
     currentSpec: createSpecReader(spec, platform),
     instance,
     timers: timersOf(spec.timers),
     platform,
+    diskFaults: faultPlatform.disk,
     dataDirectory: Deno.cwd(),
     identity: readIdentity,
     reportRole(role, detail = "") {

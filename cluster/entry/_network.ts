@@ -14,20 +14,34 @@ const forwardingPollMs = 500;
 /** Docker sets its DROP policy soon after it turns `ip_forward` on. The policy is looked for in this many polls. */
 const policyPolls = 20;
 
+export interface WorkerNetwork {
+  readonly network: PodNetwork;
+  readonly capabilities: Awaited<ReturnType<PodNetwork["setUp"]>>;
+}
+
+/** Sets up the worker's pod network. Returns null if pods use the loopback interface. */
+export async function setUpWorkerNetwork(
+  { spec, instance, platform, dataDirectory }: EntryContext,
+): Promise<WorkerNetwork | null> {
+  const worker = must(instance.worker, "it runs on a worker");
+  const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
+  return network && { network, capabilities: await network.setUp() };
+}
+
 export interface MaintainedNetwork {
   readonly network: PodNetwork;
   /** Stops reconciling but leaves the network in place, because pods outlive their kubelet. */
   stop(): void;
 }
 
-/** Sets up the worker's pod network and keeps reconciling it. Returns null if pods use the loopback interface. */
-export async function maintainWorkerNetwork(entry: EntryContext): Promise<MaintainedNetwork | null> {
-  const { spec, instance, platform, dataDirectory } = entry;
-  const { log, timers } = platform;
+/** Keeps reconciling the worker's pod network. */
+export function maintainWorkerNetwork(
+  entry: EntryContext,
+  { network, capabilities }: WorkerNetwork,
+): MaintainedNetwork {
+  const { spec, instance, platform: { log, timers } } = entry;
   const worker = must(instance.worker, "it runs on a worker");
-  const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
-  if (network === null) return null;
-  for (const warning of (await network.setUp()).lacking) log.warn(warning);
+  for (const warning of capabilities.lacking) log.warn(warning);
   let stopped = false;
   const mutex = new Mutex();
   const reconcile = () => mutex.run(() => network.setUp());

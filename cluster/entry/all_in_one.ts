@@ -3,10 +3,11 @@ import { Mutex } from "../../platform/async/mod.ts";
 import { createMetrics, warmUpEntropy } from "../../platform/deno/mod.ts";
 import { withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import type { ComponentKind } from "../model/components.ts";
+import { type ComponentKind, components } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
 import { InstancePool } from "../host/supervisor/pool.ts";
 import { type EntryContext, registerProcessMetrics, runEntry } from "./_entry.ts";
+import { setUpWorkerNetwork, type WorkerNetwork } from "./_network.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";
 import { controllerManager } from "./controller_manager.ts";
@@ -15,8 +16,13 @@ import { kubelet } from "./kubelet.ts";
 import { proxy } from "./proxy.ts";
 import { scheduler } from "./scheduler.ts";
 import { store } from "./store.ts";
+import { withSyncFastPath } from "../../platform/deno/direct_disk.ts";
+import { faultyDisk } from "../../platform/faults/mod.ts";
 
-type StartComponent = (entry: EntryContext) => Promise<Component> | Component;
+type StartComponent = (
+  entry: EntryContext,
+  networkSetUp?: Promise<WorkerNetwork | null>,
+) => Promise<Component> | Component;
 
 const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, StartComponent>> = {
   store,
@@ -47,12 +53,11 @@ export function allInOne(host: EntryContext): Component {
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();
   const ready = Promise.withResolvers<void>();
-  // Components start one at a time, because the workers' components all configure the host's network.
-  const startMutex = new Mutex();
+  const start = createStarter(entry, instances);
   const pool = new InstancePool({
     spawn(instance) {
       const { name } = instance;
-      const starting = startMutex.run(() => startInstance(entry, instance));
+      const starting = start(instance);
       started.set(name, starting);
       starting.then((component) => component.ready).then(() => {
         pool.report({ name, pid: Deno.pid, ready: true, role: "", detail: "" });
@@ -69,14 +74,42 @@ export function allInOne(host: EntryContext): Component {
   return { ready: ready.promise, stop: () => pool.stopAll() };
 }
 
-async function startInstance(entry: EntryContext, instance: Instance): Promise<Component> {
-  invariant(instance.kind !== "all-in-one", "a host is no instance of its own");
+/** Returns the function that starts an instance. Each node's network is set up once, while the control plane starts. */
+function createStarter(
+  entry: EntryContext,
+  instances: readonly Instance[],
+): (instance: Instance) => Promise<Component> {
+  // Networks are set up one at a time, because they all write the same rules.
+  const networkMutex = new Mutex();
+  // Servers start in order, because one that dials another before it listens would back off.
+  const serverMutex = new Mutex();
+  const networks = new Map(
+    instances.filter(({ kind }) => kind === "kubelet").map((instance) => [
+      instance.worker?.node,
+      networkMutex.run(() => setUpWorkerNetwork(contextOf(entry, instance))),
+    ]),
+  );
+  return async (instance) => {
+    const { kind, worker } = instance;
+    invariant(kind !== "all-in-one", "a host is no instance of its own");
+    const start = async () => await entries[kind](contextOf(entry, instance), networks.get(worker?.node));
+    return await (components[kind].wave === "servers" ? serverMutex.run(start) : start());
+  };
+}
+
+function contextOf(entry: EntryContext, instance: Instance): EntryContext {
   // Each component has its own registry and endpoint, with its own copy of the process metrics.
   const metrics = createMetrics();
   registerProcessMetrics(metrics, entry.spec);
+  const { disk, log } = entry.platform;
+  const platform = {
+    ...entry.platform,
+    metrics,
+    disk: components[instance.kind].isDiskDirect ? faultyDisk(withSyncFastPath(disk), entry.diskFaults) : disk,
+    log: log.with({ component: instance.name }),
+  };
   // Roles are reported per process, so `reportRole` is a no-op here.
-  const platform = { ...entry.platform, metrics, log: entry.platform.log.with({ component: instance.name }) };
-  return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });
+  return { ...entry, platform, instance, reportRole: () => {} };
 }
 
 if (import.meta.main) await runEntry(allInOne);

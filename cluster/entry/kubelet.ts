@@ -12,7 +12,7 @@ import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { type EntryContext, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
-import { maintainWorkerNetwork } from "./_network.ts";
+import { maintainWorkerNetwork, setUpWorkerNetwork } from "./_network.ts";
 import { mirrorPodSource } from "./_system_pods.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
@@ -27,13 +27,14 @@ const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.in
 
 const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
-export async function kubelet(entry: EntryContext): Promise<Component> {
+export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNetwork(entry)): Promise<Component> {
   const { spec, platform, dataDirectory } = entry;
   const config = kubeletConfig(entry);
   const { nodeName, tls } = config;
   const { managesContainers, usesCriSocket } = runtimeOf(spec);
   const client = componentClient("kubelet", apiTransport(entry, { tls, http2: true }), "msgpack");
-  const maintainedNetwork = await maintainWorkerNetwork(entry);
+  const network = await networkSetUp;
+  const maintainedNetwork = network && maintainWorkerNetwork(entry, network);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
   const containers = maintainedNetwork === null || !managesContainers
     ? undefined

@@ -2,26 +2,27 @@ import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, startProxy } from "../../proxy/mod.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
-import { podRangesOf, readMachineNetwork, workerNetworkOf } from "../host/network/pod_network.ts";
+import { podRangesOf, readMachineNetwork } from "../host/network/pod_network.ts";
 import { controlPlanePorts } from "../model/system_pods.ts";
 import { controlPlaneCidr, loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { must } from "../../base/assert.ts";
+import { setUpWorkerNetwork } from "./_network.ts";
 
-export async function proxy(entry: EntryContext): Promise<Component> {
-  const { spec, instance, platform, dataDirectory } = entry;
+/** A proxy in its own process may start before the kubelet, so it sets up the network too. The kubelet then maintains it. */
+export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwork(entry)): Promise<Component> {
+  const { spec, instance, platform } = entry;
   const worker = must(instance.worker, "a proxy runs on a worker");
   const config = { nodeName: worker.node, nodeAddress: worker.address, ...simulatedRange(spec), timers: {} };
   const deps = {
     client: componentClient("proxy", apiTransport(entry, { tls: readIdentity("proxy") }), "msgpack"),
     ...platform,
   };
-  // The proxy may start before the kubelet, so it sets up the node's address too. The kubelet then maintains it.
-  const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
+  const network = await networkSetUp;
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
-  const { listenPort } = await network.setUp();
+  const { listenPort } = network.capabilities;
   const isServed = cidrMatcher([serviceCidr(spec), loadBalancerCidr(spec), controlPlaneCidr(spec)]);
   const node = {
     nodeOf: (address: string) => isServed(address) ? null : nodeOfPod(spec, address),

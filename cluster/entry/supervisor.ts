@@ -24,6 +24,7 @@ import { components, entryModuleName } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../host/store/store_environment.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
+import { waitForPki } from "../directory/pending_pki.ts";
 
 // The supervisor process. `cluster up` and `cluster start` launch it detached, and a `shutdown` request stops it. argv:
 // the data directory, and optionally --defer-standbys.
@@ -88,8 +89,9 @@ const supervisor = startSupervisor({
 await supervisor.ready;
 await reportLiveMemoryOnSignal("supervisor");
 // Imported late, so that the first component starts sooner.
-const { startCertificateRenewal } = await import("../host/pki/renewal.ts");
-const certificates = startCertificateRenewal(
+const renewal = await import("../host/pki/renewal.ts");
+const renew = await renewalOf(spec) ?? renewal.renewCertificates;
+const certificates = renewal.startCertificateRenewal(
   clusterPaths.pki,
   async ({ certificates, wasTooLate }) => {
     const { renewInKubeconfigs } = await import("../host/kubeconfig/kubeconfig_file.ts");
@@ -99,7 +101,7 @@ const certificates = startCertificateRenewal(
     await supervisor.restart(wasTooLate ? "together" : "rolling");
   },
   platform,
-  await renewalOf(spec),
+  (directory, now) => waitForPki(".", platform.timers).then(() => renew(directory, now)),
 );
 
 /**

@@ -1,26 +1,34 @@
 import { X509Certificate } from "node:crypto";
 import { isIpv4 } from "../../../api/names.ts";
-import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { clusterPaths, dataDirectory, isPkiPending } from "../../directory/mod.ts";
+import { hostPlatform, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
-export async function writeIdentities(spec: ClusterSpec): Promise<void> {
+/** Generates all keys and certificates of a new cluster, unless they are complete. */
+export async function writePendingIdentities(spec: ClusterSpec): Promise<void> {
+  if (!isPkiPending(dataDirectory(spec.name))) return;
   const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
-  await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
   // Imported lazily, because loading the X.509 library would slow every other command by 100 ms.
   const { createAuthority, createSigningKey } = await import("../authority/mod.ts");
   const signing = await createSigningKey();
   await Promise.all([
     writeTextAtomic(`${directory}/sa.key`, signing.privateKey),
     writeTextAtomic(`${directory}/sa.pub`, signing.publicKey),
-    ...certificateAuthorities.map(async (name) =>
-      writePair(`${directory}/${name}`, await createAuthority(`sauropod-${spec.name}-${name}`))
-    ),
+    ...certificateAuthorities.map(async (name) => {
+      const authority = await createAuthority(`sauropod-${spec.name}-${name}`);
+      const own = certificatesOf(spec).filter((each) => each.authority === name);
+      await Promise.all([
+        writePair(`${directory}/${name}`, authority),
+        ...own.map(async (each) => writePair(`${directory}/${each.file}`, await authority.issue(each))),
+      ]);
+    }),
   ]);
-  await issueMissingCertificates(spec);
+  await hostPlatform.disk.remove(`${dataDirectory(spec.name)}/${clusterPaths.pendingPki}`);
+  // If a power loss brought the marker back, keys that are in use would be replaced.
+  await hostPlatform.disk.syncDirectory(directory);
 }
 
 /** Issues certificates for new components, and reissues those that lack a required name or address. */
@@ -29,25 +37,28 @@ export async function issueMissingCertificates(
   clusterDirectory = dataDirectory(spec.name),
 ): Promise<void> {
   const directory = `${clusterDirectory}/${clusterPaths.pki}`;
-  const { loadAuthority } = await import("../authority/mod.ts");
   const definitions = certificatesOf(spec);
   for (const name of certificateAuthorities) {
     const pair = await readPair(`${directory}/${name}`);
     if (pair === null) continue; // Older clusters lack this CA.
-    const authority = await loadAuthority(pair);
+    // The X.509 library is loaded only if a certificate is missing.
+    const issue: Issue = async (request) =>
+      (await (await import("../authority/mod.ts")).loadAuthority(pair)).issue(request);
     const own = definitions.filter((each) => each.authority === name);
-    await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, authority)));
+    await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, issue)));
   }
 }
 
-async function complete(path: string, request: LeafRequest, authority: CertificateAuthority): Promise<void> {
+type Issue = CertificateAuthority["issue"];
+
+async function complete(path: string, request: LeafRequest, issue: Issue): Promise<void> {
   const existingPair = await readPair(path);
-  if (existingPair === null) return await writePair(path, await authority.issue(request));
+  if (existingPair === null) return await writePair(path, await issue(request));
   const parsed = new X509Certificate(existingPair.cert);
   const existingSans = new Set(parsed.subjectAltName?.split(", "));
   if ((request.names ?? []).every((name) => existingSans.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
   // Keep the key, so that a component starting right now reads a matching pair.
-  await writeTextAtomic(`${path}.crt`, (await authority.issue({ ...request, replaces: existingPair })).cert);
+  await writeTextAtomic(`${path}.crt`, (await issue({ ...request, replaces: existingPair })).cert);
 }
 
 async function readPair(path: string): Promise<KeyPair | null> {

@@ -66,7 +66,7 @@ import {
 } from "../../host/network/mod.ts";
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
-import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
+import { renewCertificates, requireIntactPki, writePendingIdentities } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, type PlatformWithClient, waitReady } from "./wait_ready.ts";
 
@@ -143,6 +143,8 @@ async function create(
     return dataDirectory(name);
   }
   const { nodes = [], objects = [] } = options.bootstrap ?? {};
+  // Nodes are labelled before the add-ons' pods start and slow every request. Taints would keep those pods out.
+  const hasTaints = nodes.some(({ taints }) => taints.length > 0);
   let spec: ClusterSpec;
   let withClient: PlatformWithClient;
   try {
@@ -150,19 +152,22 @@ async function create(
     await options.seed?.(spec);
     await writeCreationProgress(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
-    await launchSupervisor(spec, platform, options);
+    await launchSupervisor(spec, platform, { ...options, meanwhile: () => writePendingIdentities(spec) });
     firewall = allowPodTraffic(spec, platform);
     withClient = { ...platform, client: adminClient(spec, platform) };
     const ready = waitReady(spec, startedAt, options, withClient);
     await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: true }, platform);
-    await warnAboutHost(spec, options, platform);
+    await Promise.all([
+      warnAboutHost(spec, options, platform),
+      hasTaints || applyBootstrap(spec, { nodes, objects: [] }, withClient),
+    ]);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, withClient);
   } catch (error) {
     // A failure of the clean-up must not hide the original error. `down` tries again.
     if (!options.retain) await undo().catch(() => {});
     throw error;
   }
-  await finishCreation(spec, { nodes, objects }, withClient);
+  await finishCreation(spec, { nodes: hasTaints ? nodes : [], objects }, withClient);
   return spec;
 }
 
@@ -260,6 +265,7 @@ export async function resumeClusterLocked(
     });
   }
   if (runningClustersOf(name).original !== null) requireDirectoryInPlace(name);
+  if (creation !== null) await writePendingIdentities(spec);
   // A moved cluster is restarted too, because its processes still use the old path.
   if (directoryProblemOf(name) !== null || await queryStatus(name, platform) === null) {
     await requireIntactPki(name, platform.disk);

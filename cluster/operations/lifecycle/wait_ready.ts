@@ -57,12 +57,14 @@ export async function waitReady(
     platform,
     { timeoutMs: deadline - platform.clock.monotonic(), intervalMs: pollMs },
     async () => {
-      const list = await client.list<Node>(nodeResource).catch(() => null);
-      ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
       // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
-      return ready >= expectedNodes &&
-        (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
-          await client.get(serviceAccounts, "default", "default").catch(() => null));
+      const [list, hasAccount] = await Promise.all([
+        client.list<Node>(nodeResource).catch(() => null),
+        joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
+        client.get(serviceAccounts, "default", "default").then(() => true, () => false),
+      ]);
+      ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
+      return ready >= expectedNodes && hasAccount;
     },
   );
   if (isUsable === undefined) {
