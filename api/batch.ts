@@ -1,5 +1,5 @@
 import { shortLivedPool } from "../base/byte_pool.ts";
-import { concatBytes, fromUtf8 } from "../base/bytes.ts";
+import { fromUtf8 } from "../base/bytes.ts";
 import { isRecord } from "../base/json.ts";
 
 /**
@@ -80,7 +80,7 @@ interface Part {
 }
 
 function encode(parts: readonly Part[]): Uint8Array<ArrayBuffer> {
-  return concatBytes(
+  return shortLivedPool.concat(
     parts.flatMap((
       { head, body },
     ) => [shortLivedPool.utf8(`${JSON.stringify({ ...head, length: body.length })}\n`), body]),

@@ -11,53 +11,73 @@ import { badRequest, methodNotAllowed, requestEntityTooLarge } from "../api/stat
 import { copyIfShared } from "../base/bytes.ts";
 import { BytesResponse } from "../platform/bytes_response.ts";
 import { headerLines } from "../platform/header_lines.ts";
+import type { RequestContext } from "../platform/mod.ts";
+import { warningHeaders } from "./chain/request_id.ts";
 import type { Exchange, Handler } from "./exchange.ts";
 import { isLongRunning, isReadOnly } from "./exchange.ts";
+import type { RequestInfo, ResourceRequest } from "./request_info.ts";
 import { respondBytes } from "./respond.ts";
+
+/** Creates the exchange for a request that has not passed any filter. */
+export type ExchangeFactory = (request: Request, context: RequestContext, url: URL) => Exchange;
 
 /**
  * Handles `POST /apis/sauropod.dev/v1/batch`, which carries many small writes in one HTTP request, for schedulers
  * (bindings, Events) and simulated nodes (statuses, heartbeats). Each write passes separately through authentication,
  * authorization, audit, admission and the in-flight limit, as the caller. A batch is not atomic: the writes run
  * concurrently, send their transactions in one event loop turn, and get separate responses.
- * @param handle the handler chain for a standalone request
- * @param exchangeOf creates the exchange for a request that has not passed any filter
+ * @param handle the handler chain of a standalone request, without the filters that only shape its HTTP response
  */
-export function handleBatch(
-  handle: Handler,
-  exchangeOf: (request: Request, body: Uint8Array<ArrayBuffer>) => Exchange,
-): Handler {
+export function handleBatch(handle: Handler, exchangeOf: ExchangeFactory): Handler {
   return async (exchange) => {
     const { request, body } = exchange;
     if (request.method !== "POST") {
       throw methodNotAllowed({ group: "sauropod.dev", resource: "batch" }, request.method.toLowerCase());
     }
     if (body.length > maxBatchBytes) throw requestEntityTooLarge(`limit is ${maxBatchBytes}`);
-    const requests = decoded(body);
-    const inherited = inheritedHeaders(request.headers);
-    const base = new URL(request.url).origin;
-    const exchanges = requests.map((each) => {
-      const itemHeaders: [string, string][] = [["content-type", each.contentType], ["accept", each.accept]];
-      const headers = [...inherited, ...itemHeaders];
-      return exchangeOf(new Request(base + each.path, { method: each.method, headers }), copyIfShared(each.body));
-    });
+    const exchanges = decoded(body, innerExchanges(exchange, exchangeOf));
     for (const { info } of exchanges) {
-      if (isReadOnly(info.method) || isLongRunning(info) || info.kind !== "resource") {
+      if (!isBatchable(info)) {
         throw badRequest(`a batch holds writes of resources only, not ${info.method} ${info.path}`);
       }
     }
-    const responses = await Promise.all(exchanges.map(async (each) => await toBatchResponse(await handle(each))));
+    const responses = await Promise.all(exchanges.map(async (each) => await toBatchResponse(await handle(each), each)));
     return respondBytes(200, batchMediaType, encodeBatchResponses(responses));
   };
 }
 
-function decoded(body: Uint8Array): BatchRequest[] {
+export function isBatchable(info: RequestInfo): info is ResourceRequest {
+  return info.kind === "resource" && !isReadOnly(info.method) && !isLongRunning(info);
+}
+
+/**
+ * Returns a function that creates the exchange of a write that `outer` carries. Consecutive writes with the same method
+ * and headers share a Request, which is costly to construct; the URL and the body are those of the exchange.
+ */
+export function innerExchanges(outer: Exchange, exchangeOf: ExchangeFactory): (write: BatchRequest) => Exchange {
+  const inherited = inheritedHeaders(outer.request.headers);
+  const { context, url: { origin } } = outer;
+  let last: Omit<BatchRequest, "path" | "body"> & { readonly request: Request } | undefined;
+  return ({ method, path, contentType, accept, body }) => {
+    if (!path.startsWith("/")) throw new BatchError(`the path is ${path}`);
+    if (last?.method !== method || last.contentType !== contentType || last.accept !== accept) {
+      const headers: [string, string][] = [...inherited, ["content-type", contentType], ["accept", accept]];
+      last = { method, contentType, accept, request: new Request(origin, { method, headers }) };
+    }
+    const exchange = exchangeOf(last.request, context, new URL(origin + path));
+    exchange.body = copyIfShared(body);
+    return exchange;
+  };
+}
+
+function decoded(body: Uint8Array, exchangeOf: (write: BatchRequest) => Exchange): Exchange[] {
   try {
-    const requests = decodeBatchRequests(body);
-    for (const { path } of requests) if (!path.startsWith("/")) throw new BatchError(`the path is ${path}`);
-    return requests;
+    return decodeBatchRequests(body).map(exchangeOf);
   } catch (error) {
-    if (error instanceof BatchError) throw badRequest(`the batch cannot be read: ${error.message}`);
+    // The Request constructor throws a TypeError for an invalid method or header.
+    if (error instanceof BatchError || error instanceof TypeError) {
+      throw badRequest(`the batch cannot be read: ${error.message}`);
+    }
     throw error;
   }
 }
@@ -74,14 +94,14 @@ function inheritedHeaders(headers: Headers): [string, string][] {
   return inherited;
 }
 
-async function toBatchResponse(response: Response): Promise<BatchResponse> {
+export async function toBatchResponse(response: Response, exchange: Exchange): Promise<BatchResponse> {
   const { status, headers } = response;
-  const warning = headers.get("warning");
+  const warning = warningHeaders(exchange).join(", ");
   return {
     status,
     contentType: headers.get("content-type") ?? "",
     retryAfter: headers.get("retry-after") ?? "",
-    warnings: warning === null ? [] : [warning],
+    warnings: warning === "" ? [] : [warning],
     body: response instanceof BytesResponse ? response.whole : new Uint8Array(await response.arrayBuffer()),
   };
 }

@@ -7,6 +7,7 @@ import type { RequestInfo } from "./request_info.ts";
 
 /** A request and its state in the filter chain. Filters set `user` and `body`. */
 export interface Exchange {
+  /** The method and the headers. Batched writes share this object, so use `url` and `body` for the rest. */
   readonly request: Request;
   readonly context: RequestContext;
   readonly url: URL;

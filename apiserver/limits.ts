@@ -45,6 +45,10 @@ export const limits = {
   watchFlushMsLoaded: 50,
   /** The flush intervals available to clients that specify a tolerable delay, in ascending order. */
   watchGatherMs: [10, 25, 50, 100, 250, 500],
+  /** The most open write streams. Further clients send ordinary requests. */
+  writeStreams: 1_024,
+  /** A write stream ends when its client has left this many bytes of responses unread. */
+  writeStreamUnreadBytes: 4 * 1024 * 1024,
   chunkBytes: 64 * 1024,
   /** Larger responses are gzipped if the client accepts it; upstream's defaultGzipThresholdBytes. */
   gzipBytes: 128 * 1024,

@@ -2,6 +2,7 @@ import { errorMessage } from "../base/errors.ts";
 import { isReview } from "../api/resources.ts";
 import { kindsOf } from "../api/kinds/gated.ts";
 import { batchPath } from "../api/batch.ts";
+import { writeStreamPath } from "../api/write_stream.ts";
 import { featuresOf } from "../api/versions/mod.ts";
 import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
@@ -32,14 +33,14 @@ import { refuseCrossSite } from "./chain/same_origin.ts";
 import { trace, withTracing } from "./chain/trace.ts";
 import { addInstanceHeader } from "./chain/instance.ts";
 import { addResponseHeaders } from "./chain/request_id.ts";
-import { handleBatch } from "./batch.ts";
+import { type ExchangeFactory, handleBatch } from "./batch.ts";
 import { ResourceCatalog } from "./catalog.ts";
 import { handleComponentStatuses } from "./component_statuses.ts";
 import type { ServerConfig, ServerDeps } from "./config.ts";
 import { CrdController } from "./crd/definitions.ts";
 import { OpenApiDocuments } from "./discovery/openapi.ts";
 import { InFlightRequestTracker } from "./drain.ts";
-import { type Exchange, type Handler, isReadOnly } from "./exchange.ts";
+import { type Exchange, type Filter, type Handler, isReadOnly } from "./exchange.ts";
 import { flowControlFilter } from "./flowcontrol/filter.ts";
 import { registerGauges } from "./gauges.ts";
 import { IdleEvictingCache } from "./idle_cache.ts";
@@ -57,6 +58,7 @@ import { bindings, componentStatuses } from "./unstored_resources.ts";
 import { handleSubresource, isSameKindSubresource } from "./subresources/handle.ts";
 import type { ResourceCache } from "./watchcache/resource_cache.ts";
 import { handleSchedulingExplanation } from "./why.ts";
+import { WriteStreams } from "./write_streams.ts";
 
 /** The apiserver's request handler and lifecycle, without a network listener. */
 export interface ApiServer {
@@ -87,8 +89,12 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     slis: health.slis,
     health: health.checks,
   };
-  const handler = chain(filters(parts, deps), route(parts, deps, plainDeps));
-  const batch = batchHandler(parts, deps, handler);
+  const inner = chain(filters(parts, deps), route(parts, deps, plainDeps));
+  const handler = chain([addInstanceHeader(deps.random.uuid()), addResponseHeaders, compress(features)], inner);
+  const innerExchangeOf: ExchangeFactory = (request, context, url) => exchangeOf(request, context, parts, url);
+  const batch = chain(carrierFilters(parts, deps), handleBatch(inner, innerExchangeOf));
+  const streams = new WriteStreams((exchange) => drain.run(false, false, () => inner(exchange)), innerExchangeOf);
+  const openStream = chain(carrierFilters(parts, deps), streams.open);
   const definitions = new CrdController(parts, idleCache);
   const aggregation = new ApiServiceController(parts, deps.metrics);
   const policies = new PolicyStatusController(parts);
@@ -105,6 +111,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       const exempt = info.kind === "plain" && isPublicPath(info.path);
       return drain.run(isReadOnly(request.method), exempt, () => {
         if (url.pathname === batchPath) return batch(exchange);
+        if (url.pathname === writeStreamPath) return openStream(exchange);
         if (info.kind !== "unserved" || info.problem !== "notFound" || !url.pathname.startsWith("/apis/")) {
           return handler(exchange);
         }
@@ -126,6 +133,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       await aggregation.stop();
       const delayMs = config.timers.shutdownDelayMs ?? 0;
       if (delayMs > 0) await deps.timers.sleep(delayMs);
+      streams.stop();
       const drained = drain.drain(deps.timers);
       const endWatches = () => {
         for (const cache of [...caches, ...definitions.caches()]) cache.close();
@@ -239,9 +247,6 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     ? []
     : [trace({ tracer: deps.tracer, random: deps.random, perMillion: parts.config.traceSamplingPerMillion ?? 0 })];
   return [
-    addInstanceHeader(deps.random.uuid()),
-    addResponseHeaders,
-    compress(parts.features),
     recordRequestMetrics(deps.metrics, deps.clock),
     recoverFromErrors(deps.log),
     ...strangers,
@@ -257,20 +262,15 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
   ];
 }
 
-/** Builds the batch handler. A batch needs only authentication; each inner request passes every filter. */
-function batchHandler(parts: ServerComponents, deps: ServerDeps, handler: Handler): Handler {
-  const outer = [
+/** A batch or a write stream needs only authentication, because each write that it carries passes every filter. */
+function carrierFilters(parts: ServerComponents, deps: ServerDeps): Filter[] {
+  return [
     addResponseHeaders,
     recoverFromErrors(deps.log),
     authenticate(reviewer(parts), proxyNames(parts), parts.config.authentication?.anonymous),
     refuseCrossSite,
     readBody(deps.timers),
   ];
-  return (exchange) => {
-    const { context } = exchange;
-    const inner = handleBatch(handler, (request, body) => ({ ...exchangeOf(request, context, parts), body }));
-    return chain(outer, inner)(exchange);
-  };
 }
 
 function route(own: ServerComponents, deps: ServerDeps, plain: NonResourceDeps): Handler {
@@ -316,8 +316,12 @@ function remoteOf(catalog: ResourceCatalog, { info }: Exchange): RemoteVersion |
 
 const noBody = new Uint8Array(0);
 
-function exchangeOf(request: Request, context: RequestContext, parts: ServerComponents): Exchange {
-  const url = new URL(request.url);
+function exchangeOf(
+  request: Request,
+  context: RequestContext,
+  parts: ServerComponents,
+  url = new URL(request.url),
+): Exchange {
   const info = requestInfo(request.method, url, parts.catalog);
   const auditId = givenAuditId(request) ?? parts.random.uuid();
   return { request, context, url, info, auditId, user: anonymous, body: noBody, warnings: [] };

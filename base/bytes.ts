@@ -3,7 +3,7 @@ const decoder = new TextDecoder("utf-8", { fatal: false });
 
 const allocateOwn = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(length);
 
-export const emptyBytes: Uint8Array = new Uint8Array(0);
+export const emptyBytes: Bytes = new Uint8Array(0);
 
 export function utf8(text: string): Uint8Array<ArrayBuffer> {
   return encoder.encode(text);

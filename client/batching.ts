@@ -2,6 +2,7 @@ import {
   BatchError,
   batchMediaType,
   batchPath,
+  type BatchRequest,
   type BatchResponse,
   decodeBatchResponses,
   encodeBatchRequests,
@@ -98,21 +99,27 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
       if (answer === undefined) continue;
       // Resend a throttled request directly, so that the inner transport handles Retry-After.
       if (answer.retryAfter !== "") void sendUnbatched(each);
-      else each.resolve(responseOf(answer));
+      else each.resolve(fromBatchResponse(answer));
     }
   }
 
   return (path, init) => {
-    const { method, stream, signal, body } = init;
-    const large = (body?.length ?? 0) > limits.maxBatchedBodyBytes;
-    const isUnbatchable = method === "GET" || method === "HEAD" || stream === true || signal !== undefined || large ||
-      !supported || queue.length >= limits.maxBatchQueue;
-    if (isUnbatchable) return inner(path, init);
+    if (!isSmallWrite(init) || !supported || queue.length >= limits.maxBatchQueue) return inner(path, init);
     return new Promise((resolve, reject) => {
       queue.push({ path, init, resolve, reject });
       schedule();
     });
   };
+}
+
+/** Returns whether a request can travel in a batch or a write stream, where it cannot be aborted by itself. */
+export function isSmallWrite({ method, stream, signal, body }: RequestOptions): boolean {
+  return method !== "GET" && method !== "HEAD" && stream !== true && signal === undefined &&
+    (body?.length ?? 0) <= limits.maxBatchedBodyBytes;
+}
+
+export function toBatchRequest(path: string, { method, headers, body = emptyBytes }: RequestOptions): BatchRequest {
+  return { method, path, contentType: headers["content-type"] ?? "", accept: headers["accept"] ?? "", body };
 }
 
 /** Dequeues as many requests as fit into one batch, oldest first. */
@@ -128,13 +135,7 @@ function takeBatch(waiting: QueuedRequest[]): QueuedRequest[] {
 }
 
 function requestOf(batch: readonly QueuedRequest[]): RequestOptions {
-  const requests = batch.map(({ path, init }) => ({
-    method: init.method,
-    path,
-    contentType: init.headers["content-type"] ?? "",
-    accept: init.headers["accept"] ?? "",
-    body: init.body ?? emptyBytes,
-  }));
+  const requests = batch.map(({ path, init }) => toBatchRequest(path, init));
   const userAgent = batch[0]?.init.headers["user-agent"] ?? "";
   return {
     method: "POST",
@@ -143,8 +144,9 @@ function requestOf(batch: readonly QueuedRequest[]): RequestOptions {
   };
 }
 
-function responseOf({ status, contentType, warnings, body }: BatchResponse): Response {
+export function fromBatchResponse({ status, contentType, retryAfter, warnings, body }: BatchResponse): Response {
   const headers: [string, string][] = [["content-type", contentType]];
+  if (retryAfter !== "") headers.push(["retry-after", retryAfter]);
   for (const warning of warnings) headers.push(["warning", warning]);
   return bufferedResponse(body, { status, headers });
 }

@@ -314,7 +314,7 @@ class Recorder implements EventRecorder {
       reportingInstance: this.#source.host ?? "",
     };
     try {
-      await client.create<EventObject>(events, event);
+      await client.create<EventObject>(events, event, { ignoresResult: true });
     } catch (error) {
       // AlreadyExists means that an earlier attempt succeeded but its response was lost.
       if (!isAlreadyExists(error)) throw error;

@@ -71,3 +71,8 @@ export const maxCachedAccessReviews = 256;
 export const accessReviewTtlMs = 10_000;
 /** The maximum concurrent low-priority requests, with (`beside`) and without (`alone`) urgent ones in flight. */
 export const maxLowPriorityRequests = { beside: 16, alone: 64 };
+
+/** A write uses the write stream if it follows another within this time. An idle component then sets no extra timer. */
+export const streamedWriteGapMs = 200;
+/** How long a client sends ordinary requests to an apiserver that has refused a write stream. */
+export const writeStreamRetryMs = 60_000;

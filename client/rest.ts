@@ -34,6 +34,8 @@ interface Call {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly signal?: AbortSignal;
+  /** Skips decoding the body of a successful response. */
+  readonly ignoresResult?: boolean;
 }
 
 /**
@@ -76,10 +78,11 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       method,
       headers,
       ...(body === undefined ? {} : { body }),
+      ...(init.ignoresResult === true ? { ignoresResult: true } : {}),
       ...(init.signal === undefined ? {} : { signal: init.signal }),
     });
     if (!response.ok) throw await failure(response, decode);
-    return await decode(response);
+    return init.ignoresResult === true ? void await readWholeBody(response) : await decode(response);
   }
 
   async function* watch<T extends KubeObject>(
@@ -128,8 +131,10 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       >;
       return { items: (list.items ?? []).map((item) => withTypeMeta(info, item)), metadata: list.metadata ?? {} };
     },
-    async create<T extends KubeObject>(info: ResourceInfo, object: T): Promise<T> {
-      return await call("POST", pathOf(info, object.metadata?.namespace), { body: withTypeMeta(info, object) }) as T;
+    async create<T extends KubeObject>(info: ResourceInfo, object: T, { ignoresResult = false } = {}): Promise<T> {
+      const path = pathOf(info, object.metadata?.namespace);
+      const created = await call("POST", path, { body: withTypeMeta(info, object), ignoresResult });
+      return ignoresResult ? object : created as T;
     },
     async update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
       const path = pathOf(info, object.metadata?.namespace, object.metadata?.name, subresource);
@@ -145,11 +150,11 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       return await call("PATCH", path, { body: patch, contentType: patchTypes[type] }) as T;
     },
     async delete(info, name, namespace, deleteOptions = {}) {
-      await call("DELETE", pathOf(info, namespace, name), { body: deleteBody(deleteOptions) });
+      await call("DELETE", pathOf(info, namespace, name), { body: deleteBody(deleteOptions), ignoresResult: true });
     },
     async deleteCollection(info, collectionOptions) {
       const path = pathOf(info, collectionOptions.namespace) + queryOf(collectionOptions, false);
-      await call("DELETE", path, { body: deleteBody(collectionOptions) });
+      await call("DELETE", path, { body: deleteBody(collectionOptions), ignoresResult: true });
     },
     async bind(namespace, name, uid, nodeName) {
       await call("POST", pathOf(pods, namespace, name, "binding"), {
@@ -159,6 +164,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
           metadata: { name, namespace, uid },
           target: { apiVersion: "v1", kind: "Node", name: nodeName },
         },
+        ignoresResult: true,
       });
     },
     async createSubresource<R>(

@@ -20,6 +20,7 @@ import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { type RequestMetrics, requestMetricsForHost } from "./request_metrics.ts";
 import type { Transport } from "./types.ts";
+import { isStreamable, WriteStream } from "./write_stream.ts";
 
 export interface TransportOptions {
   /** The base URLs (`https://host:port`) of interchangeable apiservers. */
@@ -36,6 +37,8 @@ export interface TransportOptions {
   readonly requestTimeoutMs?: number;
   /** Aligns liveness probes to the wall clock, so that clients on one machine wake together. */
   readonly alignsProbes?: boolean;
+  /** Sends frequent small writes over a standing stream. It needs `http2: "only"`, and is ignored with a token. */
+  readonly streamsWrites?: boolean;
 }
 
 export interface TransportDeps {
@@ -69,6 +72,9 @@ interface Endpoint {
   readonly underWay: Set<AbortController>;
   /** The subset of `underWay` that are watches. */
   readonly streams: Set<AbortController>;
+  /** The open write streams. Only the last takes new writes. */
+  writeStreams: readonly WriteStream[];
+  lastWriteAt: number;
   openWatches: number;
   deadUntil: number;
   lastHeard: number;
@@ -117,6 +123,8 @@ class EndpointPool {
       watches: [],
       underWay: new Set(),
       streams: new Set(),
+      writeStreams: [],
+      lastWriteAt: -Infinity,
       openWatches: 0,
       deadUntil: -Infinity,
       lastHeard: -Infinity,
@@ -155,7 +163,9 @@ class EndpointPool {
       if (this.#closed) throw new TransportError("notSent", "The transport is closed");
       const endpoint = must(this.#endpoints[index], "endpoint index in range");
       try {
-        const response = await this.#requestEndpoint(endpoint, path, init);
+        const stream = this.#writeStreamFor(endpoint, path, init);
+        const response = (stream && await this.#streamWrite(endpoint, stream, path, init)) ??
+          await this.#requestEndpoint(endpoint, path, init);
         endpoint.deadUntil = -Infinity;
         endpoint.lastHeard = this.#deps.clock.monotonic();
         this.#current = index;
@@ -194,6 +204,49 @@ class EndpointPool {
     if (this.#endpoints.length > 0) this.#current = (this.#current + 1) % this.#endpoints.length;
   }
 
+  /** Returns the stream for a small write that closely follows another, and opens it if necessary. */
+  #writeStreamFor(endpoint: Endpoint, path: string, init: RequestOptions): WriteStream | null {
+    const { streamsWrites, token, currentToken, requestTimeoutMs = limits.requestTimeoutMs } = this.#options;
+    if (streamsWrites !== true || (token ?? currentToken) !== undefined || !isStreamable(path, init)) return null;
+    const previousAt = endpoint.lastWriteAt;
+    endpoint.lastWriteAt = this.#deps.clock.monotonic();
+    if (endpoint.lastWriteAt - previousAt > limits.streamedWriteGapMs) return null;
+    const current = endpoint.writeStreams.at(-1);
+    if (current?.needsReplacement === false) return current;
+    current?.end();
+    const stream: WriteStream = new WriteStream(endpoint.unary ??= this.#client(), {
+      url: endpoint.url,
+      userAgent: init.headers["user-agent"] ?? "",
+      timeoutMs: requestTimeoutMs,
+      onSlow: () => this.#probeSlow(endpoint),
+      onClosed: () => endpoint.writeStreams = endpoint.writeStreams.filter((each) => each !== stream),
+    }, this.#deps);
+    endpoint.writeStreams = [...endpoint.writeStreams, stream];
+    return null;
+  }
+
+  /** Resolves to null if the write was not processed. */
+  async #streamWrite({ metrics }: Endpoint, stream: WriteStream, path: string, init: RequestOptions) {
+    const { clock } = this.#deps;
+    const startedAt = clock.monotonic();
+    const count = (status: number | null) =>
+      metrics.answered(init.method, status, (clock.monotonic() - startedAt) / 1000);
+    try {
+      const response = await stream.send(path, init);
+      if (response !== null) count(response.status);
+      else if (this.#closed) throw new NetworkError("The transport was closed", { notSent: true });
+      return response;
+    } catch (error) {
+      count(null);
+      throw error;
+    }
+  }
+
+  /** If failover is possible, probes the endpoint to distinguish a slow request from a dead apiserver. */
+  #probeSlow(endpoint: Endpoint): void {
+    if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
+  }
+
   async #requestEndpoint(endpoint: Endpoint, path: string, init: RequestOptions): Promise<Response> {
     const stream = init.stream === true;
     const watch = stream ? this.#watchClient(endpoint) : null;
@@ -201,10 +254,9 @@ class EndpointPool {
     const controller = new AbortController();
     const timeoutMs = stream ? limits.watchOpenTimeoutMs : this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
     const onTimeout = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
-    // If failover is possible, probe the endpoint to distinguish a slow request from a dead apiserver.
     const probeMs = this.#endpoints.length > 1 ? Math.min(limits.watchProbePeriodMs, timeoutMs) : timeoutMs;
     let timer = this.#deps.timers.schedule(probeMs, () => {
-      if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
+      this.#probeSlow(endpoint);
       if (probeMs === timeoutMs) onTimeout();
       else timer = this.#deps.timers.schedule(timeoutMs - probeMs, onTimeout);
     });
@@ -390,12 +442,13 @@ class EndpointPool {
   }
 
   /**
-   * Aborts the endpoint's watches so that they reconnect. After a power loss and reboot, old connections hang while new
-   * ones work, so this runs when a request fails or the server instance changes.
+   * Ends the endpoint's watches and write stream so that they reconnect. After a power loss and reboot, old connections
+   * hang while new ones work, so this runs when a request fails or the server instance changes.
    * @param except the request that detected the restart
    */
   #endWatches(endpoint: Endpoint, reason: NetworkError, except?: AbortController): void {
     for (const controller of [...endpoint.streams]) if (controller !== except) controller.abort(reason);
+    endpoint.writeStreams.at(-1)?.end();
   }
 
   #noteInstance(endpoint: Endpoint, { headers }: Response, own: AbortController): void {
@@ -408,6 +461,7 @@ class EndpointPool {
 
   #drop(endpoint: Endpoint, reason: Error): void {
     for (const controller of [...endpoint.underWay]) controller.abort(reason);
+    for (const stream of endpoint.writeStreams) stream.close(reason);
     endpoint.unary?.close();
     endpoint.unary = null;
     for (const watch of endpoint.watches.splice(0)) watch.client.close();

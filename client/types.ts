@@ -14,6 +14,8 @@ export type Transport = (
     signal?: AbortSignal;
     /** Marks a long-lived response (a watch), whose body has no timeout and uses a separate connection. */
     stream?: boolean;
+    /** Allows the transport to leave out the body and headers of a successful response. */
+    ignoresResult?: boolean;
   },
 ) => Promise<Response>;
 
@@ -66,7 +68,12 @@ export interface ApiFailure extends Error {
 export interface RestClient {
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;
   list<T extends KubeObject>(info: ResourceInfo, options?: ListOptions): Promise<ObjectList<T>>;
-  create<T extends KubeObject>(info: ResourceInfo, object: T): Promise<T>;
+  /** With `ignoresResult`, this saves decoding the created object and resolves to `object` itself. */
+  create<T extends KubeObject>(
+    info: ResourceInfo,
+    object: T,
+    options?: { readonly ignoresResult?: boolean },
+  ): Promise<T>;
   /** Updates an object, or a subresource such as `status`, with its resourceVersion as the precondition. */
   update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T>;
   patch<T extends KubeObject>(

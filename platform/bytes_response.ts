@@ -1,4 +1,4 @@
-import { concatBytes } from "../base/bytes.ts";
+import { concatBytes, emptyBytes } from "../base/bytes.ts";
 
 /** A response with a fully buffered body. A server can send `whole` directly and avoid the cost of a stream. */
 export class BytesResponse extends Response {
@@ -19,7 +19,8 @@ export function bufferedResponse(
 }
 
 export async function readWholeBody(response: Response): Promise<Uint8Array<ArrayBuffer>> {
-  return response instanceof BytesResponse ? response.whole : new Uint8Array(await response.arrayBuffer());
+  if (response instanceof BytesResponse) return response.whole;
+  return response.body === null ? emptyBytes : new Uint8Array(await response.arrayBuffer());
 }
 
 /** Keeps a body in parts, so that a large list is never concatenated. As a Response, it streams about `chunkBytes`. */

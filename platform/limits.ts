@@ -91,3 +91,6 @@ export const logRepeatLimits = {
 
 /** How many requests of one in-process client start in one event loop turn. Their writes share one fsync. */
 export const inProcessRequestsPerTurn = 32;
+
+/** The largest frame that an HTTP server reads from a client of `openFrames`. */
+export const maxRequestFrameBytes = 128 * 1024;

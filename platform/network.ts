@@ -148,6 +148,16 @@ export interface HttpClient {
    * with {@linkcode NetworkError} if there is none. The simulator does not implement it.
    */
   upgrade?(url: string, options: UpgradeOptions): Promise<UpgradeResponse>;
+  /**
+   * Sends a GET that the server accepts with a `FramesResponse`, and passes the resulting connection to `accept`. It is
+   * one stream of the HTTP/2 connection, so only clients with `http2: "only"` support it. Rejects with
+   * {@linkcode NetworkError} after any other response.
+   */
+  openFrames?(
+    url: string,
+    headers: Record<string, string>,
+    accept: (connection: FrameConnection) => void,
+  ): Promise<void>;
   close(): void;
 }
 

@@ -1,7 +1,7 @@
 /** Test helpers for manually advanced time and seeded randomness. */
 import { Heap } from "../base/heap.ts";
 import { prng } from "../base/prng.ts";
-import type { Clock, Random, Timer, Timers } from "./mod.ts";
+import type { Clock, FrameConnection, Random, Timer, Timers } from "./mod.ts";
 import { createSleep } from "./sleep.ts";
 
 interface Task {
@@ -98,6 +98,29 @@ export function testRandom(seed: number): Random {
       const hex = bytes(16).toHex();
       return [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20)]
         .join("-");
+    },
+  };
+}
+
+/** Returns a connection that records what is sent. The test plays the other end by calling its callbacks. */
+export function recordingConnection(): FrameConnection & {
+  sent: Uint8Array[];
+  isClosed: boolean;
+  bufferedBytes: number;
+} {
+  return {
+    peer: null,
+    remote: "",
+    sent: [],
+    isClosed: false,
+    bufferedBytes: 0,
+    onFrame() {},
+    onClose() {},
+    send(frame) {
+      if (!this.isClosed) this.sent.push(frame);
+    },
+    close() {
+      this.isClosed = true;
     },
   };
 }

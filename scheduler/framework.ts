@@ -46,7 +46,7 @@ export class Framework {
     this.metrics = schedulerMetrics(deps.metrics, name);
     this.recorder = createEventRecorder({ component: name }, {
       ...deps,
-      client: deps.eventClient ?? client,
+      client,
       limitsByMessage: true,
       gatherMs: limits.eventBatchMs,
       queuedEventsMax: limits.maxQueuedEvents,

@@ -1,4 +1,4 @@
-/** Scheduling pauses at this many concurrent binds, which is two of the client's batches. */
+/** Scheduling pauses at this many concurrent binds. With their Events they fit into one write stream. */
 export const maxConcurrentBinds = 256;
 /** How long the scheduling loop runs before yielding to the event loop. */
 export const sliceMs = 8;

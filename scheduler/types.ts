@@ -41,8 +41,6 @@ export interface SchedulerDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly client: RestClient;
   /** A separate client for the Lease, so that renewals never queue behind binds. Defaults to `client`. */
   readonly electionClient?: RestClient;
-  /** A separate client for Events, so that binds never queue behind them. Defaults to `client`. */
-  readonly eventClient?: RestClient;
   /** `modules` is required if a profile has user plugins, and `http` if it has extenders. */
   readonly modules?: UserModules | undefined;
   readonly http?: Pick<Http, "client">;

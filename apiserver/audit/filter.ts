@@ -20,16 +20,8 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
     const decision = evaluatePolicy(policy, exchange.user, attributesOf(exchange.info));
     if (decision === null) return await next(exchange);
-    const { user, body } = exchange;
-    const auditRecord: AuditRecord = {
-      verdict: decision,
-      receivedAt: clock.now(),
-      exchange,
-      user,
-      annotations: {},
-      // The body is already read at this point only for a request inside a batch.
-      ...(body.length === 0 ? {} : { body }),
-    };
+    const { user } = exchange;
+    const auditRecord: AuditRecord = { verdict: decision, receivedAt: clock.now(), exchange, user, annotations: {} };
     exchange.audit = auditRecord;
     const write = (stage: Stage, outcome: AuditedResponse | null) => {
       if (!decision.omitStages.has(stage)) log.write(buildAuditEvent(auditRecord, stage, clock.now(), outcome));

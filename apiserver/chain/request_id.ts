@@ -12,11 +12,13 @@ export async function addResponseHeaders(exchange: Exchange, next: Handler): Pro
     response.headers.set("x-kubernetes-pf-prioritylevel-uid", exchange.flow.levelUid);
   }
   if (!response.headers.has("cache-control")) response.headers.set("cache-control", "no-cache, private");
-  // Deduplicate, because an update that retries after a conflict repeats its warnings.
-  for (const warning of truncated([...new Set(exchange.warnings)])) {
-    response.headers.append("warning", `299 - ${quoted(warning)}`);
-  }
+  for (const warning of warningHeaders(exchange)) response.headers.append("warning", warning);
   return response;
+}
+
+export function warningHeaders({ warnings }: Exchange): string[] {
+  // Deduplicate, because an update that retries after a conflict repeats its warnings.
+  return warnings.length === 0 ? [] : truncated([...new Set(warnings)]).map((warning) => `299 - ${quoted(warning)}`);
 }
 
 /** Formats an RFC 7230 quoted-string, replacing characters other than printable ASCII with "?". */

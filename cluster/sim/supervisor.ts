@@ -72,11 +72,11 @@ export class SimSupervisor {
     return this.#site.authority.issue(commonName, organizations);
   }
 
-  /** Returns a client for the given endpoints, by default all apiservers. */
+  /** Returns a client for the given endpoints, by default all apiservers. Like a user's, it sends ordinary requests. */
   client(identity: string, endpoints?: readonly string[], platform = this.#site.platform): RestClient {
     const tls = this.identity(identity);
     const transport = endpoints === undefined
-      ? apiTransport({ currentSpec: () => this.spec, platform }, { tls })
+      ? apiTransport({ currentSpec: () => this.spec, platform }, { tls, streamsWrites: false })
       : createTransport({ endpoints, tls }, platform);
     return createRestClient(transport, { encoding: "json", userAgent: "sauropod-sim" });
   }

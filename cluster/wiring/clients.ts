@@ -15,7 +15,13 @@ export function apiTransport(
   let spec = currentSpec();
   const connect = () =>
     createTransport(
-      { ...options, http2: "only", alignsProbes: alignsPeriodicRequests(spec), endpoints: apiServerUrls(spec) },
+      {
+        streamsWrites: true,
+        ...options,
+        http2: "only",
+        alignsProbes: alignsPeriodicRequests(spec),
+        endpoints: apiServerUrls(spec),
+      },
       platform,
     );
   let transport = connect();

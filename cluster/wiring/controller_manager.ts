@@ -23,8 +23,8 @@ export function startControllerManagerInstance(
   const electionClient = clientOver(electionTransport(context, tls));
   const transport = apiTransport(context, { tls });
   // Concurrent writes are sent as one batch. Batches do not wait for each other, or a slow webhook would block them
-  // all.
-  const client = clientOver(createBatchingTransport(transport, Infinity));
+  // all. In one process a batch saves no message, and would hold up the other components for all its writes.
+  const client = clientOver(spec.allInOne === true ? transport : createBatchingTransport(transport, Infinity));
   const eventClient = clientOver(createBatchingTransport(transport));
   const manager = startControllerManager({
     identity: instance.name,

@@ -1,5 +1,4 @@
 import { alignsPeriodicRequests } from "../model/mod.ts";
-import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
 import { schedulerSettingsOf } from "./scheduling.ts";
@@ -14,8 +13,7 @@ export function startSchedulerInstance(
 ): { readonly scheduler: Scheduler; readonly client: RestClient } {
   const { spec, instance, timers, platform } = context;
   const tls = context.identity("scheduler");
-  const clientOver = (transport: Transport) => componentClient("scheduler", transport);
-  const transport = apiTransport(context, { tls });
+  const client = componentClient("scheduler", apiTransport(context, { tls }));
   const scheduler = startScheduler({
     identity: instance.name,
     schedulerName: "default-scheduler",
@@ -23,12 +21,10 @@ export function startSchedulerInstance(
     timers: { ...timers.leaderElection, alignsRenewals: alignsPeriodicRequests(spec) },
     ...hostConfig,
   }, {
-    // Bindings and Events are batched separately, so that Events do not delay bindings.
-    client: clientOver(createBatchingTransport(transport)),
-    eventClient: clientOver(createBatchingTransport(transport)),
-    electionClient: clientOver(electionTransport(context, tls)),
+    client,
+    electionClient: componentClient("scheduler", electionTransport(context, tls)),
     ...hostDeps,
     ...platform,
   });
-  return { scheduler, client: clientOver(transport) };
+  return { scheduler, client };
 }

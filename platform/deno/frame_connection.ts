@@ -1,7 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import { closeFlushMs, maxCoalescedFrameBytes, maxFrameBytes, slowestBytesPerMs, stalledWriteMs } from "../limits.ts";
 import { type Address, type FrameConnection, NetworkError, type PeerIdentity } from "../mod.ts";
-import { FramePacker, FrameReader } from "./framing.ts";
+import { FramePacker, FrameReader } from "../framing.ts";
 import { nodeProcess } from "./node_process.ts";
 import type { Wire } from "./wire.ts";
 

@@ -11,34 +11,40 @@ import { nodeWire } from "./wire.ts";
  * Implements `fetch` for `https:` URLs on our own HTTP/2, without proxies, redirects or decompression. Deno's `fetch`
  * cannot disable Nagle's algorithm, so each request waits until the previous one is acknowledged (docs/adr/0052).
  */
-export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "fetch" | "close"> {
+export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "fetch" | "openFrames" | "close"> {
   const fetchers = new Map<string, Http2Fetcher>();
+  const fetcherOf = (target: URL) =>
+    fetchers.getOrInsertComputed(target.host, () => new Http2Fetcher((closing) => dial(target, tls, closing)));
   return {
     async fetch(url, { method = "GET", headers = {}, body: given = null, signal = null } = {}) {
       const target = new URL(url);
-      const fetcher = fetchers.getOrInsertComputed(
-        target.host,
-        () => new Http2Fetcher((closing) => dial(target, tls, closing)),
-      );
+      const fetcher = fetcherOf(target);
       const body = given === null || given instanceof Uint8Array ? given : await new Response(given).bytes();
-      const fields: Field[] = [
-        [":method", method],
-        [":scheme", "https"],
-        [":authority", target.host],
-        [":path", target.pathname + target.search],
-      ];
-      for (
-        const [name = "", value = ""] of Symbol.iterator in headers ? new Headers(headers) : Object.entries(headers)
-      ) {
-        fields.push([name.toLowerCase(), value]);
-      }
+      const fields = requestFields(method, target, headers);
       if (body !== null) fields.push(["content-length", String(body.length)]);
       return await fetcher.fetch({ fields, body, signal });
+    },
+    async openFrames(url, headers, accept) {
+      const target = new URL(url);
+      await fetcherOf(target).openFrames(requestFields("GET", target, headers), accept);
     },
     close() {
       for (const fetcher of fetchers.values()) fetcher.close();
     },
   };
+}
+
+function requestFields(method: string, target: URL, headers: HeadersInit): Field[] {
+  const fields: Field[] = [
+    [":method", method],
+    [":scheme", "https"],
+    [":authority", target.host],
+    [":path", target.pathname + target.search],
+  ];
+  for (const [name = "", value = ""] of Symbol.iterator in headers ? new Headers(headers) : Object.entries(headers)) {
+    fields.push([name.toLowerCase(), value]);
+  }
+  return fields;
 }
 
 async function dial(

@@ -1,13 +1,15 @@
 import { shortLivedPool } from "../../base/byte_pool.ts";
 import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
+import { FramesResponse } from "../frames_response.ts";
 import { headerLines } from "../header_lines.ts";
-import { errorCode, type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
+import { errorCode, type Field, Http2Connection, type Http2Stream, StreamFrameConnection } from "../http2/mod.ts";
 import {
   closeFlushMs,
   http2BufferedRequestBytes,
   http2ResetBurst,
   http2SendBufferBytes,
   http2StreamsPerConnection,
+  maxRequestFrameBytes,
 } from "../limits.ts";
 import { NetworkError } from "../mod.ts";
 import { nodeProcess } from "./node_process.ts";
@@ -144,6 +146,10 @@ class Reply {
     this.onBroken = () => {};
     if (stream.closed) return void response.body?.cancel().catch(() => {});
     const head = responseFields(response);
+    if (response instanceof FramesResponse && !stream.remoteEnded) {
+      stream.sendHeaders(head);
+      return response.accept(new StreamFrameConnection(stream, maxRequestFrameBytes));
+    }
     const whole = response instanceof BytesResponse ? response.whole : null;
     const length = whole?.length ?? (response instanceof PartsResponse ? response.length : undefined);
     if (length !== undefined) head.push(["content-length", String(length)]);

@@ -8,7 +8,7 @@ import {
   webSocketOpenMs,
 } from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
-import { awaitRoundTrip } from "../faults/network.ts";
+import { awaitRoundTrip, FaultyConnection } from "../faults/network.ts";
 import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketChannel } from "../mod.ts";
 import { webSocketChannel } from "./web_socket.ts";
 
@@ -201,13 +201,14 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
   // A WebSocket handshake is HTTP/1.1, and ALPN must not choose otherwise.
   const plain = new Pool(() => createClient(options, false));
   /** Loaded lazily, because most processes do not need `node:tls`. */
-  let customClient: Promise<Pick<HttpClient, "fetch" | "close">> | undefined;
+  let customClient: Promise<Pick<HttpClient, "fetch" | "openFrames" | "close">> | undefined;
   let closed = false;
+  const loadCustomClient = (): NonNullable<typeof customClient> =>
+    customClient ??= options.overrides === undefined
+      ? import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {}))
+      : import("../node/http_client.ts").then((it) => it.createHttpClient(options));
   async function fetchCustom(url: string, init: RequestInit | undefined, link: Link | null): Promise<Response> {
-    const client =
-      await (customClient ??= options.overrides === undefined
-        ? import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {}))
-        : import("../node/http_client.ts").then((it) => it.createHttpClient(options)));
+    const client = await loadCustomClient();
     assertOpen();
     const response = await client.fetch(url, init);
     if (link === null) return response;
@@ -254,6 +255,18 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       const slot = plain.take();
       slot.active--; // Each WebSocket has its own connection, so it uses no HTTP/2 stream.
       return await openSocket(url, socketOptions, slot.client);
+    },
+    async openFrames(url, headers, accept) {
+      const link = linkTo(url);
+      if (link !== null) await awaitRoundTrip(link);
+      const client = http2 === "only" ? await loadCustomClient() : undefined;
+      assertOpen();
+      if (client?.openFrames === undefined) throw new NetworkError("This HTTP client cannot carry frames");
+      await client.openFrames(
+        url,
+        headers,
+        (it) => accept(link && faults ? new FaultyConnection(it, link, faults) : it),
+      );
     },
     async upgrade(url, upgradeOptions) {
       assertOpen();

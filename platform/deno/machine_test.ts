@@ -5,7 +5,7 @@ import { createLog } from "../log.ts";
 import { NetworkError, ProcessError } from "../mod.ts";
 import { createDisk } from "./disk.ts";
 import { createFrames } from "./frames.ts";
-import { FramePacker, FrameReader } from "./framing.ts";
+import { FramePacker, FrameReader } from "../framing.ts";
 import { createProcesses } from "./processes.ts";
 import { createStreams } from "./streams.ts";
 import { until } from "./test_wait.ts";

@@ -54,7 +54,7 @@ export async function awaitRoundTrip(link: Link, signal?: AbortSignal | null): P
  * A dialed connection whose frames are subject to the link's faults. A cut also delays the close, so neither side sees
  * the other disconnect. The exception is a process that dies, since the kernel then closes its sockets.
  */
-class FaultyConnection implements FrameConnection {
+export class FaultyConnection implements FrameConnection {
   readonly peer: FrameConnection["peer"];
   readonly remote: string;
   onFrame: (frame: Uint8Array) => void = () => {};

@@ -1,8 +1,15 @@
 import { shortLivedPool } from "../../base/byte_pool.ts";
 import { bufferedResponse } from "../bytes_response.ts";
-import { http2BufferedResponseBytes, maxConnectionsPerClient, maxStreamsPerConnection } from "../limits.ts";
-import { NetworkError } from "../mod.ts";
+import { framesMediaType } from "../frames_response.ts";
+import {
+  http2BufferedResponseBytes,
+  maxConnectionsPerClient,
+  maxFrameBytes,
+  maxStreamsPerConnection,
+} from "../limits.ts";
+import { type FrameConnection, NetworkError } from "../mod.ts";
 import type { Http2Connection } from "./connection.ts";
+import { StreamFrameConnection } from "./frame_connection.ts";
 import { errorCode } from "./frames.ts";
 import type { Field } from "./hpack_table.ts";
 import type { Http2Stream } from "./stream.ts";
@@ -26,16 +33,40 @@ export class Http2Fetcher {
   }
 
   /** Rejects with NetworkError, or with the signal's reason. */
-  async fetch(call: Http2Request): Promise<Response> {
+  fetch(call: Http2Request): Promise<Response> {
+    return this.#onConnection(call.signal, (connection) => exchange(connection, call));
+  }
+
+  /** Implements `HttpClient.openFrames`. */
+  openFrames(fields: readonly Field[], accept: (connection: FrameConnection) => void): Promise<void> {
+    return this.#onConnection<void>(null, (connection) =>
+      new Promise((resolve, reject) => {
+        const stream = connection.open(fields, false);
+        stream.onReset = (_code, reason) => reject(new NetworkError(`Cannot open a frame connection: ${reason}`));
+        stream.onHeaders = (head, ended) => {
+          if (ended || !head.some(([name, value]) => name === "content-type" && value === framesMediaType)) {
+            reject(new NetworkError(`Cannot open a frame connection: status ${head[0]?.[1]}`));
+            return stream.reset();
+          }
+          resolve(accept(new StreamFrameConnection(stream, maxFrameBytes)));
+        };
+      }));
+  }
+
+  /** Calls `send` with a connection that has room for a stream, and again if the server refuses the stream. */
+  async #onConnection<T>(
+    signal: AbortSignal | null,
+    send: (connection: Http2Connection) => Promise<T | "refused">,
+  ): Promise<T> {
     for (let tries = 0; tries <= maxConnectionsPerClient; tries++) {
-      call.signal?.throwIfAborted();
+      signal?.throwIfAborted();
       if (this.#closing.signal.aborted) throw new NetworkError("The HTTP client is closed", { notSent: true });
       const connection = this.#connections.find((each) => each.canOpen && each.streams < maxStreamsPerConnection);
       if (connection === undefined) {
-        await unlessAborted(this.#dialling ??= this.#connect().finally(() => this.#dialling = null), call.signal);
+        await unlessAborted(this.#dialling ??= this.#connect().finally(() => this.#dialling = null), signal);
         continue;
       }
-      const result = await exchange(connection, call);
+      const result = await send(connection);
       if (result !== "refused") return result;
     }
     throw new NetworkError("The server takes no request", { notSent: true });

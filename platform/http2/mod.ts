@@ -3,3 +3,4 @@ export { errorCode } from "./frames.ts";
 export type { Field } from "./hpack_table.ts";
 export { http2Limits } from "./limits.ts";
 export { Http2Stream } from "./stream.ts";
+export { StreamFrameConnection } from "./frame_connection.ts";

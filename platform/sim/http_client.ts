@@ -5,7 +5,7 @@ import { Exchange } from "./http_body.ts";
 import type { HttpMessage } from "./http_messages.ts";
 import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
-import { SimWebSocket } from "./web_socket.ts";
+import { framesOverWebSocket, SimWebSocket } from "./web_socket.ts";
 
 function targetOf(url: string): { address: Address; secure: boolean } {
   const parsed = new URL(url);
@@ -113,6 +113,9 @@ export function createSimHttpClient(
       request.headers.set("upgrade", "websocket");
       if (protocols.length > 0) request.headers.set("sec-websocket-protocol", protocols.join(", "));
       return await openWebSocket(open(url), request);
+    },
+    async openFrames(url, headers, accept) {
+      accept(framesOverWebSocket(await openWebSocket(open(url), new Request(url, { headers }))));
     },
     close() {
       closed = true;

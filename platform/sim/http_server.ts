@@ -1,11 +1,12 @@
 import { urlHost } from "../../base/ip.ts";
 import { parseAddress } from "../address.ts";
+import { FramesResponse } from "../frames_response.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
 import { Exchange } from "./http_body.ts";
 import type { HttpMessage } from "./http_messages.ts";
 import type { ProcessLifetime } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
-import { SimWebSocket } from "./web_socket.ts";
+import { framesOverWebSocket, SimWebSocket } from "./web_socket.ts";
 
 type RequestHead = Extract<HttpMessage, { kind: "request" }>;
 
@@ -55,12 +56,17 @@ class ServedRequest {
         return this.#upgrade;
       },
     };
-    void this.#answer(requestOf(message, body), context);
+    void this.#answer(requestOf(message, body), context, message.upgrade);
   }
 
-  async #answer(request: Request, context: RequestContext): Promise<void> {
+  async #answer(request: Request, context: RequestContext, mayUpgrade: boolean): Promise<void> {
     try {
-      await this.#respond(await this.#options.handler(request, context));
+      const response = await this.#options.handler(request, context);
+      if (response instanceof FramesResponse && mayUpgrade && !this.#exchange.endpoint.closed) {
+        this.#upgrade = { response, channel: new SimWebSocket(this.#exchange.endpoint, "") };
+        response.accept(framesOverWebSocket(this.#upgrade.channel));
+      }
+      await this.#respond(response);
     } catch (error) {
       this.#log.error("http handler failed", { error, method: request.method, url: request.url });
       this.#exchange.endpoint.reset();

@@ -1,4 +1,4 @@
-import type { WebSocketChannel } from "../mod.ts";
+import { type FrameConnection, NetworkError, type WebSocketChannel } from "../mod.ts";
 import { type HttpMessage, messageBytes } from "./http_messages.ts";
 import type { Endpoint } from "./network.ts";
 
@@ -62,4 +62,23 @@ export class SimWebSocket implements WebSocketChannel {
     this.#state = "closed";
     this.onClose(code, reason);
   }
+}
+
+/** The simulator has no HTTP/2 streams, so a WebSocket carries the connection of `HttpClient.openFrames`. */
+export function framesOverWebSocket(channel: WebSocketChannel): FrameConnection {
+  const connection: FrameConnection = {
+    peer: null,
+    remote: "",
+    onFrame() {},
+    onClose() {},
+    send: (frame) => channel.send(frame),
+    get bufferedBytes() {
+      return channel.bufferedBytes;
+    },
+    close: () => channel.close(),
+  };
+  channel.onMessage = (data) => typeof data === "string" ? channel.close() : connection.onFrame(data);
+  channel.onClose = (code) =>
+    connection.onClose(code === abnormalClosure ? new NetworkError("Connection lost") : undefined);
+  return connection;
 }

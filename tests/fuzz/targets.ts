@@ -20,6 +20,7 @@ import { asRecord } from "../../api/json_value.ts";
 import { readExposition } from "../../addons/metrics/core/exposition.ts";
 import { simulatedAmountAt } from "../../addons/metrics/core/simulated.ts";
 import { decodeManagers } from "../../api/apply/managers.ts";
+import { decodeReply, decodeWrite } from "../../api/write_stream.ts";
 import { BatchError, decodeBatchRequests, decodeBatchResponses, encodeBatchRequests } from "../../api/batch.ts";
 import { JsonSyntaxError, parseJson, stringifyWithBigints } from "../../api/codec/json.ts";
 import { decode, mediaTypes } from "../../api/codec/mod.ts";
@@ -80,7 +81,7 @@ import { parseLogLine } from "../../kubelet/core/cri_log.ts";
 import { decodeGrpcMessage, parseGrpcTimeout } from "../../platform/grpc/status.ts";
 import { DiskError, NetworkError } from "../../platform/mod.ts";
 import { createSimTree } from "../../platform/sim/file_tree.ts";
-import { FrameReader } from "../../platform/deno/framing.ts";
+import { FrameReader } from "../../platform/framing.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import { RequestSplitter } from "../../platform/deno/request_splitter.ts";
 import { decodeHuffman } from "../../platform/http2/huffman.ts";
@@ -563,6 +564,15 @@ const bytes: readonly Target[] = [
       encodeBatchRequests([{ method: "GET", path: "/api", contentType: "", accept: "", body: new Uint8Array(3) }]),
     ]),
     (input) => void decodeBatchRequests(input),
+    [BatchError],
+  ),
+  target("streamed write", bytesLike([utf8('["POST","/api","","",true]\n{}')]), (input) => void decodeWrite(input), [
+    BatchError,
+  ]),
+  target(
+    "reply to a streamed write",
+    bytesLike([utf8('[1,200,"","",["a"]]\n{}')]),
+    (input) => void decodeReply(input),
     [BatchError],
   ),
   target("state of a container", bytesLike([new Uint8Array(40).fill(1)]), (input) => void readState(input)),

@@ -1,5 +1,6 @@
-/** Runs one scenario over sockets and in memory, as separate processes and an all-in-one process do, and compares. */
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+/** Sends one scenario through each path that a component's requests can take, and compares the results. */
+import { deepStrictEqual, equal, match, ok } from "node:assert/strict";
+import { batchPath } from "../../api/batch.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { getPath, type Json, text } from "../../api/json_value.ts";
 import * as resources from "../../api/resources.ts";
@@ -24,17 +25,20 @@ const identities = {
 };
 const namespace = "default";
 
-async function startControlPlane(stack: AsyncDisposableStack, isInProcess: boolean) {
+type RequestPath = "ordinary" | "batches" | "write stream" | "in process";
+
+async function startControlPlane(stack: AsyncDisposableStack, path: RequestPath) {
+  const isInProcess = path === "in process";
   const real = createDenoPlatform({ component: "test" });
-  const counts = { networkRequests: 0 };
-  const counting: Http = {
+  const httpRequests: Request[] = [];
+  const recording: Http = {
     ...real.network.http,
     serve: ({ handler, ...options }) =>
-      real.network.http.serve({ ...options, handler: (...call) => (counts.networkRequests++, handler(...call)) }),
+      real.network.http.serve({ ...options, handler: (...call) => (httpRequests.push(call[0]), handler(...call)) }),
   };
-  const http = isInProcess ? withInProcessHttp(counting) : counting;
+  const http = isInProcess ? withInProcessHttp(recording) : recording;
   const platform = { ...real, log: silentLog, network: { ...real.network, http } };
-  const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+  const directory = stack.adopt(await Deno.makeTempDir(), (it) => Deno.remove(it, { recursive: true }));
   const clientAddress = `unix:${directory}/client.sock`;
   const member = await startMember({
     clusterId: "test",
@@ -68,17 +72,24 @@ async function startControlPlane(stack: AsyncDisposableStack, isInProcess: boole
   const server = await startApiServer(config, platform, store);
   stack.defer(server.stop);
   await server.ready;
-  function clientOf(tls: TlsIdentity): RestClient {
-    const transport = createTransport({ endpoints: [server.url], tls, http2: "only" }, platform);
+  async function clientOf(tls: TlsIdentity): Promise<RestClient> {
+    const streamsWrites = path === "write stream";
+    // On a stopped clock every write closely follows another, however slow the machine is.
+    const deps = { ...platform, clock: { ...platform.clock, monotonic: () => 0 } };
+    const transport = createTransport({ endpoints: [server.url], tls, http2: "only", streamsWrites }, deps);
     stack.defer(transport.close);
-    return createRestClient(createBatchingTransport(transport), { encoding: "json", userAgent: "test" });
+    // The stream is open once a response comes without the headers of an ordinary one.
+    const probe = () => transport("/api/v1/nodes/absent", { method: "DELETE", headers: { "user-agent": "test" } });
+    if (streamsWrites) await until(async () => !(await probe()).headers.has("audit-id"));
+    const carrier = path === "batches" ? createBatchingTransport(transport) : transport;
+    return createRestClient(carrier, { encoding: "json", userAgent: "test" });
   }
   const scheduler = startScheduler(
     { identity: "test", schedulerName: "default-scheduler", seed: 1, timers: timersOf("upstream").leaderElection },
-    { ...platform, client: clientOf(identities.scheduler) },
+    { ...platform, client: await clientOf(identities.scheduler) },
   );
   stack.defer(() => scheduler.stop());
-  return { clientOf, audit, counts, metrics: platform.metrics };
+  return { clientOf, audit, httpRequests, metrics: platform.metrics };
 }
 
 function pod(name: string): Pod {
@@ -104,10 +115,10 @@ function comparable(values: readonly unknown[]): unknown[] {
   return [...texts].sort().map((each) => JSON.parse(each));
 }
 
-async function runScenario(isInProcess: boolean) {
+async function runScenario(path: RequestPath) {
   await using stack = new AsyncDisposableStack();
-  const { clientOf, audit, counts, metrics } = await startControlPlane(stack, isInProcess);
-  const admin = clientOf(identities.admin);
+  const { clientOf, audit, httpRequests, metrics } = await startControlPlane(stack, path);
+  const admin = await clientOf(identities.admin);
   await denyBindings(admin);
   await admin.create(resources.nodes, { metadata: { name: "node" }, status: { capacity: { pods: "10" } } });
   await until(() => /^scheduler_cache_size\{type="nodes"\} 1$/m.test(metrics.text()));
@@ -119,7 +130,7 @@ async function runScenario(isInProcess: boolean) {
   await admin.create(resources.pods, { ...denied, spec: { ...denied.spec, schedulerName: "other" } });
   const refusals: string[] = [];
   for (const tls of [identities.scheduler, identities.unprivileged]) {
-    await clientOf(tls).bind(namespace, "denied", "", "node").catch((error) => refusals.push(String(error)));
+    await (await clientOf(tls)).bind(namespace, "denied", "", "node").catch((error) => refusals.push(String(error)));
   }
   await admin.patch(resources.pods, { namespace, name: "a" }, "merge", { metadata: { labels: { patched: "yes" } } });
   const { items: pods } = await admin.list(resources.pods, { namespace });
@@ -130,20 +141,30 @@ async function runScenario(isInProcess: boolean) {
     events: comparable(await listEvents()),
     audit: comparable(audit),
   };
-  return { results, storeBytes, ...counts };
+  const posts = httpRequests.filter(({ method }) => method === "POST").map(({ url }) => new URL(url).pathname);
+  return { results, storeBytes, posts, requestCount: httpRequests.length };
 }
 
-Deno.test("in-process calls give the same objects, managedFields, Events, refusals and audit records", async () => {
-  const [overSockets, inProcess] = [await runScenario(false), await runScenario(true)];
-  deepEqual(inProcess.results, overSockets.results);
-  const { refusals, pods, audit } = inProcess.results;
+Deno.test("every path gives the same objects, managedFields, Events, refusals and audit records", async () => {
+  const ordinary = await runScenario("ordinary");
+  const { refusals, pods, audit } = ordinary.results;
   match(refusals[0] ?? "", /denied request: system:kube-scheduler/);
   match(refusals[1] ?? "", /User "unprivileged" cannot create resource "pods\/binding"/);
-  deepEqual(pods.map((each) => text(getPath(each, "spec", "nodeName"))), ["node", "node", ""]);
+  deepStrictEqual(pods.map((each) => text(getPath(each, "spec", "nodeName"))), ["node", "node", ""]);
   ok(pods.every((each) => getPath(each, "metadata", "managedFields") !== undefined));
   // The scenario has three pods, four bindings, two Events and a patch.
   equal(audit.filter((each) => getPath(each, "stage") === "ResponseComplete").length, 10);
-  equal(inProcess.networkRequests, 0);
-  ok(overSockets.networkRequests > 0);
-  ok(inProcess.storeBytes < overSockets.storeBytes / 100, `${inProcess.storeBytes} of ${overSockets.storeBytes} bytes`);
+
+  const batched = await runScenario("batches");
+  deepStrictEqual(batched.results, ordinary.results);
+  ok(batched.posts.includes(batchPath));
+
+  const streamed = await runScenario("write stream");
+  deepStrictEqual(streamed.results, ordinary.results);
+  deepStrictEqual(streamed.posts, []);
+
+  const inProcess = await runScenario("in process");
+  deepStrictEqual(inProcess.results, ordinary.results);
+  equal(inProcess.requestCount, 0);
+  ok(inProcess.storeBytes < ordinary.storeBytes / 100, `${inProcess.storeBytes} of ${ordinary.storeBytes} bytes`);
 });

@@ -1,5 +1,5 @@
-import { shortLivedPool } from "../../base/byte_pool.ts";
-import { NetworkError } from "../mod.ts";
+import { shortLivedPool } from "../base/byte_pool.ts";
+import { NetworkError } from "./mod.ts";
 
 const headerBytes = 4;
 /** A connection's packing buffer starts small, and is not retained beyond the maximum size. */

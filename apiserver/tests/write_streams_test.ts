@@ -1,0 +1,81 @@
+import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { decodeReply, encodeWrite, maxStreamedWrites, writeStreamPath } from "../../api/write_stream.ts";
+import { utf8 } from "../../base/bytes.ts";
+import { FramesResponse } from "../../platform/frames_response.ts";
+import { recordingConnection } from "../../platform/testing.ts";
+import { limits } from "../limits.ts";
+import { type CallOptions, settle, start, type TestServer } from "../testing.ts";
+
+const configMaps = "/api/v1/namespaces/default/configmaps";
+
+async function openStream(api: TestServer, options: CallOptions = {}) {
+  const response = await api.raw("GET", writeStreamPath, options);
+  ok(response instanceof FramesResponse);
+  const connection = recordingConnection();
+  response.accept(connection);
+  function send(name: string, { method = "POST", path = configMaps, ignoresResult = true } = {}): void {
+    const body = utf8(JSON.stringify({ metadata: { name }, unknown: 1 }));
+    connection.onFrame(encodeWrite({ method, path, contentType: "application/json", accept: "", ignoresResult, body }));
+  }
+  async function responses() {
+    await settle();
+    return connection.sent.splice(0).map(decodeReply).sort((a, b) => a.number - b.number).map((it) => it.response);
+  }
+  const statuses = async () => (await responses()).map((it) => typeof it === "object" ? it?.status ?? null : it);
+  return { connection, send, responses, statuses };
+}
+
+Deno.test("a streamed write gets its status, and the whole response if it asks for it or fails", async () => {
+  await using api = await start();
+  const { send, responses } = await openStream(api);
+  send("a");
+  send("b", { ignoresResult: false });
+  send("NOT VALID");
+  const [minimal, whole, failed] = await responses();
+  equal(minimal, 201);
+  ok(typeof whole === "object" && typeof failed === "object");
+  match(String(whole?.warnings), /unknown field/);
+  equal(failed?.status, 422);
+});
+
+Deno.test("a stream needs authentication, and each write the rights of the caller or of the impersonated user", async () => {
+  await using api = await start();
+  equal((await api.get(writeStreamPath, { as: null })).code, 401);
+  for (const options of [{ as: { commonName: "a", organizations: [] } }, { headers: { "impersonate-user": "a" } }]) {
+    const { send, statuses } = await openStream(api, options);
+    send("a");
+    deepEqual(await statuses(), [403]);
+  }
+});
+
+Deno.test("a stream returns other requests than the write of one object, and closes on a malformed frame", async () => {
+  await using api = await start();
+  const { connection, send, statuses } = await openStream(api);
+  for (const method of ["GET", "DELETE"]) send("a", { method });
+  for (const path of [writeStreamPath, "/apis/a.example/v1/as", "/api/v1/nodes/a/proxy/"]) send("a", { path });
+  deepEqual(await statuses(), [421, 421, 421, 421, 421]);
+  send("a", { method: "NO METHOD" });
+  deepEqual([await statuses(), connection.isClosed], [[], true]);
+});
+
+Deno.test("past a limit, a stream completes its running writes and processes no other", async () => {
+  await using api = await start();
+  const busy = await openStream(api);
+  for (let i = 0; i < maxStreamedWrites + 2; i++) busy.send(`n${i}`);
+  deepEqual(await busy.statuses(), [...Array(maxStreamedWrites).fill(201), null]);
+  const unread = await openStream(api);
+  unread.connection.bufferedBytes = limits.writeStreamUnreadBytes + 1;
+  unread.send("unread");
+  deepEqual(await unread.statuses(), [null]);
+  ok(busy.connection.isClosed && unread.connection.isClosed);
+  equal((await api.get(configMaps)).body.items.length, maxStreamedWrites);
+});
+
+Deno.test("a stopping server tells its streams which writes it has not processed", async () => {
+  await using api = await start();
+  const { connection, send, statuses } = await openStream(api);
+  send("before");
+  await api.server.stop();
+  send("after");
+  deepEqual([await statuses(), connection.isClosed], [[201, null], true]);
+});
