@@ -3,6 +3,7 @@ import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import type { WriteContext } from "../registry/context.ts";
 import { parseBooleanParameter } from "../query.ts";
 import type { ResourceRequest } from "../request_info.ts";
@@ -43,7 +44,7 @@ export function admitConnect(
 }
 
 function connectOptions({ subresource, query, tail }: ResourceRequest): [action: string, options: Json] {
-  if (subresource === "proxy") return ["Proxy", tail === "" ? {} : { path: tail }];
+  if (subresource === "proxy") return ["Proxy", tail === "" ? {} : { path: decodePath(tail) }];
   if (subresource === "portforward") {
     const ports = query.getAll("ports").flatMap((each) => each.split(",")).map(Number);
     return ["PortForward", ports.length === 0 ? {} : { ports }];
@@ -56,4 +57,9 @@ function connectOptions({ subresource, query, tail }: ResourceRequest): [action:
     ...(container === "" ? {} : { container }),
     ...(command.length === 0 ? {} : { command }),
   }];
+}
+
+/** Decodes every valid escape, so that neither an escape nor a malformed one beside it hides a path from a policy. */
+function decodePath(path: string): string {
+  return path.replace(/(?:%[\da-f]{2})+/gi, (escapes) => fromUtf8(Uint8Array.fromHex(escapes.replaceAll("%", ""))));
 }

@@ -40,7 +40,7 @@ export async function handleBinding(
   const strategy = registry.strategy(pods);
   const context = writeContext(exchange);
   checkNamespace(strategy, binding, request.namespace);
-  const { name = "", uid, resourceVersion } = binding.metadata ?? {};
+  const { name = "" } = binding.metadata ?? {};
   if (request.name !== "" && name !== request.name) {
     throw badRequest("name in URL does not match name in Binding object");
   }
@@ -49,6 +49,7 @@ export async function handleBinding(
   if (name === "") throw badRequest("Name parameter required.");
   await admitPosted(registry.admission, request, context, bindingKind, binding);
   const node = targetOf(binding);
+  const { uid, resourceVersion } = binding.metadata ?? {};
   await modifyWithRetry(registry, context, {
     strategy,
     namespace: request.namespace,

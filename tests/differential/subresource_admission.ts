@@ -44,7 +44,13 @@ export const subresourceAdmission: readonly Case[] = [
   single("POST", `${denied}/pods/a/eviction?dryRun=All`, eviction),
   single("POST", `${undeletable}/pods/a/eviction?dryRun=All`, eviction),
   ...["a", "absent"].map((name) => single("POST", `${denied}/serviceaccounts/${name}/token?dryRun=All`, { spec: {} })),
-  ...["exec?command=a&stdout=1", "attach?stdout=1", "portforward?ports=1,2", "proxy/some/path"]
+  ...[
+    "exec?command=a&stdout=1",
+    "attach?stdout=1",
+    "portforward?ports=1,2",
+    "proxy/some/path",
+    "proxy/%61dmin%2F%C3%A4",
+  ]
     .map((rest) => single("POST", `${denied}/pods/a/${rest}`)),
   single("GET", `${denied}/services/a:http/proxy/`),
 ];

@@ -195,3 +195,24 @@ Deno.test("policies that cannot be read are not stored; expressions ask the auth
   const other = await server.post(maps, config("y"), { as: { commonName: "jane", organizations: [] } });
   assert.deepEqual([other.code, other.body.data], [201, undefined]);
 });
+
+Deno.test("a policy can change the target and the preconditions of a Binding", async () => {
+  await using server = await start();
+  await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
+  await server.post(pods, { metadata: { name: "p" }, spec: { containers: [{ name: "main", image: "m" }] } });
+  await policy(server, "redirect", {
+    matchConstraints: { resourceRules: [rule("pods/binding")] },
+    mutations: [
+      json(`[
+        JSONPatch{op: "replace", path: "/target/name", value: "chosen"},
+        JSONPatch{op: "remove", path: "/metadata/uid"}
+      ]`),
+    ],
+  });
+  const bound = await server.post(`${pods}/p/binding`, {
+    metadata: { name: "p", uid: "other" },
+    target: { name: "n" },
+  });
+  assert.equal(bound.code, 201, JSON.stringify(bound.body));
+  assert.equal((await server.get(`${pods}/p`)).body.spec.nodeName, "chosen");
+});
