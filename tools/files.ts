@@ -6,6 +6,7 @@ export const sideProjects: readonly string[] = [
   "addons/dashboard/page",
   "asm/compiler",
   "tests/browser",
+  "tests/client_node",
   "tools/package/declarations",
 ];
 

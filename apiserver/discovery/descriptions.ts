@@ -4,6 +4,12 @@ import { asRecord, isRecord, type Json } from "../../api/json_value.ts";
 /** Returns a class's TypeScript declaration from the types package, or undefined if it is not installed. */
 export type DeclarationOf = (className: string) => string | undefined;
 
+/** Stands in for every declaration while the types package is missing. */
+export const placeholderDeclaration = `/**
+ * The descriptions have not been downloaded yet. Sauropod fetches them from npm whenever a cluster starts.
+ */
+export declare class Placeholder {}`;
+
 /** Adds descriptions in place from the pinned types package, because this repository has none of upstream's text. */
 export function addSchemaDescriptions(type: string, schema: Json, declarationOf: DeclarationOf): Json {
   const className = findSchema(type)?.className;

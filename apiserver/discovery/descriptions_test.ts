@@ -40,10 +40,25 @@ Deno.test("OpenAPI v3 carries descriptions, and its hash does not depend on them
   await using described = await start({ config: { declarationOf } });
   await using plain = await start();
   const index = (await described.get("/openapi/v3")).body;
-  assert.deepEqual(asked, [], "nothing is read before a document is asked for");
+  assert.deepEqual(asked, ["V1Pod"], "the index only checks that the package is there");
   assert.deepEqual(index, (await plain.get("/openapi/v3")).body);
   const pod = (await described.get("/openapi/v3/api/v1")).body.components.schemas["io.k8s.api.core.v1.Pod"];
   assert.equal(pod.description, "Says something of 'pods'.");
   assert.match(pod.properties.spec.description, /^The first line/);
   assert.equal(pod.properties.status.description, undefined);
+});
+
+Deno.test("OpenAPI v3 says that descriptions are missing, and has another URL once they have been downloaded", async () => {
+  const declarations = new Map<string, string>();
+  await using server = await start({ config: { declarationOf: (name) => declarations.get(name) } });
+  async function read() {
+    const url = (await server.get("/openapi/v3")).body.paths["api/v1"].serverRelativeURL;
+    return { url, text: (await server.get(url)).body.components.schemas["io.k8s.api.core.v1.Pod"].description };
+  }
+  const before = await read();
+  assert.match(before.text, /have not been downloaded/);
+  declarations.set("V1Pod", declaration);
+  const after = await read();
+  assert.equal(after.text, "Says something of 'pods'.");
+  assert.notEqual(after.url, before.url);
 });

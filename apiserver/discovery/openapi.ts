@@ -6,7 +6,7 @@ import type { DynamicResource, ResourceCatalog } from "../catalog.ts";
 import type { IdleEvictingCache, Lazy } from "../idle_cache.ts";
 import { asRecord, type Json } from "../../api/json_value.ts";
 import { encodeOpenApi } from "../protobuf/openapi.ts";
-import { addSchemaDescriptions, type DeclarationOf } from "./descriptions.ts";
+import { addSchemaDescriptions, type DeclarationOf, placeholderDeclaration } from "./descriptions.ts";
 import { contentHash } from "./etag.ts";
 import { metaType, pathItem } from "./openapi_operations.ts";
 import { openApiPaths } from "./openapi_paths.ts";
@@ -69,12 +69,15 @@ export class OpenApiDocuments {
   #generation = 0;
 
   readonly #declarationOf: DeclarationOf | undefined;
+  /** Whether the types package, which is downloaded in the background, has not been seen yet. */
+  #awaitsDescriptions: boolean;
 
   constructor(catalog: ResourceCatalog, idle: IdleEvictingCache, declarationOf?: DeclarationOf) {
     this.#version = catalog.features.gitVersion;
     this.#catalog = catalog;
     this.#idleCache = idle;
     this.#declarationOf = declarationOf;
+    this.#awaitsDescriptions = declarationOf !== undefined;
     this.#v2 = idle.lazily(() => this.#makeV2());
   }
 
@@ -111,7 +114,12 @@ export class OpenApiDocuments {
     if (cachedDocument !== undefined) return cachedDocument.document;
     const head = {
       openapi: "3.0.0",
-      info: { title: "Kubernetes", version: this.#version },
+      // The remark changes the hash, under which clients cache a document for good.
+      info: {
+        title: "Kubernetes",
+        version: this.#version,
+        ...this.#awaitsDescriptions && { description: "Without descriptions" },
+      },
       paths: pathsOf([it], "v3", this.#catalog),
     };
     const write = (schemas: Schemas) => writeDocument(head, ["components", "schemas"], schemas);
@@ -120,7 +128,8 @@ export class OpenApiDocuments {
       write(schemasOf([it], head.paths, "v3", this.#catalog, (dynamic) => ({ hash: dynamic.openApiHash() }))),
     );
     const schemas = schemasOf([it], head.paths, "v3", this.#catalog);
-    const bytes = this.#idleCache.lazily(() => write(withDescriptions(schemas, this.#declarationOf)));
+    const declarationOf = this.#awaitsDescriptions ? () => placeholderDeclaration : this.#declarationOf;
+    const bytes = this.#idleCache.lazily(() => write(withDescriptions(schemas, declarationOf)));
     const protobuf = this.#idleCache.lazily(() => encodeOpenApi(parse(bytes.get()), "v3"));
     const document = { hash, bytes: bytes.get, protobuf: protobuf.get };
     this.#v3.set(name, { document, made: [bytes, protobuf] });
@@ -155,12 +164,14 @@ export class OpenApiDocuments {
   #sections(): Section[] {
     const { generation } = this.#catalog;
     const all = sectionsOf(this.#catalog);
-    if (generation !== this.#generation) {
+    const gotDescriptions = this.#awaitsDescriptions && this.#declarationOf?.("V1Pod") !== undefined;
+    if (gotDescriptions) this.#awaitsDescriptions = false;
+    if (generation !== this.#generation || gotDescriptions) {
       this.#generation = generation;
       this.#v2.drop();
       const fixed = new Set(all.filter(({ discovery }) => discovery !== undefined).map(({ name }) => name));
       for (const [name, { made }] of this.#v3) {
-        if (fixed.has(name)) continue;
+        if (fixed.has(name) && !gotDescriptions) continue;
         this.#v3.delete(name);
         for (const each of made) each.drop();
       }

@@ -31,3 +31,4 @@ export {
   writeCreationProgress,
 } from "./state.ts";
 export { isPkiPending } from "./pending_pki.ts";
+export { fetchApiTypings, fetchApiTypingsInBackground, packagedTypings } from "./api_typings.ts";

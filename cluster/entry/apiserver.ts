@@ -5,6 +5,7 @@ import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } fro
 import { clusterInfoPath } from "../operations/machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../host/apiserver/api_server_options.ts";
 import { explainScheduling } from "../wiring/scheduling.ts";
+import { readApiTyping } from "../directory/api_typings.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
 import { apiServerConfig } from "../wiring/apiserver.ts";
 import { outboundClients } from "./_egress.ts";
@@ -26,7 +27,7 @@ export async function apiserver(entry: EntryContext): Promise<Component> {
       ...apiServerConfig(entry, { privateKeyPem: readPkiFile("sa.key"), publicKeyPem: readPkiFile("sa.pub") }),
       authentication: openClusterInfo(spec, authentication),
       ...frontProxy(),
-      declarationOf,
+      declarationOf: readApiTyping,
       // Reread the spec, because control planes can be added or removed at runtime.
       askWhy: (pod) => explainScheduling(readOwnSpec(), pod),
       ...omitUndefined({ encryption }),
@@ -55,17 +56,6 @@ function openClusterInfo(
 ): Required<ServerConfig>["authentication"] {
   if (listen === undefined || authentication.anonymous !== undefined) return authentication;
   return { ...authentication, anonymous: { enabled: true, paths: [clusterInfoPath], health: true } };
-}
-
-/** Reads a type's declaration file from Deno's npm cache, on demand, for `kubectl explain`. */
-function declarationOf(className: string): string | undefined {
-  try {
-    const file = import.meta.resolve(`@kubernetes/client-node/dist/gen/models/${className}.d.ts`);
-    return Deno.readTextFileSync(new URL(file));
-  } catch {
-    // The package is not cached or lacks this type.
-    return undefined;
-  }
 }
 
 /** Loads the front-proxy identity. Older clusters lack one, so they do not proxy to extension apiservers. */

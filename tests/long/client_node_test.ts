@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
-/** `programs/client_node.ts`, running: what it says, line by line, and a way to tell it something. */
+/** `tests/client_node/main.ts`, running: what it says, line by line, and a way to tell it something. */
 class Program implements AsyncDisposable {
   readonly #child: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -53,16 +53,20 @@ class Program implements AsyncDisposable {
 }
 
 Deno.test("@kubernetes/client-node works on Deno and on Node, where its informer outlives an apiserver and the whole cluster", async (t) => {
-  const source = new URL("../e2e/programs/client_node.ts", import.meta.url).pathname;
+  const project = new URL("../client_node", import.meta.url).pathname;
+  const source = [`--config=${project}/deno.json`, `${project}/main.ts`];
   const shim = new URL("../e2e/programs/node_20.mjs", import.meta.url).pathname;
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--control-planes", "1", "--workers", "1"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);
   const bundle = `${test.home}/client_node.mjs`;
-  const bundled = await run(Deno.execPath(), ["bundle", "--quiet", "--platform", "deno", "-o", bundle, source]);
+  const bundled = await run(Deno.execPath(), ["bundle", "--quiet", "--platform", "deno", "-o", bundle, ...source]);
   assert.equal(bundled.code, 0, bundled.stderr);
   const env = { KUBECONFIG: test.kubeconfig };
-  const runtimes = [{ name: "deno", args: [Deno.execPath(), "run", "--allow-all", "--no-check", "--quiet", source] }];
+  const runtimes = [{
+    name: "deno",
+    args: [Deno.execPath(), "run", "--allow-all", "--no-check", "--quiet", ...source],
+  }];
   runtimes.push({ name: "node", args: ["node", "--import", shim, bundle] });
   for (const { name, args: [command = "", ...args] } of runtimes) {
     await t.step({

@@ -32,7 +32,8 @@ export SAUROPOD_HOME=/opt/scratch/home
 unset DENO_DIR
 /opt/bin/deno eval '
   import { fetchDependencies } from "./cluster/operations/control/mod.ts";
-  import { ownProgram } from "./cluster/directory/mod.ts";
+  import { fetchApiTypings, ownProgram } from "./cluster/directory/mod.ts";
+  await fetchApiTypings();
   await fetchDependencies(ownProgram);'
 /opt/bin/deno cache --quiet --no-check cluster/main.ts tests/isolation/main.ts ${kernelTests.join(" ")} \\
   $(find cli cluster/entry -name '*.ts' ! -name '*_test.ts')

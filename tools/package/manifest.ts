@@ -1,4 +1,5 @@
 import type { Edge } from "../import_rules.ts";
+import { fetchApiTypings, packagedTypings } from "../../cluster/directory/mod.ts";
 
 interface Manifest {
   readonly version?: string;
@@ -38,20 +39,18 @@ function nameOf(specifier: string): string {
   return /^npm:\/?(@?[^@]+)/.exec(specifier)?.[1] ?? specifier;
 }
 
-/** The typings whose comments `kubectl explain` shows. Only they are packaged, as they are 1% of their npm package. */
-const modelsSpecifier = "@kubernetes/client-node/dist/gen/models/";
-
 /** Returns deno.json's imports without those only for tests and tools. @param edges the packaged files' imports */
 export function runtimeImports({ imports = {} }: Settings, edges: readonly Edge[]): Record<string, string> {
   const needed = packagesOf(edges);
   const kept = Object.entries(imports).filter(([, target]) => needed.has(nameOf(target)));
-  return { ...Object.fromEntries(kept), [modelsSpecifier]: "./explained/" };
+  return Object.fromEntries(kept);
 }
 
+/** Copies the typings whose comments `kubectl explain` shows. They are a small part of their npm package. */
 export async function writeApiModelTypings(write: (path: string, text: string) => Promise<void>): Promise<void> {
-  const models = new URL(import.meta.resolve(`${modelsSpecifier}V1Pod.d.ts`));
-  for (const { name } of Deno.readDirSync(new URL(".", models))) {
-    if (name.endsWith(".d.ts")) await write(`explained/${name}`, Deno.readTextFileSync(new URL(name, models)));
+  const models = await fetchApiTypings();
+  for (const { name } of Deno.readDirSync(models)) {
+    if (name.endsWith(".d.ts")) await write(`${packagedTypings}/${name}`, Deno.readTextFileSync(`${models}/${name}`));
   }
-  await write("explained/LICENSE", Deno.readTextFileSync(new URL("../../../LICENSE", models)));
+  await write(`${packagedTypings}/LICENSE`, Deno.readTextFileSync(`${models}/../../../LICENSE`));
 }

@@ -9,6 +9,7 @@ import { repositoryRoot, sourceFiles } from "../files.ts";
 import { type Job, mayStart, planJobs } from "./plan.ts";
 import { type Counts, countsOf, failureOf } from "./report.ts";
 import { runJob } from "./run_job.ts";
+import { fetchApiTypings } from "../../cluster/directory/api_typings.ts";
 
 const timeoutMs = 600_000;
 /** At its low priority, a CPU-bound file may get only a tenth of a core. */
@@ -33,11 +34,18 @@ function selectFiles(paths: readonly string[], except: readonly string[]): strin
 
 /** Downloads what live tests need, which they cannot do from a network namespace. */
 async function prefetch(jobs: readonly Job[]): Promise<void> {
+  await fetchApiTypings(); // Otherwise a test that starts a cluster would leave the download running.
   const files = jobs.filter((job) => job.hasOwnNetwork).flatMap((job) => job.files);
   if (files.length === 0) return;
   await run(Deno.execPath(), ["cache", "--quiet", "cluster/main.ts", ...files], { timeoutMs });
   await Promise.all([fetchDependencies(ownProgram), findKubectl()]);
   if (files.some((file) => file.startsWith("tests/long/"))) await buildPage();
+  if (files.includes("tests/long/client_node_test.ts")) {
+    const project = "tests/client_node";
+    await run(Deno.execPath(), ["cache", "--quiet", `--config=${project}/deno.json`, `${project}/main.ts`], {
+      timeoutMs,
+    });
+  }
 }
 
 async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {

@@ -1,5 +1,5 @@
 import { isCompiled } from "../../../platform/program/mod.ts";
-import { makeBundle, type Program } from "../../directory/mod.ts";
+import { fetchApiTypingsInBackground, makeBundle, type Program } from "../../directory/mod.ts";
 import { downloadTimeoutMs, failedError, runWithTimeout } from "../../system/mod.ts";
 import { componentKinds, entryModuleName } from "../../model/mod.ts";
 
@@ -9,15 +9,15 @@ import { componentKinds, entryModuleName } from "../../model/mod.ts";
  */
 export async function fetchDependencies(program: Program, report?: (line: string) => void): Promise<void> {
   // Sauropod's npm package already contains its dependencies.
-  if (isCompiled() || await makeBundle(program, report)) return;
+  if (isCompiled()) return;
+  fetchApiTypingsInBackground();
+  if (await makeBundle(program, report)) return;
   const { code, stderr } = await runWithTimeout("npm packages to be downloaded", downloadTimeoutMs, program.deno, {
     args: [
       "cache",
       "--quiet",
       `--config=${program.file("deno.json")}`,
       program.file("cluster/entry/supervisor.ts"),
-      // No module imports this package. `kubectl explain` shows its doc comments.
-      "npm:@kubernetes/client-node@2.0.1",
       ...componentKinds.map((kind) => program.file(`cluster/entry/${entryModuleName(kind)}.ts`)),
     ],
     stdin: "null",

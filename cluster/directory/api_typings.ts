@@ -1,0 +1,44 @@
+/**
+ * The typings of `@kubernetes/client-node`, whose comments `kubectl explain` shows. The package is not in deno.json,
+ * because `deno task` would download it and its dependencies before a first `up`. Its own lock file lists it alone.
+ */
+import { fileURLToPath } from "node:url";
+import { isCompiled } from "../../platform/program/mod.ts";
+import { exists, failedError, tryRead } from "../system/mod.ts";
+import { ownProgram } from "./program.ts";
+
+const name = "@kubernetes/client-node";
+const version = "2.0.1";
+
+/** The directory of Sauropod's npm package that has a copy of the typings. */
+export const packagedTypings = "explained";
+
+function typingsDirectory(): string {
+  if (isCompiled()) return ownProgram.file(packagedTypings);
+  // Deno resolves only the packages of deno.json, and caches each at REGISTRY/NAME/VERSION.
+  return fileURLToPath(new URL(`../../${name}/${version}/dist/gen/models`, import.meta.resolve("yaml/package.json")));
+}
+
+/** Returns undefined if the package lacks the class, or has not been downloaded. */
+export function readApiTyping(className: string): string | undefined {
+  return tryRead(`${typingsDirectory()}/${className}.d.ts`) ?? undefined;
+}
+
+function downloadCommand(options: Deno.CommandOptions): Deno.Command {
+  const lock = `--lock=${ownProgram.file("cluster/directory/api_typings.lock")}`;
+  const args = ["cache", "--quiet", "--no-config", "--frozen", lock, `npm:${name}@${version}`];
+  return new Deno.Command(ownProgram.deno, { args, cwd: "/", stdin: "null", stdout: "null", ...options });
+}
+
+/** Downloads missing typings in a process that may outlive this one. If that fails, the next call tries again. */
+export function fetchApiTypingsInBackground(): void {
+  if (!exists(typingsDirectory())) downloadCommand({ stderr: "null", detached: true }).spawn().unref();
+}
+
+/** Downloads the typings if they are missing, and returns their directory. @throws CliError */
+export async function fetchApiTypings(): Promise<string> {
+  const directory = typingsDirectory();
+  if (!exists(directory)) await downloadCommand({ stderr: "inherit" }).spawn().status;
+  if (!exists(directory)) throw failedError(`Cannot download ${name} ${version} to ${directory}`);
+  return directory;
+}
