@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { toV1Autoscaler, toV2Autoscaler } from "./autoscalers.ts";
 import type { HorizontalPodAutoscaler, V2HorizontalPodAutoscaler, V2MetricSpec } from "./gen/types.ts";
 

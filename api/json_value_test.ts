@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import fc from "fast-check";
 import { clone, equalJson, isRecord, type Json, setOwnProperty } from "./json_value.ts";
 

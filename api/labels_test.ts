@@ -1,4 +1,4 @@
-import { deepEqual, equal, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal, throws } from "node:assert/strict";
 import { prng } from "../base/prng.ts";
 import { matchesFields, parseFieldSelector, requiredValue } from "./fields.ts";
 import {

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { formatMicroTime, formatTime, parseTime, parseTimeExact } from "./time.ts";
 import * as names from "./names.ts";
 

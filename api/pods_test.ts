@@ -1,4 +1,9 @@
-import { deepEqual, equal, match, notEqual } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  match,
+  notStrictEqual as notEqual,
+  strictEqual as equal,
+} from "node:assert/strict";
 import type { Container, Pod } from "./gen/types.ts";
 import { scaledValue } from "./int_or_string.ts";
 import { findUntoleratedTaint, isPodAvailable, podRequests, podTemplateHash, tolerates } from "./pods.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { resources } from "./resources.ts";
 import { elementType, findSchema, schemaOf, typeAt, typeNames } from "./schema.ts";
 

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "./bytes.ts";
 import { crc32c } from "./crc32c.ts";
 import { prng } from "./prng.ts";

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { goDurationMs } from "./go_duration.ts";
 
 Deno.test("goDurationMs() adds what Go's durations are made of", () => {

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { procStatField } from "./proc_stat.ts";
 
 Deno.test("procStatField() counts from behind the program's name, whatever that is", () => {

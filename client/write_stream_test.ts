@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { encodeReply, misdirectedStatus, type WriteStreamReply } from "../api/write_stream.ts";
 import { must } from "../base/assert.ts";
 import { createLog } from "../platform/log.ts";

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { ensureImage } from "./ensure_image.ts";
 import type { NodeContext } from "./node_context.ts";
 

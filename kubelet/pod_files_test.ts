@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import type { Pod } from "../api/gen/types.ts";
 import { fromUtf8, utf8 } from "../base/bytes.ts";
 import { createWorld } from "../platform/sim/mod.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { ClockSteps } from "./clock_steps.ts";
 
 const hourMs = 3_600_000;

@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import { prng } from "../base/prng.ts";
 import { crc32 } from "./crc32.ts";
 

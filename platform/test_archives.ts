@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal, throws } from "node:assert/strict";
 import { concatBytes, fromUtf8, toLatin1, utf8 } from "../base/bytes.ts";
 import type { Archives, FileAttributes } from "./archives.ts";
 

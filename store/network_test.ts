@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
 import { createSimAuthority, createWorld, type World } from "../platform/sim/mod.ts";
 import { type Member, type MemberConfig, startMember } from "./member.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
 import { createWorld, type World } from "../platform/sim/mod.ts";
 import { type Member, startMember } from "./member.ts";

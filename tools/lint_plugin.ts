@@ -117,6 +117,22 @@ const noModuleState: Deno.lint.Rule = {
   },
 };
 
+/** In Deno 2.9.6 these named exports of `node:assert/strict` compare loosely, so that 1 equals "1". */
+const looseAssertions: readonly string[] = ["equal", "notEqual", "deepEqual", "notDeepEqual"];
+
+const noLooseAssertion: Deno.lint.Rule = {
+  create: (context) => ({
+    ImportDeclaration({ source, specifiers }) {
+      if (!source.value.startsWith("node:assert")) return;
+      for (const node of specifiers) {
+        if (node.type !== "ImportSpecifier" || !looseAssertions.some((name) => isNamed(node.imported, name))) continue;
+        const hint = "Import the default export, or the strict function: `strictEqual as equal`";
+        context.report({ node, message: "This assertion compares loosely", hint });
+      }
+    },
+  }),
+};
+
 const noRetiredName: Deno.lint.Rule = {
   create(context) {
     if (relative(context.filename) === "tools/retired_names.ts") return {};
@@ -162,6 +178,7 @@ const plugin: Deno.lint.Plugin = {
     "no-ambient-effect": noAmbientEffect,
     "no-await-in-core": noAwaitInCore,
     "no-deno-outside": noDenoOutside,
+    "no-loose-assertion": noLooseAssertion,
     "no-module-state": noModuleState,
     "no-retired-name": noRetiredName,
   },

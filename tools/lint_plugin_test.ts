@@ -1,5 +1,5 @@
 /// <reference lib="deno.unstable" />
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import plugin from "./lint_plugin.ts";
 
 function found(path: string, source: string): string[] {
@@ -72,4 +72,10 @@ Deno.test("comment-names-subject reports a comment's first word, and not that of
     deepEqual(found("store/member.ts", source), [], source);
   }
   deepEqual(found("api/gen/types.ts", "/** What upstream says. */"), []);
+});
+
+Deno.test("no-loose-assertion reports the named imports that compare loosely", () => {
+  const foundIn = (names: string) => found("base/a_test.ts", `import ${names} from "node:assert/strict";`);
+  deepEqual(foundIn("{ equal, deepEqual as same, ok }"), ["no-loose-assertion", "no-loose-assertion"]);
+  deepEqual(foundIn("assert, { strictEqual as equal }"), []);
 });

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { linuxOnlyImportChains } from "./linux_only.ts";
 
 Deno.test("linuxOnlyImportChains() shows the way from what starts anywhere to what only Linux has, unless it is loaded on demand", () => {

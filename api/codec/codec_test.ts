@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal, throws } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import type { Pod } from "../gen/types.ts";
@@ -188,7 +188,7 @@ Deno.test("parseYaml() reads YAML 1.1 as Kubernetes does and bounds aliases", ()
   deepEqual(parseYaml("a: yes\nb: 2023-11-14\nc: 0o7\nd: 12:30:00\ne: '1'\nf: &x {g: 1}\nh:\n  <<: *x\n").value, {
     a: true,
     b: "2023-11-14",
-    c: "0o7",
+    c: 7,
     d: "12:30:00",
     e: "1",
     f: { g: 1 },

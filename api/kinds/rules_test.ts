@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { decode } from "../codec/mod.ts";
 import { type FieldError, fieldErrorText } from "../field_errors.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal, throws } from "node:assert/strict";
 import { type Prng, prng } from "../../base/prng.ts";
 import { applyJsonPatch, applyMergePatch, applyStrategicMergePatch, createMergePatch } from "./mod.ts";
 import { patchErrorToApiError, type PatchFault } from "./mod.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects } from "node:assert/strict";
 import { pods } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { anonymous } from "../authn/user.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { decodeReply, encodeWrite, maxStreamedWrites, writeStreamPath } from "../../api/write_stream.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { FramesResponse } from "../../platform/frames_response.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { MemoryHistory, requiredMemoryChecks } from "./memory_growth.ts";
 
 const megabyte = 1024 * 1024;

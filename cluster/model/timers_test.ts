@@ -1,4 +1,4 @@
-import { deepEqual, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok } from "node:assert/strict";
 import { silentApiServerMs as clientLimitMs } from "../../client/mod.ts";
 import { alignsPeriodicRequests, apiServerFailoverMs } from "./timers.ts";
 

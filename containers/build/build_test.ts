@@ -1,4 +1,10 @@
-import { deepEqual, equal, match, notEqual, rejects } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  match,
+  notStrictEqual as notEqual,
+  rejects,
+  strictEqual as equal,
+} from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import { digestOfBytes, tarOf } from "../images/testing.ts";
 import { filesOf, withBuilds } from "./testing.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, rejects, strictEqual as equal } from "node:assert/strict";
 import { busybox } from "../launch/testing.ts";
 import { asRootInOwnNetwork } from "../testing/own_network.ts";
 import { filesOf, type TestBuilds, withBuilds } from "./testing.ts";

@@ -1,4 +1,10 @@
-import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  match,
+  notStrictEqual as notEqual,
+  ok,
+  strictEqual as equal,
+} from "node:assert/strict";
 import { createTimers } from "../../platform/deno/clock.ts";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { cgroupMounts } from "../confinement/cgroups/hierarchies.ts";

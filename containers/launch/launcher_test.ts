@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects, strictEqual as equal } from "node:assert/strict";
 import { until } from "../../platform/deno/test_wait.ts";
 import { containerTest, openLauncher, sandboxSpec } from "./testing.ts";
 import type { MountSpec } from "./types.ts";

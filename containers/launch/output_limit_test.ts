@@ -1,4 +1,4 @@
-import { equal, ok } from "node:assert/strict";
+import { ok, strictEqual as equal } from "node:assert/strict";
 import { until } from "../../platform/deno/test_wait.ts";
 import { containerTest, openLauncher } from "./testing.ts";
 

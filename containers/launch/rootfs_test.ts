@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { until } from "../../platform/deno/test_wait.ts";
 import { openCgroups } from "../confinement/mod.ts";
 import { createDisk } from "../../platform/deno/disk.ts";

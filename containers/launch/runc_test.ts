@@ -1,5 +1,5 @@
 /** The same description given to runc and to us: what a program sees must be the same. */
-import { deepEqual, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok } from "node:assert/strict";
 import { runByRunc } from "./test_runc.ts";
 import { containerTest } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";

@@ -1,4 +1,4 @@
-import { equal, match } from "node:assert/strict";
+import { match, strictEqual as equal } from "node:assert/strict";
 import { containerTest, sandboxSpec } from "./testing.ts";
 
 containerTest("the containers of a sandbox share one /dev/shm of 64 Mi, and no other sandbox's", async (world) => {

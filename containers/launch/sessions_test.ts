@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects, strictEqual as equal } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { containerTest, type TestWorld } from "./testing.ts";

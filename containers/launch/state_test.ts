@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { readState } from "./state.ts";
 

@@ -1,5 +1,5 @@
 /** The part of network_test.ts that runs in its own network namespace. */
-import { equal, ok, rejects } from "node:assert/strict";
+import { ok, rejects, strictEqual as equal } from "node:assert/strict";
 import {
   addAddressMessage,
   createBridgeMessage,

@@ -1,5 +1,5 @@
 /** The part of user_test.ts that runs as an unprivileged user. */
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, strictEqual as equal } from "node:assert/strict";
 import { showLayers, withWorld } from "./testing.ts";
 
 if (import.meta.main) {

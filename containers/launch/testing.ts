@@ -1,5 +1,5 @@
 /** Helpers for tests that start real containers. They need only root, Linux and Debian's busybox-static package. */
-import { equal, match, rejects } from "node:assert/strict";
+import { match, rejects, strictEqual as equal } from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { defaultCapabilities } from "../confinement/capabilities.ts";
 import { createDisk } from "../../platform/deno/disk.ts";

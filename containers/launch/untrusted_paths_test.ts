@@ -1,5 +1,5 @@
 /** Images and volumes choose paths that the launcher follows with all its privileges. */
-import { deepEqual, equal, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects, strictEqual as equal } from "node:assert/strict";
 import { containerTest, type TestWorld } from "./testing.ts";
 import type { ContainerSpec, MountSpec } from "./types.ts";
 

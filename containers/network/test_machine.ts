@@ -1,5 +1,5 @@
 /** The part of machine_network_test.ts that runs in its own network namespace. */
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { firstCallRowAddress, instructions, machineCode } from "./machine_code.ts";
 import { type CpuArchitecture, syscallNumber } from "./numbers.ts";

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { signalNumber } from "./signals.ts";
 
 Deno.test("signalNumber() knows signals as images name them, real-time ones too", () => {

@@ -1,5 +1,5 @@
 /** Lists carried out for real: on this processor by the kernel, on the other one by qemu's, where that is installed. */
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { AT_FDCWD, CLONE } from "./constants.ts";
 import { errorNumber } from "./errors.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import type { PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
 import { isPodActive, isPodAvailable } from "../../api/pods.ts";
 import { type Prng, prng } from "../../base/prng.ts";

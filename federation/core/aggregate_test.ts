@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { must } from "../../base/assert.ts";
 import type { Health } from "../types.ts";
 import { aggregateStatus, type AggregationInput, type MemberReport } from "./aggregate.ts";

@@ -1,4 +1,4 @@
-import { equal, ok } from "node:assert/strict";
+import { ok, strictEqual as equal } from "node:assert/strict";
 import { Liveness } from "./liveness.ts";
 
 function watching(...members: string[]): Liveness {

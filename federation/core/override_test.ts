@@ -1,4 +1,4 @@
-import { deepEqual, equal, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal, throws } from "node:assert/strict";
 import { getPath } from "../../api/json_value.ts";
 import type { ImageOverrider, Overriders, Template } from "../types.ts";
 import { podSpecOf } from "./kinds.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import fc from "fast-check";
 import type { Assignment, Placement, PropagationSettings } from "../types.ts";
 import { sum } from "./divide.ts";

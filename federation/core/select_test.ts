@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import type { PropagationPolicy, ResourceSelector } from "../types.ts";
 import { policyAnnotationsOf, selectPolicy } from "./select.ts";
 

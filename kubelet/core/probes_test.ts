@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { createProbe, type ProbeKind, recordProbeResult, shouldEmitFailureEvent } from "./probes.ts";
 
 Deno.test("shouldEmitFailureEvent() holds back only the first half of a quiet pod's startup failures", () => {

@@ -1,5 +1,5 @@
 /** A container replaces a directory of its volume by a link, right after the kubelet has looked at it. */
-import { deepEqual, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { applyFsGroup } from "./ownership.ts";

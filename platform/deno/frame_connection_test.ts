@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { stalledWriteMs } from "../limits.ts";
 import { WireFrameConnection } from "./frame_connection.ts";
 

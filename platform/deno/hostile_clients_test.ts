@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { connect } from "node:tls";
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { encodeFrame, errorCode, flag, FrameReader, frameType } from "../http2/frames.ts";

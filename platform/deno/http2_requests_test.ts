@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { concatBytes, equalBytes } from "../../base/bytes.ts";
 import { BytesResponse, PartsResponse } from "../bytes_response.ts";
 import type { HttpClient, HttpHandler, HttpListener } from "../mod.ts";

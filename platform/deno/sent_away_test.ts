@@ -1,4 +1,4 @@
-import { equal, rejects } from "node:assert/strict";
+import { rejects, strictEqual as equal } from "node:assert/strict";
 import type { Http2Connection, Http2Stream } from "../http2/mod.ts";
 import { runHttp2OverWire } from "./http2_transport.ts";
 import { createHttpClient } from "./http_client.ts";

@@ -1,4 +1,4 @@
-import { equal, ok } from "node:assert/strict";
+import { ok, strictEqual as equal } from "node:assert/strict";
 import { FsyncLatencyTracker } from "./sync_times.ts";
 
 function after(...samplesMs: readonly number[]): FsyncLatencyTracker {

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, strictEqual as equal, throws } from "node:assert/strict";
 import { requires, skipIf } from "./test_tools.ts";
 
 Deno.test("requires() skips a test whose tool is missing, and fails it in CI", () => {

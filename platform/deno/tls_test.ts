@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { createHash, X509Certificate } from "node:crypto";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import {

@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import { Arena } from "./arena.ts";
 
 Deno.test("Arena.copy() gives copies that change neither with their source nor with one another, whatever their sizes", () => {

@@ -1,4 +1,11 @@
-import { deepEqual, equal, notEqual, ok, rejects, throws } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  notStrictEqual as notEqual,
+  ok,
+  rejects,
+  strictEqual as equal,
+  throws,
+} from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type FrameConnection, NetworkError, type Platform } from "../mod.ts";
 import { createSimAuthority, createWorld, installTripwires, TripwireError, type World } from "./mod.ts";

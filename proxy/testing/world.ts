@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { Endpoint, ServiceSpec } from "../../api/gen/types.ts";
 import { endpointSlices, services } from "../../api/resources.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { createLocalStore } from "../local.ts";

@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import { runScript } from "./_script.ts";
 
 const directory = new URL("./testdata/", import.meta.url);

@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, rejects, strictEqual as equal } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { createWorld, type World } from "../../platform/sim/mod.ts";
 import { type Replica, type ReplicaConfig, startReplica, type StateMachine, type StateMachineSnapshot } from "./mod.ts";

@@ -1,6 +1,6 @@
 import { crc32c } from "../../base/crc32c.ts";
 import { crc32 } from "../../platform/crc32.ts";
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { emptyBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { createWorld, type SimHost, type World } from "../../platform/sim/mod.ts";

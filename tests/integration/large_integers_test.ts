@@ -1,5 +1,5 @@
 /** Integers that a double cannot hold pass through every encoding and every kind of write unchanged. */
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, strictEqual as equal } from "node:assert/strict";
 import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { getPath } from "../../api/json_value.ts";
 import { pods } from "../../api/resources.ts";

@@ -1,5 +1,5 @@
 /** Sends one scenario through each path that a component's requests can take, and compares the results. */
-import { deepStrictEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { batchPath } from "../../api/batch.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { getPath, type Json, text } from "../../api/json_value.ts";

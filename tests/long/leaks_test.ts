@@ -1,5 +1,5 @@
 /** Every kind of connection and every retry loop that dials, some thousands of times, each in a process of its own. */
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import type { Measured } from "../leaks/repeat_main.ts";

@@ -1,4 +1,10 @@
-import { deepEqual, equal, notEqual, ok, rejects } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  notStrictEqual as notEqual,
+  ok,
+  rejects,
+  strictEqual as equal,
+} from "node:assert/strict";
 import { configMaps } from "../../api/resources.ts";
 import { startSimCluster } from "../../cluster/sim/mod.ts";
 import { deployment, runStory } from "./cluster_story.ts";

@@ -1,4 +1,4 @@
-import { match, notEqual } from "node:assert/strict";
+import { match, notStrictEqual as notEqual } from "node:assert/strict";
 import { catchInCore, catchInSimulator, coreRules, simBounds } from "./mutant_table.ts";
 import { mutantNames } from "./mutants.ts";
 

@@ -1,5 +1,5 @@
 /** Restarts, scaling, a join and a rolling upgrade of a simulated cluster, in a seeded order, while a client writes. */
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { configMaps, nodes, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";

@@ -1,4 +1,4 @@
-import { equal, ok } from "node:assert/strict";
+import { ok, strictEqual as equal } from "node:assert/strict";
 import { runBlocks } from "./blocks.ts";
 
 /** A test that runs these seeds of the store simulator in one process; the test runner keeps the other cores busy. */

@@ -1,4 +1,4 @@
-import { deepEqual, notEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, notStrictEqual as notEqual } from "node:assert/strict";
 import { runSeed } from "./run.ts";
 import { testSeeds } from "./seed_range.ts";
 

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { getPath, items } from "../../../api/json_value.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";

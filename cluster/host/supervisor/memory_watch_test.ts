@@ -1,4 +1,4 @@
-import { equal, match, ok } from "node:assert/strict";
+import { match, ok, strictEqual as equal } from "node:assert/strict";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { skipIf } from "../../../platform/deno/test_tools.ts";
 import { requiredMemoryChecks } from "../../model/memory_growth.ts";

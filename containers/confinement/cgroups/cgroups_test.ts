@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
 import { cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize } from "./conversions.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal, throws } from "node:assert/strict";
 import fc from "fast-check";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { compileSeccomp, readSeccompProfile, runtimeDefault, SeccompError, seccompFilter } from "./mod.ts";

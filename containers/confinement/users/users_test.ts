@@ -1,4 +1,4 @@
-import { deepEqual, equal, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal, throws } from "node:assert/strict";
 import fc from "fast-check";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type LayerFiles, parseGroups, parsePasswd, readFileFromLayers, resolveUser, UserError } from "./mod.ts";

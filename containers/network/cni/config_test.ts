@@ -1,4 +1,4 @@
-import { deepEqual, equal, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal, throws } from "node:assert/strict";
 import { addressFromResult, configFiles, parseNetworkConfig, pluginExecutables, pluginStdinJson } from "./config.ts";
 
 const bridge = { type: "bridge", bridge: "cni0", ipam: { type: "host-local", subnet: "10.22.0.0/16" } };

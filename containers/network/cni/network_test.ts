@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, rejects, strictEqual as equal } from "node:assert/strict";
 import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import { readNetworkConfig } from "./network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, throws } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, strictEqual as equal, throws } from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import type { ResolvedImage } from "./images.ts";

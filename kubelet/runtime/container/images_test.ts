@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import type { StoredImage } from "../../../containers/mod.ts";
 import { toImageInfo } from "./images.ts";
 

@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { containerIsolation } from "../../core/isolation.ts";
 import { containerConfig, sandboxConfig } from "../contract.ts";
 import { toCriContainerConfig } from "./container_config.ts";

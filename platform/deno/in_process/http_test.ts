@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { inProcessRequestsPerTurn } from "../../limits.ts";
 import { type HttpClientOptions, NetworkError } from "../../mod.ts";
 import { nextTurn } from "../next_turn.ts";

@@ -1,4 +1,10 @@
-import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import {
+  deepStrictEqual as deepEqual,
+  match,
+  notStrictEqual as notEqual,
+  ok,
+  strictEqual as equal,
+} from "node:assert/strict";
 import type { ConfigMap } from "../../../api/gen/types.ts";
 import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
 import {

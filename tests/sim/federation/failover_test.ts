@@ -1,4 +1,4 @@
-import { deepEqual, match } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match } from "node:assert/strict";
 import type { Lease, Service } from "../../../api/gen/types.ts";
 import { maintenanceLease } from "../../../api/maintenance.ts";
 import { deployments, leases, nodes, services, statefulSets } from "../../../api/resources.ts";

@@ -1,5 +1,5 @@
 /** Tries to break what docs/federation.md says stays, is refused or never happens, where no other test does. */
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import type { ConfigMap } from "../../../api/gen/types.ts";
 import {
   apiServices,

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { isBeingDeleted } from "../../../api/meta.ts";
 import { configMaps, deployments, namespaces, persistentVolumeClaims } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";

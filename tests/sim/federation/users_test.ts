@@ -1,4 +1,4 @@
-import { deepEqual, ok, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects } from "node:assert/strict";
 import { plantedFaults } from "./planted_faults.ts";
 import { runUsersSeed } from "./users_run.ts";
 

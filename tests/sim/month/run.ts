@@ -3,7 +3,7 @@
  * hours, so the cluster runs for a few minutes several times a day. In between all its processes are frozen while both clocks
  * go on, so that tokens, Leases, Events and back-offs expire as they would.
  */
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";

@@ -1,4 +1,4 @@
-import { equal } from "node:assert/strict";
+import { strictEqual as equal } from "node:assert/strict";
 import { runMonth } from "./run.ts";
 
 const dayMs = 86_400_000;

@@ -1,5 +1,5 @@
 /** Workloads that depend on the time, and what must hold for them whatever the clocks do. */
-import { deepEqual, equal } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import { hasCondition } from "../../../api/conditions.ts";
 import type { CronJob, Deployment, Job, Pod, PodTemplateSpec } from "../../../api/gen/types.ts";
 import { cronJobs, deployments, jobs, pods } from "../../../api/resources.ts";
