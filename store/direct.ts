@@ -2,9 +2,9 @@ import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { CallMetrics } from "./call_metrics.ts";
 import type { StoreFront } from "./front.ts";
-import { type Codec, methods, type TxnCommand } from "./protocol.ts";
+import { storeLimits } from "./limits.ts";
+import { methods, type TxnCommand } from "./protocol.ts";
 import {
-  type KeyValue,
   type RangeRequest,
   type RangeResponse,
   StoreError,
@@ -18,21 +18,25 @@ import {
 export interface DirectAccessDeps {
   readonly front: StoreFront;
   readonly metrics: CallMetrics;
-  readonly leads: () => boolean;
   /** Yields to the event loop, so that a caller that writes in a loop cannot starve the rest of the process. */
   readonly nextTurn: () => Promise<void>;
 }
 
-/** Serves a member's reads, writes and watches to a client in the same process, without serializing them. */
+/**
+ * Serves a member's reads, writes and watches to a client in the same process, without serializing them. The client
+ * must not modify keys and values, which it may share with the member.
+ */
 export class DirectAccess {
-  readonly leads: () => boolean;
   readonly #deps: DirectAccessDeps;
   /** The calls of one event loop turn resume together, so that writes from several connections share an fsync. */
   #nextTurn: Promise<void> | null = null;
 
   constructor(deps: DirectAccessDeps) {
     this.#deps = deps;
-    this.leads = deps.leads;
+  }
+
+  get isLeading(): boolean {
+    return this.#deps.front.isLeading;
   }
 
   range(request: RangeRequest): Promise<RangeResponse> {
@@ -64,9 +68,14 @@ export class DirectAccess {
       }
     }
     counters.started();
+    const budget = new DeliveryBudget(this.#deps.nextTurn);
     const watch = this.#deps.front.watch(request, {
       onCreated: (revision) => sink.onCreated?.(revision),
-      onEvents: (events, revision) => deliver(() => sink.onEvents(events.map(detachEvent), revision)),
+      onEvents(events, revision) {
+        budget.spend(events);
+        deliver(() => sink.onEvents(events, revision));
+      },
+      congested: () => budget.isSpent,
       onProgress: (revision) => deliver(() => sink.onProgress?.(revision)),
       onClose,
     });
@@ -79,16 +88,12 @@ export class DirectAccess {
     };
   }
 
-  async #call<T>(
-    { code, answers }: { readonly code: number; readonly answers: Codec<T> },
-    call: (front: StoreFront) => Promise<T>,
-  ): Promise<T> {
+  async #call<T>({ code }: { readonly code: number }, call: (front: StoreFront) => Promise<T>): Promise<T> {
     const counters = this.#deps.metrics.byCode.get(code);
     counters?.started();
     try {
       await (this.#nextTurn ??= this.#deps.nextTurn().then(() => void (this.#nextTurn = null)));
-      // The codec detaches the pairs at any depth of the response, as `detach` does for one.
-      const response = answers.decode(answers.encode(await call(this.#deps.front)), false);
+      const response = await call(this.#deps.front);
       counters?.handled(null);
       return response;
     } catch (error) {
@@ -98,11 +103,28 @@ export class DirectAccess {
   }
 }
 
-/** Copies a pair out of the member, whose own pairs read their value lazily and lose it in a compaction. */
-function detach({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue {
-  return { key, value, createRevision, modRevision, version, lease };
-}
+/** Limits what a watch gets in one event loop turn, as a socket's buffer does, so that its reader can keep up. */
+class DeliveryBudget {
+  readonly #nextTurn: () => Promise<void>;
+  #bytes = 0;
+  #isRenewing = false;
 
-function detachEvent({ type, kv, prevKv }: StoreEvent): StoreEvent {
-  return prevKv === undefined ? { type, kv: detach(kv) } : { type, kv: detach(kv), prevKv: detach(prevKv) };
+  constructor(nextTurn: () => Promise<void>) {
+    this.#nextTurn = nextTurn;
+  }
+
+  get isSpent(): boolean {
+    return this.#bytes > storeLimits.connectionCongestedBytes;
+  }
+
+  /** The budget is renewed once half is spent, so that a trickle of events rarely schedules a turn and never waits. */
+  spend(events: readonly StoreEvent[]): void {
+    for (const { kv, prevKv } of events) this.#bytes += kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
+    if (this.#isRenewing || this.#bytes < storeLimits.connectionCongestedBytes / 2) return;
+    this.#isRenewing = true;
+    void this.#nextTurn().then(() => {
+      this.#bytes = 0;
+      this.#isRenewing = false;
+    });
+  }
 }

@@ -209,8 +209,7 @@ export async function startMember(
   return {
     ready: Promise.resolve(),
     store: front,
-    directAccess: (nextTurn) =>
-      new DirectAccess({ front, nextTurn, metrics: callMetrics(platform.metrics), leads: () => front.isLeading }),
+    directAccess: (nextTurn) => new DirectAccess({ front, nextTurn, metrics: callMetrics(platform.metrics) }),
     status: () => front.statusNow(),
     onLeaderChange: (listener) => replica.onLeaderChange(listener),
     stateHash: () => machine.machine.stateHash(),

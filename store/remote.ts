@@ -125,7 +125,7 @@ class RemoteStore implements Store {
   }
 
   #ownLeader(): DirectAccess | undefined {
-    return this.#closed ? undefined : this.#deps.ownMembers?.find((member) => member.leads());
+    return this.#closed ? undefined : this.#deps.ownMembers?.find((member) => member.isLeading);
   }
 
   /** A call that this process's leader has not processed is sent over a connection, which waits for the next leader. */

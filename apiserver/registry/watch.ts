@@ -95,7 +95,7 @@ async function openWatch(
   const changes = cache.changesAfter(after);
   const watcher = makeWatcher(deps, request, [], null, after);
   if (changes !== null) {
-    for (const change of changes) watcher.offer(change);
+    for (const change of changes) watcher.offer(change, true);
     cache.subscribe(watcher);
     // A client that switches its batching delay needs a bookmark to know that it has caught up.
     if (request.gatherMs !== null) watcher.bookmark(deps.feed.revision);
@@ -191,7 +191,7 @@ function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after
     if (watcher.ended || cache.isClosed) return finish();
     const rest = cache.changesAfter(replayedRevision);
     if (rest === null) return;
-    for (const change of rest) watcher.offer(change);
+    for (const change of rest) watcher.offer(change, true);
     cache.subscribe(watcher);
     finish();
   };

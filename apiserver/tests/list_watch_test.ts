@@ -533,3 +533,14 @@ Deno.test("a field selector stands for the name in the authorization of a list, 
   assert.equal((await server.get(path, { as })).code, 200);
   assert.equal((await server.post(path, { metadata: { name: "b" } }, { as })).code, 403);
 });
+
+Deno.test("a watch resumes over more cached changes than a stalled client may leave unread", async () => {
+  await using server = await start();
+  const path = "/api/v1/namespaces/default/configmaps";
+  const { resourceVersion } = (await server.get(path)).body.metadata;
+  const data = { a: "x".repeat(1_000_000) };
+  for (let i = 0; i < 10; i++) await server.post(path, { metadata: { name: `n${i}` }, data });
+  const response = await server.raw("GET", `${path}?watch=1&timeoutSeconds=1&resourceVersion=${resourceVersion}`);
+  await server.time.advance(1_000);
+  assert.equal((await response.text()).match(/"type":"ADDED"/g)?.length, 10);
+});

@@ -41,11 +41,11 @@ export class ConvertingWatcher implements Subscriber {
     return this.#ended || this.#inner?.ended === true;
   }
 
-  offer(change: Change): void {
+  offer(change: Change, isBacklog = false): void {
     if (change.revision <= this.#options.after) return;
     this.#queue(async (inner) => {
       const { conversion, resource } = this.#options;
-      inner.offer(await convertedChange(conversion, resource, change));
+      inner.offer(await convertedChange(conversion, resource, change), isBacklog);
     });
   }
 

@@ -70,14 +70,18 @@ export class Watcher implements Subscriber {
     return this.#revision;
   }
 
-  offer(change: Change): void {
+  /**
+   * @param isBacklog whether the change comes from the ring buffer at the start of the watch. Such changes do not count
+   * as unread, or a watch with a large backlog would be ended before its first event every time.
+   */
+  offer(change: Change, isBacklog = false): void {
     if (this.#ended || change.revision <= this.#options.after) return;
     const type = change.typeFor(this.#options.matches);
     if (type === null) return;
     const frame = change.frame(type, this.#options.encode, this.#options.sharedAs);
     if (frame === null) return;
     this.#revision = change.revision;
-    this.#push(frame);
+    this.#push(frame, isBacklog);
   }
 
   bookmark(revision: number): void {
@@ -105,9 +109,9 @@ export class Watcher implements Subscriber {
     this.#scheduleFlush();
   }
 
-  #push(frame: Uint8Array<ArrayBuffer>): void {
+  #push(frame: Uint8Array<ArrayBuffer>, isBacklog = false): void {
     this.#queue.push(frame);
-    this.#queuedBytes += frame.length;
+    if (!isBacklog) this.#queuedBytes += frame.length;
     if (this.#queuedBytes > limits.watcherPendingBytes || this.#queue.length > limits.watcherPendingEvents) {
       this.#queue = [];
       this.#finish("stalled");
