@@ -314,7 +314,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     isOptional: true,
   },
   // All-in-one components talk to each other inside one process, so there is no link to break.
-  "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients" },
+  "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients", needsLargeHeap: true },
 };
 
 export function apiNames(spec: ClusterSpec): string[] {
