@@ -22,8 +22,8 @@ import { respondBytes } from "./respond.ts";
 export type ExchangeFactory = (request: Request, context: RequestContext, url: URL) => Exchange;
 
 /**
- * Handles `POST /apis/sauropod.dev/v1/batch`, which carries many small writes in one HTTP request, for schedulers
- * (bindings, Events) and simulated nodes (statuses, heartbeats). Each write passes separately through authentication,
+ * Handles `POST /apis/sauropod.dev/v1/batch`, which carries many small writes in one HTTP request, for controllers
+ * and simulated nodes (statuses, heartbeats). Each write passes separately through authentication,
  * authorization, audit, admission and the in-flight limit, as the caller. A batch is not atomic: the writes run
  * concurrently, send their transactions in one event loop turn, and get separate responses.
  * @param handle the handler chain of a standalone request, without the filters that only shape its HTTP response

@@ -45,8 +45,9 @@ export const limits = {
   watchFlushMsLoaded: 50,
   /** The flush intervals available to clients that specify a tolerable delay, in ascending order. */
   watchGatherMs: [10, 25, 50, 100, 250, 500],
-  /** The most open write streams. Further clients send ordinary requests. */
+  /** The most open write streams, in all and of one user. A further one ends the oldest. */
   writeStreams: 1_024,
+  writeStreamsPerUser: 32,
   /** A write stream ends when its client has left this many bytes of responses unread. */
   writeStreamUnreadBytes: 4 * 1024 * 1024,
   chunkBytes: 64 * 1024,

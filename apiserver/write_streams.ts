@@ -1,10 +1,11 @@
 import type { BatchRequest } from "../api/batch.ts";
-import { methodNotAllowed, tooManyRequests } from "../api/status.ts";
+import { methodNotAllowed } from "../api/status.ts";
 import {
   decodeWrite,
   encodeReply,
   maxStreamedWrites,
   misdirectedStatus,
+  type StreamedWrite,
   type WriteStreamReply,
 } from "../api/write_stream.ts";
 import { FramesResponse } from "../platform/frames_response.ts";
@@ -17,8 +18,8 @@ import { limits } from "./limits.ts";
 export class WriteStreams {
   readonly #handle: Handler;
   readonly #exchangeOf: ExchangeFactory;
-  /** A function for each open stream that makes it refuse further writes. */
-  readonly #enders = new Set<() => void>();
+  /** The streams that still take writes, oldest first. */
+  readonly #streams = new Set<{ readonly user: string; readonly end: () => void }>();
   #isStopping = false;
 
   /** The parameters are those of `handleBatch`. */
@@ -30,25 +31,35 @@ export class WriteStreams {
   readonly open: Handler = async (exchange) => {
     const { method } = exchange.request;
     if (method !== "GET") throw methodNotAllowed({ group: "sauropod.dev", resource: "writes" }, method.toLowerCase());
-    if (this.#enders.size >= limits.writeStreams) throw tooManyRequests("Too many write streams are open.", 1);
-    return new FramesResponse((connection) => this.#serve(connection, innerExchanges(exchange, this.#exchangeOf)));
+    return new FramesResponse((connection) => this.#serve(connection, exchange));
   };
 
   /** Tells every client to send further writes elsewhere. A stream closes when its running writes have responses. */
   stop(): void {
     this.#isStopping = true;
-    for (const end of this.#enders) end();
+    for (const { end } of this.#streams) end();
   }
 
-  #serve(connection: FrameConnection, exchangeOf: (write: BatchRequest) => Exchange): void {
+  /** Ends the oldest stream instead of refusing a new one, so that idle or abandoned streams lock nobody out. */
+  #makeRoomFor(user: string): void {
+    const all = [...this.#streams];
+    const own = all.filter((each) => each.user === user);
+    if (own.length >= limits.writeStreamsPerUser) own[0]?.end();
+    else if (all.length >= limits.writeStreams) all[0]?.end();
+  }
+
+  #serve(connection: FrameConnection, opening: Exchange): void {
+    const exchangeOf = innerExchanges(opening, this.#exchangeOf);
     let accepted = 0;
     let running = 0;
     let isEnding = false;
-    function end(): void {
+    const end = () => {
+      this.#streams.delete(stream);
       if (!isEnding) connection.send(encodeReply({ number: accepted, response: null }));
       isEnding = true;
       if (running === 0) connection.close();
-    }
+    };
+    const stream = { user: opening.user.name, end };
     connection.onFrame = (frame) => {
       const isOverloaded = running >= maxStreamedWrites || connection.bufferedBytes > limits.writeStreamUnreadBytes;
       if (isEnding || isOverloaded) return end();
@@ -60,18 +71,25 @@ export class WriteStreams {
         if (isEnding) end();
       }, () => connection.close());
     };
-    connection.onClose = () => this.#enders.delete(end);
-    this.#enders.add(end);
+    connection.onClose = () => this.#streams.delete(stream);
+    this.#makeRoomFor(stream.user);
+    this.#streams.add(stream);
     if (this.#isStopping) end();
   }
 
-  /** Rejects if the frame is malformed, which closes the stream. */
   async #respond(
     frame: Uint8Array,
     exchangeOf: (write: BatchRequest) => Exchange,
   ): Promise<WriteStreamReply["response"]> {
-    const write = decodeWrite(frame);
-    const exchange = exchangeOf(write);
+    let write: StreamedWrite;
+    let exchange: Exchange;
+    try {
+      write = decodeWrite(frame);
+      exchange = exchangeOf(write);
+    } catch {
+      // As an ordinary request, a malformed write gets its proper error without affecting the others.
+      return misdirectedStatus;
+    }
     // The response to a deletecollection is a list, which may not fit into a frame.
     if (!isBatchable(exchange.info) || exchange.info.verb === "deletecollection") return misdirectedStatus;
     const response = await this.#handle(exchange);

@@ -75,4 +75,4 @@ export const maxLowPriorityRequests = { beside: 16, alone: 64 };
 /** A write uses the write stream if it follows another within this time. An idle component then sets no extra timer. */
 export const streamedWriteGapMs = 200;
 /** How long a client sends ordinary requests to an apiserver that has refused a write stream. */
-export const writeStreamRetryMs = 60_000;
+export const writeStreamRetryMs = 10_000;

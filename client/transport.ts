@@ -174,7 +174,7 @@ class EndpointPool {
         if (init.signal?.aborted) throw error;
         failure = error;
         endpoint.deadUntil = this.#deps.clock.monotonic() + limits.endpointCooldownMs;
-        this.#endWatches(endpoint, new NetworkError(`${endpoint.url} did not answer a request`, { cause: error }));
+        this.#endStreams(endpoint, new NetworkError(`${endpoint.url} did not answer a request`, { cause: error }));
         const notSent = wasNotSent(error);
         allNotSent &&= notSent;
         this.#deps.log.debug("apiserver did not respond", { endpoint: endpoint.url, notSent, error: String(error) });
@@ -446,7 +446,7 @@ class EndpointPool {
    * hang while new ones work, so this runs when a request fails or the server instance changes.
    * @param except the request that detected the restart
    */
-  #endWatches(endpoint: Endpoint, reason: NetworkError, except?: AbortController): void {
+  #endStreams(endpoint: Endpoint, reason: NetworkError, except?: AbortController): void {
     for (const controller of [...endpoint.streams]) if (controller !== except) controller.abort(reason);
     endpoint.writeStreams.at(-1)?.end();
   }
@@ -456,7 +456,7 @@ class EndpointPool {
     if (instance === null || instance === endpoint.instance) return;
     const isFirst = endpoint.instance === null;
     endpoint.instance = instance;
-    if (!isFirst) this.#endWatches(endpoint, new NetworkError(`${endpoint.url} was started again`), own);
+    if (!isFirst) this.#endStreams(endpoint, new NetworkError(`${endpoint.url} was started again`), own);
   }
 
   #drop(endpoint: Endpoint, reason: Error): void {

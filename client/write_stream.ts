@@ -105,10 +105,8 @@ export class WriteStream {
       if (response === null) {
         this.#isEnding = true;
         for (const each of this.#pending.keys()) if (each >= number) this.#resolve(each, null);
-      } else {this.#resolve(
-          number,
-          typeof response === "number" ? this.#emptyResponse(response) : fromBatchResponse(response),
-        );}
+      } else if (typeof response === "number") this.#resolve(number, this.#emptyResponse(response));
+      else this.#resolve(number, fromBatchResponse(response));
       if (this.#isEnding) this.end();
     } catch (error) {
       this.close(toError(error));

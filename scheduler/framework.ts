@@ -46,7 +46,6 @@ export class Framework {
     this.metrics = schedulerMetrics(deps.metrics, name);
     this.recorder = createEventRecorder({ component: name }, {
       ...deps,
-      client,
       limitsByMessage: true,
       gatherMs: limits.eventBatchMs,
       queuedEventsMax: limits.maxQueuedEvents,

@@ -48,14 +48,16 @@ Deno.test("a stream needs authentication, and each write the rights of the calle
   }
 });
 
-Deno.test("a stream returns other requests than the write of one object, and closes on a malformed frame", async () => {
+Deno.test("a stream returns other requests than the write of one object, and malformed ones", async () => {
   await using api = await start();
   const { connection, send, statuses } = await openStream(api);
   for (const method of ["GET", "DELETE"]) send("a", { method });
   for (const path of [writeStreamPath, "/apis/a.example/v1/as", "/api/v1/nodes/a/proxy/"]) send("a", { path });
   deepEqual(await statuses(), [421, 421, 421, 421, 421]);
   send("a", { method: "NO METHOD" });
-  deepEqual([await statuses(), connection.isClosed], [[], true]);
+  connection.onFrame(utf8("{"));
+  send("valid");
+  deepEqual(await statuses(), [421, 421, 201]);
 });
 
 Deno.test("past a limit, a stream completes its running writes and processes no other", async () => {
@@ -78,4 +80,13 @@ Deno.test("a stopping server tells its streams which writes it has not processed
   await api.server.stop();
   send("after");
   deepEqual([await statuses(), connection.isClosed], [[201, null], true]);
+});
+
+Deno.test("a user who opens too many streams loses the oldest, and other users keep theirs", async () => {
+  await using api = await start();
+  const other = await openStream(api);
+  const open = () => openStream(api, { as: { commonName: "a", organizations: [] } });
+  const streams = await Promise.all(Array.from({ length: limits.writeStreams + 1 }, open));
+  equal(streams.findIndex(({ connection }) => !connection.isClosed), streams.length - limits.writeStreamsPerUser);
+  ok(!other.connection.isClosed);
 });

@@ -147,6 +147,8 @@ class Reply {
     if (stream.closed) return void response.body?.cancel().catch(() => {});
     const head = responseFields(response);
     if (response instanceof FramesResponse && !stream.remoteEnded) {
+      // Data that came before the response went to the request body, so the frames would start in the middle.
+      if (stream.receivedBytes > 0) return stream.reset(errorCode.protocolError);
       stream.sendHeaders(head);
       return response.accept(new StreamFrameConnection(stream, maxRequestFrameBytes));
     }

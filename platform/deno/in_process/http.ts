@@ -30,6 +30,7 @@ export function withInProcessHttp(http: Http): Http {
         const peer = verifyMutually(options.tls ?? {}, server.tls);
         return peer === null ? remote : inProcessClient(server.handler, peer);
       }
+      // There is no `openFrames`, because a call costs less than a frame.
       return {
         fetch(url, init) {
           const server = isClosed ? undefined : servers.get(url.slice(0, url.indexOf("/", "https://".length)));
