@@ -173,7 +173,7 @@ async function create(
 
 /** Copies and bundles the program. This is slow only on a version's first start, when it prints a notice. */
 async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
-  const line = "Preparing the components: this version has not run here before";
+  const line = "Preparing the components, which takes longest on a version's first start";
   const report = (line: string) => onProgress({ kind: "log", line });
   const timer = timers.schedule(1_000, () => report(line));
   try {
