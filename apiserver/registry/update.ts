@@ -38,8 +38,6 @@ export interface UpdateTarget {
 export interface SubresourceView {
   readonly subresource: string;
   readonly kind: GroupVersionKind;
-  /** The parent's strategy, with a codec for the subresource's kind. */
-  readonly reader: Strategy;
   show(object: KubeObject): KubeObject;
   /** Copies admission's changes from `shown` back into the parent object. */
   take(object: KubeObject, shown: KubeObject): void;

@@ -78,7 +78,8 @@ export async function handleScale(
   );
 }
 
-function scaleViewOf(strategy: Strategy): SubresourceView {
+/** `reader` is the parent's strategy with a codec for Scale. */
+function scaleViewOf(strategy: Strategy): SubresourceView & { readonly reader: Strategy } {
   return {
     subresource: "scale",
     kind: { group: "autoscaling", version: "v1", kind: "Scale" },
