@@ -1,6 +1,7 @@
 import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal, throws } from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../base/bytes.ts";
 import { pollUntil } from "./async/mod.ts";
+import { FramesResponse } from "./frames_response.ts";
 import {
   type ByteConnection,
   DiskError,
@@ -8,6 +9,7 @@ import {
   NetworkError,
   type Platform,
   type RequestContext,
+  type TlsIdentity,
   type WebSocketChannel,
 } from "./mod.ts";
 
@@ -20,6 +22,8 @@ export interface ContractWorld {
   /** Unused addresses that can be passed to `listen`. */
   readonly unixAddress: string;
   readonly tcpAddress: string;
+  /** A server certificate for the host of `tcpAddress`. */
+  readonly tls: TlsIdentity;
 }
 
 export interface ContractCase {
@@ -641,6 +645,42 @@ const httpCases: ContractCase[] = [
         equal(closedWith, "4001 done");
         deepEqual(closes, [4001]);
       });
+    },
+  },
+  {
+    name: "HttpClient.openFrames carries frames both ways until either side closes, and rejects any other response",
+    async run({ a, b, tcpAddress, tls }) {
+      let closes = 0;
+      const echoUntilEmpty = (connection: FrameConnection) => {
+        connection.onFrame = (frame) => frame.length === 0 ? connection.close() : connection.send(frame);
+        connection.onClose = () => closes++;
+      };
+      const listener = await a.network.http.serve({
+        address: tcpAddress,
+        tls: { ...tls, clientCertificates: false },
+        handler: ({ url }) => url.endsWith("/frames") ? new FramesResponse(echoUntilEmpty) : new Response("other"),
+      });
+      const client = b.network.http.client({ tls: { ca: tls.ca }, http2: "only" });
+      try {
+        ok(client.openFrames !== undefined);
+        // Together these frames exceed a flow control window.
+        const sent = Array.from({ length: 30 }, (_, i) => pattern(100_000 + i));
+        const received: Uint8Array[] = [];
+        await client.openFrames(`${listener.url}/frames`, {}, (connection) => {
+          connection.onFrame = (frame) => received.push(frame);
+          connection.onClose = () => closes++;
+          for (const frame of [...sent, pattern(0)]) connection.send(frame);
+        });
+        await until(a, () => closes === 2, "the server's close");
+        deepEqual(received, sent);
+        await client.openFrames(`${listener.url}/frames`, {}, (connection) => connection.close());
+        await until(a, () => closes === 3, "the client's close");
+        await rejects(client.openFrames(listener.url, {}, () => {}), NetworkError);
+        equal(await (await client.fetch(`${listener.url}/frames`)).text(), "");
+      } finally {
+        client.close();
+        await listener.close();
+      }
     },
   },
   {

@@ -1,5 +1,8 @@
 import { contractCases } from "../contract.ts";
+import { createSimAuthority } from "./identity.ts";
 import { createWorld, installTripwires } from "./mod.ts";
+
+const tls = createSimAuthority("ca").issue("server");
 
 for (const { name, run } of contractCases) {
   Deno.test(`sim: ${name}`, async () => {
@@ -8,6 +11,6 @@ for (const { name, run } of contractCases) {
     const [a, b] = [world.host("a").platform, world.host("b").platform];
     const unixAddress = "unix:/run/socket";
     await world.complete(a.disk.mkdir("/own"));
-    await world.complete(run({ a, b, directory: "/own", unixAddress, tcpAddress: "tcp:127.0.0.1:0" }));
+    await world.complete(run({ a, b, directory: "/own", unixAddress, tcpAddress: "tcp:127.0.0.1:0", tls }));
   });
 }
