@@ -11,6 +11,7 @@ import {
   isConflict,
   keyOf,
   nullIfNotFound,
+  type Transport,
   type WorkQueue,
 } from "../client/mod.ts";
 import { serverSideApply } from "./apply.ts";
@@ -34,6 +35,7 @@ import { type ApplyResult, memberStatus, workStatus } from "./core/work_status.t
 import { type Hub, isWorkOf } from "./hub.ts";
 import { Inventory } from "./inventory.ts";
 import { driftRepairMs, informerLagMs, maxRetryMs, memberWorkers } from "./limits.ts";
+import { withBatchedWrites } from "./member_batches.ts";
 import { MemberObjects } from "./member_objects.ts";
 import { type Member, runWhileMemberReady } from "./members.ts";
 import { works } from "./resources.ts";
@@ -72,12 +74,14 @@ interface WorkState {
   applied?: { readonly at: number; readonly resourceVersion: string };
   /** When the Work started waiting for the member's informer to catch up. */
   behindSince?: number;
+  hasTriedCreate?: boolean;
   status?: WorkStatus;
 }
 
 class Executor {
   readonly #hub: Hub;
   readonly #member: Member;
+  readonly #applyTransport: Transport;
   readonly #objects: MemberObjects;
   readonly #scope: LifecycleScope;
   readonly #namespace: string;
@@ -90,6 +94,7 @@ class Executor {
   constructor(hub: Hub, member: Member, scope: LifecycleScope) {
     this.#hub = hub;
     this.#member = member;
+    this.#applyTransport = withBatchedWrites(member.transport, hub.deps);
     this.#scope = scope;
     this.#namespace = executionNamespace(member.name);
     this.#queue = scope.queue(memberWorkers, (name) => this.#reconcile(name));
@@ -143,6 +148,15 @@ class Executor {
       if (clock.monotonic() - state.behindSince < maxRetryMs) return undefined;
     }
     delete state.behindSince;
+    // Most new objects do not exist in the member, so the first attempt skips the read. The steps below explain a refusal.
+    if (!wasApplied && work.status === undefined && !state.hasTriedCreate && !isNamespaceOrCrd(manifest)) {
+      state.hasTriedCreate = true;
+      try {
+        return await this.#apply(kind, asCreateOnly(manifest), state, false);
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+      }
+    }
     // The informer sees only managed objects, so read from the API to find a pre-existing one.
     let object = (isBehind ? undefined : informer.get(keyOf(manifest))) ?? await this.#objects.get(kind.info, manifest);
     if (object !== undefined && wasDeletionSkipped(object, this.#hub.id)) {
@@ -166,7 +180,12 @@ class Executor {
       const waitMs = (applied?.at ?? -Infinity) + driftRepairMs - clock.monotonic();
       if (waitMs > 0) return void this.#queue.addAfter(name, waitMs);
     }
-    const stored = await serverSideApply(this.#member.transport, kind.info, desired, object !== undefined);
+    return await this.#apply(kind, desired, state, object !== undefined);
+  }
+
+  async #apply(kind: Kind, desired: Readonly<Template>, state: WorkState, force: boolean): Promise<ApplyResult> {
+    const { clock } = this.#hub.deps;
+    const stored = await serverSideApply(this.#applyTransport, kind.info, desired, force);
     state.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
     return { object: stored, kind };
   }

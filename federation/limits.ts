@@ -24,6 +24,8 @@ export const driftRepairMs = 1_000;
 export const summaryDelayMs = 2_000;
 /** How long status changes are batched, so that updates from several members need only one write. */
 export const statusDelayMs = 50;
+/** How long a new binding's first status waits for all members to report, so that it is written once. */
+export const firstStatusDelayMs = 1_000;
 export const policyStatusDelayMs = 250;
 /** How long an unneeded dependency is kept, in case its workload is only being replaced. */
 export const dependencyDelayMs = 2_000;
@@ -31,7 +33,9 @@ export const dependencyDelayMs = 2_000;
 export const sharedDependencyDelayMs = 500;
 /** Concurrent reconciliations: of templates on the hub, and of Works for each member. */
 export const templateWorkers = 32;
-export const memberWorkers = 16;
+export const memberWorkers = 64;
+/** The interval between batches of writes to a busy member. */
+export const memberBatchMs = 50;
 /** The maximum retry backoff. It is short because a missing namespace or CRD usually appears moments later. */
 export const maxRetryMs = 5_000;
 /** `requiredBy` lists this many workloads, plus any further ones that add a member. */

@@ -3,9 +3,17 @@ import { equalJson } from "../api/json_value.ts";
 import { onChange } from "./context.ts";
 import { dependencyKeysOf, namespaceAndCrdKeys, templateKeyOf } from "./core/binding.ts";
 import { kindKey, referenceOf, splitTemplateKey, templateKey } from "./core/names.ts";
+import { destinationsOf } from "./core/render.ts";
 import { selectorKeys } from "./core/select.ts";
 import { type Hub, workTemplateKeys } from "./hub.ts";
-import { dependencyDelayMs, maxRequiredBy, sharedDependencyDelayMs, statusDelayMs, templateWorkers } from "./limits.ts";
+import {
+  dependencyDelayMs,
+  firstStatusDelayMs,
+  maxRequiredBy,
+  sharedDependencyDelayMs,
+  statusDelayMs,
+  templateWorkers,
+} from "./limits.ts";
 import { TemplateReconciler } from "./reconciler.ts";
 import type { Cluster, OverridePolicy, PropagationPolicy, ResourceBinding, Work } from "./types.ts";
 
@@ -52,16 +60,26 @@ export function startPropagation(hub: Hub): void {
     });
   }
 
+  /** Enqueues a template whose binding or Work has changed. The last member's first report ends the longer delay. */
+  function enqueueForStatus(key: string): void {
+    const [binding] = bindings.byIndex("template", key);
+    const awaitsReports = binding !== undefined && binding.status === undefined &&
+      works.byIndex("template", key).filter(({ status }) => status !== undefined).length <
+        destinationsOf(binding.spec).length;
+    queue.addAfter(key, awaitsReports ? firstStatusDelayMs : statusDelayMs);
+  }
+
   function bindingChanged(
     old: Readonly<ResourceBinding> | undefined,
     binding: Readonly<ResourceBinding> | undefined,
   ): void {
-    for (const each of [old, binding]) if (each !== undefined) queue.addAfter(templateKeyOf(each), statusDelayMs);
+    for (const each of [old, binding]) if (each !== undefined) enqueueForStatus(templateKeyOf(each));
     const isRegrouped = old === undefined || binding === undefined ||
       !equalJson(old.spec.definition, binding.spec.definition);
     for (const each of isRegrouped ? [old, binding] : []) {
       for (const key of each ? namespaceAndCrdKeys(templateKeyOf(each), each.spec.definition) : []) {
-        queue.addAfter(key, statusDelayMs);
+        // More contents change nothing for a container that has its binding, and reconciling it lists them all.
+        if (old !== undefined || bindings.byIndex("template", key).length === 0) queue.addAfter(key, statusDelayMs);
       }
     }
     const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
@@ -82,7 +100,7 @@ export function startPropagation(hub: Hub): void {
   }
   onChange(
     works,
-    (work: Readonly<Work>) => workTemplateKeys(work).forEach((key) => queue.addAfter(key, statusDelayMs)),
+    (work: Readonly<Work>) => workTemplateKeys(work).forEach(enqueueForStatus),
   );
 
   members.subscribe({
