@@ -17,7 +17,7 @@ import { identifyProcess, onSignals, recordProcess, registerProcess } from "../s
 import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { denoRunCommand, ownProgram } from "../directory/program.ts";
 import type { renewCertificates } from "../host/pki/renewal.ts";
-import { type ClusterSpec, isHub, isWorkerOnly } from "../model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { changeSpec, readOwnSpec } from "../directory/spec_file.ts";
 import { startSupervisor } from "../host/supervisor/supervisor.ts";
 import { components, entryModuleName } from "../model/components.ts";
@@ -77,10 +77,8 @@ const supervisor = startSupervisor({
   },
   command({ kind, name }) {
     const { needsLargeHeap, isRaftMember } = components[kind];
-    // A hub keeps hundreds of writes in flight, as a busy apiserver does.
-    const isWholeHub = kind === "all-in-one" && isHub(spec);
     // `--unstable-net` enables SO_REUSEPORT, which the service proxies need.
-    const flags = ["--unstable-net", needsLargeHeap || isWholeHub ? largeHeapV8Flags : engineFlags];
+    const flags = ["--unstable-net", needsLargeHeap ? largeHeapV8Flags : engineFlags];
     return {
       ...denoRunCommand(ownProgram, flags, entries.of(entryModuleName(kind)), name),
       env: isRaftMember ? storeEnvironment() : {},
