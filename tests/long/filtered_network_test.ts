@@ -28,7 +28,9 @@ asRootInOwnNetwork(import.meta.url, () => {
     await eventually("a to report no problem", async () => (await a.run(["status"])).code === 0);
 
     await dropFrom(b, "ip protocol udp");
-    const { code, stdout } = await a.run(["status"]);
+    const [{ code, stdout }, started] = await Promise.all([a.run(["status"]), b.run(["start"])]);
+    assert.match(started.stderr, /does not pass between this machine and worker-1/);
+    assert.doesNotMatch(started.stderr, /Ready in/);
     assert.equal(code, 3);
     assert.match(stdout, /does not pass between this machine and filtered-b .*\n.*UDP port 85\d\d/);
     await b.ok("leave");

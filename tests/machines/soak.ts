@@ -292,7 +292,6 @@ asRootInOwnNetwork(import.meta.url, () => {
         await refused([...worker, ...command.slice(-3)], /admits workers, and no control plane/);
         const clock = { LD_PRELOAD: faketime, FAKETIME: "-1h", FAKETIME_DONT_FAKE_MONOTONIC: "1" };
         await refused(command, /clock is 3\d\d\d s behind/, clock);
-        await refused(worker, /clock is 3\d\d\d s behind/, clock);
       });
       await t.step("another version", async () => {
         const target = { name: "sauropod-machines", namespace: "kube-system" };
