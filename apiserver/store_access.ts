@@ -17,7 +17,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from "../store/types.ts";
-import { ApiError, expired, serviceUnavailable, timeout } from "../api/status.ts";
+import { ApiError, errorWithoutReason, expired, serviceUnavailable, timeout } from "../api/status.ts";
 import { limits } from "./limits.ts";
 
 /** A write committed in the same transaction as the object, such as an IP allocation or release. */
@@ -285,6 +285,8 @@ function statusOf(error: StoreError): Error {
       return serviceUnavailable("the store has no leader at the moment", 1);
     case "Compacted":
       return expired("The provided continue parameter or resourceVersion is too old: its history has been compacted");
+    case "TooLarge":
+      return errorWithoutReason("etcdserver: request is too large");
     case "NoSpace":
       return serviceUnavailable("the store is out of space: delete objects, then compact", 10);
     default:

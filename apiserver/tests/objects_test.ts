@@ -532,3 +532,13 @@ Deno.test("an update that sets deletionTimestamp is 422 and deletes nothing", as
   assert.equal((await server.patch(`${configMaps}/a`, patch)).code, 422);
   assert.equal((await server.get(`${configMaps}/a`)).code, 200);
 });
+
+Deno.test("an object that is too large for the store is refused with etcd's message", async () => {
+  await using server = await start();
+  const rules = [{ verbs: ["get"], nonResourceURLs: ["/".repeat(1_700_000)] }];
+  const { code, body } = await server.post("/apis/rbac.authorization.k8s.io/v1/clusterroles", {
+    metadata: { name: "a" },
+    rules,
+  });
+  assert.deepEqual([code, body.message], [500, "etcdserver: request is too large"]);
+});
