@@ -1,4 +1,4 @@
-import { deepEqual } from "node:assert/strict";
+import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { batchPath, decodeBatchRequests, encodeBatchResponses } from "../api/batch.ts";
 import { emptyBytes, utf8 } from "../base/bytes.ts";
 import { VirtualTime } from "../platform/testing.ts";

@@ -210,7 +210,7 @@ function compositionViolation({ from, to }: Edge): string | null {
     return source === "cli" || to === "cluster/mod.ts" ? null : `${source} imports each package's mod.ts`;
   }
   if (to === "mod.ts" && source === "examples") return null;
-  if (to === "platform/files.ts" || to === "platform/deno/local/mod.ts") return null;
+  if (to === "platform/files.ts" || /^platform\/deno\/(local|in_process)\/mod\.ts$/.test(to)) return null;
   // base and api have no single entry point. A package's types.ts is the typed half of its mod.ts.
   if (["base", "api"].includes(packageOf(to)) || /^[^/]+\/(([^/]+\/)?mod|types)\.ts$/.test(to) || isTest(from)) {
     return null;

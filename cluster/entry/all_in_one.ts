@@ -1,6 +1,6 @@
 import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { createMetrics, warmUpEntropy } from "../../platform/deno/mod.ts";
+import { createMetrics, warmUpEntropy, withSyncFastPath } from "../../platform/deno/mod.ts";
 import { withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { type ComponentKind, components } from "../model/components.ts";
@@ -16,7 +16,6 @@ import { kubelet } from "./kubelet.ts";
 import { proxy } from "./proxy.ts";
 import { scheduler } from "./scheduler.ts";
 import { store } from "./store.ts";
-import { withSyncFastPath } from "../../platform/deno/direct_disk.ts";
 import { faultyDisk } from "../../platform/faults/mod.ts";
 
 type StartComponent = (

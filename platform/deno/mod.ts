@@ -21,6 +21,7 @@ import { createStreams } from "./streams.ts";
 
 export { measureChecks } from "../health_metrics.ts";
 export { type LogLevel, startRepeatCountFlusher } from "../log.ts";
+export { withSyncFastPath } from "./direct_disk.ts";
 export { createDisk } from "./disk.ts";
 export { warmUpEntropy } from "./entropy.ts";
 export { nextTurn } from "./next_turn.ts";
