@@ -91,6 +91,8 @@ export const logRepeatLimits = {
 
 /** How many requests of one in-process client start in one event loop turn. Their writes share one fsync. */
 export const inProcessRequestsPerTurn = 32;
+/** In-process calls pause after this long, so that sockets are served. A pause takes about 2 ms. */
+export const inProcessBusyMs = 20;
 
 /** The largest frame that an HTTP server reads from a client of `openFrames`. */
 export const maxRequestFrameBytes = 128 * 1024;

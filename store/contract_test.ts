@@ -1,4 +1,5 @@
-import { createDenoPlatform, http2, nextTurn, sha256 } from "../platform/deno/mod.ts";
+import { createDenoPlatform, http2, sha256 } from "../platform/deno/mod.ts";
+import { createNextTurn } from "../platform/deno/in_process/mod.ts";
 import { requires } from "../platform/deno/test_tools.ts";
 import { registerStoreContractTests, type StoreUnderTest } from "./contract.ts";
 import { connectEtcd, createGateway } from "./etcd/mod.ts";
@@ -27,7 +28,7 @@ async function remote({ isDirect = false } = {}): Promise<StoreUnderTest> {
     dataDirectory: `${directory}/data`,
     timers: { tickMs: 10, heartbeatTicks: 1, electionTicks: 10 },
   }, platform);
-  const ownMembers = isDirect ? [member.directAccess(nextTurn)] : [];
+  const ownMembers = isDirect ? [member.directAccess(createNextTurn())] : [];
   const store = connectStore({ endpoints: [clientAddress] }, { ...platform, ownMembers });
   return {
     store,

@@ -18,7 +18,10 @@ import {
 export interface DirectAccessDeps {
   readonly front: StoreFront;
   readonly metrics: CallMetrics;
-  /** Yields to the event loop, so that a caller that writes in a loop cannot starve the rest of the process. */
+  /**
+   * Yields to the event loop, so that a caller that writes in a loop cannot starve the rest of the process. The callers
+   * of one turn must resume together, so that their writes share an fsync.
+   */
   readonly nextTurn: () => Promise<void>;
 }
 
@@ -28,8 +31,6 @@ export interface DirectAccessDeps {
  */
 export class DirectAccess {
   readonly #deps: DirectAccessDeps;
-  /** The calls of one event loop turn resume together, so that writes from several connections share an fsync. */
-  #nextTurn: Promise<void> | null = null;
 
   constructor(deps: DirectAccessDeps) {
     this.#deps = deps;
@@ -92,7 +93,7 @@ export class DirectAccess {
     const counters = this.#deps.metrics.byCode.get(code);
     counters?.started();
     try {
-      await (this.#nextTurn ??= this.#deps.nextTurn().then(() => void (this.#nextTurn = null)));
+      await this.#deps.nextTurn();
       const response = await call(this.#deps.front);
       counters?.handled(null);
       return response;

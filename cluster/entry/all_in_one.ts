@@ -1,7 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { createMetrics, warmUpEntropy, withSyncFastPath } from "../../platform/deno/mod.ts";
-import { withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
+import { createNextTurn, withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { type ComponentKind, components } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
@@ -46,8 +46,9 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, StartCompon
  * components, and none can be killed individually.
  */
 export function allInOne(host: EntryContext): Component {
-  const network = { ...host.platform.network, http: withInProcessHttp(host.platform.network.http) };
-  const entry = { ...host, platform: { ...host.platform, network }, ownMembers: [] };
+  const nextTurn = createNextTurn();
+  const network = { ...host.platform.network, http: withInProcessHttp(host.platform.network.http, nextTurn) };
+  const entry = { ...host, platform: { ...host.platform, network }, inProcess: { members: [], nextTurn } };
   warmUpEntropy();
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();

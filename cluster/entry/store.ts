@@ -1,5 +1,4 @@
 import { utf8 } from "../../base/bytes.ts";
-import { nextTurn } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { StoreError } from "../../store/mod.ts";
 import { problemFilePath, repairHint } from "../host/store/member_problems.ts";
@@ -19,7 +18,7 @@ export async function store(entry: EntryContext): Promise<Component> {
     await refuseIfDamaged(entry, error);
     throw error;
   });
-  entry.ownMembers?.push(member.directAccess(nextTurn));
+  entry.inProcess?.members.push(member.directAccess(entry.inProcess.nextTurn));
   await platform.disk.remove(problemFilePath(".", instance.name));
   // After a disk failure the member stops itself. Exit, so that a new process recovers from the durable state.
   member.failed.then(async (error) => {

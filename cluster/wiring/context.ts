@@ -17,8 +17,8 @@ export interface InstanceContext {
   readonly dataDirectory: string;
   /** Returns the certificate and key defined under this name, with their CA certificate. */
   readonly identity: (name: string, authority?: string) => TlsIdentity;
-  /** In an all-in-one process, the store members that have started in it. Each adds itself. */
-  readonly ownMembers?: DirectAccess[];
+  /** The state that the components of an all-in-one process share. Each store member adds itself when it starts. */
+  readonly inProcess?: { readonly members: DirectAccess[]; readonly nextTurn: () => Promise<void> };
   /** Reports a new role to the supervisor. It is a no-op without one. */
   readonly reportRole: (role: string, detail?: string) => void;
 }

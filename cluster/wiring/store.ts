@@ -85,9 +85,9 @@ export function isMemberRemovedError(error: unknown): boolean {
 
 /** Returns a client of the cluster's own store members that tries the nearest first. */
 export function connectToStore(
-  { spec, currentSpec, instance, identity, platform, ownMembers }: InstanceContext,
+  { spec, currentSpec, instance, identity, platform, inProcess }: InstanceContext,
 ): Store {
   const currentEndpoints = () => storeClientAddresses(currentSpec());
   const config = { ...storeClientConfig(spec, identity, instance.number), currentEndpoints };
-  return connectStore(config, { ...platform, ownMembers });
+  return connectStore(config, { ...platform, ownMembers: inProcess?.members });
 }

@@ -24,7 +24,6 @@ export { type LogLevel, startRepeatCountFlusher } from "../log.ts";
 export { withSyncFastPath } from "./direct_disk.ts";
 export { createDisk } from "./disk.ts";
 export { warmUpEntropy } from "./entropy.ts";
-export { nextTurn } from "./next_turn.ts";
 export { byteConnection } from "./streams.ts";
 export { releaseStartupMemory, startIdleGc } from "./process_memory.ts";
 

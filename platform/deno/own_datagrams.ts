@@ -1,6 +1,5 @@
 import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
-import { nextTurn } from "./next_turn.ts";
 
 /** The part of `Deno.listenDatagram` that is used here. It has no stable types. */
 type Listen = (at: Deno.NetAddr) => {
@@ -67,4 +66,8 @@ function socketOf(socket: ReturnType<Listen>, receive: Parameters<Datagrams["bin
       return receiving;
     },
   };
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
 }

@@ -8,8 +8,8 @@ import { parseAuditPolicy, startApiServer } from "../../apiserver/mod.ts";
 import { silentLog } from "../../apiserver/testing.ts";
 import { createBatchingTransport, createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { timersOf } from "../../cluster/model/mod.ts";
-import { withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
-import { createDenoPlatform, nextTurn } from "../../platform/deno/mod.ts";
+import { createNextTurn, withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import type { Http, TlsIdentity } from "../../platform/mod.ts";
@@ -36,7 +36,8 @@ async function startControlPlane(stack: AsyncDisposableStack, path: RequestPath)
     serve: ({ handler, ...options }) =>
       real.network.http.serve({ ...options, handler: (...call) => (httpRequests.push(call[0]), handler(...call)) }),
   };
-  const http = isInProcess ? withInProcessHttp(recording) : recording;
+  const nextTurn = createNextTurn();
+  const http = isInProcess ? withInProcessHttp(recording, nextTurn) : recording;
   const platform = { ...real, log: silentLog, network: { ...real.network, http } };
   const directory = stack.adopt(await Deno.makeTempDir(), (it) => Deno.remove(it, { recursive: true }));
   const clientAddress = `unix:${directory}/client.sock`;

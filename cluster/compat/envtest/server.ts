@@ -12,7 +12,7 @@ import {
   type TlsIdentity,
 } from "../../../platform/mod.ts";
 import { createLocalStore, type LocalStore } from "../../../store/mod.ts";
-import { inProcessClient } from "../../../platform/deno/in_process/mod.ts";
+import { createNextTurn, inProcessClient } from "../../../platform/deno/in_process/mod.ts";
 import type { EnvtestMode } from "../../model/mod.ts";
 
 export interface TestServerOptions {
@@ -50,6 +50,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
   });
   const store = options.store ?? createLocalStore(platform, { revision: options.revision });
   let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
+  const nextTurn = createNextTurn();
   const server = createApiServer({
     name: "envtest",
     features,
@@ -62,13 +63,17 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
   }, {
     ...platform,
     store,
-    kubelets: inProcessClient((...call) => kubelet(...call), { commonName: "kube-apiserver", organizations: [] }),
+    kubelets: inProcessClient(
+      (...call) => kubelet(...call),
+      { commonName: "kube-apiserver", organizations: [] },
+      nextTurn,
+    ),
     dialHttps: (ca) => platform.network.http.client({ ...ca === undefined ? {} : { tls: { ca } }, http2: false }),
     ...{ postHttps, callHttps, upgradeHttps, certificates, filter: options.filter },
   });
   // The components get no certificates, because the key of envtest's CA is unavailable for signing.
   const clientOf = (commonName: string) =>
-    inProcessClient(server.handle, { commonName, organizations: ["system:masters"] });
+    inProcessClient(server.handle, { commonName, organizations: ["system:masters"] }, nextTurn);
   let controlPlane: Component | undefined;
   async function start(): Promise<void> {
     await server.ready;

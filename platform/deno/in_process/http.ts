@@ -3,12 +3,13 @@ import type { Http, HttpClient, HttpServeOptions, PeerIdentity, TlsIdentity } fr
 import { isIssuedBy, parseCertificates } from "../authorities.ts";
 import { identityOf } from "../tls_server.ts";
 import { inProcessClient } from "./http_client.ts";
+import type { NextTurn } from "./turns.ts";
 
 /**
  * Wraps `http` so that components, which are the clients with `http2: "only"`, call servers of this process directly.
  * A client whose certificate cannot be verified here uses the network, where it gets the usual result.
  */
-export function withInProcessHttp(http: Http): Http {
+export function withInProcessHttp(http: Http, nextTurn: NextTurn): Http {
   const servers = new Map<string, HttpServeOptions>();
   return {
     async serve(options) {
@@ -28,7 +29,7 @@ export function withInProcessHttp(http: Http): Http {
       let isClosed = false;
       function connect(server: HttpServeOptions): HttpClient {
         const peer = verifyMutually(options.tls ?? {}, server.tls);
-        return peer === null ? remote : inProcessClient(server.handler, peer);
+        return peer === null ? remote : inProcessClient(server.handler, peer, nextTurn);
       }
       // There is no `openFrames`, because a call costs less than a frame.
       return {

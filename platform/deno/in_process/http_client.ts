@@ -3,6 +3,7 @@ import { Deque } from "../../../base/deque.ts";
 import { BytesRequest } from "../../bytes_response.ts";
 import { inProcessRequestsPerTurn } from "../../limits.ts";
 import { type HttpClient, type HttpHandler, NetworkError, type PeerIdentity } from "../../mod.ts";
+import type { NextTurn } from "./turns.ts";
 
 function refuseUpgrade(): never {
   throw new NetworkError("An in-process request cannot be upgraded");
@@ -13,13 +14,13 @@ function refuseUpgrade(): never {
  * only a few in each, so that a busy client cannot starve timers, sockets or other clients. A signal aborts the wait
  * for the response; a streamed body ends when the caller cancels it.
  */
-export function inProcessClient(handler: HttpHandler, peer: PeerIdentity): HttpClient {
+export function inProcessClient(handler: HttpHandler, peer: PeerIdentity, nextTurn: NextTurn): HttpClient {
   const context = { peer, remoteAddress: "127.0.0.1", upgradeWebSocket: refuseUpgrade };
   const queue = new Deque<() => void>();
 
   function startQueued(): void {
     const starting = Array.from({ length: Math.min(queue.size, inProcessRequestsPerTurn) }, () => queue.shift());
-    if (queue.size > 0) setImmediate(startQueued);
+    if (queue.size > 0) void nextTurn().then(startQueued);
     for (const start of starting) start?.();
   }
 
@@ -28,7 +29,7 @@ export function inProcessClient(handler: HttpHandler, peer: PeerIdentity): HttpC
       signal?.throwIfAborted();
       const onAbort = () => reject(signal?.reason);
       signal?.addEventListener("abort", onAbort);
-      if (queue.size === 0) setImmediate(startQueued);
+      if (queue.size === 0) void nextTurn().then(startQueued);
       queue.push(async () => {
         try {
           if (signal?.aborted) return;

@@ -1,19 +1,19 @@
 import { deepStrictEqual as deepEqual, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { inProcessRequestsPerTurn } from "../../limits.ts";
 import { type HttpClientOptions, NetworkError } from "../../mod.ts";
-import { nextTurn } from "../next_turn.ts";
 import { createTestAuthority } from "../test_certificates.ts";
-import { inProcessClient, withInProcessHttp } from "./mod.ts";
+import { createNextTurn, inProcessClient, withInProcessHttp } from "./mod.ts";
 
 const url = "https://127.0.0.1:1";
+const nextTurn = createNextTurn();
 const peer = { commonName: "a", organizations: [] };
 
 Deno.test("only a component with valid credentials bypasses the network, and only while the server listens", async () => {
   const [own, other] = [await createTestAuthority("ca"), await createTestAuthority("ca")];
   const http = withInProcessHttp({
     serve: async ({ address }) => ({ address, url, close: async () => {} }),
-    client: () => inProcessClient(() => new Response("network"), peer),
-  });
+    client: () => inProcessClient(() => new Response("network"), peer, nextTurn),
+  }, nextTurn);
   const listener = await http.serve({
     address: "tcp:127.0.0.1:1",
     tls: { ...await own.issue("server", { names: ["127.0.0.1"] }), clientCertificates: true },
@@ -35,7 +35,7 @@ Deno.test("only a component with valid credentials bypasses the network, and onl
 
 Deno.test("a client's backlog does not hold up another client", async () => {
   const order: string[] = [];
-  const clientNamed = (name: string) => inProcessClient(() => (order.push(name), new Response()), peer);
+  const clientNamed = (name: string) => inProcessClient(() => (order.push(name), new Response()), peer, nextTurn);
   const [busy, quiet] = [clientNamed("busy"), clientNamed("quiet")];
   const backlog = Array.from({ length: 10 * inProcessRequestsPerTurn }, () => busy.fetch(url));
   await Promise.all([...backlog, quiet.fetch(url)]);
@@ -45,7 +45,11 @@ Deno.test("a client's backlog does not hold up another client", async () => {
 Deno.test("an abort skips a queued request, and cancels the late response of a running one", async () => {
   const response = Promise.withResolvers<Response>();
   const paths: string[] = [];
-  const client = inProcessClient((request) => (paths.push(new URL(request.url).pathname), response.promise), peer);
+  const client = inProcessClient(
+    (request) => (paths.push(new URL(request.url).pathname), response.promise),
+    peer,
+    nextTurn,
+  );
   const controller = new AbortController();
   const { signal } = controller;
   const running = client.fetch(`${url}/running`, { signal });
@@ -61,6 +65,6 @@ Deno.test("an abort skips a queued request, and cancels the late response of a r
 });
 
 Deno.test("a handler's exception is a failure with an unknown outcome", async () => {
-  const client = inProcessClient(() => Promise.reject(new Error("bug")), peer);
+  const client = inProcessClient(() => Promise.reject(new Error("bug")), peer, nextTurn);
   await rejects(client.fetch(url), (error) => error instanceof NetworkError && !error.notSent);
 });
