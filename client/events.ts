@@ -95,6 +95,8 @@ interface PendingEvent {
   message: string;
   /** Milliseconds since the epoch. */
   readonly at: number;
+  /** The first attempt chooses the name, so that a retry cannot create a second Event. */
+  name?: string;
 }
 
 /**
@@ -276,6 +278,11 @@ class Recorder implements EventRecorder {
     return `${group}\n(combined)`;
   }
 
+  #newName({ object, at }: PendingEvent): string {
+    const nanoseconds = BigInt(Math.trunc(at)) * 1_000_000n + BigInt(this.#deps.random.int(1_000_000));
+    return `${(object.name ?? "unknown").slice(0, 230)}.${nanoseconds.toString(16)}`;
+  }
+
   async #writeOnce(key: string, pending: PendingEvent): Promise<void> {
     const { client } = this.#deps;
     const time = formatTime(pending.at);
@@ -296,10 +303,7 @@ class Recorder implements EventRecorder {
       }
     }
     const namespace = pending.object.namespace ?? "default";
-    const suffix = (BigInt(Math.trunc(pending.at)) * 1_000_000n + BigInt(this.#deps.random.int(1_000_000))).toString(
-      16,
-    );
-    const name = `${(pending.object.name ?? "unknown").slice(0, 230)}.${suffix}`;
+    const name = pending.name ??= this.#newName(pending);
     const event: EventObject = {
       metadata: { name, namespace },
       involvedObject: pending.object,

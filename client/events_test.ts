@@ -131,3 +131,13 @@ Deno.test("a burst of Events beyond the usual queue is dropped, unless the recor
   assert.ok(await writtenOf({}) < count);
   assert.equal(await writtenOf({ queuedEventsMax: count }), count);
 });
+
+Deno.test("createEventRecorder() does not duplicate an Event whose response was lost", async () => {
+  const { time, api, recorder, reference, written } = setUp();
+  const { create } = api.client;
+  api.client.create = (info, object) => create(info, object).then(() => Promise.reject(new Error("timed out")));
+  recorder.event(reference, "Normal", "Pulled", "image is there");
+  await time.advance(2 * limits.eventRetryMs * limits.maxEventTries);
+  await recorder.flush();
+  assert.deepEqual([written().length, recorder.dropped], [1, 0]);
+});
