@@ -93,7 +93,7 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
     throw notReadyError(`No cluster named "${name}"`, {
       hint: others.length > 0
         ? `choose one with --name: ${others.join(", ")}`
-        : `deno task cluster up --name ${name} makes it`,
+        : `deno task cluster ${name.startsWith("kind-") ? "kind create cluster" : `up --name ${name}`} makes it`,
     });
   }
   return spec;
