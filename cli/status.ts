@@ -7,7 +7,7 @@ import type { ComponentStatus } from "../cluster/host/supervisor/mod.ts";
 import { externalStorePki, memberProblems } from "../cluster/host/store/mod.ts";
 import { type HostProblem, hostProblems } from "../cluster/operations/doctor/mod.ts";
 import { describeFaults } from "../cluster/host/faults/mod.ts";
-import { clusterPaths, dataDirectory, isPkiPending } from "../cluster/directory/mod.ts";
+import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
 import {
   queryStatus,
   queryStatusAfterStandbys,
@@ -99,10 +99,8 @@ function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStat
   };
 }
 
-export async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<string, string>> {
+async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<string, string>> {
   const holders = new Map<string, string>();
-  // A killed `up` may have started the supervisor and not yet written the administrator's certificate.
-  if (isPkiPending(dataDirectory(spec.name))) return holders;
   const read = async () => {
     const client = adminClient(spec, platform);
     await Promise.all(

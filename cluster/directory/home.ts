@@ -28,8 +28,6 @@ export const clusterPaths = {
   /** Records the changes made to the kubeconfig of the user who invoked sudo. */
   callersKubeconfigUndo: "kubeconfig.sudo.undo.json",
   pki: "pki",
-  /** This file exists until all keys and certificates of a new cluster are written. */
-  pendingPki: "pki/pending",
   /** The keys for encryption at rest. */
   encryption: "config/encryption.yaml",
   /** The settings of `up`, with their origins. */

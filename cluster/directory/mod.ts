@@ -30,5 +30,4 @@ export {
   requireUnusedName,
   writeCreationProgress,
 } from "./state.ts";
-export { isPkiPending } from "./pending_pki.ts";
 export { fetchApiTypings, fetchApiTypingsInBackground, packagedTypings } from "./api_typings.ts";

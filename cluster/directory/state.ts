@@ -29,7 +29,7 @@ export interface BootstrapConfig {
 export type CreationProgress =
   /** Files are being written. No process has run, so there is no data to lose. */
   | { readonly step: "prepare" }
-  /** All files are written, except pending keys, so `start` can finish the creation. */
+  /** All files are written, so `start` can finish the creation. */
   | ({ readonly step: "start" } & BootstrapConfig);
 
 export type DirectoryState =

@@ -25,7 +25,6 @@ import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { hostSystem } from "../system/host.ts";
 import { components } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
-import { waitForPki } from "../directory/pending_pki.ts";
 import type { DiskFaults } from "../../platform/faults/mod.ts";
 
 /** The CPU usage, as a fraction of a core, below which an all-in-one process counts as idle. */
@@ -71,7 +70,6 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
       ...report,
     });
 
-  await waitForPki(".", platform.timers);
   const component = await start({
     spec,
     currentSpec: createSpecReader(spec, platform),

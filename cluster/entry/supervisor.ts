@@ -24,7 +24,6 @@ import { components, entryModuleName } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../host/store/store_environment.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
-import { waitForPki } from "../directory/pending_pki.ts";
 
 // The supervisor process. `cluster up` and `cluster start` launch it detached, and a `shutdown` request stops it. argv:
 // the data directory, and optionally --defer-standbys.
@@ -89,9 +88,8 @@ const supervisor = startSupervisor({
 await supervisor.ready;
 await reportLiveMemoryOnSignal("supervisor");
 // Imported late, so that the first component starts sooner.
-const renewal = await import("../host/pki/renewal.ts");
-const renew = await renewalOf(spec) ?? renewal.renewCertificates;
-const certificates = renewal.startCertificateRenewal(
+const { startCertificateRenewal } = await import("../host/pki/renewal.ts");
+const certificates = startCertificateRenewal(
   clusterPaths.pki,
   async ({ certificates, wasTooLate }) => {
     const { renewInKubeconfigs } = await import("../host/kubeconfig/kubeconfig_file.ts");
@@ -101,7 +99,7 @@ const certificates = renewal.startCertificateRenewal(
     await supervisor.restart(wasTooLate ? "together" : "rolling");
   },
   platform,
-  (directory, now) => waitForPki(".", platform.timers).then(() => renew(directory, now)),
+  await renewalOf(spec),
 );
 
 /**

@@ -1,16 +1,16 @@
 import { X509Certificate } from "node:crypto";
 import { isIpv4 } from "../../../api/names.ts";
-import { clusterPaths, dataDirectory, isPkiPending } from "../../directory/mod.ts";
-import { hostPlatform, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import { readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
-/** Generates all keys and certificates of a new cluster, unless they are complete. */
-export async function writePendingIdentities(spec: ClusterSpec): Promise<void> {
-  if (!isPkiPending(dataDirectory(spec.name))) return;
+/** Generates all keys and certificates of a new cluster. */
+export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
+  await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
   // Imported lazily, because loading the X.509 library would slow every other command by 100 ms.
   const { createAuthority, createSigningKey } = await import("../authority/mod.ts");
   const signing = await createSigningKey();
@@ -26,9 +26,6 @@ export async function writePendingIdentities(spec: ClusterSpec): Promise<void> {
       ]);
     }),
   ]);
-  await hostPlatform.disk.remove(`${dataDirectory(spec.name)}/${clusterPaths.pendingPki}`);
-  // If a power loss brought the marker back, keys that are in use would be replaced.
-  await hostPlatform.disk.syncDirectory(directory);
 }
 
 /** Issues certificates for new components, and reissues those that lack a required name or address. */

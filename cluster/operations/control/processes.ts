@@ -169,7 +169,7 @@ function controlError(name: string, response: ControlResponse | null): CliError 
 export async function launchSupervisor(
   spec: ClusterSpec,
   platform: Platform,
-  { beside, defersStandbys, meanwhile }: Pick<Launch, "meanwhile"> & {
+  { beside, defersStandbys }: {
     readonly beside?: ProcessId | undefined;
     readonly defersStandbys?: boolean | undefined;
   } = {},
@@ -187,7 +187,6 @@ export async function launchSupervisor(
   await launch({
     spec,
     what: "supervisor",
-    meanwhile,
     flags: defersStandbys ? ["--defer-standbys"] : [],
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await queryStatus(name, platform) !== null,
@@ -227,13 +226,11 @@ interface Launch {
   readonly flags?: readonly string[];
   readonly wrap: (command: Command) => Command | Promise<Command>;
   readonly isThere: () => Promise<boolean>;
-  /** The caller's own work, which runs while the process loads. */
-  readonly meanwhile?: (() => Promise<void>) | undefined;
 }
 
 /** Starts a detached process. @return its ID, or that of the respawn shell that wraps it */
 async function launch(
-  { spec, what, flags = [], wrap, isThere, meanwhile }: Launch,
+  { spec, what, flags = [], wrap, isThere }: Launch,
   platform: Platform,
 ): Promise<ProcessId | null> {
   const { name } = spec;
@@ -244,7 +241,6 @@ async function launch(
   const command = await wrap(denoRunCommand(program, [engineFlags], entries.of(what), directory, ...flags));
   const child = spawnDetached(command, log, { env: await markerEnvironment(spec, platform.disk) });
   child.unref();
-  await meanwhile?.();
   const options = { timeoutMs: scaledTimeout(supervisorStartMs), intervalMs: 10 };
   const outcome = await poll(
     platform,

@@ -66,7 +66,7 @@ import {
 } from "../../host/network/mod.ts";
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
-import { renewCertificates, requireIntactPki, writePendingIdentities } from "../../host/pki/mod.ts";
+import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, type PlatformWithClient, waitReady } from "./wait_ready.ts";
 
@@ -152,7 +152,7 @@ async function create(
     await options.seed?.(spec);
     await writeCreationProgress(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
-    await launchSupervisor(spec, platform, { ...options, meanwhile: () => writePendingIdentities(spec) });
+    await launchSupervisor(spec, platform, options);
     firewall = allowPodTraffic(spec, platform);
     withClient = { ...platform, client: adminClient(spec, platform) };
     const ready = waitReady(spec, startedAt, options, withClient);
@@ -265,7 +265,6 @@ export async function resumeClusterLocked(
     });
   }
   if (runningClustersOf(name).original !== null) requireDirectoryInPlace(name);
-  if (creation !== null) await writePendingIdentities(spec);
   // A moved cluster is restarted too, because its processes still use the old path.
   if (directoryProblemOf(name) !== null || await queryStatus(name, platform) === null) {
     await requireIntactPki(name, platform.disk);

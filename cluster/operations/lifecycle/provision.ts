@@ -60,6 +60,7 @@ import {
   reservePortBlock,
   virtualIpClaimProblem,
 } from "../../host/network/mod.ts";
+import { writeIdentities } from "../../host/pki/mod.ts";
 
 /** The options of `options.ts`, plus those whose type differs from their flag's. {@linkcode provisionCluster} validates it. */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
@@ -300,7 +301,7 @@ async function findCni(
   return cni;
 }
 
-/** Validates the request, then writes a new cluster's addresses and spec to its directory. Its keys are left pending. */
+/** Validates the request, then writes a new cluster's addresses, certificates and spec to its directory. */
 export async function provisionCluster(
   request: UpRequest,
   claims: HostResourceClaims,
@@ -393,7 +394,6 @@ export async function provisionCluster(
   }
   spec = withRequiredFormat(spec);
   await disk.mkdir(`${directory}/${clusterPaths.pki}`);
-  await writeText(disk, `${directory}/${clusterPaths.pendingPki}`, "");
   for (const [file, text] of external?.files ?? []) {
     await writeText(disk, `${directory}/${clusterPaths.pki}/${file}`, text);
   }
@@ -402,6 +402,7 @@ export async function provisionCluster(
     await writeText(disk, `${directory}/${clusterPaths.config}/${file}`, text);
   }
   await writeSpec(directory, spec, disk);
+  await writeIdentities(spec);
   return spec;
 }
 
