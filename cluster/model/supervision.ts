@@ -19,8 +19,13 @@ const restartForgetMs = 10_000;
 /** The minimum delay before restarting a former leader, so that it does not compete for CPU with the standby. */
 const takeoverMs = 400;
 
-/** A new cluster's standby schedulers and controller managers start this late, so that they do not slow `up` down. */
-export const standbyDelayMs = 500;
+/**
+ * Returns how long after the other components a new cluster's standby schedulers and controller managers start. The
+ * delay leaves the CPU to the last steps of `up`, which take about a quarter of the others' startup time.
+ */
+export function standbyDelayMs(othersTookMs: number): number {
+  return Math.max(500, othersTookMs / 4);
+}
 
 /** Returns how long commands wait for deferred standbys. It scales with the others' startup time, for slow machines. */
 export function standbyTimeoutMs(othersTookMs: number): number {

@@ -173,7 +173,7 @@ export class InstancePool {
     if (areStandbysDue(this.#all())) this.#standbysExpectedBy ??= now + standbyTimeoutMs(now - this.#startedAt);
     if (this.#areStandbysScheduled || !areStandbysDue(this.#all(), wave)) return;
     this.#areStandbysScheduled = true;
-    timers.schedule(standbyDelayMs, () => {
+    timers.schedule(standbyDelayMs(now - this.#startedAt), () => {
       for (const state of deferred.filter(awaitsFirstStart)) this.#launch(state);
     });
   }

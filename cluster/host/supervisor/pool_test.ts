@@ -48,16 +48,26 @@ Deno.test("deferred standbys start a moment after all else is ready, and are ann
   assert.deepEqual(imminent(), []);
   settle();
   assert.deepEqual([unstarted(), imminent()], [standbys, standbys]);
-  fire((delayMs) => delayMs === standbyDelayMs);
+  fire((delayMs) => delayMs === standbyDelayMs(0));
   assert.deepEqual([unstarted(), imminent()], [[], standbys]);
   settle();
   assert.deepEqual(imminent(), []);
 });
 
+Deno.test("deferred standbys start later on a slow machine, where up needs longer to finish", () => {
+  const { advance, unstarted, fire, settle } = deferringPool();
+  advance(8_000);
+  settle();
+  fire((delayMs) => delayMs < 2_000);
+  assert.deepEqual(unstarted(), standbys);
+  fire((delayMs) => delayMs === 2_000);
+  assert.deepEqual(unstarted(), []);
+});
+
 Deno.test("deferred standbys start in the end although nothing becomes ready, and nobody waits for them", () => {
   const { unstarted, imminent, fire } = deferringPool();
   fire(() => true);
-  fire((delayMs) => delayMs === standbyDelayMs);
+  fire((delayMs) => delayMs === standbyDelayMs(0));
   assert.deepEqual([unstarted(), imminent()], [[], []]);
 });
 
@@ -82,7 +92,7 @@ Deno.test("deferred standbys do not start in a cluster that was stopped meanwhil
 Deno.test("nobody waits for a deferred standby that has crashed", () => {
   const { pool, imminent, fire, settle } = deferringPool();
   settle();
-  fire((delayMs) => delayMs === standbyDelayMs);
+  fire((delayMs) => delayMs === standbyDelayMs(0));
   pool.exited("scheduler-1", { pid: pool.statuses().find(({ name }) => name === "scheduler-1")?.pid ?? 0, code: 1 });
   assert.deepEqual(imminent(), standbys.filter((name) => name !== "scheduler-1"));
 });
