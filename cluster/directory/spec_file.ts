@@ -90,10 +90,10 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
       });
     }
     const others = await clusterNames(disk);
+    const kindName = /^kind-([^-].*)/.exec(name)?.[1];
+    const create = kindName === undefined ? `up --name ${name}` : `kind create cluster --name ${kindName}`;
     throw notReadyError(`No cluster named "${name}"`, {
-      hint: others.length > 0
-        ? `choose one with --name: ${others.join(", ")}`
-        : `deno task cluster ${name.startsWith("kind-") ? "kind create cluster" : `up --name ${name}`} makes it`,
+      hint: others.length > 0 ? `choose one with --name: ${others.join(", ")}` : `deno task cluster ${create} makes it`,
     });
   }
   return spec;
