@@ -5,6 +5,7 @@ export { clusterPaths, dataDirectory, ensureHome, homeDirectory, imageDirectory,
 export { ownBundle } from "./own_bundle.ts";
 export { ownVersion } from "./own_version.ts";
 export * from "./program.ts";
+export { removeRevisionLeftovers, revisionFile } from "./revision_file.ts";
 export { declaredVersion } from "./sources.ts";
 export {
   changeSpec,

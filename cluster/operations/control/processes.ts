@@ -10,6 +10,7 @@ import {
   installProgram,
   readSpec,
   removeProgram,
+  removeRevisionLeftovers,
   requireSpec,
   requireWritable,
 } from "../../directory/mod.ts";
@@ -358,6 +359,7 @@ export async function removeData(name: string, platform: Platform): Promise<void
   await markRemoved(name, platform.disk);
   await releaseSlice(name);
   await removeDirectory(name, platform);
+  await cleanUp("the temporary files of a killed restore", removeRevisionLeftovers(platform.disk), platform);
 }
 
 /** Returns the log tails of the components that are not ready, for an error message. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createCluster, removeCluster, resumeCluster } from "./bring_up.ts";
 import { cliPlatform } from "../../host/access/tool_platform.ts";
 import type { UpRequest } from "./provision.ts";
+import { withLock } from "../../system/mod.ts";
 import { ScratchHome } from "../../testing.ts";
 
 const request: UpRequest = {
@@ -99,4 +100,14 @@ Deno.test("resumeCluster() names a damaged file, and removeCluster() removes the
     await removeCluster("a", cliPlatform());
     assert.deepEqual(home.files(), {});
   }
+});
+
+Deno.test("removeCluster() removes the temporary revision file of a killed restore, but not of a running one", async () => {
+  const kept = { ".revision": "1", ".revision.lock": "", ".revision.mine.tmp": "" };
+  const all = { ...kept, ".revision.0123abcd.tmp": "2" };
+  using home = new ScratchHome({ ...stopped, ...all });
+  await withLock(`${home.path}/.revision.lock`, () => removeCluster("a", cliPlatform()));
+  assert.deepEqual(home.files(), all);
+  await removeCluster("a", cliPlatform());
+  assert.deepEqual(home.files(), kept);
 });

@@ -1,7 +1,7 @@
 import { writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { bumpRevision } from "../../../store/mod.ts";
-import { homeDirectory } from "../../directory/mod.ts";
+import { revisionFile } from "../../directory/mod.ts";
 import { readTextIfPresent, withLock } from "../../system/mod.ts";
 
 /**
@@ -14,8 +14,8 @@ export async function reserveRevision(
   savedRevision: number,
   platform: Pick<Platform, "clock" | "disk" | "timers">,
 ): Promise<number> {
-  const path = `${homeDirectory()}/.revision`;
-  return await withLock(`${path}.lock`, async () => {
+  const { path, lockPath } = revisionFile();
+  return await withLock(lockPath, async () => {
     const highestKnown = Math.max(savedRevision, Number(await readTextIfPresent(path, platform.disk)) || 0);
     const microseconds = Math.floor(platform.clock.now()) * 1_000;
     const isUsable = microseconds > highestKnown && microseconds < Number.MAX_SAFE_INTEGER / 2;
