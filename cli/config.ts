@@ -1,4 +1,4 @@
-import { checkGates, gatesInForce } from "../api/feature_gates.ts";
+import { gatesInForce } from "../api/feature_gates.ts";
 import { defaultKubernetesVersion, featuresOf, type VersionSettings } from "../api/versions/mod.ts";
 import {
   configJsonSchema,
@@ -26,7 +26,14 @@ import {
   workerNumbers,
 } from "../cluster/model/mod.ts";
 import { clusterPaths, dataDirectory, requireSpec } from "../cluster/directory/mod.ts";
-import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "../cluster/system/mod.ts";
+import {
+  CliError,
+  readBounded,
+  readTextIfPresent,
+  readUserBytes,
+  usageError,
+  writeTextAtomic,
+} from "../cluster/system/mod.ts";
 import { withAbsoluteMounts } from "../cluster/host/runtime/mod.ts";
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { print, printNote } from "./output.ts";
@@ -57,26 +64,40 @@ export async function resolveConfiguration(
     return kept.length === 0 ? node : { ...node, options: Object.fromEntries(kept) };
   });
   return {
-    ...configuration?.areGatesOptional && !sources.has("featureGates") ? withoutForeignGates(resolved) : resolved,
+    ...configuration === null || sources.has("featureGates")
+      ? resolved
+      : withValidGates(resolved, configuration, displayName(file)),
     extras: { nodes: aligned, ports, images, manifests },
     ...optionalRanges.length > 0 && { optionalRanges },
   };
 }
 
 /**
- * Drops, with a note, the invalid gates of another tool's file that names no version in the range. Such a file was
- * written for some other version, in which they may be valid.
+ * Refuses a file's invalid gates with their lines. Those of another tool's file that names no version in the range are
+ * dropped with a note instead, because such a file was written for some other version, in which they may be valid.
  */
-function withoutForeignGates(resolved: ResolvedSettings): ResolvedSettings {
-  const { values, origins } = resolved;
-  const { kubernetesVersion, featureGates = [] } = values as OptionValues; // Each value came from its flag's parser.
+function withValidGates(
+  { values, origins }: ResolvedSettings,
+  { areGatesOptional, gateLines }: Configuration,
+  file: string,
+): ResolvedSettings {
+  const { kubernetesVersion, featureGates } = values as OptionValues; // Each value came from its flag's parser.
+  if (featureGates === undefined) return { values, origins };
   const version = nearestVersion(kubernetesVersion ?? defaultKubernetesVersion, () => {});
-  if (version === kubernetesVersion) return resolved;
+  const problems: string[] = [];
   const valid = featureGates.filter((gate) => {
-    const { problems } = checkGates(version, [gate]);
-    for (const problem of problems) printNote(`${origins.featureGates}: ignored: ${problem}`);
-    return problems.length === 0;
+    try {
+      resolveVersionSettings({ kubernetesVersion: version, featureGates: [gate] });
+      return true;
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      const origin = gateLines.has(gate) ? `${file}, line ${gateLines.get(gate)}` : origins.featureGates;
+      if (areGatesOptional && version !== kubernetesVersion) printNote(`${origin}: ignored: ${error.message}`);
+      else problems.push(`${origin}: ${error.message}`);
+      return false;
+    }
   });
+  if (problems.length > 0) throw usageError(problems.join("; "), { hint: "docs/versions.md has the feature gates" });
   return { origins, values: { ...values, featureGates: valid } };
 }
 

@@ -6,7 +6,8 @@ import { configurableFlags } from "./up_flags.ts";
 import { configVerbs } from "./verbs/config.ts";
 import { up } from "./verbs/up.ts";
 import { defineVerb } from "./verb.ts";
-import { withVersionInForce } from "./config.ts";
+import { resolveConfiguration, withVersionInForce } from "./config.ts";
+import { ScratchHome } from "../cluster/testing.ts";
 
 const examples = new URL("../examples/", import.meta.url);
 
@@ -83,4 +84,20 @@ Deno.test("config view shows the version and the gates that are in force, so tha
   assert.deepEqual(withVersionInForce(file, null).values, { kubernetesVersion: "1.33", featureGates: undefined });
   const upgraded = { kubernetesVersion: "1.37", featureGates: ["HostnameOverride=false", "GangScheduling"] } as const;
   assert.deepEqual(withVersionInForce(file, upgraded).values.featureGates, ["GenericWorkload"]);
+});
+
+Deno.test("an invalid feature gate is reported with its line, or dropped if a kind file names no version", async () => {
+  const gates = "kind: Cluster\nfeatureGates:\n  WatchList: true\n  Nothing: false\n  kube:HPAScaleToZero: true\n";
+  const kind = `apiVersion: kind.x-k8s.io/v1alpha4\n${gates}`;
+  using home = new ScratchHome({
+    own: `apiVersion: sauropod.dev/v1alpha1\n${gates}`,
+    pinned: `${kind}nodes: [{role: control-plane, image: "kindest/node:v1.35.0"}]`,
+    unpinned: kind,
+  });
+  const resolve = (name: string) => resolveConfiguration(configurableFlags, {}, new Map(), `${home.path}/${name}`);
+  for (const name of ["own", "pinned"]) {
+    const message = `${home.path}/${name}, line 5: unrecognized feature gate: Nothing`;
+    await assert.rejects(resolve(name), { message });
+  }
+  assert.deepEqual((await resolve("unpinned")).values.featureGates, ["WatchList", "kube:HPAScaleToZero"]);
 });

@@ -40,7 +40,9 @@ export function setControlPlanes(draft: ConfigBuilder, tree: DocumentNode, count
 export function readFeatureGates(draft: ConfigBuilder, tree: DocumentNode): void {
   for (const [name, value] of entriesOf(draft, tree)) {
     const isOn = draft.value(value, parseBoolean) ?? true;
-    draft.extend("featureGates", [isOn ? name : `${name}=false`], tree);
+    const gate = isOn ? name : `${name}=false`;
+    draft.extend("featureGates", [gate], tree);
+    draft.gateLines.set(gate, value.line);
   }
   draft.areGatesOptional = true;
 }

@@ -21,6 +21,7 @@ export class ConfigBuilder extends ConfigReader {
   directory = "";
   areRangesOptional = false;
   areGatesOptional = false;
+  readonly gateLines = new Map<string, number>();
   readonly #mapped = new PortConflictDetector();
   readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();
@@ -89,9 +90,10 @@ export class ConfigBuilder extends ConfigReader {
   }
 
   finish(): Configuration {
-    const { nodes, ports, images, manifests, areRangesOptional, areGatesOptional } = this;
+    const { nodes, ports, images, manifests, areRangesOptional, areGatesOptional, gateLines } = this;
     // Deduplicate the notes, because a cluster-wide patch is read once for each node.
     const notes = [...new Set(this.notes)];
-    return { values: this.#values, nodes, ports, images, manifests, notes, areRangesOptional, areGatesOptional };
+    const values = this.#values;
+    return { values, nodes, ports, images, manifests, notes, areRangesOptional, areGatesOptional, gateLines };
   }
 }
