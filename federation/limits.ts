@@ -36,6 +36,8 @@ export const templateWorkers = 32;
 export const memberWorkers = 64;
 /** The interval between batches of writes to a busy member. */
 export const memberBatchMs = 50;
+/** How long a member gets single writes after one got no response. It exceeds a retry's backoff plus its timeout. */
+export const unbatchedAfterFailureMs = 30_000;
 /** The maximum retry backoff. It is short because a missing namespace or CRD usually appears moments later. */
 export const maxRetryMs = 5_000;
 /** `requiredBy` lists this many workloads, plus any further ones that add a member. */

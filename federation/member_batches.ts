@@ -2,7 +2,7 @@
 import { batchPath } from "../api/batch.ts";
 import { createBatchingTransport, type Transport } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { memberBatchMs } from "./limits.ts";
+import { memberBatchMs, unbatchedAfterFailureMs } from "./limits.ts";
 
 /**
  * A write after a pause is sent at once, and further ones together every `memberBatchMs`. Batches do not wait for each
@@ -15,12 +15,20 @@ export function withBatchedWrites(member: Transport, { clock, timers }: Pick<Pla
     return path === batchPath && response.status === 403 ? new Response(response.body, { status: 404 }) : response;
   }, Infinity);
   let sentAt = -Infinity;
+  let failedAt = -Infinity;
   let nextBatch: Promise<void> | undefined;
   return async (path, init) => {
     const waitMs = sentAt + memberBatchMs - clock.monotonic();
     if (waitMs > 0) nextBatch ??= timers.sleep(waitMs).then(() => nextBatch = undefined);
     if (nextBatch !== undefined) await nextBatch;
     sentAt = clock.monotonic();
-    return await batching(path, init);
+    // One write that hangs in a webhook times its whole batch out, and the retries would share a batch again.
+    const send = sentAt - failedAt < unbatchedAfterFailureMs ? member : batching;
+    try {
+      return await send(path, init);
+    } catch (error) {
+      failedAt = clock.monotonic();
+      throw error;
+    }
   };
 }

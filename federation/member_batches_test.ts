@@ -47,3 +47,22 @@ Deno.test("a member that lacks or forbids batches is asked once, and then gets s
     ]);
   }
 });
+
+Deno.test("a write that hangs in a member fails the others of its batch only once", async () => {
+  const time = new VirtualTime();
+  const transport = withBatchedWrites(async (path) => {
+    if (path === "/healthy") return new Response();
+    await time.sleep(10_000);
+    throw new Error("timed out");
+  }, { clock: time, timers: time });
+  async function attempt(): Promise<string[]> {
+    const writes = ["/hangs1", "/hangs2", "/healthy"].map((path) => transport(path, { method: "PATCH", headers: {} }));
+    const outcomes = Promise.allSettled(writes);
+    await time.advance(15_000);
+    return (await outcomes).map(({ status }) => status);
+  }
+  deepEqual(await attempt(), ["rejected", "rejected", "rejected"]);
+  for (let i = 0; i < 4; i++) deepEqual(await attempt(), ["rejected", "rejected", "fulfilled"]);
+  await time.advance(60_000);
+  deepEqual(await attempt(), ["rejected", "rejected", "rejected"], "batching resumes");
+});
