@@ -33,7 +33,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: "deletes a dependency because no binding lists it",
     symptom: /ConfigMap shop\/settings was deleted from/,
-    seed: 5,
+    seed: 21,
     plant: () => replace(Inventory.prototype, "userOf", async () => undefined),
   },
   {
