@@ -1,4 +1,4 @@
-import { exitCode, failedError, onSignals, requireLinux, requireUnix } from "../cluster/system/mod.ts";
+import { exitCode, failedError, notReadyError, onSignals, requireLinux, requireUnix } from "../cluster/system/mod.ts";
 import {
   type BringUpOptions,
   createCluster,
@@ -88,15 +88,18 @@ export async function start(
 ): Promise<void> {
   const startedAt = performance.now();
   let hasProblems = false;
+  let isBlocked = false;
   const onProgress = (event: Progress) => {
     hasProblems ||= event.kind === "notReady";
+    isBlocked ||= event.kind === "notReady" && event.isLasting === true;
     printProgressEvent(event);
   };
   const spec = await resumeCluster(checkClusterName(name), { ...options, onProgress }, cliPlatform());
-  if (hasProblems && options.output === "text") {
-    print((await statusTable(spec, cliPlatform())).text);
-    printProgress(`Started, with the problem above. deno task cluster status --name ${name} checks again`);
-  } else await report(spec, options.output, performance.now() - startedAt);
+  if (hasProblems && options.output === "text") print((await statusTable(spec, cliPlatform())).text);
+  else await report(spec, options.output, performance.now() - startedAt);
+  const summary = `Started, with the problem above. deno task cluster status --name ${name} checks again`;
+  if (isBlocked) throw notReadyError(summary);
+  if (hasProblems) printProgress(summary);
 }
 
 export function printProgressEvent(event: Progress): void {

@@ -67,6 +67,15 @@ asRootInOwnNetwork(import.meta.url, () => {
         await a.ok("status");
       });
 
+      await t.step("start fails behind a firewall that it cannot open, and leaves the cluster running", async () => {
+        await on(a, 'nft "table inet strict { chain c { type filter hook forward priority 0; policy drop; }; }"');
+        const { code, stderr } = await a.run(["start"]);
+        await on(a, "nft delete table inet strict");
+        assert.match(stderr, /A firewall of this machine/);
+        assert.equal(code, 3);
+        await client.get<Pod>(pods, "web", "default");
+      });
+
       await t.step("a Docker that starts later stops no pod traffic", async () => {
         await on(a, "echo 1 >/proc/sys/net/ipv4/ip_forward; iptables -P FORWARD DROP");
         await eventually("the rules", async () => /-o sp-.*sauropod/.test(await on(a, "iptables -S FORWARD")));

@@ -11,7 +11,7 @@ export interface TrafficCheck {
   readonly firewall: Promise<FirewallProblem | null>;
   /** Resolves when the nodes are Ready. */
   readonly ready: Promise<void>;
-  /** A new cluster fails if traffic is blocked. An existing one still starts, with a warning. */
+  /** A new cluster fails if traffic is blocked. An existing one still starts, so that its data is served. */
   readonly isNew: boolean;
   /** When the command began, on the monotonic clock. */
   readonly startedAt: number;
@@ -24,7 +24,8 @@ export async function requirePodTraffic(
   platform: Platform,
 ): Promise<void> {
   const deadline = startedAt + waitMs;
-  const warn = (detail: string) => onProgress({ kind: "notReady", name: "pod network:", detail });
+  const warn = (detail: string, isLasting = false) =>
+    onProgress({ kind: "notReady", name: "pod network:", detail, isLasting });
   const report = (line: string) => onProgress({ kind: "log", line });
   await Promise.allSettled([firewall, ready]);
   await ready;
@@ -44,7 +45,8 @@ export async function requirePodTraffic(
     if (isNew && !isAccepted) {
       throw notReadyError(cause, { hint: cure + workaround });
     }
-    (isAccepted ? report : warn)(`${cause}: ${cure}`);
+    if (isAccepted) report(`${cause}: ${cure}`);
+    else warn(`${cause}: ${cure}`, true);
   }
   if (isNew ? spec.joined === undefined : problem !== null || !hasOtherMachines(spec)) return;
   const { connectToMachines, unreachableAfterStart } = await import("../machines/mod.ts");

@@ -13,7 +13,8 @@ import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
 
 export type Progress =
   | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
-  | { readonly kind: "notReady"; readonly name: string; readonly detail: string }
+  /** `isLasting` marks a problem that only the user can remove. */
+  | { readonly kind: "notReady"; readonly name: string; readonly detail: string; readonly isLasting?: boolean }
   /** A line of a failing component's log. */
   | { readonly kind: "log"; readonly line: string };
 
