@@ -91,6 +91,8 @@ export class Checks {
       const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
       await this.apply({ ...rest, spec: { ...spec, affinity } });
       await this.run("kubectl wait pod/neighbour --for=condition=Ready --timeout=900s");
+      // `up` does not wait for the DNS pods, which an emulated guest starts about as fast as the two pods here.
+      await this.run("kubectl -n kube-system rollout status deployment/coredns --timeout=900s");
       const [own, web] = (await this.run("kubectl get pod neighbour web -o jsonpath={.items[*].status.podIP}")).split(
         " ",
       );
