@@ -195,13 +195,17 @@ export function diffInstances(
 /** Use `rolling` if the cluster must keep serving during the change. */
 export type RestartMode = "rolling" | "together";
 
-/** The batches in which instances are stopped, clients before servers. Each batch waits for the one before it. */
+/**
+ * Returns the batches in which instances are stopped. Each waits for the one before it. Stores stop last, because a
+ * stopping apiserver deletes its endpoint lease, and would wait for a stopped store until its grace period ends.
+ */
 export function shutdownBatches(stopping: readonly InstanceState[], pace: RestartMode): InstanceState[][] {
-  const shutdownOf = ({ instance }: InstanceState) => components[instance.kind].shutdown;
-  const clients = stopping.filter((each) => shutdownOf(each) === undefined);
-  const rollingInstances = stopping.filter((each) => pace === "rolling" && shutdownOf(each) === "rolling");
-  const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !rollingInstances.includes(each));
-  return [clients, ...rollingInstances.map((each) => [each]), servers].filter((batch) => batch.length > 0);
+  const { clients = [], rolling = [], last = [] } = Object.groupBy(
+    stopping,
+    ({ instance }) => components[instance.kind].shutdown ?? "clients",
+  );
+  const servers = pace === "rolling" ? rolling.map((each) => [each]) : [rolling];
+  return [clients, ...servers, last].filter((batch) => batch.length > 0);
 }
 
 /** Estimates how long the clients' wave takes. Servers and the supervisor postpone their post-start GC until then. */

@@ -131,7 +131,7 @@ Deno.test("diffInstances() starts new instances and stops former ones, and leave
   assert.equal(names(stop), "kubelet-worker-1 proxy-worker-1");
 });
 
-Deno.test("clients stop before servers, and apiservers one at a time while the cluster keeps serving", () => {
+Deno.test("clients stop first and stores last, and apiservers one at a time while the cluster keeps serving", () => {
   const { stop } = diffInstances(cluster({ controlPlanes: 3 }).all, instances());
   const clients = "controller-manager-1 controller-manager-2 scheduler-1 scheduler-2 etcd-1 etcd-2";
   assert.deepEqual(shutdownBatches(stop, "rolling").map(names), [
@@ -140,5 +140,9 @@ Deno.test("clients stop before servers, and apiservers one at a time while the c
     "apiserver-2",
     "store-1 store-2",
   ]);
-  assert.deepEqual(shutdownBatches(stop, "together").map(names), [clients, "store-1 store-2 apiserver-1 apiserver-2"]);
+  assert.deepEqual(shutdownBatches(stop, "together").map(names), [
+    clients,
+    "apiserver-1 apiserver-2",
+    "store-1 store-2",
+  ]);
 });
