@@ -11,7 +11,7 @@ import { failedError, requireWritableFile, toAbsolutePath } from "../cluster/sys
 import { withStore } from "../cluster/operations/reshape/mod.ts";
 import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { dataDirectory, lockLifecycle } from "../cluster/directory/mod.ts";
+import { clusterNames, dataDirectory, lockLifecycle, readSpec } from "../cluster/directory/mod.ts";
 import { createLiveControl, queryStatus, requireRunning, stopProcesses } from "../cluster/operations/control/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, hasPodNetwork, serviceCidr } from "../cluster/model/mod.ts";
@@ -37,7 +37,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   const path = toAbsolutePath(file);
   await requireOutsideCluster(path, spec.name, platform.disk);
   await requireWritableFile(path);
-  const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
+  const target = { path, clusterId: spec.clusterId, note: addressNote(spec), directory: dataDirectory(spec.name) };
   const summary = await withCliErrors(() =>
     withStore(createLiveControl(spec.name, platform), (store) => saveBackup(store, target, platform))
   );
@@ -63,12 +63,12 @@ export async function snapshotRestore(file: string, options: UpOptions): Promise
   const platform = cliPlatform();
   const path = toAbsolutePath(file);
   // Validate the file first, so that an invalid one leaves nothing behind.
-  await withCliErrors(() => readBackup(platform.disk, path));
+  const directory = await savedDirectory(await withCliErrors(() => readBackup(platform.disk, path)));
   let restored: RestoredStore | undefined;
   const seed = (spec: ClusterSpec) =>
     withCliErrors(async () => {
       await requireDecryptable(spec, path, platform);
-      restored = await readRestoredStore({ path, directory: null }, spec, platform);
+      restored = await readRestoredStore({ path, directory }, { spec, root: dataDirectory(spec.name) }, platform);
       await seedStoreMembers(dataDirectory(spec.name), spec, restored, platform);
       await complete(spec, restored);
     });
@@ -87,19 +87,28 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
       hint: `deno task cluster stop --name ${spec.name}`,
     });
   }
-  const { clusterId } = await withCliErrors(() => readBackup(platform.disk, path));
+  const summary = await withCliErrors(() => readBackup(platform.disk, path));
   await requireOthersStopped(spec, platform);
   await stopProcesses(spec.name, platform); // A killed supervisor may have left members running.
   await finishDataSwap(spec.name, platform);
   await withCliErrors(() => requireDecryptable(spec, path, platform));
   const root = dataDirectory(spec.name);
-  const saved = { path, directory: clusterId === spec.clusterId ? root : null };
-  const restored = await withCliErrors(() => readRestoredStore(saved, spec, platform));
+  const saved = { path, directory: await savedDirectory(summary) };
+  const restored = await withCliErrors(() => readRestoredStore(saved, { spec, root }, platform));
   const former = await withCliErrors(() => reseedStore(platform.disk, root, restored.state));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
   await complete(spec, restored);
   announce(restored);
   printProgress(`Next: deno task cluster start --name ${spec.name}`);
+}
+
+/** For a snapshot that does not record its cluster's directory, looks for that cluster in this home. */
+async function savedDirectory({ directory, clusterId }: BackupSummary): Promise<string | null> {
+  if (directory !== undefined) return directory;
+  for (const name of await clusterNames()) {
+    if ((await readSpec(name).catch(() => null))?.clusterId === clusterId) return dataDirectory(name);
+  }
+  return null;
 }
 
 async function complete(spec: ClusterSpec, restored: RestoredStore): Promise<void> {

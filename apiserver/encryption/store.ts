@@ -39,14 +39,8 @@ export function createEncryptingStore(
     readonly kinds: readonly Kind[];
   },
 ): EncryptingStore {
-  const transformers = new Map(rules.map((rule) => [rule, transformerOf(rule.providers, deps)]));
-  const find = keyRules(rules, deps.kinds);
+  const transformer = transformersByKey(rules, deps);
   const staleKeys = new Set<string>();
-
-  function transformer(key: Uint8Array): Transformer | undefined {
-    const rule = find(fromUtf8(key));
-    return rule === undefined ? undefined : transformers.get(rule);
-  }
 
   /** Decrypts a value. On failure, throws if `strict`, and otherwise logs the error and returns null. */
   function decrypt(kv: KeyValue, strict: boolean): KeyValue | null {
@@ -140,6 +134,19 @@ export function createEncryptingStore(
     alarm: (request) => store.alarm(request),
     membership: store.membership,
     close: () => store.close(),
+  };
+}
+
+/** Returns a function that finds the transformer for a storage key, or undefined if no rule covers the key. */
+export function transformersByKey(
+  rules: readonly EncryptionRule[],
+  deps: { readonly ciphers: Ciphers; readonly random: Pick<Random, "bytes">; readonly kinds: readonly Kind[] },
+): (key: Uint8Array) => Transformer | undefined {
+  const transformers = new Map(rules.map((rule) => [rule, transformerOf(rule.providers, deps)]));
+  const find = keyRules(rules, deps.kinds);
+  return (key) => {
+    const rule = find(fromUtf8(key));
+    return rule === undefined ? undefined : transformers.get(rule);
   };
 }
 

@@ -36,6 +36,8 @@ export interface BackupHeader {
   readonly savedAtMs: number;
   /** Free-form text for the person who restores the backup. */
   readonly note: string;
+  /** The saved cluster's directory. Earlier releases did not record it. */
+  readonly directory?: string;
 }
 
 export interface BackupLease {
@@ -67,9 +69,17 @@ export class BackupWriter {
     this.#file = file;
   }
 
-  async header({ clusterId, revision, savedAtMs, note }: BackupHeader): Promise<void> {
+  async header({ clusterId, revision, savedAtMs, note, directory }: BackupHeader): Promise<void> {
     await this.#write(magic);
-    await this.#block([0, formatVersion, clusterId, revision, savedAtMs, note]);
+    await this.#block([
+      0,
+      formatVersion,
+      clusterId,
+      revision,
+      savedAtMs,
+      note,
+      ...directory === undefined ? [] : [directory],
+    ]);
   }
 
   async pairs(pairs: readonly KeyValue[]): Promise<void> {
@@ -127,7 +137,11 @@ export async function readBackup(
   for (;;) {
     const { done, value } = await blocks.next();
     if (done === true) return value;
-    take(value);
+    try {
+      take(value);
+    } catch (error) {
+      await blocks.throw(error); // This closes the file, and throws the error again.
+    }
   }
 }
 
@@ -204,6 +218,7 @@ class BackupReader {
       revision: asInteger(fields[3]),
       savedAtMs: asInteger(fields[4]),
       note: asText(fields[5]),
+      ...fields[6] === undefined ? {} : { directory: asText(fields[6]) },
     };
   }
 

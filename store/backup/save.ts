@@ -14,20 +14,20 @@ const endedLeaseTtlSeconds = 60;
  */
 export async function saveBackup(
   store: Store,
-  target: { readonly path: string; readonly clusterId: string; readonly note: string },
+  target: Omit<BackupHeader, "revision" | "savedAtMs"> & { readonly path: string },
   deps: Pick<Platform, "disk" | "clock">,
 ): Promise<BackupSummary> {
   const { disk, clock } = deps;
-  const { path, clusterId, note } = target;
+  const { path, ...about } = target;
   if (await disk.stat(path) !== null) throw new StoreError("InvalidArgument", `Cannot save to ${path}: it exists`);
   // With the cluster ID in the name, this overwrites a file left by a killed save, but never one of the user's files.
-  const temporary = `${path}.${clusterId.slice(0, 8)}.tmp`;
+  const temporary = `${path}.${about.clusterId.slice(0, 8)}.tmp`;
   for (let attempt = 1;; attempt++) {
     try {
       const file = await disk.open(temporary, { create: true, truncate: true });
       let written;
       try {
-        written = await writeAll(store, new BackupWriter(file), { clusterId, note, savedAtMs: clock.now() });
+        written = await writeAll(store, new BackupWriter(file), { ...about, savedAtMs: clock.now() });
       } finally {
         file.close();
       }

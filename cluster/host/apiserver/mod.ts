@@ -12,3 +12,4 @@ export {
   withReadKey,
   withWriteKey,
 } from "./encryption_keys.ts";
+export { loadStoredCodec } from "./stored_values.ts";

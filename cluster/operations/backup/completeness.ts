@@ -1,16 +1,12 @@
 /** Checks that a backup or restore includes everything the cluster needs, so that unusable data is reported. */
-import { isEncrypted, transformerOf } from "../../../apiserver/mod.ts";
-import { fromUtf8 } from "../../../base/bytes.ts";
-import { loadCiphers } from "../../../platform/deno/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import { type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { readBackup } from "../../../store/mod.ts";
-import type { KeyValue } from "../../../store/types.ts";
-import { configPaths, parseEncryptionRules } from "../../host/apiserver/mod.ts";
+import { configPaths, loadStoredCodec } from "../../host/apiserver/mod.ts";
 import { exists, failedError } from "../../system/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { readEncryptionConfig } from "../machines/mod.ts";
 import { certificateAuthorities, type ClusterSpec } from "../../model/mod.ts";
-import { boundLocalVolumes } from "./objects.ts";
+import { readSavedObjects, resourceOf } from "./objects.ts";
 
 /** Refuses a cluster that lacks a key or a configuration file. Certificates are not checked: a restore issues them. */
 export function requireKeyFiles(spec: ClusterSpec): void {
@@ -32,35 +28,46 @@ export function requireKeyFiles(spec: ClusterSpec): void {
   });
 }
 
-/** Returns the paths of this machine's bound volumes whose directories are gone. */
-export async function missingVolumes(spec: ClusterSpec, snapshot: string, { disk }: Platform): Promise<string[]> {
-  const handles = await boundLocalVolumes(disk, snapshot, spec.joined?.node ?? "");
-  return handles.map((handle) => `${dataDirectory(spec.name)}/${clusterPaths.volumes}/${handle}`)
-    .filter((path) => !exists(path));
+/**
+ * Returns the images that a snapshot's objects name, and the paths of this machine's bound volumes that are gone.
+ * @throws CliError for a value that the cluster's keys cannot read
+ */
+export async function inspectSavedStore(spec: ClusterSpec, snapshot: string, platform: Platform) {
+  const directory = dataDirectory(spec.name);
+  const codec = await loadStoredCodec(spec, directory, platform);
+  const source = { directory, machine: spec.joined?.node ?? "" };
+  const { images, volumes } = await readSavedObjects(platform.disk, snapshot, codec, source).catch((cause) => {
+    if (!(cause instanceof UnreadableValueError)) throw cause;
+    throw failedError(`Cannot save cluster "${spec.name}": ${cause.message}`, {
+      hint: `an earlier backup is unchanged. Put the key back into ${directory}/${clusterPaths.encryption}, ` +
+        "or delete the value with etcdctl",
+      cause,
+    });
+  });
+  const paths = volumes.map((each) => `${directory}/${clusterPaths.volumes}/${each}`);
+  return { images, missingVolumes: paths.filter((path) => !exists(path)) };
 }
 
-/** Refuses a snapshot with a value that the cluster's keys cannot decrypt. @throws StoreError, DiskError */
-export async function requireDecryptable(spec: ClusterSpec, snapshot: string, platform: Platform): Promise<void> {
-  const rules = spec.apiServer?.encryption === true
-    ? parseEncryptionRules(await readEncryptionConfig(platform.disk, dataDirectory(spec.name)))
-    : [];
-  const deps = { ciphers: await loadCiphers(), random: platform.random };
-  const transformers = rules.map(({ providers }) => transformerOf(providers, deps));
-  const canDecrypt = ({ key, value }: KeyValue) =>
-    transformers.some((transformer) => {
-      try {
-        return transformer.open(value, key).plain.length > 0;
-      } catch {
-        return false;
-      }
+/** Returns why the first value of a snapshot that cannot be decrypted fails, or null. @throws StoreError, DiskError */
+export async function findUndecryptable(disk: Disk, snapshot: string, codec: StoredCodec): Promise<string | null> {
+  try {
+    await readBackup(disk, snapshot, (block) => {
+      for (const kv of block.kind === "pairs" ? block.pairs : []) if (resourceOf(kv) !== "") codec.decrypt(kv);
     });
-  let unreadable: KeyValue | undefined;
-  await readBackup(platform.disk, snapshot, (block) => {
-    if (block.kind === "pairs") unreadable ??= block.pairs.find((kv) => isEncrypted(kv.value) && !canDecrypt(kv));
-  });
-  if (unreadable === undefined) return;
-  throw failedError(`Cannot restore ${snapshot}: no key of this cluster decrypts ${fromUtf8(unreadable.key)}`, {
+    return null;
+  } catch (error) {
+    if (error instanceof UnreadableValueError) return error.message;
+    throw error;
+  }
+}
+
+/** Refuses a snapshot with a value that the cluster's keys cannot decrypt. @throws CliError, StoreError, DiskError */
+export async function requireDecryptable(spec: ClusterSpec, snapshot: string, platform: Platform): Promise<void> {
+  const codec = await loadStoredCodec(spec, dataDirectory(spec.name), platform);
+  const problem = await findUndecryptable(platform.disk, snapshot, codec);
+  if (problem === null) return;
+  throw failedError(`Cannot restore ${snapshot}: ${problem.replace("no key", "no key of this cluster")}`, {
     hint: "give the saved cluster's config/encryption.yaml to --encryption-provider-config; " +
-      "with --replace, add its keys to this cluster's",
+      "with --replace, add its rules and keys to this cluster's",
   });
 }

@@ -1,10 +1,12 @@
-/** This module reads stored objects for a backup, and rewrites them for a restore. They are JSON unless encrypted. */
+/** This module reads stored objects for a backup, and rewrites them for a restore. */
 import { normalize } from "node:path";
-import { encodeJson, parseJsonBytes } from "../../../api/codec/json.ts";
 import type { Node, PersistentVolume, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath, items, text } from "../../../api/json_value.ts";
+import { nodes, persistentVolumes, pods } from "../../../api/resources.ts";
 import { diskLabel, localVolumeHandle, machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import { isEncrypted, type StoredCodec } from "../../../apiserver/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { omitUndefined } from "../../../base/objects.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { readBackup } from "../../../store/mod.ts";
 import type { KeyValue } from "../../../store/types.ts";
@@ -21,44 +23,68 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
-function resourceOf({ key }: KeyValue): string {
-  return fromUtf8(key).split("/")[2] ?? "";
+/** Returns "" for a key of another client of the store. */
+export function resourceOf({ key }: KeyValue): string {
+  const [before, root, resource = ""] = fromUtf8(key).split("/", 3);
+  return before === "" && root === "registry" ? resource : "";
 }
 
-/** Parses a stored object. Returns null if it is encrypted. */
-function objectOf({ value }: KeyValue): unknown {
-  return value[0] === "{".charCodeAt(0) ? parseJsonBytes(value).value : null;
+export interface SavedObjects {
+  readonly images: readonly string[];
+  /** The bound volumes on this machine whose data must be in `volumes/`, as paths relative to it. */
+  readonly volumes: readonly string[];
 }
 
-export async function imageNames(disk: Disk, snapshot: string): Promise<string[]> {
-  const names = new Set<string>();
+/**
+ * Lists what the objects of a snapshot need beside the store, and checks that every one of them can be decrypted.
+ * @param source.machine "" for the cluster's first machine
+ * @throws UnreadableValueError
+ */
+export async function readSavedObjects(
+  disk: Disk,
+  snapshot: string,
+  codec: StoredCodec,
+  source: { readonly directory: string; readonly machine: string },
+): Promise<SavedObjects> {
+  const images = new Set<string>();
+  const volumes: string[] = [];
   await readBackup(disk, snapshot, (block) => {
     for (const kv of block.kind === "pairs" ? block.pairs : []) {
-      if (!Object.hasOwn(podSpecPaths, resourceOf(kv))) continue;
-      const spec = asRecord(getPath(objectOf(kv), ...podSpecPaths[resourceOf(kv)] ?? []));
-      for (const each of [...items(spec.initContainers), ...items(spec.containers)]) {
-        names.add(text(getPath(each, "image")));
-      }
-      for (const each of items(spec.volumes)) names.add(text(getPath(each, "image", "reference")));
+      const resource = resourceOf(kv);
+      if (Object.hasOwn(podSpecPaths, resource)) {
+        for (const name of imagesOf(getPath(codec.decode(kv), ...podSpecPaths[resource] ?? []))) images.add(name);
+      } else if (resource === "persistentvolumes") {
+        // The cast is safe, because the apiserver validated the object.
+        const volume = codec.decode(kv) as PersistentVolume;
+        if (volume.status?.phase !== "Bound" || machineOf(volume) !== source.machine) continue;
+        const { local, hostPath } = volume.spec ?? {};
+        // A hostPath of any other type is created by its first pod, so it may not exist yet.
+        const own = local ?? (["Directory", "File"].includes(hostPath?.type ?? "") ? hostPath : undefined);
+        const path = localVolumeHandle(volume) ?? belowVolumes(source.directory, own?.path ?? "");
+        if (path !== undefined) volumes.push(path);
+      } else if (resource !== "") codec.decrypt(kv);
     }
   });
-  names.delete("");
-  return [...names].sort();
+  images.delete("");
+  return { images: [...images].sort(), volumes };
 }
 
-/** Returns the handles of the bound local volumes on one machine; "" is the cluster's first machine. */
-export async function boundLocalVolumes(disk: Disk, snapshot: string, machine: string): Promise<string[]> {
-  const handles: string[] = [];
-  await readBackup(disk, snapshot, (block) => {
-    for (const kv of block.kind === "pairs" ? block.pairs : []) {
-      // The cast is safe, because the apiserver validated the object.
-      const volume = resourceOf(kv) === "persistentvolumes" ? objectOf(kv) as PersistentVolume | null : null;
-      if (volume?.status?.phase !== "Bound" || (volume.metadata?.annotations?.[diskLabel] ?? "") !== machine) continue;
-      const handle = localVolumeHandle(volume);
-      if (handle !== undefined) handles.push(handle);
-    }
-  });
-  return handles;
+function imagesOf(podSpec: unknown): string[] {
+  const { initContainers, containers, volumes } = asRecord(podSpec);
+  return [
+    ...[...items(initContainers), ...items(containers)].map((each) => text(getPath(each, "image"))),
+    ...items(volumes).map((each) => text(getPath(each, "image", "reference"))),
+  ];
+}
+
+function machineOf(volume: PersistentVolume): string {
+  return volume.metadata?.annotations?.[diskLabel] ?? "";
+}
+
+/** Returns the part of `path` below `volumes/` of a cluster's directory, or undefined if it lies elsewhere. */
+function belowVolumes(directory: string, path: string): string | undefined {
+  const prefix = normalize(`${directory}/${clusterPaths.volumes}/`);
+  return normalize(`${path}/`).startsWith(prefix) ? normalize(path).slice(prefix.length) : undefined;
 }
 
 interface JoinedNode {
@@ -87,21 +113,49 @@ export class ObjectRewriter {
   readonly localVolumes = new Map<string, string>();
   /** The names of the PersistentVolumes whose data lie outside the cluster's directory. */
   readonly externalVolumes = new Set<string>();
+  /** The directories below `volumes/` that users' own PersistentVolumes name. */
+  readonly ownVolumes = new Set<string>();
   readonly #kubeletMinors = new Set<number>();
+  /** Every member must be seeded with the same bytes, and encrypting twice gives different ones. */
+  readonly #encrypted = new Map<string, Uint8Array>();
   readonly #target: RewriteTarget;
+  readonly #codec: StoredCodec;
 
-  constructor(target: RewriteTarget) {
+  constructor(target: RewriteTarget, codec: StoredCodec) {
     this.#target = target;
+    this.#codec = codec;
   }
 
+  /** @throws UnreadableValueError */
   rewrite(kv: KeyValue): Uint8Array {
-    const [resource, { joined }] = [resourceOf(kv), this.#target];
+    const key = fromUtf8(kv.key);
+    const value = this.#encrypted.get(key) ?? this.#changed(kv);
+    if (value !== null && isEncrypted(value)) this.#encrypted.set(key, value);
+    return value ?? kv.value;
+  }
+
+  #changed(kv: KeyValue): Uint8Array | null {
+    const codec = this.#codec;
     // The casts are safe, because the apiserver validated the objects.
-    if (resource === "pods") return this.#markNotReady(objectOf(kv) as Pod | null) ?? kv.value;
-    if (resource === "persistentvolumes") return this.#relocate(objectOf(kv) as PersistentVolume | null) ?? kv.value;
-    if (!["minions", "nodes"].includes(resource)) return kv.value;
-    this.#kubeletMinors.add(minorOf(text(getPath(objectOf(kv), "status", "nodeInfo", "kubeletVersion"))));
-    return joined === null ? kv.value : readdressed(kv, joined);
+    switch (resourceOf(kv)) {
+      case "pods": {
+        const pod = this.#markNotReady(codec.decode(kv) as Pod);
+        return pod && codec.encode(kv.key, pods, pod);
+      }
+      case "persistentvolumes": {
+        const volume = this.#relocate(codec.decode(kv) as PersistentVolume);
+        return volume && codec.encode(kv.key, persistentVolumes, volume);
+      }
+      case "minions":
+      case "nodes": {
+        const saved = codec.decode(kv) as Node;
+        this.#kubeletMinors.add(minorOf(saved.status?.nodeInfo?.kubeletVersion ?? ""));
+        const node = readdressed(saved, this.#target.joined);
+        return node && codec.encode(kv.key, nodes, node);
+      }
+      default:
+        return null;
+    }
   }
 
   /** The version of the newest saved Node, which is the only record of a snapshot's version. */
@@ -110,46 +164,44 @@ export class ObjectRewriter {
   }
 
   /** Marks a local pod as not Ready, so that `kubectl wait` and Services do not trust its stale status. */
-  #markNotReady(pod: Pod | null): Uint8Array | null {
-    if (pod === null || !isReady(pod) || !this.#target.isLocalNode(pod.spec?.nodeName ?? "")) return null;
+  #markNotReady(pod: Pod): Pod | null {
+    if (!isReady(pod) || !this.#target.isLocalNode(pod.spec?.nodeName ?? "")) return null;
     if (pod.metadata?.deletionTimestamp === undefined) this.readyPods.add(pod.metadata?.uid ?? "");
     const conditions = pod.status?.conditions?.map((each) =>
       ["Ready", "ContainersReady"].includes(each.type) ? { ...each, status: "False" } : each
     );
     const containerStatuses = pod.status?.containerStatuses?.map((each) => ({ ...each, ready: false }));
-    return encodeJson({ ...pod, status: { ...pod.status, conditions, containerStatuses } });
+    return { ...pod, status: { ...pod.status, ...omitUndefined({ conditions, containerStatuses }) } };
   }
 
   /**
    * Rewrites a PersistentVolume's path to the new cluster directory. The path is informational for provisioned volumes,
    * which are found by handle, but user-defined volumes under `volumes/` are mounted by it.
    */
-  #relocate(volume: PersistentVolume | null): Uint8Array | null {
-    if (volume === null) return null;
+  #relocate(volume: PersistentVolume): PersistentVolume | null {
     const handle = localVolumeHandle(volume);
-    const machine = volume.metadata?.annotations?.[diskLabel] ?? "";
+    const machine = machineOf(volume);
     if (handle !== undefined) this.localVolumes.set(handle, machine);
     const field = volume.spec?.local === undefined ? "hostPath" : "local";
     const source = volume.spec?.[field];
     const relativePath = handle ?? this.#belowSavedVolumes(source?.path ?? "");
     if (relativePath === undefined) this.externalVolumes.add(volume.metadata?.name ?? "");
     if (relativePath === undefined || (machine !== "" && machine !== this.#target.joined?.node)) return null;
+    const isDirectory = ["", "Directory", "DirectoryOrCreate"].includes(volume.spec?.hostPath?.type ?? "");
+    if (handle === undefined && isDirectory) this.ownVolumes.add(relativePath);
     const path = `${this.#target.directory}/${clusterPaths.volumes}/${relativePath}`;
-    return encodeJson({ ...volume, spec: { ...volume.spec, [field]: { ...source, path } } });
+    return { ...volume, spec: { ...volume.spec, [field]: { ...source, path } } };
   }
 
   #belowSavedVolumes(path: string): string | undefined {
     const { savedDirectory } = this.#target;
-    if (savedDirectory === null) return provisionedPath.exec(normalize(path))?.[1];
-    const prefix = normalize(`${savedDirectory}/${clusterPaths.volumes}/`);
-    return normalize(path).startsWith(prefix) ? normalize(path).slice(prefix.length) : undefined;
+    return savedDirectory === null ? provisionedPath.exec(normalize(path))?.[1] : belowVolumes(savedDirectory, path);
   }
 }
 
-/** Updates the Node's address annotation, which other machines use to route to its pods. */
-function readdressed(kv: KeyValue, { node: name, address }: JoinedNode): Uint8Array {
-  const node = objectOf(kv) as Node | null; // The apiserver validated it.
-  if (node?.metadata?.name !== name) return kv.value;
-  const annotations = { ...node.metadata.annotations, [machineAddressAnnotation]: address };
-  return encodeJson({ ...node, metadata: { ...node.metadata, annotations } });
+/** Updates the joined Node's address annotation, which other machines use to route to its pods. */
+function readdressed(node: Node, joined: JoinedNode | null): Node | null {
+  if (joined === null || node.metadata?.name !== joined.node) return null;
+  const annotations = { ...node.metadata.annotations, [machineAddressAnnotation]: joined.address };
+  return { ...node, metadata: { ...node.metadata, annotations } };
 }

@@ -1,13 +1,43 @@
 import assert from "node:assert/strict";
+import { featuresOf } from "../../../api/versions/mod.ts";
+import { createStoredCodec, parseEncryptionConfiguration } from "../../../apiserver/mod.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { loadCiphers } from "../../../platform/deno/mod.ts";
+import { createLocalStore, saveBackup } from "../../../store/mod.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { hostPlatform } from "../../system/mod.ts";
+import { ScratchHome } from "../../testing.ts";
 import type { KeyValue } from "../../../store/types.ts";
-import { ObjectRewriter } from "./objects.ts";
+import { ObjectRewriter, readSavedObjects } from "./objects.ts";
+
+const platform = { ...createWorld({ seed: 1 }).host("here").platform, disk: hostPlatform.disk };
+const deps = { ciphers: await loadCiphers(), random: platform.random, features: featuresOf({}) };
+const plain = createStoredCodec([], deps);
+const encrypting = createStoredCodec(
+  parseEncryptionConfiguration({
+    apiVersion: "apiserver.config.k8s.io/v1",
+    kind: "EncryptionConfiguration",
+    resources: [{
+      resources: ["*.*"],
+      providers: [{ aesgcm: { keys: [{ name: "one", secret: new Uint8Array(32).toBase64() }] } }],
+    }],
+  }),
+  deps,
+);
+
+function encrypted(path: string, object: object): KeyValue {
+  const key = utf8(`/registry/${path}`);
+  return { key, value: encrypting.encrypt(key, utf8(JSON.stringify(object))) } as KeyValue;
+}
 
 const handle = "pvc-0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 const provisioned = { "pv.kubernetes.io/provisioned-by": "sauropod.dev/local" };
 
 function restoredPath(savedDirectory: string | null, annotations: object, field: string, path: string): string {
-  const rewriter = new ObjectRewriter({ savedDirectory, directory: "/new/b", isLocalNode: () => true, joined: null });
+  const rewriter = new ObjectRewriter(
+    { savedDirectory, directory: "/new/b", isLocalNode: () => true, joined: null },
+    plain,
+  );
   const value = utf8(JSON.stringify({ metadata: { name: "pv", annotations }, spec: { [field]: { path } } }));
   const kv = { key: utf8("/registry/persistentvolumes/pv"), value } as KeyValue;
   return JSON.parse(fromUtf8(rewriter.rewrite(kv))).spec[field].path;
@@ -28,11 +58,69 @@ Deno.test("no restored PersistentVolume leads into the saved cluster's volumes, 
 });
 
 Deno.test("a snapshot's version is that of its newest Node", () => {
-  const rewriter = new ObjectRewriter({ savedDirectory: null, directory: "/b", isLocalNode: () => true, joined: null });
+  const rewriter = new ObjectRewriter(
+    { savedDirectory: null, directory: "/b", isLocalNode: () => true, joined: null },
+    plain,
+  );
   const versions = [undefined, "fake", "v1.37.0", "v1.36.0"].map((kubeletVersion) => {
     const value = utf8(JSON.stringify({ status: { nodeInfo: { kubeletVersion } } }));
     rewriter.rewrite({ key: utf8("/registry/minions/n"), value } as KeyValue);
     return rewriter.savedVersion;
   });
   assert.deepEqual(versions, [undefined, undefined, "1.37", "1.37"]);
+});
+
+const objects = {
+  pod: encrypted("pods/default/p", {
+    metadata: { uid: "u" },
+    spec: { nodeName: "n", containers: [{ image: "mine:1" }] },
+    status: { conditions: [{ type: "Ready", status: "True" }] },
+  }),
+  volume: encrypted("persistentvolumes/own", {
+    spec: { local: { path: "/old/volumes/own" } },
+    status: { phase: "Bound" },
+  }),
+  node: encrypted("minions/n", { metadata: { name: "n" }, status: { nodeInfo: { kubeletVersion: "v1.36.0" } } }),
+};
+const target = {
+  savedDirectory: "/old",
+  directory: "/new",
+  isLocalNode: () => true,
+  joined: { node: "n", address: "192.0.2.1" },
+};
+
+Deno.test("a restore rewrites encrypted objects, encrypts them again, and gives every member the same bytes", () => {
+  const rewriter = new ObjectRewriter(target, encrypting);
+  const expected = { pod: /"Ready","status":"False"/, volume: /"\/new\/volumes\/own"/, node: /192\.0\.2\.1/ };
+  for (const name of ["pod", "volume", "node"] as const) {
+    const value = rewriter.rewrite(objects[name]);
+    assert.match(JSON.stringify(encrypting.decode({ ...objects[name], value })), expected[name]);
+    assert.deepEqual(rewriter.rewrite(objects[name]), value);
+  }
+  assert.deepEqual([...rewriter.readyPods, ...rewriter.ownVolumes, rewriter.savedVersion], ["u", "own", "1.36"]);
+});
+
+Deno.test("a restore fails on an object that it cannot read, and leaves other clients' keys alone", () => {
+  const rewriter = new ObjectRewriter(target, plain);
+  assert.throws(() => rewriter.rewrite(objects.pod), /no key decrypts \/registry\/pods\/default\/p/);
+  const value = utf8("k8s\0");
+  assert.throws(() => rewriter.rewrite({ ...objects.pod, value }), /cannot be decoded/);
+  assert.equal(rewriter.rewrite({ key: utf8("/other/pods/p"), value } as KeyValue), value);
+});
+
+Deno.test("a save finds the images and volumes of encrypted objects, and fails on any value that no key decrypts", async () => {
+  using home = new ScratchHome({});
+  const store = createLocalStore(platform);
+  const read = async (file: string, pairs: readonly KeyValue[]) => {
+    await store.txn({ compare: [], success: pairs.map((kv) => ({ kind: "put", ...kv })), failure: [] });
+    await saveBackup(store, { path: `${home.path}/${file}`, clusterId: "c", note: "" }, platform);
+    return await readSavedObjects(platform.disk, `${home.path}/${file}`, encrypting, {
+      directory: "/old",
+      machine: "",
+    });
+  };
+  assert.deepEqual(await read("whole", Object.values(objects)), { images: ["mine:1"], volumes: ["own"] });
+  const lost = { key: utf8("/registry/secrets/default/s"), value: utf8("k8s:enc:aesgcm:v1:lost:x") } as KeyValue;
+  await assert.rejects(read("lost", [lost]), /no key decrypts \/registry\/secrets/);
+  store.close();
 });

@@ -181,8 +181,13 @@ async function stage(
   const lossReport = await runFileJob(spec, { action: "unpack", directory: staging, file: path }, platform);
   if (lossReport !== null) log(lossReport);
   const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
-  const store = await readRestoredStore(saved, spec, platform);
+  const store = await readRestoredStore(saved, { spec, root: staging }, platform);
   await seedStoreMembers(staging, spec, store, platform);
+  // Earlier releases saved such backups. They are restored, because they may be the only copy of the other objects.
+  const undecryptable = await store.findUndecryptable();
+  if (undecryptable !== null) {
+    log(`The backup lacks an encryption key, so the API cannot serve every object: ${undecryptable}`);
+  }
   const isCopy = resolve(manifest.directory) !== dataDirectory(spec.name);
   for (const line of await createMissingVolumes(store, { spec, root: staging, isCopy }, platform)) log(line);
   await writeSpec(staging, spec, platform.disk);

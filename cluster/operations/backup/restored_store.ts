@@ -1,11 +1,14 @@
 /** The restore steps that snapshots and backups share, which turn a saved store into the members' initial state. */
+import { UnreadableValueError } from "../../../apiserver/mod.ts";
 import { createLocalVolumes } from "../../../controllers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { readBackupState, type RestoredState, seedMember } from "../../../store/mod.ts";
+import { loadStoredCodec } from "../../host/apiserver/mod.ts";
 import { memberDirectory, storeIdOf } from "../../host/store_client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { exists } from "../../system/mod.ts";
+import { exists, failedError } from "../../system/mod.ts";
 import { type ClusterSpec, storeMemberName, storeMembers, workersOf } from "../../model/mod.ts";
+import { findUndecryptable } from "./completeness.ts";
 import { ObjectRewriter } from "./objects.ts";
 import { reserveRevision } from "../reshape/mod.ts";
 
@@ -13,14 +16,21 @@ export interface RestoredStore {
   readonly state: RestoredState;
   /** The rewriter has its full results only after a member has been seeded with `state`. */
   readonly objects: ObjectRewriter;
+  /** Returns why a saved value cannot be decrypted, or null if all can. */
+  readonly findUndecryptable: () => Promise<string | null>;
 }
 
-/** @param saved.directory the saved cluster's directory, or null if unknown @throws StoreError, DiskError */
+/**
+ * @param saved.directory the saved cluster's directory, or null if unknown
+ * @param root the directory that holds the restored cluster's configuration
+ * @throws StoreError, DiskError; and CliError while a member is seeded, for an object that cannot be read
+ */
 export async function readRestoredStore(
   saved: { readonly path: string; readonly directory: string | null },
-  spec: ClusterSpec,
+  { spec, root }: { readonly spec: ClusterSpec; readonly root: string },
   platform: Platform,
 ): Promise<RestoredStore> {
+  const codec = await loadStoredCodec(spec, root, platform);
   const workers = new Set(workersOf(spec).map(({ node }) => node));
   const { joined, listen } = spec;
   const objects = new ObjectRewriter({
@@ -28,12 +38,20 @@ export async function readRestoredStore(
     directory: dataDirectory(spec.name),
     isLocalNode: (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
     joined: joined === undefined || listen === undefined ? null : { node: joined.node, address: listen },
-  });
+  }, codec);
   const state = await readBackupState(platform.disk, saved.path, {
-    rewrite: (kv) => objects.rewrite(kv),
+    rewrite(kv) {
+      try {
+        return objects.rewrite(kv);
+      } catch (cause) {
+        throw cause instanceof UnreadableValueError
+          ? failedError(`Cannot restore: ${cause.message}`, { cause })
+          : cause;
+      }
+    },
     chooseRevision: (revision) => reserveRevision(revision, platform),
   });
-  return { state, objects };
+  return { state, objects, findUndecryptable: () => findUndecryptable(platform.disk, saved.path, codec) };
 }
 
 export async function seedStoreMembers(
@@ -63,10 +81,18 @@ export async function createMissingVolumes(
   const handlesOn = (isHere: boolean) =>
     missing.flatMap(([handle, machine]) => (machine === (spec.joined?.node ?? "")) === isHere ? [handle] : []);
   for (const handle of handlesOn(true)) await createLocalVolumes(disk, `${root}/${clusterPaths.volumes}`).make(handle);
+  // A directory that exists may hold a pod's symlinks, so nothing is created below one.
+  const own = [...objects.ownVolumes].filter((path) =>
+    !exists(`${root}/${clusterPaths.volumes}/${path.split("/")[0]}`)
+  );
+  for (const path of own.filter((each) => each !== "")) {
+    await disk.mkdir(`${root}/${clusterPaths.volumes}/${path}`);
+    await disk.setMode(`${root}/${clusterPaths.volumes}/${path}`, 0o777); // Containers may run as any user.
+  }
   const noteFor = (names: readonly string[], sentence: string) =>
     names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
   return [
-    ...noteFor(handlesOn(true), "The file has no data for these volumes, which start empty"),
+    ...noteFor([...handlesOn(true), ...own], "The file has no data for these volumes, which start empty"),
     ...noteFor(handlesOn(false), "These volumes lie on other machines, and were not restored"),
     ...noteFor(
       isCopy ? [...objects.externalVolumes] : [],

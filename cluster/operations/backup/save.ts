@@ -26,10 +26,9 @@ import {
   withFileAppender,
 } from "./archive.ts";
 import { isRestoreUnfinished } from "../lifecycle/mod.ts";
-import { missingVolumes, requireKeyFiles } from "./completeness.ts";
+import { inspectSavedStore, requireKeyFiles } from "./completeness.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
-import { imageNames } from "./objects.ts";
 import { WriterPause } from "./pause.ts";
 
 /** The copy is retried, because a pod that starts during it is not paused and may modify files. */
@@ -67,8 +66,8 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   request.onDraft?.(tempPath);
   try {
     return await replaceBackup(disk, path, tempPath, async () => {
-      const manifest = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
-      const unsavedVolumes = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
+      const { manifest, missingVolumes } = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
+      const unsavedVolumes = missingVolumes.slice(0, 5).join(", ");
       if (unsavedVolumes !== "") {
         const message = `The directories of bound volumes are missing: ${unsavedVolumes}`;
         if (request.onWarning === undefined || (await disk.stat(path) !== null && await looksLikeBackup(disk, path))) {
@@ -144,7 +143,10 @@ interface CopyOptions {
 }
 
 /** Copies the store and files with writers paused. The copy is consistent if the files' fingerprint is unchanged. */
-async function copyPaused({ name, draft, snapshot, withImages }: CopyOptions, platform: Platform): Promise<Manifest> {
+async function copyPaused(
+  { name, draft, snapshot, withImages }: CopyOptions,
+  platform: Platform,
+): Promise<{ readonly manifest: Manifest; readonly missingVolumes: readonly string[] }> {
   const { disk } = platform;
   const directory = dataDirectory(name);
   await using pause = new WriterPause(name, platform);
@@ -153,7 +155,8 @@ async function copyPaused({ name, draft, snapshot, withImages }: CopyOptions, pl
     const spec = await requireSpec(name, disk);
     const before = await runFileJob(spec, { action: "fingerprint", directory, file: draft }, platform);
     await saveStore(spec, snapshot, platform);
-    const images = await findImages(await imageNames(disk, snapshot), platform);
+    const { images: imageNames, missingVolumes } = await inspectSavedStore(spec, snapshot, platform);
+    const images = await findImages(imageNames, platform);
     const savedAt = new Date(platform.clock.now()).toISOString();
     const manifest = { format: formatVersion, savedAt, directory, images, withImages: withImages && images.length > 0 };
     await disk.open(draft, { truncate: true }).then((file) => file.close());
@@ -165,7 +168,7 @@ async function copyPaused({ name, draft, snapshot, withImages }: CopyOptions, pl
     });
     const after = await runFileJob(spec, { action: "pack", directory, file: draft }, platform);
     const isSameSpec = JSON.stringify(spec) === JSON.stringify(await requireSpec(name, disk));
-    if (before !== null && before === after && isSameSpec) return manifest;
+    if (before !== null && before === after && isSameSpec) return { manifest, missingVolumes };
   }
   throw failedError(`The files of cluster "${name}" changed during each of ${attempts} copies`, {
     hint: `save it while it is stopped: deno task cluster stop --name ${name}`,

@@ -2,11 +2,8 @@
  * Rotates the key for encryption at rest. Every apiserver can decrypt with a key before any encrypts with it, and a key
  * is removed only when no value needs it. A rotation can therefore be interrupted at any point and simply rerun.
  */
-import { kindsOf } from "../../../api/kinds/gated.ts";
-import { featuresOf } from "../../../api/versions/mod.ts";
-import { createEncryptingStore, isEncrypted } from "../../../apiserver/mod.ts";
-import { fromUtf8, utf8 } from "../../../base/bytes.ts";
-import { loadCiphers } from "../../../platform/deno/mod.ts";
+import { type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.ts";
+import { utf8 } from "../../../base/bytes.ts";
 import { type Store, StoreError } from "../../../store/mod.ts";
 import type { KeyValue } from "../../../store/types.ts";
 import { clusterPaths } from "../../directory/mod.ts";
@@ -23,7 +20,13 @@ import {
 } from "../machines/mod.ts";
 import { storeMemberName } from "../../model/mod.ts";
 import { type ReconfigureContext, waitFor, withStore } from "../reshape/mod.ts";
-import { parseEncryptionRules, withoutOldKeys, withReadKey, withWriteKey } from "../../host/apiserver/mod.ts";
+import {
+  loadStoredCodec,
+  parseEncryptionRules,
+  withoutOldKeys,
+  withReadKey,
+  withWriteKey,
+} from "../../host/apiserver/mod.ts";
 
 const pageKeys = 200;
 
@@ -36,7 +39,7 @@ export async function rotateKey(reshaping: ReconfigureContext, { dropsOldKeys }:
   if (parseEncryptionRules(text).every(({ providers }) => providers[0]?.kind === "identity")) {
     throw failedError(`${directory}/${clusterPaths.encryption} encrypts nothing: every rule begins with identity`);
   }
-  await forEachStale(reshaping, text, async () => {});
+  await forEachStale(reshaping, async () => {});
   async function distribute(next: string, done: string): Promise<void> {
     text = next;
     if (spec.roster === undefined) await applyConfiguration(reshaping, text, reshaping.waitMs);
@@ -47,7 +50,7 @@ export async function rotateKey(reshaping: ReconfigureContext, { dropsOldKeys }:
   const secret = crypto.getRandomValues(new Uint8Array(32)).toBase64();
   await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
   await distribute(withWriteKey(text, name), "every apiserver writes with it");
-  report(`encrypted ${await rewrite(reshaping, text)} objects with it`);
+  report(`encrypted ${await rewrite(reshaping)} objects with it`);
   if (!dropsOldKeys) return;
   // Compact first, because a starting apiserver replays recent history, which only the old keys can decrypt.
   await withStore(reshaping, compactAll);
@@ -107,9 +110,9 @@ async function awaitMachines(reshaping: ReconfigureContext): Promise<number> {
 }
 
 /** Re-encrypts every stale value with the new key. It writes directly to the store, so no webhook can reject it. */
-async function rewrite(reshaping: ReconfigureContext, text: string): Promise<number> {
+async function rewrite(reshaping: ReconfigureContext): Promise<number> {
   let count = 0;
-  await forEachStale(reshaping, text, async ({ key, value, modRevision }, store) => {
+  await forEachStale(reshaping, async ({ key, value, modRevision }, store) => {
     // An object that has changed meanwhile was written with the new key.
     const { succeeded } = await store.txn({
       compare: [{ key, target: "mod", op: "=", value: modRevision }],
@@ -121,32 +124,23 @@ async function rewrite(reshaping: ReconfigureContext, text: string): Promise<num
   return count;
 }
 
-/** Visits every value that the first key of `text` has not encrypted. @throws CliError for one that no key decrypts */
+/**
+ * Visits every value that the first key of this machine's configuration has not encrypted, encrypted with that key.
+ * @throws CliError for one that no key decrypts
+ */
 async function forEachStale(
   reshaping: ReconfigureContext,
-  text: string,
   visit: (kv: KeyValue, store: Store) => Promise<void>,
 ): Promise<void> {
-  const { spec, directory, platform: { random } } = reshaping;
-  const deps = {
-    random,
-    log: { error() {} },
-    ciphers: await loadCiphers(),
-    kinds: kindsOf(featuresOf(spec)),
-  };
-  await withStore(reshaping, async (plain) => {
-    const store = createEncryptingStore(plain, parseEncryptionRules(text), deps);
+  const { spec, directory, platform } = reshaping;
+  const codec = await loadStoredCodec(spec, directory, platform);
+  await withStore(reshaping, async (store) => {
     const [first, rangeEnd] = [utf8("/registry/"), utf8("/registry0")];
     for (let from: Uint8Array = first;;) {
       const { kvs } = await store.range({ key: from, rangeEnd, limit: pageKeys });
       for (const kv of kvs) {
-        if (await isUnreadable(kv, plain)) {
-          throw failedError(`Cannot rotate the key: no key decrypts ${fromUtf8(kv.key)}`, {
-            hint:
-              `no key was removed. Add the one that encrypted it to ${directory}/${clusterPaths.encryption}, and run this again`,
-          });
-        }
-        if (store.isStale(kv.key)) await visit(kv, store);
+        const { plain, stale } = decrypt(codec, kv, directory);
+        if (stale) await visit({ ...kv, value: codec.encrypt(kv.key, plain) }, store);
       }
       const last = kvs.at(-1);
       if (last === undefined) return;
@@ -155,11 +149,16 @@ async function forEachStale(
   });
 }
 
-/** The encrypting store returns an empty value if no key matches, and the ciphertext if no rule covers the resource. */
-async function isUnreadable({ key, value }: KeyValue, plain: Store): Promise<boolean> {
-  if (value.length > 0) return isEncrypted(value);
-  // Check the raw store, because the value may really be empty.
-  return (await plain.range({ key })).kvs.some((stored) => stored.value.length > 0);
+function decrypt(codec: StoredCodec, kv: KeyValue, directory: string): ReturnType<StoredCodec["decrypt"]> {
+  try {
+    return codec.decrypt(kv);
+  } catch (cause) {
+    if (!(cause instanceof UnreadableValueError)) throw cause;
+    throw failedError(`Cannot rotate the key: ${cause.message}`, {
+      hint:
+        `no key was removed. Add the one that encrypted it to ${directory}/${clusterPaths.encryption}, and run this again`,
+    });
+  }
 }
 
 async function compactAll(store: Store): Promise<void> {
