@@ -92,7 +92,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
         criSocket: options.workers?.criSocket,
         hollowNodes: options.hollowNodes,
         bareNodes: options.hollowNodes === 0 && options.workers === undefined,
-        ...options.eventTtlMs === undefined ? {} : { apiServer: { eventTtlMs: options.eventTtlMs } },
+        eventTtl: options.eventTtlMs,
         timers: "fast",
         port: undefined,
       },

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readConfiguration } from "../cluster/compat/config/read.ts";
 import { configJsonSchema } from "../cluster/compat/config/schema.ts";
 import { defaultsOf, runVerb } from "./frame.ts";
-import { configurableFlags } from "./up_flags.ts";
+import { configurableFlags } from "../cluster/options/mod.ts";
 import { configVerbs } from "./verbs/config.ts";
 import { up } from "./verbs/up.ts";
 import { defineVerb } from "./verb.ts";
-import { resolveConfiguration, withVersionInForce } from "./config.ts";
+import { resolveWithFile, withVersionInForce } from "./config.ts";
 import { ScratchHome } from "../cluster/testing.ts";
 
 const examples = new URL("../examples/", import.meta.url);
@@ -94,7 +94,7 @@ Deno.test("an invalid feature gate is reported with its line, or dropped if a ki
     pinned: `${kind}nodes: [{role: control-plane, image: "kindest/node:v1.35.0"}]`,
     unpinned: kind,
   });
-  const resolve = (name: string) => resolveConfiguration(configurableFlags, {}, new Map(), `${home.path}/${name}`);
+  const resolve = (name: string) => resolveWithFile({ given: {}, sources: new Map() }, `${home.path}/${name}`);
   for (const name of ["own", "pinned"]) {
     const message = `${home.path}/${name}, line 5: unrecognized feature gate: Nothing`;
     await assert.rejects(resolve(name), { message });

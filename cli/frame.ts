@@ -4,7 +4,7 @@ import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "..
 import type { Flag, Flags, FlagSources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
 import { CliError, exitCode, isSystemError, scaleDeadlines, systemFailure, usageError } from "../cluster/system/mod.ts";
-import { parseFlagValue } from "../cluster/options/mod.ts";
+import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
 import { print, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
 import { programName } from "./own_name.ts";
@@ -63,9 +63,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
 
 /** Returns an action's values when no flag is given. @throws CliError for an invalid environment variable */
 export function defaultsOf(flags: Flags): { readonly given: Record<string, unknown>; readonly sources: FlagSources } {
-  const given = Object.fromEntries(
-    Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),
-  );
+  const given = defaultValues(flags);
   return { given, sources: readVariables(flags, [], given) };
 }
 

@@ -11,7 +11,7 @@ import { requireRunning } from "../cluster/operations/control/mod.ts";
 import { schedulerSettingsOf } from "../cluster/wiring/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, printNote, table } from "./output.ts";
-import { readSchedulerProfiles } from "./scheduler_config.ts";
+import { readSchedulerProfiles } from "../cluster/compat/scheduler/mod.ts";
 
 interface ReplayFlags {
   readonly from: number;
@@ -32,7 +32,7 @@ export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise
     seed: given.seed ?? currentScheduling.seed,
     profiles: given.schedulerConfig === undefined
       ? currentScheduling.profiles
-      : await readSchedulerProfiles(given.schedulerConfig),
+      : await readSchedulerProfiles(given.schedulerConfig, printNote),
     withNodes: given.withNodes === undefined ? [] : await readNodes(given.withNodes),
     withoutNodes: given.withoutNodes ?? [],
   };

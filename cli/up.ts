@@ -42,13 +42,13 @@ export async function up(options: UpOptions): Promise<void> {
   requireUnix("A cluster");
   const startedAt = performance.now();
   const platform = cliPlatform();
-  const { nodes, ports, images, manifests } = options.extras ?? noExtras;
+  const { nodes, images, manifests } = options.extras ?? noExtras;
   // Files are read first, so that a mistake in one is reported before anything is created.
   const objects = await readManifests(manifests);
   if (await readSpec(checkClusterName(options.name)) === null) await fetchImages(images);
   const interrupt = undoOnInterrupt(options.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
-    { ...options, nodes, ports },
+    options,
     {
       ...options,
       bootstrap: { nodes, objects },

@@ -1,15 +1,13 @@
 /** The programmatic API for clusters of real processes, which the top-level `mod.ts` builds on. */
 export {
   type BringUpOptions,
-  type ClusterOptions,
   createCluster,
-  type LiveCluster,
   type Progress,
   removeCluster,
   resumeCluster,
-  startLiveCluster,
   type UpRequest,
 } from "./operations/lifecycle/mod.ts";
+export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./request/mod.ts";
 export { adminClient, cliPlatform } from "./host/access/mod.ts";
 export { CliError, exitCode } from "./system/mod.ts";
 export { queryStatus, queryStatusAfterStandbys, stopProcesses } from "./operations/control/mod.ts";

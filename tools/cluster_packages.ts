@@ -13,6 +13,7 @@ export const clusterPackages: readonly string[] = [
   ..."control machines lifecycle reshape encryption backup federation doctor".split(" ")
     .map((name) => `operations/${name}`),
   ..."config scheduler kind envtest".split(" ").map((name) => `compat/${name}`),
+  "request",
   "wiring",
   "sim",
   "npm",

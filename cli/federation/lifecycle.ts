@@ -8,13 +8,11 @@ import { federationCommand, hubNames } from "../../cluster/directory/mod.ts";
 import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
 import { runtimeFallbackNotice } from "../../cluster/operations/control/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { type AddOn, balancerUrl } from "../../cluster/model/mod.ts";
+import { balancerUrl } from "../../cluster/model/mod.ts";
 import { ok, printNote, printProgress } from "../output.ts";
-import { addOnRequest } from "../up_flags.ts";
 import { status } from "./status.ts";
 
 type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] & {
-  readonly addons: readonly (AddOn | "none")[] | undefined;
   readonly wait: number;
   readonly output: "text" | "json";
 };
@@ -23,7 +21,7 @@ export async function up({ workers, hollowNodes, runtime, addons, wait, output, 
   const startedAt = performance.now();
   const notices = new Set<string>();
   const firstReporter = new Map<string, string>();
-  const member = { workers, hollowNodes, runtime, ...addOnRequest(addons) };
+  const member = { workers, hollowNodes, runtime, addons };
   const hub = await federationUp({ ...shared, member }, {
     waitMs: wait,
     onNote(cluster, line) {

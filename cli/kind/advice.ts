@@ -1,6 +1,6 @@
 import { kebabCase } from "../../base/values/mod.ts";
 import type { Flag } from "../../cluster/model/mod.ts";
-import { configurableFlags } from "../up_flags.ts";
+import { configurableFlags } from "../../cluster/options/mod.ts";
 
 /** These flags are not rewritten: `kind create cluster` accepts them, or the message is about another command. */
 const kept = ["name", "wait", "retain", "output"];

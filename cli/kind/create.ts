@@ -1,17 +1,17 @@
 /** Implements `kind create cluster`, which is `up` with kind's defaults, names and messages. */
-import { createCluster, readManifests, type UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
+import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
-import { type ConfigurationRecord, defaultOrigin, hasOwnPodNetwork, resizeNodeList } from "../../cluster/model/mod.ts";
+import { defaultOrigin, hasOwnPodNetwork, resizeNodeList } from "../../cluster/model/mod.ts";
 import { CliError, failedError } from "../../cluster/system/mod.ts";
 import { checkKindName, findKindCluster, nodeNamesOf, sauropodClusterName } from "../../cluster/compat/kind/mod.ts";
 import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { versionNamedBy } from "../../cluster/options/mod.ts";
-import { resolveConfiguration, saveConfigurationRecord } from "../config.ts";
+import { configurableFlags, type UpFlags, versionNamedBy } from "../../cluster/options/mod.ts";
+import { type ResolvedConfiguration, upRequestOf } from "../../cluster/request/mod.ts";
+import { resolveWithFile, saveConfigurationRecord } from "../config.ts";
 import { defaultsOf } from "../frame.ts";
 import { ok, printNote, printProgress } from "../output.ts";
 import { fetchImages, printProgressEvent, undoOnInterrupt } from "../up.ts";
-import { configurableFlags, type UpFlags, upRequestFromFlags } from "../up_flags.ts";
 import { flagsToEnvVariables } from "./advice.ts";
 import { useKubeconfig } from "./clusters.ts";
 
@@ -42,30 +42,20 @@ export async function create(flags: CreateFlags): Promise<void> {
 
 async function createAsKind(flags: CreateFlags): Promise<void> {
   useKubeconfig(flags.kubeconfig);
-  const { record, kindName, optionalRanges } = await configure(flags);
+  const { record, kindName } = await configure(flags);
   if (await findKindCluster(kindName) !== null) {
     throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`);
   }
   printProgress(`Creating cluster "${kindName}" ...`);
   // The cast is safe, because each value came from its flag's parser.
   const given = record.values as UpFlags;
-  const { nodes, ports, images, manifests } = record.extras;
+  const { nodes, images, manifests } = record.extras;
   const objects = await readManifests(manifests);
   await fetchImages(images);
-  const schedulerProfiles = given.schedulerConfig === undefined
-    ? undefined
-    : await (await import("../scheduler_config.ts")).readSchedulerProfiles(given.schedulerConfig);
+  const request = await upRequestOf(record, printNote);
   const interrupt = undoOnInterrupt(flags.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
-    {
-      ...upRequestFromFlags(given),
-      schedulerProfiles,
-      nodes,
-      ports,
-      optionalRanges,
-      kindName,
-      workerNames: nodeNamesOf(kindName, nodes),
-    },
+    { ...request, kindName, workerNames: nodeNamesOf(kindName, nodes) },
     {
       waitMs: Math.max(flags.wait ?? 0, given.wait, minWaitMs),
       retain: flags.retain,
@@ -89,17 +79,15 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
 /** Resolves the settings from the file and the environment as `up` does, then applies kind's defaults. */
 async function configure(
   flags: CreateFlags,
-): Promise<{ record: ConfigurationRecord; kindName: string } & Pick<UpRequest, "optionalRanges">> {
+): Promise<{ record: ResolvedConfiguration; kindName: string }> {
   const { given, sources } = defaultsOf(configurableFlags);
   // SAUROPOD_NAME does not apply to kind commands.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
   const kubernetesVersion = flags.image ? versionNamedBy(flags.image) : null;
   if (kubernetesVersion !== null) others.set("kubernetesVersion", "flag");
   else if (flags.image) printNote(`The tag of ${flags.image} names no version of Kubernetes, so the image is ignored`);
-  const { values, origins, extras, optionalRanges } = await resolveConfiguration(
-    configurableFlags,
-    { ...given, ...kubernetesVersion !== null && { kubernetesVersion } },
-    others,
+  const { values, origins, extras, optionalRanges } = await resolveWithFile(
+    { given: { ...given, ...kubernetesVersion !== null && { kubernetesVersion } }, sources: others },
     flags.config || undefined,
   );
   const isUnset = (name: string) => origins[name] === defaultOrigin;
@@ -126,5 +114,5 @@ async function configure(
   };
   const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
   const nodes = resizeNodeList(extras.nodes.length > 0 ? extras.nodes : single, all as UpFlags);
-  return { kindName, optionalRanges, record: { values: all, origins, extras: { ...extras, nodes } } };
+  return { kindName, record: { values: all, origins, optionalRanges, extras: { ...extras, nodes } } };
 }

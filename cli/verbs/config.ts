@@ -1,8 +1,8 @@
+import { configurableFlags } from "../../cluster/options/mod.ts";
 import { chosenCluster } from "../chosen_cluster.ts";
 import { fileFlag, nameFlag, outputFlag, path, waitFlag } from "../flags.ts";
-import { ok } from "../output.ts";
+import { ok, printNote } from "../output.ts";
 import { defineClusterVerb, defineVerb, type VerbGroup } from "../verb.ts";
-import { configurableFlags, type UpFlags, upRequestFromFlags } from "../up_flags.ts";
 
 const configView = defineVerb({
   name: "view",
@@ -12,18 +12,20 @@ const configView = defineVerb({
     "deno task cluster config view -f kind.yaml > cluster.yaml    # kind's, k3d's or kwok's in our own format",
   ],
   async run({ name, file, output }, named) {
-    const [{ resolveConfiguration, printConfiguration }, { defaultsOf }] = await Promise.all([
+    const [{ resolveWithFile, printConfiguration }, { defaultsOf }] = await Promise.all([
       import("../config.ts"),
       import("../frame.ts"),
     ]);
     if (file === undefined) {
       return await printConfiguration(configurableFlags, { name: await chosenCluster(name, named) }, output);
     }
-    const { given, sources } = defaultsOf(configurableFlags);
-    const { optionalRanges, ...record } = await resolveConfiguration(configurableFlags, given, sources, file);
+    const record = await resolveWithFile(defaultsOf(configurableFlags), file);
     const { checkRequest } = await import("../../cluster/operations/lifecycle/mod.ts");
-    // The cast is safe, because each value came from its flag's parser.
-    await checkRequest({ ...upRequestFromFlags(record.values as UpFlags), ...record.extras, optionalRanges });
+    const { upRequestOf } = await import("../../cluster/request/mod.ts");
+    // The view opens no file that the configuration names, because it may be meant for another machine.
+    await checkRequest(
+      await upRequestOf({ ...record, values: { ...record.values, schedulerConfig: undefined } }, printNote),
+    );
     await printConfiguration(configurableFlags, { record }, output);
   },
 });
@@ -41,7 +43,8 @@ const configScheduler = defineClusterVerb({
   flags: { wait: waitFlag },
   examples: ["deno task cluster config scheduler examples/scheduler.yaml"],
   async run({ name }, { file, wait }) {
-    const profiles = await (await import("../scheduler_config.ts")).readSchedulerProfiles(file);
+    const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
+    const profiles = await readSchedulerProfiles(file, printNote);
     const { configureSchedulers, reconfigureCluster } = await import("../../cluster/operations/reshape/mod.ts");
     await reconfigureCluster(
       name,

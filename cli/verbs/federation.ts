@@ -2,7 +2,7 @@ import { dns1123LabelProblems, labelValueProblems, qualifiedNameProblems } from 
 import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../base/values/mod.ts";
 import { defaultHubName, hubContext, hubNames, maxManagedMembers, requireHub } from "../../cluster/directory/mod.ts";
 import type { ClusterSpec, Flag, Flags } from "../../cluster/model/mod.ts";
-import { clusterOptions, parseKubernetesVersions } from "../../cluster/options/mod.ts";
+import { clusterOptions, configurableFlags, parseKubernetesVersions } from "../../cluster/options/mod.ts";
 import {
   names,
   namespaceFlag,
@@ -13,7 +13,6 @@ import {
   timeoutScalingWaitFlag,
   waitFlag,
 } from "../flags.ts";
-import { configurableFlags } from "../up_flags.ts";
 import { type Arguments, defineVerb, type ExitStatus, type ParsedInput, type Verb, type VerbGroup } from "../verb.ts";
 
 const hubFlag = {

@@ -1,10 +1,9 @@
-import { omitUndefined } from "../../base/objects.ts";
 import { kebabCase } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { runtimes, workerRuntimes } from "../../cluster/model/mod.ts";
-import { clusterOptions } from "../../cluster/options/mod.ts";
+import { clusterOptions, storeOptions } from "../../cluster/options/mod.ts";
 import { requireSpec } from "../../cluster/directory/mod.ts";
-import { nameFlag, outputFlag, path, pickStoreFlags, storeFlags, waitFlag } from "../flags.ts";
+import { nameFlag, outputFlag, path, waitFlag } from "../flags.ts";
 import { defineClusterVerb, defineVerb, type VerbGroup } from "../verb.ts";
 
 const snapshotSave = defineClusterVerb({
@@ -50,13 +49,13 @@ const snapshotRestore = defineVerb({
     replace: { help: "replace the data of an existing, stopped cluster; run start afterwards" },
     wait: waitFlag,
     output: outputFlag,
-    ...storeFlags,
+    ...storeOptions,
   },
   examples: [
     "deno task cluster stop && deno task cluster snapshot restore --replace monday.snap && deno task cluster start",
   ],
   notes: "Revisions continue far above the old ones, which count as compacted: every watch gets 410 Gone and relists.",
-  async run({ file, replace, wait, encryptionProviderConfig, ...shape }, sources) {
+  async run({ file, replace, wait, ...shape }, sources) {
     const unused = [...sources].find(([name, source]) => source === "flag" && !withReplace.includes(name))?.[0];
     if (replace && unused !== undefined) {
       const message = `--${
@@ -66,14 +65,7 @@ const snapshotRestore = defineVerb({
     }
     const cli = await import("../snapshot.ts");
     if (replace) return await cli.snapshotReplace(await requireSpec(shape.name), file);
-    const apiServer = omitUndefined({ encryptionConfigFile: encryptionProviderConfig });
-    await cli.snapshotRestore(file, {
-      ...shape,
-      apiServer,
-      storeOptions: pickStoreFlags(shape),
-      waitMs: wait,
-      retain: false,
-    });
+    await cli.snapshotRestore(file, { ...shape, waitMs: wait, retain: false });
   },
 });
 

@@ -1,5 +1,6 @@
+import { configurableFlags, type UpFlags } from "../../cluster/options/mod.ts";
+import { printNote } from "../output.ts";
 import { fileFlag } from "../flags.ts";
-import { configurableFlags, upRequestFromFlags } from "../up_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 export const up = defineVerb({
@@ -13,19 +14,16 @@ export const up = defineVerb({
   notes:
     "Flags override environment variables (SAUROPOD_WORKERS), which override the file. cluster config view shows the result.",
   async run({ file, ...flags }, sources) {
-    const [{ resolveConfiguration, saveConfigurationRecord }, { up }] = await Promise.all([
+    const [{ resolveWithFile, saveConfigurationRecord }, { up }, { upRequestOf }] = await Promise.all([
       import("../config.ts"),
       import("../up.ts"),
+      import("../../cluster/request/mod.ts"),
     ]);
-    const { optionalRanges, ...record } = await resolveConfiguration(configurableFlags, flags, sources, file);
+    const record = await resolveWithFile({ given: flags, sources }, file);
     // The cast is safe, because each value came from its flag's parser.
-    const given = record.values as typeof flags;
+    const given = record.values as UpFlags;
     await up({
-      ...upRequestFromFlags(given),
-      schedulerProfiles: given.schedulerConfig === undefined
-        ? undefined
-        : await (await import("../scheduler_config.ts")).readSchedulerProfiles(given.schedulerConfig),
-      optionalRanges,
+      ...await upRequestOf(record, printNote),
       waitMs: given.wait,
       output: given.output,
       retain: given.retain,

@@ -16,9 +16,11 @@ export {
   parseSpec,
   readOwnSpec,
   readSpec,
+  requireKnownFields,
   requireSpec,
   writeSpec,
 } from "./spec_file.ts";
+export { requestFieldShapes, workerOptionsShape } from "./spec_shape.ts";
 export {
   type BootstrapConfig,
   clusterDirectories,

@@ -13,17 +13,9 @@ import {
   usageError,
   withLock,
 } from "../system/mod.ts";
+import { specShape } from "./spec_shape.ts";
 import { clusterPaths, dataDirectory, homeDirectory } from "./home.ts";
-import {
-  type ClusterSpec,
-  injectableStoreBugs,
-  maxControlPlanes,
-  maxHollowNodes,
-  maxWorkers,
-  portBlockSize,
-  withRequiredFormat,
-  workerRuntimes,
-} from "../model/mod.ts";
+import { type ClusterSpec, maxControlPlanes, maxHollowNodes, maxWorkers, withRequiredFormat } from "../model/mod.ts";
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
 
@@ -133,36 +125,35 @@ export function parseSpec(text: string, path: string): ClusterSpec {
       hint: "deno task cluster doctor says what to do",
     });
   }
-  if (!isSpec(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
+  if (!isKnownFormat(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
+  const problem = specShape(value, "");
+  if (problem !== null) throw failedError(`Cannot read ${path}: ${problem}`, { hint: "correct it with an editor" });
+  const spec = value as ClusterSpec; // The shape has a check for every field of the type.
   const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
   for (const field of ["controlPlanes", "workers", "hollowNodes"] as const) {
-    if (value[field] <= limits[field]) continue;
+    if (spec[field] <= limits[field]) continue;
     throw failedError(`Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
   }
-  return value;
+  return spec;
 }
 
-function isSpec(value: unknown): value is ClusterSpec {
-  const fields = asRecord(value);
-  const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
-  const { version, kubernetesVersion, featureGates = [] } = fields;
-  const isKnownVersion = fields.firstPort === undefined
-    ? version === 1 || version === 2 || version === 4
-    : (version === 3 || version === 4) && isCount("firstPort") && Number(fields.firstPort) + portBlockSize <= 65_536;
-  return isKnownVersion &&
-    (kubernetesVersion === undefined || kubernetesVersions.some((each) => each === kubernetesVersion)) &&
-    Array.isArray(featureGates) && featureGates.every((gate) => typeof gate === "string") &&
-    typeof fields.name === "string" &&
-    typeof fields.clusterId === "string" &&
-    ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
-    (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&
-    (fields.bug === undefined || injectableStoreBugs.some((bug) => bug === fields.bug)) &&
-    workerRuntimes.some((runtime) => runtime === fields.runtime) &&
-    (fields.timers === "fast" || fields.timers === "network" || fields.timers === "upstream");
+function isKnownFormat(value: unknown): boolean {
+  const { version, firstPort, kubernetesVersion } = asRecord(value);
+  if (typeof kubernetesVersion === "string" && !kubernetesVersions.some((each) => each === kubernetesVersion)) {
+    return false;
+  }
+  return version === 4 || (firstPort === undefined ? version === 1 || version === 2 : version === 3);
 }
 
-function isStoreMembers(value: unknown): boolean {
-  const { numbers, next } = asRecord(value);
-  return Array.isArray(numbers) && numbers.length > 0 && Number.isSafeInteger(next) &&
-    numbers.every((each) => Number.isSafeInteger(each) && each >= 0 && each < Number(next));
+/**
+ * Refuses to start with a field that nothing reads, such as a misspelt one. Reading a spec tolerates such fields, because
+ * the processes of this version read the next one's during an upgrade, and machines of a newer version pass theirs on.
+ * @throws CliError
+ */
+export function requireKnownFields(spec: ClusterSpec): void {
+  const problem = spec.joined === undefined && spec.roster === undefined ? specShape(spec, "", "strict") : null;
+  if (problem === null) return;
+  throw failedError(`Cannot use ${dataDirectory(spec.name)}/${clusterPaths.spec}: ${problem}`, {
+    hint: "correct it with an editor, or use the version of Sauropod that wrote it",
+  });
 }

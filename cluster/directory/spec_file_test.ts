@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { featuresOf } from "../../api/versions/mod.ts";
 import type { ClusterSpec } from "../model/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
-import { changeSpec, parseSpec, requireSpec } from "./spec_file.ts";
+import { changeSpec, parseSpec, requireKnownFields, requireSpec } from "./spec_file.ts";
 
 Deno.test("a spec gets format 4 only if a release that knows just Kubernetes 1.36 would misread it", async () => {
   const formatAfter = async (fields: Partial<ClusterSpec>, before: Partial<ClusterSpec> = {}) => {
@@ -33,4 +33,45 @@ Deno.test("the hint for a missing cluster creates the cluster of that name", asy
   for (const [name, command] of Object.entries(commands)) {
     await assert.rejects(requireSpec(name), { hint: `deno task cluster ${command} makes it` });
   }
+});
+
+Deno.test("a value of the wrong type anywhere in cluster.json is refused with the name of its field", () => {
+  const spec = JSON.parse(specText("a", {
+    ports: [{ listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 80 }],
+    addOns: ["dns"],
+    workerNumbers: [2],
+    workerOptions: { 2: { mounts: [{ hostPath: "/a", nodePath: "/b", readOnly: true }] } },
+    tlsSan: ["a.example"],
+    nodeMemory: 2 ** 30,
+    allInOne: true,
+    storeMembers: { numbers: [0], next: 1 },
+    storeOptions: { compaction: { mode: "periodic", keepMs: 1_000 }, quotaBytes: 5 },
+    apiServer: { admissionPlugins: { enable: ["A"], disable: [] } },
+    federation: { role: "hub", members: ["b"] },
+    schedulerProfiles: [{ schedulerName: "a", weights: { A: 1 } }],
+    joined: { node: "n", number: 2, server: "a:1" },
+  }));
+  parseSpec(JSON.stringify(spec), "cluster.json");
+  const kindOf = (value: unknown) => value === null ? "null" : Array.isArray(value) ? "list" : typeof value;
+  let tried = 0;
+  function mistype(parent: Record<string, unknown>, field: string, top: string): void {
+    const right = parent[field];
+    for (const wrong of [8080, "x", true, [], {}].filter((each) => kindOf(each) !== kindOf(right))) {
+      parent[field] = wrong;
+      const message = new RegExp(`^Cannot read cluster.json: ${top}\\b.* must be `);
+      assert.throws(() => parseSpec(JSON.stringify(spec), "cluster.json"), { message }, `${top}: ${field}`);
+      tried++;
+    }
+    parent[field] = right;
+    if (typeof right === "object") { for (const each of Object.keys(Object(right))) mistype(Object(right), each, top); }
+  }
+  for (const field of Object.keys(spec).filter((each) => each !== "version")) mistype(spec, field, field);
+  assert.ok(tried > 200);
+});
+
+Deno.test("an unknown field of cluster.json is read, but start refuses it unless another machine may have sent it", () => {
+  const read = (fields: object) => parseSpec(specText("a", fields), "cluster.json");
+  assert.throws(() => requireKnownFields(read({ addons: [] })), /addons is unknown; did you mean addOns\?/);
+  assert.throws(() => requireKnownFields(read({ storeOptions: { quota: 1 } })), /storeOptions.quota is unknown/);
+  requireKnownFields(read({ newer: 1, joined: { node: "n", number: 2, server: "a:1" } }));
 });

@@ -5,7 +5,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import { CliError } from "../system/errors.ts";
 import { onSignals } from "../system/processes.ts";
-import { startLiveCluster } from "../operations/lifecycle/live_cluster.ts";
+import { startLiveCluster } from "../request/live_cluster.ts";
 import type { ChildMessage } from "../npm/child_cluster.ts";
 
 function send(message: ChildMessage): void {

@@ -133,7 +133,7 @@ export {
   withRequiredFormat,
   withSharedSettings,
 } from "./spec.ts";
-export type { ApiServerOptions, StoredOptions, StoreOptions } from "./stored_options.ts";
+export { type ApiServerOptions, type StoredOptions, storedOptionScopes, type StoreOptions } from "./stored_options.ts";
 export {
   areStandbysDue,
   awaitsFirstStart,

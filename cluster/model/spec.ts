@@ -1,6 +1,11 @@
 import type { GateSetting, KubernetesVersion } from "../../api/versions/mod.ts";
 import type { ProfileSettings } from "../../scheduler/mod.ts";
-import type { ApiServerOptions, StoredOptions, StoreOptions } from "./stored_options.ts";
+import {
+  type ApiServerOptions,
+  type StoredOptions,
+  storedOptionsOfScope,
+  type StoreOptions,
+} from "./stored_options.ts";
 import type { JoinedMachine } from "./joined.ts";
 import type { AddOn } from "./add_ons.ts";
 import type { RosterFields } from "./roster.ts";
@@ -122,6 +127,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
 
 /** The fields that are specific to each machine of a cluster. */
 const machineFields = [
+  ...storedOptionsOfScope("machine"),
   "version",
   // Machines are upgraded one at a time, so each has its own. A joining machine starts with the cluster's.
   "kubernetesVersion",
@@ -133,8 +139,6 @@ const machineFields = [
   "workerNumbers",
   "workerNames",
   "workerOptions",
-  "nodeCpus",
-  "nodeMemory",
   "kindName",
   "federation",
   "hollowNodes",
@@ -143,7 +147,6 @@ const machineFields = [
   "criAddress",
   "cni",
   "enclosed",
-  "allInOne",
   "proxyMode",
   "cloud",
   "store",
@@ -154,7 +157,6 @@ const machineFields = [
   "ports",
   "port",
   "firstPort",
-  "listen",
   "joined",
   "roster",
   "machineId",
@@ -164,6 +166,7 @@ const machineFields = [
 
 /** The settings that a machine receives when it joins. Every node and token can read them, so they hold no secrets. */
 const sharedFields = [
+  ...storedOptionsOfScope("shared"),
   "clusterId",
   "storeId",
   "formerStoreIds",
@@ -182,14 +185,7 @@ const sharedFields = [
   "backupSchedule",
   "encryptionKeys",
   "traceSamplingPerMillion",
-  "allocateNodeCidrs",
-  "isolateNodes",
-  "tlsSan",
-  "virtualIp",
-  "leaseCheckpoints",
-  "controllers",
   "featureGates",
-  "evictionHard",
 ] as const satisfies readonly (keyof ClusterSpec)[];
 
 /** A type error here names a new field of the spec: add it to one of the two lists. */

@@ -1,7 +1,7 @@
 /** The options of `up` as the spec stores them. */
 import type { CompactionPolicy } from "../../store/mod.ts";
 
-/** These are the entries of `clusterOptions` with `isStored`, whose help explains them. */
+/** The entries of `clusterOptions` that the spec stores as they are. Their help explains them. */
 export interface StoredOptions {
   readonly allInOne?: boolean;
   readonly allocateNodeCidrs?: boolean;
@@ -16,6 +16,30 @@ export interface StoredOptions {
   readonly leaseCheckpoints?: boolean;
   readonly controllers?: readonly string[];
   readonly evictionHard?: string;
+}
+
+/** Whether each machine has its own value, or receives the cluster's when it joins. Every node can read a shared one. */
+export const storedOptionScopes = {
+  allInOne: "machine",
+  allocateNodeCidrs: "shared",
+  isolateNodes: "shared",
+  nodeCpus: "machine",
+  nodeMemory: "machine",
+  listen: "machine",
+  tlsSan: "shared",
+  virtualIp: "shared",
+  leaseCheckpoints: "shared",
+  controllers: "shared",
+  evictionHard: "shared",
+} as const satisfies Record<keyof StoredOptions, Scope>;
+
+type Scope = "machine" | "shared";
+type Scopes = typeof storedOptionScopes;
+type OptionOf<S extends Scope> = { [Name in keyof Scopes]: Scopes[Name] extends S ? Name : never }[keyof Scopes];
+
+export function storedOptionsOfScope<S extends Scope>(scope: S): OptionOf<S>[] {
+  // The cast is safe, because the filter does what the type does.
+  return Object.entries(storedOptionScopes).flatMap(([name, each]) => each === scope ? [name as OptionOf<S>] : []);
 }
 
 export interface ApiServerOptions {

@@ -3,11 +3,13 @@ import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import * as shape from "../../base/shape.ts";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import { createNodePlatform } from "../../platform/node/mod.ts";
 import { isCompiled, packagedEnvtestBundle, programFile } from "../../platform/program/mod.ts";
-import { engineFlags, type EnvtestMode } from "../model/mod.ts";
-import type { ClusterOptions, LiveCluster, Progress } from "../operations/lifecycle/mod.ts";
+import { engineFlags, type EnvtestMode, envtestModes } from "../model/mod.ts";
+import type { Progress } from "../operations/lifecycle/mod.ts";
+import type { ClusterOptions, LiveCluster } from "../request/mod.ts";
 import { findDeno } from "./find_deno.ts";
 
 export interface ChildMessage {
@@ -24,17 +26,28 @@ export interface EnvtestOptions {
   readonly featureGates?: readonly string[];
 }
 
+const envtestShape = shape.object<EnvtestOptions>({}, {
+  mode: shape.oneOf(envtestModes),
+  kubernetesVersion: shape.text,
+  featureGates: shape.list(shape.text),
+});
+
 const errorLengthMax = 8_000;
 
 /** Starts an apiserver with an in-memory store in a child process. */
-export function startEnvtest({ mode = "api", ...options }: EnvtestOptions = {}): Promise<LiveCluster> {
+export async function startEnvtest(given: EnvtestOptions = {}): Promise<LiveCluster> {
+  const problem = envtestShape(given, "", "strict");
+  if (problem !== null) throw new TypeError(`Invalid options of Cluster.envtest: ${problem}`);
+  const { mode = "api", ...options } = given;
   const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";
   const args = ["standalone", String(process.pid), mode, "", JSON.stringify(options)];
-  return startChild(entry, args, (progress) => progress.kind === "log" && console.warn(progress.line));
+  return await startChild(entry, args, (progress) => progress.kind === "log" && console.warn(progress.line));
 }
 
 export function startClusterInChild({ onProgress, ...options }: ClusterOptions = {}): Promise<LiveCluster> {
-  return startChild("cluster/entry/live_cluster.ts", [JSON.stringify(options)], onProgress);
+  // JSON would omit a function, so the child would not see a misspelt callback.
+  const text = JSON.stringify(options, (_, value) => typeof value === "function" ? {} : value);
+  return startChild("cluster/entry/live_cluster.ts", [text], onProgress);
 }
 
 async function startChild(

@@ -1,5 +1,16 @@
 /** The options of a new cluster, and the parsers of their values. */
-export { clusterOptions, type OptionValues, storedOptions } from "./options.ts";
+export {
+  apiServerOptionNames,
+  checkDependencies,
+  clusterOptions,
+  type Option,
+  type OptionValues,
+  storedOptions,
+  storeOptionNames,
+  storeOptions,
+} from "./options.ts";
+export { type ProgramOptions, readProgramOptions, storedOptionShapes } from "./program_options.ts";
+export { configurableFlags, defaultValues, nameFlag, outputFlag, type UpFlags, waitFlag } from "./up_flags.ts";
 export {
   duration,
   formatCpus,

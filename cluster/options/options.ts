@@ -1,15 +1,26 @@
 import {
+  addOns,
   type Flag,
   maxControlPlanes,
   maxHollowNodes,
   maxWorkers,
   type ParsedValue,
   type StoredOptions,
+  storedOptionScopes,
   workerRuntimes,
 } from "../model/mod.ts";
 import { defaultKubernetesVersion } from "../../api/versions/mod.ts";
-import { parsePortNumber, parseWholeNumber, trimSpaceAndQuotes } from "../../base/values/mod.ts";
 import {
+  kebabCase,
+  parseNameList,
+  parsePortNumber,
+  parseWholeNumber,
+  trimSpaceAndQuotes,
+} from "../../base/values/mod.ts";
+import { usageError } from "../system/mod.ts";
+import {
+  duration,
+  parseAddOnNames,
   parseControllerList,
   parseCpuMillis,
   parseFeatureGates,
@@ -19,9 +30,100 @@ import {
 } from "./value_types.ts";
 import { parseKubernetesVersion, versionRangeText } from "./kubernetes_version.ts";
 
+export interface Option extends Flag {
+  /** The option without which this one is refused. */
+  readonly needs?: string;
+}
+
+/** The options of the built-in store, under etcd's names. */
+export const storeOptions = {
+  autoCompactionMode: {
+    value: "<mode>",
+    help: "compaction mode of the store: periodic (the default, as in etcd) or revision",
+  },
+  autoCompactionRetention: {
+    value: "<n>",
+    help:
+      "history that the store keeps: hours or a duration such as 30m, or a count in revision mode; 0 keeps all (default: 100000 revisions)",
+  },
+  quotaBackendBytes: {
+    value: "<n>",
+    help: "store size in bytes above which writes are refused; 0 for 2 GiB, negative for no quota",
+  },
+  corruptCheckTime: {
+    value: "<duration>",
+    help: "interval between corruption checks of the store's members, such as 1m; 0 disables them (default: 10s)",
+  },
+} as const satisfies Record<string, Option>;
+
+/** The options of the apiservers. Their files are copied into the cluster's `config/`, and read from there. */
+const apiServerOptions = {
+  encryptSecrets: { help: "encrypt Secrets at rest with AES-GCM and a generated key" },
+  encryptionProviderConfig: {
+    value: "<file>",
+    help: "EncryptionConfiguration file for encryption at rest",
+    parse: path,
+  },
+  auditPolicy: {
+    value: "<file>",
+    help: "audit Policy file; logs go to logs/audit-apiserver-N.log in the cluster's directory",
+    parse: path,
+  },
+  authenticationConfig: {
+    value: "<file>",
+    help: "AuthenticationConfiguration file: JWT issuers and anonymous access",
+    parse: path,
+  },
+  oidcIssuerUrl: { value: "<url>", help: "URL of the OIDC issuer" },
+  oidcClientId: {
+    value: "<id>",
+    help: "OIDC client ID, which tokens must have as their audience",
+    needs: "oidcIssuerUrl",
+  },
+  oidcCaFile: { value: "<file>", help: "CA certificate of the OIDC issuer", parse: path, needs: "oidcIssuerUrl" },
+  oidcUsernameClaim: {
+    value: "<claim>",
+    help: "OIDC claim to use as the user name (default: sub)",
+    needs: "oidcIssuerUrl",
+  },
+  oidcUsernamePrefix: {
+    value: "<prefix>",
+    help: "prefix for OIDC user names; - for none (default: the issuer URL and #)",
+    needs: "oidcIssuerUrl",
+  },
+  oidcGroupsClaim: {
+    value: "<claim>",
+    help: "OIDC claim to use as the user's groups (default: none)",
+    needs: "oidcIssuerUrl",
+  },
+  oidcGroupsPrefix: { value: "<prefix>", help: "prefix for OIDC group names", needs: "oidcIssuerUrl" },
+  tokenAuthFile: {
+    value: "<file>",
+    help: 'static token file for testing, with lines of token,user,uid,"groups"',
+    parse: path,
+  },
+  authenticationTokenWebhookConfigFile: {
+    value: "<file>",
+    help: "kubeconfig of the webhook that handles TokenReviews",
+    parse: path,
+  },
+  enableAdmissionPlugins: {
+    value: "<names>",
+    help: "comma-separated admission plug-ins to enable besides the defaults, such as AlwaysPullImages",
+    parse: parseNameList,
+  },
+  disableAdmissionPlugins: {
+    value: "<names>",
+    help: "comma-separated admission plug-ins to disable",
+    parse: parseNameList,
+  },
+  eventTtl: { value: "<duration>", help: "how long Events are kept (default: 1h)", parse: duration },
+} as const satisfies Record<string, Option>;
+
 /**
  * The options of a new cluster. One entry here is a flag of `up`, its environment variable, a field of configuration files
- * and of their schema, and an option of `Cluster.up`. With `isStored` it is also a field of {@linkcode StoredOptions}.
+ * and of their schema, an option of `Cluster.up`, and a field of `UpRequest`. One that {@linkcode StoredOptions} lists is
+ * also copied into `cluster.json`, and checked when that is read.
  */
 export const clusterOptions = {
   kubernetesVersion: {
@@ -37,7 +139,7 @@ export const clusterOptions = {
     max: maxControlPlanes,
     defaultText: "3; with --all-in-one 1",
   },
-  allInOne: { help: "run all components in one process, which uses less memory", isStored: true },
+  allInOne: { help: "run all components in one process, which uses less memory" },
   workers: {
     value: "<n>",
     help: "number of worker nodes, each with a kubelet and a proxy",
@@ -57,13 +159,14 @@ export const clusterOptions = {
     parse: parseWholeNumber,
     max: maxWorkers,
     defaultText: "1",
+    needs: "maxWorkers",
   },
   cloud: {
     value: "<name>",
     help: "simulate a cloud provider of this name: nodes get provider IDs and three zones",
     parse: trimSpaceAndQuotes,
   },
-  allocateNodeCidrs: { help: "allocate a podCIDR to Nodes that you create yourself", isStored: true },
+  allocateNodeCidrs: { help: "allocate a podCIDR to Nodes that you create yourself" },
   runtime: {
     value: "<runtime>",
     help: "container runtime of the workers",
@@ -84,6 +187,7 @@ export const clusterOptions = {
     value: "<directory>",
     help: "directory of the CNI plug-in binaries (default: the standard paths)",
     parse: path,
+    needs: "cniConfDir",
   },
   podCidr: {
     value: "<range>",
@@ -97,21 +201,18 @@ export const clusterOptions = {
   },
   isolateNodes: {
     help: "give each worker its own network namespace for hostNetwork, and its own root for hostPath",
-    isStored: true,
   },
   nodeCpus: {
     value: "<cpus>",
     help: "CPUs of each worker, such as 2 or 500m: its capacity, and the limit of its pods together",
     parse: parseCpuMillis,
     defaultText: "the machine's",
-    isStored: true,
   },
   nodeMemory: {
     value: "<size>",
     help: "memory of each worker, such as 2Gi: its capacity, and the limit of its pods together",
     parse: parseMemoryBytes,
     defaultText: "the machine's",
-    isStored: true,
   },
   hollowNodes: {
     value: "<n>",
@@ -131,19 +232,16 @@ export const clusterOptions = {
     value: "<address>",
     help: "also serve the API on this address of the host, so that other machines can join",
     parse: trimSpaceAndQuotes,
-    isStored: true,
   },
   tlsSan: {
     value: "<names>",
     help: "comma-separated DNS names and IPv4 addresses to add to the API's certificate, e.g. of a load balancer",
     parse: parseHostNames,
-    isStored: true,
   },
   virtualIp: {
     value: "<address>",
     help: "also serve the API on this unused address of --listen's subnet, which moves between control-plane machines",
     parse: trimSpaceAndQuotes,
-    isStored: true,
   },
   registry: {
     value: "<port>",
@@ -152,13 +250,11 @@ export const clusterOptions = {
   },
   leaseCheckpoints: {
     help: "preserve the remaining TTL of the store's long leases across leader changes",
-    isStored: true,
   },
   controllers: {
     value: "<names>",
     help: "controllers to run, as for kube-controller-manager: '*' is all, NAME enables one and -NAME disables it",
     parse: parseControllerList,
-    isStored: true,
   },
   featureGates: {
     value: "<names>",
@@ -174,21 +270,66 @@ export const clusterOptions = {
   evictionHard: {
     value: "<thresholds>",
     help: "hard eviction thresholds, e.g. memory.available<500Mi,nodefs.available<5%; 0% disables one",
-    isStored: true,
   },
-} as const satisfies Record<string, Flag & { readonly isStored?: true }>;
+  addons: {
+    value: "<names>",
+    help: `comma-separated add-ons to enable besides the defaults: ${addOns.join(", ")}; none disables the defaults`,
+    parse: parseAddOnNames,
+    defaultText: "storage, and dns with --runtime container",
+  },
+  proxyMode: {
+    value: "<mode>",
+    help: "how Service traffic is forwarded: by nftables in the kernel, or by a userspace proxy",
+    choices: ["auto", "nft", "userspace"],
+    default: "auto",
+  },
+
+  store: { value: "<url>", help: "use an external etcd instead of the built-in store: etcd://host:port,host:port" },
+  storeCacert: {
+    value: "<file>",
+    help: "CA certificate of the external etcd; enables TLS",
+    parse: path,
+    needs: "store",
+  },
+  storeCert: { value: "<file>", help: "client certificate for the external etcd", parse: path, needs: "store" },
+  storeKey: {
+    value: "<file>",
+    help: "private key of the client certificate for the external etcd",
+    parse: path,
+    needs: "store",
+  },
+  ...storeOptions,
+  ...apiServerOptions,
+  schedulerConfig: {
+    value: "<file>",
+    help: "KubeSchedulerConfiguration file with profiles, weights and plug-in arguments",
+    parse: path,
+  },
+} as const satisfies Record<string, Option>;
 
 type Options = typeof clusterOptions;
 type ValueOf<Option> = Option extends { value: string } ? Readonly<ParsedValue<Option>> : boolean;
 
 export type OptionValues = { readonly [Name in keyof Options]?: ValueOf<Options[Name]> | undefined };
 
+// The casts are safe, because nothing adds keys to these constants.
+export const storeOptionNames = Object.keys(storeOptions) as (keyof typeof storeOptions)[];
+export const apiServerOptionNames = Object.keys(apiServerOptions) as (keyof typeof apiServerOptions)[];
+
 /** Returns the options that the spec stores verbatim, omitting switches that are off. */
 export function storedOptions(values: OptionValues): StoredOptions {
-  const stored = new Set(
-    Object.entries(clusterOptions).filter(([, option]) => "isStored" in option).map(([name]) => name),
-  );
   return Object.fromEntries(
-    Object.entries(values).filter(([name, value]) => stored.has(name) && value !== undefined && value !== false),
+    Object.entries(values).filter(([name, value]) =>
+      name in storedOptionScopes && value !== undefined && value !== false
+    ),
   );
+}
+
+/** Refuses an option that would have no effect, because the one that it needs is missing. @throws CliError */
+export function checkDependencies(values: OptionValues): void {
+  const given = new Set(Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [name]));
+  for (const [name, { needs }] of Object.entries<Option>(clusterOptions)) {
+    if (needs === undefined || !given.has(name) || given.has(needs)) continue;
+    throw usageError(`--${kebabCase(name)} goes with --${kebabCase(needs)}`);
+  }
 }

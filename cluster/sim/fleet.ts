@@ -20,7 +20,7 @@ import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 export interface SimMachineSetOptions
   extends
     Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions">,
-    Pick<ClusterSpec, "kubernetesVersion" | "featureGates"> {
+    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "leaseCheckpoints"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../api/meta.ts";
+import * as shape from "../../base/shape.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { ApiError, isAlreadyExists, isNotFound, type RestClient, TransportError } from "../../client/mod.ts";
 import {
@@ -9,12 +10,12 @@ import {
   type WorldOptions,
 } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { instancesOfKind, maxControlPlanes, type TimerProfile } from "../model/mod.ts";
+import { instancesOfKind, maxControlPlanes } from "../model/mod.ts";
 import { scaleControlPlanes, scaleWorkers } from "../operations/reshape/mod.ts";
 import { autoAdvancingClient } from "./drive_client.ts";
 import { SimulationDriver } from "./driver.ts";
 import { type Duration, toMilliseconds } from "./duration.ts";
-import { SimMachineSet } from "./fleet.ts";
+import { SimMachineSet, type SimMachineSetOptions } from "./fleet.ts";
 import {
   callTimeoutMs,
   defaultCapacity,
@@ -27,21 +28,34 @@ import {
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
-import { resolveVersionSettings } from "../options/mod.ts";
+import {
+  clusterOptions,
+  type ProgramOptions,
+  readProgramOptions,
+  resolveVersionSettings,
+  storedOptions,
+  storeOptionNames,
+} from "../options/mod.ts";
+import { parseStoreFlags } from "../host/store/mod.ts";
+import { usageError } from "../system/mod.ts";
 
-export interface SimOptions {
+/** The options of `up` that have an effect in the simulator. */
+const simulatedOptions = [
+  "kubernetesVersion",
+  "featureGates",
+  "controlPlanes",
+  "workers",
+  "timers",
+  "controllers",
+  "schedulerConfig",
+  "leaseCheckpoints",
+  ...storeOptionNames,
+] as const;
+
+/** The options of `up` mean what they do in a live cluster, and have the same defaults. */
+export interface SimOptions extends Pick<ProgramOptions, typeof simulatedOptions[number]> {
   /** The seed that, together with the program's actions, determines everything that happens. */
   readonly seed: number;
-  /** A version such as `1.34`. Defaults to 1.36. */
-  readonly kubernetesVersion?: string;
-  /** Gates such as `NAME` or `NAME=false`. */
-  readonly featureGates?: readonly string[];
-  /** The number of store members, apiservers, controller managers and schedulers. Must be odd. Defaults to 3. */
-  readonly controlPlanes?: number;
-  /** Nodes, with simulated containers. Default 3. */
-  readonly workers?: number;
-  /** Default "fast", as in a live cluster. */
-  readonly timers?: TimerProfile;
   /** The capacity of every node. The default is 4 CPUs, 8 GiB and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
   /** Receives the components' log lines, stamped with virtual time. */
@@ -89,6 +103,11 @@ export interface SimClock {
   advance(duration: Duration): Promise<void>;
 }
 
+export interface SimCounts {
+  readonly controlPlanes?: number;
+  readonly workers?: number;
+}
+
 export interface Within {
   /** The timeout in virtual time. Defaults to 60 s. */
   readonly within?: Duration;
@@ -109,7 +128,7 @@ export interface SimCluster extends AsyncDisposable {
   /** Polls `check` every 50 ms until it returns true. An API error counts as false. */
   until(check: () => boolean | Promise<boolean>, options?: Within): Promise<void>;
   /** Simulates `cluster scale`. Resolves when the new instances are ready and the removed ones are gone. */
-  scale(counts: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void>;
+  scale(counts: SimCounts): Promise<void>;
   /** Simulates `join` on another machine. Resolves when its Node, which has this name, is Ready. */
   join(node: string): Promise<void>;
   /** Simulates `upgrade` on every machine: a new supervisor replaces each process in turn. */
@@ -122,9 +141,7 @@ export interface SimCluster extends AsyncDisposable {
   traceHash(): string;
 }
 
-function checkOptions(options: SimOptions): void {
-  const { seed, controlPlanes = 3, workers = 3 } = options;
-  if (!Number.isSafeInteger(seed)) throw new RangeError(`Invalid seed ${seed}: must be a whole number`);
+function checkCounts({ controlPlanes = 3, workers = 3 }: SimCounts): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes % 2 === 0 || controlPlanes > maxControlPlanes) {
     throw new RangeError(`Invalid controlPlanes ${controlPlanes}: must be an odd number up to ${maxControlPlanes}`);
   }
@@ -133,18 +150,43 @@ function checkOptions(options: SimOptions): void {
   }
 }
 
+/** @throws RangeError for the seed and the counts, and CliError for any other option */
+async function readSimOptions(options: SimOptions): Promise<SimMachineSetOptions> {
+  const { seed, capacity = defaultCapacity } = options;
+  if (!Number.isSafeInteger(seed)) throw new RangeError(`Invalid seed ${seed}: must be a whole number`);
+  const counts = { controlPlanes: Number(options.controlPlanes ?? 3), workers: Number(options.workers ?? 3) };
+  checkCounts(counts);
+  const table = Object.fromEntries(simulatedOptions.map((name) => [name, clusterOptions[name]]));
+  const values = readProgramOptions("Cluster.sim", options, table, {
+    seed: shape.number,
+    capacity: shape.map(shape.text),
+    onLog: shape.callback,
+    logLevel: shape.oneOf(["debug", "info", "warn", "error"]),
+  });
+  const { kubernetesVersion, featureGates, timers = "fast", schedulerConfig } = values;
+  const schedulerProfiles = schedulerConfig === undefined
+    ? undefined
+    : await (await import("../compat/scheduler/mod.ts")).readSchedulerProfiles(schedulerConfig, console.warn);
+  if (schedulerProfiles?.some(({ userPlugins = [], extenders = [] }) => userPlugins.length + extenders.length > 0)) {
+    throw usageError(`Cannot use ${schedulerConfig}: the simulator runs no extenders and no plug-ins of your own`);
+  }
+  return {
+    ...storedOptions(values),
+    ...resolveVersionSettings({ kubernetesVersion, featureGates }, console.warn),
+    ...omitUndefined({ schedulerProfiles }),
+    ...counts,
+    storeOptions: parseStoreFlags(values),
+    timers,
+    capacity,
+  };
+}
+
 /** Starts a simulated cluster. Resolves when every component serves and every node is Ready. */
 export async function startSimCluster(options: SimOptions): Promise<SimCluster> {
-  checkOptions(options);
+  const settings = await readSimOptions(options);
   const { seed, onLog, logLevel = "info" } = options;
   const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
-  const fleet = new SimMachineSet(world, {
-    ...resolveVersionSettings(options, console.warn),
-    controlPlanes: options.controlPlanes ?? 3,
-    workers: options.workers ?? 3,
-    timers: options.timers ?? "fast",
-    capacity: options.capacity ?? defaultCapacity,
-  });
+  const fleet = new SimMachineSet(world, settings);
   const cluster = new Simulation(world, new SimulationDriver(world), fleet);
   await cluster.start();
   return cluster;
@@ -229,8 +271,8 @@ export class Simulation implements SimCluster {
     await this.#driver.drive(look, toMilliseconds(options.within ?? callTimeoutMs), what);
   }
 
-  async scale({ controlPlanes, workers }: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void> {
-    checkOptions(omitUndefined({ seed: this.seed, controlPlanes, workers }));
+  async scale({ controlPlanes, workers }: SimCounts): Promise<void> {
+    checkCounts(omitUndefined({ controlPlanes, workers }));
     await this.#driver.drive(
       async () => {
         if (controlPlanes !== undefined) await this.#fleet.reshape((it) => scaleControlPlanes(it, controlPlanes));

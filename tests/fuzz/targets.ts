@@ -55,7 +55,7 @@ import { peekText } from "../../base/json_peek.ts";
 import { prng } from "../../base/prng.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/host/supervisor/control.ts";
-import { configurableFlags } from "../../cli/up_flags.ts";
+import { configurableFlags } from "../../cluster/options/mod.ts";
 import { readConfiguration } from "../../cluster/compat/config/read.ts";
 import { ConfigReader } from "../../cluster/compat/config/reading.ts";
 import { readSchedulerFormat } from "../../cluster/compat/scheduler/scheduler_format.ts";

@@ -5,7 +5,8 @@ import {
   rejects,
   strictEqual as equal,
 } from "node:assert/strict";
-import { configMaps } from "../../api/resources.ts";
+import type { Pod } from "../../api/gen/types.ts";
+import { configMaps, pods } from "../../api/resources.ts";
 import { startSimCluster } from "../../cluster/sim/mod.ts";
 import { deployment, runStory } from "./cluster_story.ts";
 import { runMachinesSeed } from "./machines_run.ts";
@@ -105,4 +106,16 @@ Deno.test("a kubelet watches again after its apiserver has lost power and come b
   await cluster.chaos.restart("apiserver-0");
   await cluster.apply(deployment("web", 1));
   await cluster.ready("deploy/web", { within: "20s" });
+});
+
+Deno.test("Cluster.sim schedules by its schedulerConfig", async () => {
+  const schedulerConfig = new URL("../../examples/packing.yaml", import.meta.url).pathname;
+  await using cluster = await startSimCluster({ seed: 1, controlPlanes: 1, workers: 2, schedulerConfig });
+  const containers = [{ name: "c", image: "x", resources: { requests: { cpu: "1", memory: "2Gi" } } }];
+  for (const name of ["a", "b", "c"]) {
+    await cluster.client.create<Pod>(pods, { metadata: { name, namespace: "default" }, spec: { containers } });
+    await cluster.ready(`pod/default/${name}`);
+  }
+  const { items } = await cluster.client.list<Pod>(pods);
+  equal(new Set(items.map(({ spec }) => spec?.nodeName)).size, 1);
 });

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal, match, ok, throws } from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
-import { configurableFlags } from "../../../cli/up_flags.ts";
+import { configurableFlags } from "../../options/mod.ts";
 import { readConfiguration } from "./read.ts";
 
 const read = (text: string) => readConfiguration(utf8(text), "their.yaml", configurableFlags);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import { parseWholeNumber } from "../../../base/values/mod.ts";
 import { leafVerbs } from "../../../cli/verbs/testing.ts";
-import { configurableFlags } from "../../../cli/up_flags.ts";
+import { configurableFlags } from "../../options/mod.ts";
 import type { Flag } from "../../model/flag_types.ts";
 import { readConfiguration } from "./read.ts";
 

@@ -1,7 +1,7 @@
 import { deepStrictEqual as equal, match, ok, throws } from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import { ValueError } from "../../../base/values/mod.ts";
-import { configurableFlags } from "../../../cli/up_flags.ts";
+import { configurableFlags } from "../../options/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { mount, parsePortMappings } from "../../options/mod.ts";
 import { readConfiguration } from "./read.ts";

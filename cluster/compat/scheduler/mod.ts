@@ -1,2 +1,3 @@
 /** The reader of KubeSchedulerConfiguration files. */
+export { readSchedulerProfiles } from "./read.ts";
 export { readSchedulerFormat } from "./scheduler_format.ts";

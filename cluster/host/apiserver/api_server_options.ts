@@ -6,7 +6,6 @@ import {
   configurationOfFlags,
   enabledPlugins,
   type EncryptionRule,
-  type OidcFlags,
   parseAuditPolicy,
   parseAuthenticationConfiguration,
   parseEncryptionConfiguration,
@@ -21,26 +20,7 @@ import { decodeTextFile } from "../../../base/text_file.ts";
 import { readUserFile, usageError } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import type { ApiServerOptions } from "../../model/mod.ts";
-
-/** The apiserver flags of `up`. Their files are copied into the cluster's `config/`, and read from there. */
-export interface ApiServerUpFlags {
-  /** Encrypts Secrets with a newly generated AES-GCM key. */
-  readonly encryptSecrets?: boolean;
-  readonly encryptionConfigFile?: string;
-  /** A Policy of audit.k8s.io/v1. */
-  readonly auditPolicyFile?: string;
-  /** The path of an AuthenticationConfiguration. Alternatively, `oidc` configures a single issuer. */
-  readonly authenticationConfigFile?: string;
-  readonly oidc?: Omit<OidcFlags, "ca"> & { readonly caFile?: string };
-  /** The path of a file with one `token,user,uid,"group,group"` entry per line. */
-  readonly tokenAuthFile?: string;
-  /** The path of a kubeconfig whose first cluster serves TokenReviews. */
-  readonly tokenWebhookFile?: string;
-  /** Names of admission plug-ins. */
-  readonly enableAdmissionPlugins?: readonly string[];
-  readonly disableAdmissionPlugins?: readonly string[];
-  readonly eventTtlMs?: number;
-}
+import type { OptionValues } from "../../options/mod.ts";
 
 export interface OptionsWithFiles {
   readonly options: ApiServerOptions;
@@ -58,21 +38,24 @@ const files = {
   tokenWebhook: "token-webhook.yaml",
 } as const;
 
-export async function readApiServerUpFlags(request: ApiServerUpFlags): Promise<OptionsWithFiles> {
+export async function readApiServerUpFlags(request: OptionValues): Promise<OptionsWithFiles> {
   const configFiles = new Map<string, string>();
-  if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
+  if (request.encryptSecrets === true && request.encryptionProviderConfig !== undefined) {
     throw usageError("--encrypt-secrets and --encryption-provider-config cannot be used together");
   }
   if (request.encryptSecrets === true) configFiles.set(files.encryption, newEncryptionConfig());
-  if (request.encryptionConfigFile !== undefined) {
-    configFiles.set(files.encryption, await readChecked(request.encryptionConfigFile, parseEncryptionConfiguration));
+  if (request.encryptionProviderConfig !== undefined) {
+    configFiles.set(
+      files.encryption,
+      await readChecked(request.encryptionProviderConfig, parseEncryptionConfiguration),
+    );
   }
-  if (request.auditPolicyFile !== undefined) {
-    configFiles.set(files.audit, await readChecked(request.auditPolicyFile, parseAuditPolicy));
+  if (request.auditPolicy !== undefined) {
+    configFiles.set(files.audit, await readChecked(request.auditPolicy, parseAuditPolicy));
   }
   await addAuthenticationFile(request, configFiles);
   const plugins = admissionPlugins(request);
-  const { eventTtlMs } = request;
+  const { eventTtl: eventTtlMs } = request;
   if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
     throw usageError("--event-ttl must be between 1s and 8760h");
   }
@@ -86,18 +69,30 @@ export async function readApiServerUpFlags(request: ApiServerUpFlags): Promise<O
   };
 }
 
-async function addAuthenticationFile(request: ApiServerUpFlags, kept: Map<string, string>): Promise<void> {
-  const { authenticationConfigFile, oidc, tokenAuthFile, tokenWebhookFile } = request;
-  if (authenticationConfigFile !== undefined && oidc !== undefined) {
+async function addAuthenticationFile(request: OptionValues, kept: Map<string, string>): Promise<void> {
+  const {
+    authenticationConfig,
+    oidcIssuerUrl: issuerUrl,
+    oidcCaFile,
+    tokenAuthFile,
+    authenticationTokenWebhookConfigFile: tokenWebhookFile,
+  } = request;
+  if (authenticationConfig !== undefined && issuerUrl !== undefined) {
     throw usageError("--authentication-config cannot be used with the --oidc flags");
   }
-  if (authenticationConfigFile !== undefined) {
-    kept.set(files.authentication, await readChecked(authenticationConfigFile, parseAuthenticationConfiguration));
+  if (authenticationConfig !== undefined) {
+    kept.set(files.authentication, await readChecked(authenticationConfig, parseAuthenticationConfiguration));
   }
-  if (oidc !== undefined) {
-    const { caFile, ...flags } = oidc;
-    const ca = caFile === undefined ? {} : { ca: await readUserFile(caFile) };
-    const configuration = configurationOfFlags({ ...flags, ...ca });
+  if (issuerUrl !== undefined) {
+    const configuration = configurationOfFlags(omitUndefined({
+      issuerUrl,
+      clientId: request.oidcClientId ?? "",
+      ca: oidcCaFile === undefined ? undefined : await readUserFile(oidcCaFile),
+      usernameClaim: request.oidcUsernameClaim,
+      usernamePrefix: request.oidcUsernamePrefix,
+      groupsClaim: request.oidcGroupsClaim,
+      groupsPrefix: request.oidcGroupsPrefix,
+    }));
     checked("--oidc-issuer-url", () => parseAuthenticationConfiguration(configuration));
     kept.set(files.authentication, JSON.stringify(configuration, null, 2) + "\n");
   }
@@ -112,7 +107,7 @@ async function addAuthenticationFile(request: ApiServerUpFlags, kept: Map<string
 }
 
 function admissionPlugins(
-  { enableAdmissionPlugins: enable = [], disableAdmissionPlugins: disable = [] }: ApiServerUpFlags,
+  { enableAdmissionPlugins: enable = [], disableAdmissionPlugins: disable = [] }: OptionValues,
 ): Required<ApiServerOptions>["admissionPlugins"] | null {
   if (enable.length + disable.length === 0) return null;
   try {

@@ -1,10 +1,5 @@
 /** The apiserver's options and encryption keys. This package loads the whole apiserver. */
-export {
-  type ApiServerUpFlags,
-  configPaths,
-  type OptionsWithFiles,
-  readApiServerUpFlags,
-} from "./api_server_options.ts";
+export { configPaths, type OptionsWithFiles, readApiServerUpFlags } from "./api_server_options.ts";
 export {
   canDecryptCurrent,
   parseEncryptionRules,

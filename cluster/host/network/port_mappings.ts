@@ -8,7 +8,7 @@ type Sockets = Pick<Network, "streams" | "datagrams">;
 
 interface MappingRequest extends Pick<ClusterSpec, "workers" | "workerNumbers"> {
   readonly ports?: readonly PortMapping[];
-  readonly port: number | undefined;
+  readonly port?: number | undefined;
   readonly registry?: number | undefined;
 }
 

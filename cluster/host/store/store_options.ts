@@ -3,14 +3,9 @@ import { normalizeToAscii, parseByteCount, parseDurationMs, ValueError } from ".
 import type { CompactionPolicy, MemberConfig } from "../../../store/mod.ts";
 import { CliError, usageError } from "../../system/mod.ts";
 import type { StoreOptions } from "../../model/mod.ts";
+import type { OptionValues, storeOptions } from "../../options/mod.ts";
 
-/** The store flags of `up`, which use etcd's names. */
-export interface StoreFlags {
-  readonly autoCompactionMode?: string | undefined;
-  readonly autoCompactionRetention?: string | undefined;
-  readonly quotaBackendBytes?: string | undefined;
-  readonly corruptCheckTime?: string | undefined;
-}
+export type StoreFlags = Pick<OptionValues, keyof typeof storeOptions>;
 
 /** With a shorter interval, the corruption checks would run continuously. */
 const corruptCheckMsMin = 1_000;

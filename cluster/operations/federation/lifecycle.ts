@@ -48,7 +48,7 @@ export interface FederationRequest {
   readonly kubernetesVersion?: readonly string[] | undefined;
   /** Gives each cluster three control planes and one process per component. */
   readonly ha: boolean;
-  readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
+  readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "addons">;
   readonly timers: UpRequest["timers"];
   readonly port?: number | undefined;
 }
@@ -134,7 +134,7 @@ function hubRequest(request: FederationRequest, members: readonly string[]): UpR
     hollowNodes: 0,
     // A runtime without containers keeps the hub on the host's network, where it reaches the members.
     runtime: "hollow",
-    addOns: [],
+    addons: ["none"],
     controllers: hubControllers,
     federation: { role: "hub", members },
   };

@@ -39,6 +39,7 @@ import {
   lockLifecycle,
   readCreationProgress,
   readSpec,
+  requireKnownFields,
   requireSpec,
   requireUnusedName,
   writeCreationProgress,
@@ -267,6 +268,7 @@ export async function resumeClusterLocked(
   if (runningClustersOf(name).original !== null) requireDirectoryInPlace(name);
   // A moved cluster is restarted too, because its processes still use the old path.
   if (directoryProblemOf(name) !== null || await queryStatus(name, platform) === null) {
+    requireKnownFields(spec);
     await requireIntactPki(name, platform.disk);
     await requireContainerSupport(spec);
     await stopProcesses(name, platform);

@@ -12,10 +12,7 @@ export function readCloudRequest(
       `Invalid --cloud "${name}": use up to 40 lower-case letters, digits and inner dashes, beginning with a letter`,
     );
   }
-  if (max === undefined) {
-    if (request.minWorkers !== undefined) throw usageError("--min-workers goes with --max-workers");
-    return request.cloud === undefined ? undefined : { name };
-  }
+  if (max === undefined) return request.cloud === undefined ? undefined : { name };
   if (!(max >= 1 && max <= mostWorkers)) {
     throw usageError(`Invalid --max-workers ${max}: must be from 1 to ${mostWorkers}`);
   }

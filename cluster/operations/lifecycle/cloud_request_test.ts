@@ -6,7 +6,6 @@ Deno.test("readCloudRequest() makes a cloud only when asked, and names the flag 
   assert.deepEqual(readCloudRequest({ workers: 1, maxWorkers: 2 }), { name: "sauropod", workers: { min: 1, max: 2 } });
   const refused = [
     [{ cloud: "My Cloud" }, /Invalid --cloud "My Cloud"/],
-    [{ minWorkers: 1 }, /goes with --max-workers/],
     [{ maxWorkers: 225 }, /from 1 to 224/],
     [{ minWorkers: 4, maxWorkers: 3 }, /Invalid --min-workers 4/],
     [{ maxWorkers: 2 }, /Invalid --workers 3: the autoscaler keeps 1 to 2/],

@@ -2,7 +2,6 @@
 export { readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
-export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 export { parseManifestText } from "./manifest_text.ts";
 export { checkListenAddress, checkNodeCounts, checkRequest, findCriAddress, type UpRequest } from "./provision.ts";
 export type { BringUpOptions, Progress } from "./wait_ready.ts";

@@ -4,7 +4,7 @@ import { warmUpEntropy } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { chooseAddOns } from "../../host/addons/mod.ts";
-import type { ApiServerUpFlags, OptionsWithFiles } from "../../host/apiserver/mod.ts";
+import type { OptionsWithFiles } from "../../host/apiserver/mod.ts";
 import {
   chooseRuntime,
   prepareMounts,
@@ -28,7 +28,6 @@ import {
   type NodeSettings,
   optionsOfWorker,
   type PortMapping,
-  type ProxyMode,
   reservationProblem,
   runtimeOf,
   type TimerProfile,
@@ -36,14 +35,16 @@ import {
   type WorkerOptions,
   type WorkerRuntime,
 } from "../../model/mod.ts";
-import { type OptionValues, resolveVersionSettings, storedOptions } from "../../options/mod.ts";
-import { readCloudRequest } from "./cloud_request.ts";
 import {
-  type ExternalStoreRequest,
-  parseStoreFlags,
-  readExternalStore,
-  type StoreFlags,
-} from "../../host/store/mod.ts";
+  apiServerOptionNames,
+  checkDependencies,
+  type OptionValues,
+  resolveVersionSettings,
+  storedOptions,
+  storeOptionNames,
+} from "../../options/mod.ts";
+import { readCloudRequest } from "./cloud_request.ts";
+import { parseStoreFlags, readExternalStore } from "../../host/store/mod.ts";
 import { checkClusterName, clusterPaths, type HostResourceClaims, writeSpec } from "../../directory/mod.ts";
 import {
   addressesForOthers,
@@ -62,7 +63,7 @@ import {
 } from "../../host/network/mod.ts";
 import { writeIdentities } from "../../host/pki/mod.ts";
 
-/** The options of `options.ts`, plus those whose type differs from their flag's. {@linkcode provisionCluster} validates it. */
+/** The options of `clusterOptions`, and the settings that have no flag. {@linkcode provisionCluster} validates it. */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
   readonly controlPlanes: number;
@@ -70,23 +71,16 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly runtime: "auto" | WorkerRuntime;
   readonly hollowNodes: number;
   readonly timers: TimerProfile;
-  readonly port: number | undefined;
-  readonly store?: ExternalStoreRequest;
   /** For benchmarks: disables node health checks, because the caller creates Nodes that have no kubelet. */
   readonly bareNodes?: boolean;
-  /** Defaults to the standard add-ons for the runtime. */
-  readonly addOns?: readonly AddOn[] | undefined;
-  readonly moreAddOns?: readonly AddOn[] | undefined;
-  /** Defaults to the best mode that works on this machine. */
-  readonly proxyMode?: ProxyMode | undefined;
-  readonly apiServer?: ApiServerUpFlags;
+  /** `upRequestOf` reads this file into `schedulerProfiles`. */
+  readonly schedulerConfig?: undefined;
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
   /** A deliberate store bug, for tests only. */
   readonly bug?: InjectedStoreBug | undefined;
   readonly losesPageCache?: boolean;
   /** Runs only the store's members, for experiments on the store alone. */
   readonly storeOnly?: boolean;
-  readonly storeOptions?: StoreFlags;
   readonly ports?: readonly PortMapping[];
   /** The settings of each node, if a file lists them. */
   readonly nodes?: readonly NodeSettings[];
@@ -119,6 +113,7 @@ export function checkNodeCounts(
 /** Checks all that does not depend on this machine's ports, addresses, files and kernel. @throws CliError */
 export async function checkRequest(request: UpRequest): Promise<void> {
   checkClusterName(request.name);
+  checkDependencies(request);
   checkNodeCounts(request, "--");
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);
@@ -128,12 +123,12 @@ export async function checkRequest(request: UpRequest): Promise<void> {
   checkRanges(request);
   if (request.traceSampling !== undefined) requireInRange("--trace-sampling", request.traceSampling, 0, 1_000_000);
   readCloudRequest(request);
-  parseStoreFlags(request.storeOptions ?? {});
-  if (request.store !== undefined && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
+  parseStoreFlags(request);
+  if (request.store !== undefined && storeOptionNames.some((name) => request[name] !== undefined)) {
     throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
   }
-  const { enableAdmissionPlugins, disableAdmissionPlugins, eventTtlMs } = request.apiServer ?? {};
-  await readApiServerOptions(omitUndefined({ enableAdmissionPlugins, disableAdmissionPlugins, eventTtlMs }));
+  const { enableAdmissionPlugins, disableAdmissionPlugins, eventTtl } = request;
+  await readApiServerOptions({ enableAdmissionPlugins, disableAdmissionPlugins, eventTtl });
   for (const each of [request, ...workerOptionsOf(request)]) await checkThresholds(each.evictionHard);
   for (const options of workerOptionsOf(request)) {
     const problem = reservationProblem({ ...optionsOfWorker(storedOptions(request), 0), ...options });
@@ -163,7 +158,9 @@ function checkFitsRuntime(
   { runtime, isFallback, obstacles }: Pick<RuntimeChoice, "runtime" | "isFallback" | "obstacles">,
 ): readonly AddOn[] {
   const refusal = (message: string) => usageError(message, isFallback ? { hint: obstacles.join(". ") } : {});
-  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
+  const { addons = [] } = request;
+  const defaults = addons.includes("none") ? [] : chooseAddOns(request, runtime);
+  const wanted = new Set([...defaults, ...addons.filter((name) => name !== "none")]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
   if (!hasOwnPodNetwork({ runtime }) || request.cniConfDir !== undefined) {
     const [option] = [
@@ -174,6 +171,9 @@ function checkFitsRuntime(
     if (option !== undefined) {
       throw refusal(`${option} needs the cluster's own pod network: --runtime container, without CNI`);
     }
+  }
+  if (request.criSocket !== undefined && !runtimeOf({ runtime }).usesCriSocket) {
+    throw usageError("--cri-socket goes with --runtime cri");
   }
   const { podCidr, serviceCidr } = planOptionalRanges(request, request.optionalRanges ?? [], null);
   if (!hasPodNetwork({ runtime }) && (podCidr ?? serviceCidr) !== undefined) {
@@ -230,8 +230,8 @@ async function checkThresholds(text: string | undefined): Promise<void> {
 }
 
 /** Validation needs the whole apiserver, which is loaded only when an option is given. */
-async function readApiServerOptions(request: ApiServerUpFlags): Promise<OptionsWithFiles> {
-  if (Object.values(request).every((each) => each === undefined || each === false)) {
+async function readApiServerOptions(request: OptionValues): Promise<OptionsWithFiles> {
+  if (apiServerOptionNames.every((name) => (request[name] ?? false) === false)) {
     return { options: {}, files: new Map() };
   }
   return await (await import("../../host/apiserver/mod.ts")).readApiServerUpFlags(request);
@@ -280,10 +280,7 @@ async function findCni(
   { runtime, isRootless }: Pick<RuntimeChoice, "runtime" | "isRootless">,
   disk: Disk,
 ): Promise<ClusterSpec["cni"]> {
-  if (cniConfDir === undefined) {
-    if (cniBinDir === undefined) return undefined;
-    throw usageError("--cni-bin-dir goes with --cni-conf-dir");
-  }
+  if (cniConfDir === undefined) return undefined;
   if (runtimeOf({ runtime }).podNetwork !== "own") {
     throw usageError(`--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`);
   }
@@ -320,9 +317,14 @@ export async function provisionCluster(
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket, disk) : undefined;
   const cni = await findCni(request, choice, disk);
   const addOns = checkFitsRuntime(request, choice);
-  const external = request.store === undefined ? null : await readExternalStore(request.store);
-  const storeOptions = parseStoreFlags(request.storeOptions ?? {});
-  const apiServer = await readApiServerOptions(request.apiServer ?? {});
+  const external = request.store === undefined ? null : await readExternalStore({
+    url: request.store,
+    caFile: request.storeCacert,
+    certFile: request.storeCert,
+    keyFile: request.storeKey,
+  });
+  const storeOptions = parseStoreFlags(request);
+  const apiServer = await readApiServerOptions(request);
   const port = pickPort(request.port);
   await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
@@ -346,6 +348,8 @@ export async function provisionCluster(
   }
   const claim = await claimSubnet(request.name, ranges?.otherUse);
   claims.hold(claim);
+  const { proxyMode = "auto" } = request;
+  const bestProxyMode = choice.hasNftables && hasOwnPodNetwork({ runtime, cni }) ? "nft" : undefined;
   let spec: ClusterSpec = omitUndefined({
     version: 1,
     name: request.name,
@@ -365,7 +369,7 @@ export async function provisionCluster(
     cni,
     hollowNodes: request.hollowNodes,
     addOns: unlessEmpty(addOns),
-    proxyMode: request.proxyMode ?? (choice.hasNftables && hasOwnPodNetwork({ runtime, cni }) ? "nft" : undefined),
+    proxyMode: proxyMode === "auto" ? bestProxyMode : proxyMode,
     advertisesToPods: hasPodNetwork({ runtime }) || undefined,
     schedulerProfiles: request.schedulerProfiles,
     timers: request.timers,
