@@ -82,16 +82,13 @@ function decoded(body: Uint8Array, exchangeOf: (write: BatchRequest) => Exchange
   }
 }
 
-/** Returns the authentication and impersonation headers, which the filters check again for each batched request. */
+/** Matches the headers that describe the body or the connection of the batch or stream itself. */
+const carrierHeader = /^(?:accept|accept-encoding|connection|content-.*|expect|transfer-encoding|upgrade)$/;
+
+/** Returns all other headers, which the filters read again for each write. */
 function inheritedHeaders(headers: Headers): [string, string][] {
-  const inherited: [string, string][] = [];
-  for (const [given, value] of headerLines(headers) ?? headers) {
-    const name = given.toLowerCase();
-    const isInherited = name === "authorization" || name === "user-agent" || name.startsWith("impersonate-") ||
-      name.startsWith("x-remote-") || name === "origin" || name === "sec-fetch-site" || name === "traceparent";
-    if (isInherited) inherited.push([name, value]);
-  }
-  return inherited;
+  return [...headerLines(headers) ?? headers].map(([name, value]): [string, string] => [name.toLowerCase(), value])
+    .filter(([name]) => !carrierHeader.test(name));
 }
 
 export async function toBatchResponse(response: Response, exchange: Exchange): Promise<BatchResponse> {

@@ -6,6 +6,7 @@ import { writeStreamPath } from "../api/write_stream.ts";
 import { featuresOf } from "../api/versions/mod.ts";
 import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
+import { withoutExpiredPeer } from "../platform/peer_expiry.ts";
 import { FlowSchemaStatus } from "./flowcontrol/status.ts";
 import { PolicyStatusController } from "./admission/policies/status.ts";
 import { ApiServiceController } from "./aggregation/api_services.ts";
@@ -89,12 +90,15 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     slis: health.slis,
     health: health.checks,
   };
-  const inner = chain(filters(parts, deps), route(parts, deps, plainDeps));
+  const routed = route(parts, deps, plainDeps);
+  const inner: Handler = chain(filters(parts, deps), (exchange) => {
+    const { pathname } = exchange.url;
+    return (pathname === batchPath ? batch : pathname === writeStreamPath ? streams.open : routed)(exchange);
+  });
   const handler = chain([addInstanceHeader(deps.random.uuid()), addResponseHeaders, compress(features)], inner);
   const innerExchangeOf: ExchangeFactory = (request, context, url) => exchangeOf(request, context, parts, url);
-  const batch = chain(carrierFilters(parts, deps), handleBatch(inner, innerExchangeOf));
+  const batch = handleBatch(inner, innerExchangeOf);
   const streams = new WriteStreams((exchange) => drain.run(false, false, () => inner(exchange)), innerExchangeOf);
-  const openStream = chain(carrierFilters(parts, deps), streams.open);
   const definitions = new CrdController(parts, idleCache);
   const aggregation = new ApiServiceController(parts, deps.metrics);
   const policies = new PolicyStatusController(parts);
@@ -110,11 +114,9 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       const { info, url } = exchange;
       const exempt = info.kind === "plain" && isPublicPath(info.path);
       return drain.run(isReadOnly(request.method), exempt, () => {
-        if (url.pathname === batchPath) return batch(exchange);
-        if (url.pathname === writeStreamPath) return openStream(exchange);
-        if (info.kind !== "unserved" || info.problem !== "notFound" || !url.pathname.startsWith("/apis/")) {
-          return handler(exchange);
-        }
+        const mayBeNewApi = info.kind === "unserved" && info.problem === "notFound" &&
+          url.pathname.startsWith("/apis/");
+        if (!mayBeNewApi || carriesWrites(exchange)) return handler(exchange);
         // Catch up before returning 404, because another server may already have reported the CRD as established.
         return Promise.all([definitions.caughtUp(), aggregation.caughtUp()]).then(() =>
           handler(exchangeOf(request, context, parts))
@@ -251,26 +253,24 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     recoverFromErrors(deps.log),
     ...strangers,
     authenticate(reviewer(parts), proxyNames(parts), parts.config.authentication?.anonymous),
-    ...tracing,
+    ...tracing.map(forEachWrite),
     ...audited,
-    impersonate(parts.authorizer),
-    flowControlFilter(parts.flowControl, deps.clock),
+    forEachWrite(impersonate(parts.authorizer)),
+    forEachWrite(flowControlFilter(parts.flowControl, deps.clock)),
     refuseCrossSite,
-    authorize(parts.authorizer),
+    forEachWrite(authorize(parts.authorizer)),
     readBody(deps.timers),
-    ...deps.filter === undefined ? [] : [deps.filter],
+    ...deps.filter === undefined ? [] : [forEachWrite(deps.filter)],
   ];
 }
 
-/** A batch or a write stream needs only authentication, because each write that it carries passes every filter. */
-function carrierFilters(parts: ServerComponents, deps: ServerDeps): Filter[] {
-  return [
-    addResponseHeaders,
-    recoverFromErrors(deps.log),
-    authenticate(reviewer(parts), proxyNames(parts), parts.config.authentication?.anonymous),
-    refuseCrossSite,
-    readBody(deps.timers),
-  ];
+function carriesWrites({ url: { pathname } }: Exchange): boolean {
+  return pathname === batchPath || pathname === writeStreamPath;
+}
+
+/** Skips `filter` for a batch or a write stream itself. Each write that it carries still passes the whole chain. */
+function forEachWrite(filter: Filter): Filter {
+  return (exchange, next) => carriesWrites(exchange) ? next(exchange) : filter(exchange, next);
 }
 
 function route(own: ServerComponents, deps: ServerDeps, plain: NonResourceDeps): Handler {
@@ -318,12 +318,14 @@ const noBody = new Uint8Array(0);
 
 function exchangeOf(
   request: Request,
-  context: RequestContext,
+  given: RequestContext,
   parts: ServerComponents,
   url = new URL(request.url),
 ): Exchange {
   const info = requestInfo(request.method, url, parts.catalog);
   const auditId = givenAuditId(request) ?? parts.random.uuid();
+  // A write stream outlives the check that the HTTP server made when it was opened.
+  const context = withoutExpiredPeer(given, parts.clock.now());
   return { request, context, url, info, auditId, user: anonymous, body: noBody, warnings: [] };
 }
 

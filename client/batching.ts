@@ -27,7 +27,8 @@ interface QueuedRequest {
 /**
  * Combines writes into requests to {@linkcode batchPath}. A batch holds the writes issued in one event loop turn, or
  * while `batchesMax` batches are in flight. A lone write is sent directly, and each caller gets its own response.
- * Reads, watches and calls with a signal are never batched, nor is anything if the server lacks the endpoint.
+ * Reads, watches, and calls with a signal or with other headers than `accept`, `content-type` and `user-agent` are never
+ * batched, nor is anything if the server lacks the endpoint.
  * @example
  * ```ts
  * import { createRestClient, type Transport } from "sauropod/client";
@@ -104,7 +105,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
   }
 
   return (path, init) => {
-    if (!isSmallWrite(init) || !supported || queue.length >= limits.maxBatchQueue) return inner(path, init);
+    if (!canBeCarried(path, init) || !supported || queue.length >= limits.maxBatchQueue) return inner(path, init);
     return new Promise((resolve, reject) => {
       queue.push({ path, init, resolve, reject });
       schedule();
@@ -112,23 +113,27 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
   };
 }
 
-/** Returns whether a request can travel in a batch or a write stream, where it cannot be aborted by itself. */
-export function isSmallWrite({ method, stream, signal, body }: RequestOptions): boolean {
-  return method !== "GET" && method !== "HEAD" && stream !== true && signal === undefined &&
-    (body?.length ?? 0) <= limits.maxBatchedBodyBytes;
+/** A write carries its own media types, and shares the user agent of its batch or stream. */
+const carriedHeaders: ReadonlySet<string> = new Set(["accept", "content-type", "user-agent"]);
+
+/** Returns whether a request can travel in a batch or a write stream, where it has no signal and no other headers. */
+export function canBeCarried(path: string, { method, headers, stream, signal, body }: RequestOptions): boolean {
+  return method !== "GET" && method !== "HEAD" && stream !== true && signal === undefined && path !== batchPath &&
+    (body?.length ?? 0) <= limits.maxBatchedBodyBytes && Object.keys(headers).every((it) => carriedHeaders.has(it));
 }
 
 export function toBatchRequest(path: string, { method, headers, body = emptyBytes }: RequestOptions): BatchRequest {
   return { method, path, contentType: headers["content-type"] ?? "", accept: headers["accept"] ?? "", body };
 }
 
-/** Dequeues as many requests as fit into one batch, oldest first. */
+/** Dequeues as many requests as fit into one batch and have the same user agent, oldest first. */
 function takeBatch(waiting: QueuedRequest[]): QueuedRequest[] {
   let bytes = 0;
   let count = 0;
   for (const { path, init } of waiting) {
     bytes += path.length + (init.body?.length ?? 0) + limits.batchItemOverheadBytes;
     if (count === maxBatchRequests || count > 0 && bytes > maxBatchBytes) break;
+    if (init.headers["user-agent"] !== waiting[0]?.init.headers["user-agent"]) break;
     count++;
   }
   return waiting.splice(0, count);
@@ -136,10 +141,13 @@ function takeBatch(waiting: QueuedRequest[]): QueuedRequest[] {
 
 function requestOf(batch: readonly QueuedRequest[]): RequestOptions {
   const requests = batch.map(({ path, init }) => toBatchRequest(path, init));
-  const userAgent = batch[0]?.init.headers["user-agent"] ?? "";
   return {
     method: "POST",
-    headers: { "content-type": batchMediaType, accept: `${batchMediaType}, application/json`, "user-agent": userAgent },
+    headers: {
+      ...batch[0]?.init.headers,
+      "content-type": batchMediaType,
+      accept: `${batchMediaType}, application/json`,
+    },
     body: encodeBatchRequests(requests),
   };
 }

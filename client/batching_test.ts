@@ -143,3 +143,27 @@ Deno.test("createBatchingTransport() sends each write by itself when the server 
   );
   assert.deepEqual(answers, ["/a", "/b"]);
 });
+
+Deno.test("createBatchingTransport() delivers every header of every call", async () => {
+  const seen: Record<string, Init["headers"]> = {};
+  const { transport, calls } = server();
+  const send = createBatchingTransport((path, init) => {
+    const response = transport(path, init);
+    const { "content-type": _, accept: _accept, ...others } = init.headers;
+    for (const each of calls.at(-1)?.paths ?? []) seen[each] = others;
+    calls.at(-1)?.answer();
+    return response;
+  });
+  const given = {
+    "/1": { "user-agent": "a" },
+    "/2": { "user-agent": "a" },
+    "/3": { "user-agent": "b" },
+    "/4": { "user-agent": "a", "impersonate-user": "nobody" },
+    "/5": { "user-agent": "a", Authorization: "Bearer other" },
+    "/6": {},
+    "/7": {},
+  };
+  await Promise.all(Object.entries(given).map(([path, headers]) => send(path, { ...write, headers })));
+  assert.deepEqual(seen, given);
+  assert.deepEqual(calls.map(({ paths }) => paths).filter(({ length }) => length > 1), [["/1", "/2"], ["/6", "/7"]]);
+});

@@ -16,18 +16,19 @@ import { bufferedResponse, BytesResponse, readWholeBody } from "../platform/byte
 import { must } from "../base/assert.ts";
 import { copyIfShared } from "../base/bytes.ts";
 import { omitUndefined } from "../base/objects.ts";
+import { canBeCarried } from "./batching.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { type RequestMetrics, requestMetricsForHost } from "./request_metrics.ts";
 import type { Transport } from "./types.ts";
-import { isStreamable, WriteStream } from "./write_stream.ts";
+import { WriteStream } from "./write_stream.ts";
 
 export interface TransportOptions {
   /** The base URLs (`https://host:port`) of interchangeable apiservers. */
   readonly endpoints: readonly string[];
   readonly tls?: Partial<TlsIdentity>;
   readonly overrides?: HttpOverrides;
-  /** Sent as a bearer token. */
+  /** Sent as a bearer token, unless a call has its own Authorization header. */
   readonly token?: string;
   /** Returns the bearer token for each request. Overrides `token`. */
   readonly currentToken?: () => Promise<string | undefined>;
@@ -207,7 +208,7 @@ class EndpointPool {
   /** Returns the stream for a small write that closely follows another, and opens it if necessary. */
   #writeStreamFor(endpoint: Endpoint, path: string, init: RequestOptions): WriteStream | null {
     const { streamsWrites, token, currentToken, requestTimeoutMs = limits.requestTimeoutMs } = this.#options;
-    if (streamsWrites !== true || (token ?? currentToken) !== undefined || !isStreamable(path, init)) return null;
+    if (streamsWrites !== true || (token ?? currentToken) !== undefined || !canBeCarried(path, init)) return null;
     const previousAt = endpoint.lastWriteAt;
     endpoint.lastWriteAt = this.#deps.clock.monotonic();
     if (endpoint.lastWriteAt - previousAt > limits.streamedWriteGapMs) return null;
@@ -301,7 +302,9 @@ class EndpointPool {
   #init(init: RequestOptions, signal: AbortSignal, token = this.#options.token): RequestInit {
     // Override fetch()'s default, because on one machine compression costs more than it saves.
     const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
-    if (token !== undefined) headers["authorization"] = `Bearer ${token}`;
+    if (token !== undefined && !Object.keys(headers).some((name) => name.toLowerCase() === "authorization")) {
+      headers["authorization"] = `Bearer ${token}`;
+    }
     const base: RequestInit = { method: init.method, headers, signal };
     return init.body === undefined ? base : { ...base, body: copyIfShared(init.body) };
   }

@@ -11,7 +11,7 @@ import { type ClosableTransport, createTransport } from "./transport.ts";
 type Responder = (url: string, init: RequestInit) => Response | Promise<Response>;
 
 /** An HTTP world: one answer function a host; a missing one refuses connections. */
-function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" = true) {
+function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" = true, token?: string) {
   const time = new VirtualTime();
   const sent: string[] = [];
   const open = new Set<HttpClient>();
@@ -42,7 +42,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
     },
   };
   const transport: ClosableTransport = createTransport(
-    { endpoints: ["https://a", "https://b", "https://c"], http2 },
+    { endpoints: ["https://a", "https://b", "https://c"], http2, ...(token !== undefined && { token }) },
     { network, clock: time.clock, timers: time.timers, random: testRandom(seed), log: silentLog, metrics },
   );
   const get = () => transport("/x", { method: "GET", headers: {} });
@@ -245,4 +245,14 @@ Deno.test("createTransport() with our own HTTP/2 has one connection for requests
   assert.deepEqual([clients(), open.size], [2, 1]);
   transport.close();
   assert.equal(open.size, 0);
+});
+
+Deno.test("createTransport() adds its token only to a call without an Authorization header, as client-go does", async () => {
+  const echo: Responder = (_, { headers }) => new Response(new Headers(headers).get("authorization"));
+  const { transport } = setUp({ a: echo }, 1, true, "own");
+  const sent = async (headers: Record<string, string>) =>
+    await (await transport("/", { method: "GET", headers })).text();
+  assert.equal(await sent({}), "Bearer own");
+  for (const name of ["authorization", "Authorization"]) assert.equal(await sent({ [name]: "Bearer x" }), "Bearer x");
+  transport.close();
 });

@@ -1,4 +1,3 @@
-import { batchPath } from "../api/batch.ts";
 import {
   decodeReply,
   encodeWrite,
@@ -8,7 +7,7 @@ import {
 } from "../api/write_stream.ts";
 import { toError } from "../base/errors.ts";
 import { type FrameConnection, type HttpClient, NetworkError, type Platform, type Timer } from "../platform/mod.ts";
-import { fromBatchResponse, isSmallWrite, toBatchRequest } from "./batching.ts";
+import { fromBatchResponse, toBatchRequest } from "./batching.ts";
 import * as limits from "./limits.ts";
 import type { Transport } from "./types.ts";
 
@@ -28,12 +27,6 @@ interface PendingWrite {
   readonly sentAt: number;
   readonly resolve: (response: Response | null) => void;
   readonly reject: (error: Error) => void;
-}
-
-const streamedHeaders: ReadonlySet<string> = new Set(["accept", "content-type", "user-agent"]);
-
-export function isStreamable(path: string, init: RequestOptions): boolean {
-  return isSmallWrite(init) && path !== batchPath && Object.keys(init.headers).every((it) => streamedHeaders.has(it));
 }
 
 /** The client of one write stream (`api/write_stream.ts`), which saves each write its headers, timer and signal. */

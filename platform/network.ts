@@ -5,7 +5,7 @@ export interface PeerIdentity {
   readonly organizations: readonly string[];
   /** The certificate's SHA-256, in hex. Simulated certificates have none. */
   readonly fingerprint?: string;
-  /** The end of the certificate's validity, in milliseconds since 1970. Simulated certificates have none. */
+  /** When the certificate or one of its chain expires, in milliseconds since 1970. Simulated certificates have none. */
   readonly expiresAtMs?: number;
 }
 

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { batchPath, encodeBatchRequests } from "../../api/batch.ts";
+import { writeStreamPath } from "../../api/write_stream.ts";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import { openAuditFile } from "../audit/log.ts";
@@ -183,4 +185,22 @@ Deno.test("the log is a file of lines that goes on where it ended; what it canno
   } finally {
     await Deno.remove(directory, { recursive: true });
   }
+});
+
+Deno.test("batches and write streams are audited like any request, whether or not their login is refused", async () => {
+  const { server, events } = await audited([{ level: "Metadata", omitStages: ["RequestReceived"] }]);
+  await using _ = server;
+  for (const [method, path] of [["POST", batchPath], ["GET", writeStreamPath]] as const) {
+    await server.raw(method, path, { headers: { authorization: "Bearer wrong" } });
+  }
+  const json = "application/json";
+  const write = { method: "DELETE", path: `${configMaps}/c`, contentType: json, accept: json, body: new Uint8Array() };
+  const headers = { "x-forwarded-for": "192.0.2.1" };
+  await server.raw("POST", batchPath, { headers, body: encodeBatchRequests([write]) });
+  assert.deepEqual(events.map((it) => [it.requestURI, it.responseStatus.code, it.sourceIPs[0]]), [
+    [batchPath, 401, "127.0.0.1"],
+    [writeStreamPath, 401, "127.0.0.1"],
+    [write.path, 404, "192.0.2.1"],
+    [batchPath, 200, "192.0.2.1"],
+  ]);
 });

@@ -4,7 +4,7 @@ import { utf8 } from "../../base/bytes.ts";
 import { FramesResponse } from "../../platform/frames_response.ts";
 import { recordingConnection } from "../../platform/testing.ts";
 import { limits } from "../limits.ts";
-import { type CallOptions, settle, start, type TestServer } from "../testing.ts";
+import { admin, type CallOptions, settle, start, type TestServer } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 
@@ -89,4 +89,14 @@ Deno.test("a user who opens too many streams loses the oldest, and other users k
   const streams = await Promise.all(Array.from({ length: limits.writeStreams + 1 }, open));
   equal(streams.findIndex(({ connection }) => !connection.isClosed), streams.length - limits.writeStreamsPerUser);
   ok(!other.connection.isClosed);
+});
+
+Deno.test("a stream's writes get 401 once its client certificate has expired", async () => {
+  await using api = await start();
+  const { send, statuses } = await openStream(api, { as: { ...admin, expiresAtMs: api.time.clock.now() + 1_000 } });
+  send("before");
+  deepEqual(await statuses(), [201]);
+  await api.time.advance(2_000);
+  send("after");
+  deepEqual(await statuses(), [401]);
 });

@@ -184,7 +184,8 @@ async function listenWithTls(
       if (closed) return void socket.destroy(); // The listener closed during the handshake.
       takeFlowControl(socket);
       const remote = tcpAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0);
-      accepted.add(nodeWire(socket), remote, peerOf(socket), accept);
+      const peer = peerOf(socket);
+      accepted.add(nodeWire(socket, peer), remote, peer, accept);
     },
   });
   return {

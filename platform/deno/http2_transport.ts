@@ -80,7 +80,8 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
       alpn: ["h2"],
       onConnection(socket) {
         takeFlowControl(socket);
-        accept(nodeWire(socket), peerOf(socket));
+        const peer = peerOf(socket);
+        accept(nodeWire(socket, peer), peer);
       },
     });
     return {

@@ -2,6 +2,7 @@ import { urlHost } from "../../base/ip.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
 import { drainMs, lingerMs } from "../limits.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
+import { withoutExpiredPeer } from "../peer_expiry.ts";
 import type { Caller } from "./authorities.ts";
 import type { BackendConnection, TlsProxy } from "./front.ts";
 import type { TimeDeps } from "./request_times.ts";
@@ -120,12 +121,16 @@ async function servePlain(options: HttpServeOptions, host: string, port: number,
 }
 
 async function serveTls(
-  options: HttpServeOptions,
+  given: HttpServeOptions,
   tls: NonNullable<HttpServeOptions["tls"]>,
   host: string,
   port: number,
   { log, ...time }: HttpServerDeps,
 ): Promise<HttpListener> {
+  const options: HttpServeOptions = {
+    ...given,
+    handler: (request, context) => given.handler(request, withoutExpiredPeer(context, Date.now())),
+  };
   const { startTlsProxy } = await import("./front.ts");
   const upgraded = await import("./upgraded.ts");
   const { serveRequests } = await import("./http2_requests.ts");

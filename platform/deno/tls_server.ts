@@ -1,5 +1,12 @@
 import type { Socket } from "node:net";
-import { createServer, type PeerCertificate, type Server, type TlsOptions, type TLSSocket } from "node:tls";
+import {
+  createServer,
+  type DetailedPeerCertificate,
+  type PeerCertificate,
+  type Server,
+  type TlsOptions,
+  type TLSSocket,
+} from "node:tls";
 import { handshakeTimeoutMs } from "../limits.ts";
 import { NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 
@@ -30,7 +37,18 @@ function texts(value: unknown): string[] {
 
 /** Returns the verified client's subject, or null. The subject is readable even if `authorized` is false. */
 export function peerOf(socket: TLSSocket): PeerIdentity | null {
-  return socket.authorized === true ? identityOf(socket.getPeerCertificate()) : null;
+  if (socket.authorized !== true) return null;
+  const leaf = socket.getPeerCertificate(true);
+  const identity = identityOf(leaf);
+  return identity && { ...identity, expiresAtMs: endOfChain(leaf) };
+}
+
+/** Returns the earliest expiry in a verified chain. An issuer that has already expired was not used to verify it. */
+function endOfChain(leaf: DetailedPeerCertificate): number {
+  const chain = new Set([leaf]);
+  for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate);
+  const ends = [...chain].map((each) => Date.parse(each.valid_to));
+  return Math.min(...ends.filter((end, i) => i === 0 || end > Date.now()));
 }
 
 /** Returns the identity in a verified certificate, or null if it has no common name. */

@@ -1,6 +1,8 @@
 import type { TLSSocket } from "node:tls";
 import { toError } from "../../base/errors.ts";
 import { closeFlushMs, firstReadBufferBytes, readBufferBytes } from "../limits.ts";
+import { NetworkError, type PeerIdentity } from "../mod.ts";
+import { hasExpired } from "../peer_expiry.ts";
 import { writeAll } from "./streams.ts";
 
 /** The byte transport under a frame connection: a Deno socket, or a node:tls socket for mutual TLS. */
@@ -47,8 +49,9 @@ export function denoWire(conn: Deno.Conn): Wire {
 /**
  * Wraps a node:tls socket. Data is buffered here until `start`, because a paused socket can lose its `end` event (see
  * tls_server.ts). Only types are imported from node:tls, so a process without TLS does not load it.
+ * @param peer the client whose certificate the server requires. Data that arrives after its expiry ends the connection.
  */
-export function nodeWire(socket: TLSSocket): Wire {
+export function nodeWire(socket: TLSSocket, peer?: PeerIdentity | null): Wire {
   let earlyChunks: Uint8Array[] = [];
   let deliver = (chunk: Uint8Array): void => void earlyChunks.push(chunk);
   let ended = false;
@@ -70,6 +73,7 @@ export function nodeWire(socket: TLSSocket): Wire {
       deliver = (chunk) => {
         if (ended) return;
         try {
+          if (peer && hasExpired(peer, Date.now())) throw new NetworkError("The client certificate has expired");
           onData(chunk);
         } catch (error) {
           failure = toError(error);

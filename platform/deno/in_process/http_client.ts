@@ -3,6 +3,7 @@ import { Deque } from "../../../base/deque.ts";
 import { BytesRequest } from "../../bytes_response.ts";
 import { inProcessRequestsPerTurn } from "../../limits.ts";
 import { type HttpClient, type HttpHandler, NetworkError, type PeerIdentity } from "../../mod.ts";
+import { withoutExpiredPeer } from "../../peer_expiry.ts";
 import type { NextTurn } from "./turns.ts";
 
 function refuseUpgrade(): never {
@@ -37,7 +38,7 @@ export function inProcessClient(handler: HttpHandler, peer: PeerIdentity, nextTu
           const request = body instanceof Uint8Array
             ? new BytesRequest(url, copyIfShared(body), init)
             : new Request(url, init);
-          const response = await handler(request, context);
+          const response = await handler(request, withoutExpiredPeer(context, Date.now()));
           // Without a cancellation, the server would keep an abandoned watch open.
           if (signal?.aborted) await response.body?.cancel();
           else resolve(response);
