@@ -46,18 +46,20 @@ type List = typeof lists[number];
 export function addContext(
   text: string | null,
   context: KubeContext,
+  becomesCurrent: "always" | "unless there is one" = "always",
 ): { readonly text: string; readonly undo: ContextUndoRecord } {
   const added = mergeContext(null, context);
   if (text === null) return { text: stringify(added, { lineWidth: 0 }), undo: emptyUndo };
   const map = parseYamlMap(text);
   const { name } = context;
-  const current = setCurrent(map, name);
+  const wanted = becomesCurrent === "always" ? name : currentContextOf(map.value) || name;
+  const current = setCurrent(map, wanted);
   const edits = map.root === null
     ? [appendDocument(text, added)]
     : [...lists.flatMap((list) => addItem(map, list, added[list])), ...missingKeys(map, added)];
   const result = applyEdits(text, current === null ? edits : [...edits, current]);
   const after = requireSame(map, result, name);
-  if (currentContextOf(after.value) !== name || existingContext(after.value, name) === "") {
+  if (currentContextOf(after.value) !== wanted || existingContext(after.value, name) === "") {
     throw new YamlTextError(uneditable);
   }
   const pieceOf = ({ at, remove, insert }: Edit) => ({ now: insert, before: text.slice(at, at + remove) });

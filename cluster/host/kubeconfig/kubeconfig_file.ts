@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { text } from "../../../base/json.ts";
 import { stringify } from "yaml";
@@ -92,8 +93,11 @@ export async function writeKubeconfig(
   if (path === undefined) return;
   const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
   await requireNoForeignEntries(spec.name, context.name);
-  // Remove the context from the other files, because kubectl uses the first definition it finds.
-  for (const other of paths) if (other !== path) await removeContextFrom(other, spec.name).catch(() => {});
+  // Earlier copies are removed. Another cluster's context stays, because kubectl uses the first definition it finds.
+  for (const other of paths.filter((each) => each !== path)) {
+    const owner = await ownerIn(other, spec.name, context.name).catch(() => "none");
+    if (owner === "this cluster") await removeContextFrom(other, spec.name).catch(() => {});
+  }
   await mergeInto(path, context, spec.name, clusterPaths.kubeconfigUndo);
   // Update the sudo caller's file too, because `kubectl` and `sudo kubectl` read different files.
   const callerPath = sudoUserKubeconfigPath();
@@ -102,15 +106,23 @@ export async function writeKubeconfig(
 
 async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
   await withKubeconfigLock(path, async () => {
-    const { text, without, isOurs } = await inspectKubeconfig(path, name);
+    const { text, without, isOurs, merged } = await inspectKubeconfig(path, name);
+    const owner = await ownerIn(path, name, context.name);
+    const displaced = owner === "another cluster" ? readContext(text ?? "", context.name) : merged?.displaced;
     // The user may have chosen a namespace since the last start.
-    const isThisCluster = await ownerIn(path, name, context.name) === "this cluster";
-    const namespace = isThisCluster ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
+    const namespace = owner === "this cluster"
+      ? entriesNamed(text ?? "", context.name).context?.["namespace"]
+      : undefined;
     const added = change(
       path,
       () => addContext(without, { ...context, ...typeof namespace === "string" && { namespace } }),
     );
-    const record: MergeRecord = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
+    const record: MergeRecord = {
+      path: await realPath(path),
+      isOurs: isOurs || text === null,
+      undo: added.undo,
+      displaced,
+    };
     await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
     if (added.text !== text) await writeKubeconfigText(path, added.text);
   });
@@ -205,11 +217,34 @@ async function removeContextFrom(path: string, name: string): Promise<void> {
   // Check before locking, so that a file without the context is never touched.
   if (!(await readKubeconfig(path))?.includes(await contextNameOf(name))) return;
   await withKubeconfigLock(path, async () => {
-    const { text, without, isOurs } = await inspectKubeconfig(path, name);
+    const { text, without, isOurs, merged: { displaced } = {} } = await inspectKubeconfig(path, name);
     if (without === null || without === text) return;
-    if (isOurs && change(path, () => isEmptyConfig(without))) await Deno.remove(await realPath(path));
+    if (displaced !== undefined && await isListening(displaced.server)) {
+      await writeKubeconfigText(path, change(path, () => addContext(without, displaced, "unless there is one").text));
+    } else if (isOurs && change(path, () => isEmptyConfig(without))) await Deno.remove(await realPath(path));
     else await writeKubeconfigText(path, without);
   });
+}
+
+/** Returns undefined if the user has removed a part that Sauropod writes. */
+function readContext(kubeconfig: string, name: string): KubeContext | undefined {
+  const { cluster, context, user } = entriesNamed(kubeconfig, name);
+  const [ca, cert, key] = [
+    cluster?.["certificate-authority-data"],
+    user?.["client-certificate-data"],
+    user?.["client-key-data"],
+  ]
+    .map((data) => Buffer.from(text(data), "base64").toString());
+  const namespace = text(context?.["namespace"]);
+  if (!ca || !cert || !key) return undefined;
+  return { name, server: text(cluster?.["server"]), ca, cert, key, ...namespace !== "" && { namespace } };
+}
+
+/** A cluster that is stopped writes its context again when it starts, and one that is gone must not get it back. */
+async function isListening(server: string): Promise<boolean> {
+  const [, port] = /^https:\/\/127\.0\.0\.1:(\d+)$/.exec(server) ?? [];
+  return port !== undefined && await Deno.connect({ hostname: "127.0.0.1", port: Number(port) })
+    .then((connection) => (connection.close(), true), () => false);
 }
 
 /** The record of the last merge, which is kept in the cluster's directory. */
@@ -218,6 +253,8 @@ interface MergeRecord {
   /** Whether Sauropod created the file for this context. */
   readonly isOurs: boolean;
   readonly undo: ContextUndoRecord;
+  /** Another home's context of the same name, which `down` puts back if that cluster still runs. */
+  readonly displaced?: KubeContext | undefined;
 }
 
 const recordFiles = [clusterPaths.kubeconfigUndo, clusterPaths.callersKubeconfigUndo];
@@ -240,14 +277,14 @@ async function inspectKubeconfig(
   path: string,
   name: string,
   given?: string,
-): Promise<{ text: string | null; without: string | null; isOurs: boolean }> {
+): Promise<{ text: string | null; without: string | null; isOurs: boolean; merged?: MergeRecord | undefined }> {
   const text = await readKubeconfig(path);
   const real = await realPath(path);
   const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
   if (text === null) return { text, without: null, isOurs: true };
   const context = given ?? await contextNameOf(name);
   const textWithoutContext = change(path, () => removeContext(text, context, merged?.undo ?? null));
-  return { text, without: textWithoutContext, isOurs: merged?.isOurs ?? false };
+  return { text, without: textWithoutContext, isOurs: merged?.isOurs ?? false, merged };
 }
 
 function change<T>(path: string, body: () => T): T {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { parse } from "yaml";
 import { CliError } from "../../system/errors.ts";
+import { addContext } from "./context_text.ts";
 import {
   kubeconfigText,
   removeKubeconfig,
@@ -209,4 +211,40 @@ Deno.test("a kubeconfig in UTF-16, which kubectl reads, gets the context in UTF-
     await removeKubeconfig("x");
     assert.ok(bytes.equals(Deno.readFileSync(`${home.path}/config`)));
   }
+});
+
+Deno.test("the context of another home's running cluster works again after down, whichever file has it", async () => {
+  using api = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const { cert } = await createAuthority("sauropod-x-ca");
+  const other = {
+    name: "sauropod-x",
+    server: `https://127.0.0.1:${api.addr.port}`,
+    ca: cert,
+    cert,
+    key,
+    namespace: "a",
+  };
+  const text = addContext("# mine\n", other).text;
+  for (const file of ["first", "second"]) {
+    await using home = new Home("first", "second");
+    home.write("first", "# mine\n");
+    home.write(file, text);
+    await writeKubeconfig(spec, { merge: true });
+    await writeKubeconfig(spec, { merge: true });
+    assert.match(home.read("first"), /127.0.0.1:6443/);
+    await removeKubeconfig("x");
+    assert.deepEqual(parse(home.read(file)), parse(text));
+  }
+});
+
+Deno.test("down does not bring back the context of a cluster that no longer runs", async () => {
+  const api = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  api.close();
+  const { cert } = await createAuthority("sauropod-x-ca");
+  await using home = new Home("config");
+  const gone = { name: "sauropod-x", server: `https://127.0.0.1:${api.addr.port}`, ca: cert, cert, key };
+  home.write("config", addContext(null, gone).text);
+  await writeKubeconfig(spec, { merge: true });
+  await removeKubeconfig("x");
+  assert.ok(!has(home.read("config")));
 });
