@@ -170,10 +170,13 @@ export class InstancePool {
     const deferred = this.#all().filter(({ isDeferred }) => isDeferred);
     if (deferred.length === 0) return;
     const now = clock.monotonic();
-    if (areStandbysDue(this.#all())) this.#standbysExpectedBy ??= now + standbyTimeoutMs(now - this.#startedAt);
+    const othersTookMs = now - this.#startedAt;
+    if (areStandbysDue(this.#all())) {
+      this.#standbysExpectedBy ??= now + standbyDelayMs(othersTookMs) + standbyTimeoutMs(othersTookMs);
+    }
     if (this.#areStandbysScheduled || !areStandbysDue(this.#all(), wave)) return;
     this.#areStandbysScheduled = true;
-    timers.schedule(standbyDelayMs(now - this.#startedAt), () => {
+    timers.schedule(standbyDelayMs(othersTookMs), () => {
       for (const state of deferred.filter(awaitsFirstStart)) this.#launch(state);
     });
   }

@@ -71,11 +71,11 @@ Deno.test("deferred standbys start in the end although nothing becomes ready, an
   assert.deepEqual([unstarted(), imminent()], [[], []]);
 });
 
-Deno.test("deferred standbys that hang are waited for only as long as the others took to start", () => {
+Deno.test("deferred standbys that hang are waited for, after their delay, only as long as the others took to start", () => {
   const { imminent, advance, settle } = deferringPool();
   advance(20_000);
   settle();
-  advance(19_999);
+  advance(standbyDelayMs(20_000) + 19_999);
   assert.deepEqual(imminent(), standbys);
   advance(1);
   assert.deepEqual(imminent(), []);
