@@ -7,18 +7,24 @@ import { type ClusterSpec, hostEndOf, PortConflictDetector, type PortMapping } f
 type Sockets = Pick<Network, "streams" | "datagrams">;
 
 interface MappingRequest extends Pick<ClusterSpec, "workers" | "workerNumbers"> {
+  readonly listen?: string | undefined;
+  readonly virtualIp?: string | undefined;
   readonly ports?: readonly PortMapping[];
   readonly port?: number | undefined;
   readonly registry?: number | undefined;
 }
 
 /** Checks all that does not depend on this machine. @throws CliError */
-export function checkMappings({ ports = [], workers, workerNumbers, port, registry }: MappingRequest): void {
+export function checkMappings(
+  { ports = [], workers, workerNumbers, port, registry, listen, virtualIp }: MappingRequest,
+): void {
   const mapped = new PortConflictDetector();
   for (const mapping of ports) {
-    const { hostPort, nodePort, node, protocol } = mapping;
-    if (protocol === undefined && (hostPort === port || hostPort === registry)) {
-      const portOwner = hostPort === port ? "API" : "registry";
+    const { listenAddress, hostPort, nodePort, node, protocol } = mapping;
+    const coversLoopback = ["127.0.0.1", "0.0.0.0"].includes(listenAddress);
+    const isApi = hostPort === port && (coversLoopback || [listen, virtualIp].includes(listenAddress));
+    if (protocol === undefined && (isApi || (hostPort === registry && coversLoopback))) {
+      const portOwner = isApi ? "API" : "registry";
       throw usageError(`Port ${hostPort} cannot be forwarded to a node: it is the ${portOwner}'s`);
     }
     const number = Number(/^worker-(\d+)$/.exec(node ?? "")?.[1] ?? 0);

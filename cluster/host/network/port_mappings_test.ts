@@ -14,6 +14,12 @@ Deno.test("checkMappings() refuses a port that is another's, and a node that is 
     [{ ...request, workers: 0, ports: [mapping] }, /cannot be forwarded to a node: there are 0 workers/],
   ];
   for (const [wrong, says] of cases) assert.throws(() => checkMappings(wrong), says);
+  const at = (listenAddress: string) => ({ ...request, listen: "192.0.2.1", ports: [{ ...mapping, listenAddress }] });
+  for (const address of ["0.0.0.0", "192.0.2.1"]) {
+    assert.throws(() => checkMappings({ ...at(address), port: 8080 }), /it is the API's/);
+  }
+  checkMappings({ ...at("127.0.0.2"), port: 8080 });
+  checkMappings({ ...at("192.0.2.1"), registry: 8080 });
   checkMappings({ ...request, ports: [mapping, { ...mapping, protocol: "UDP" }] });
 });
 
