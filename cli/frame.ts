@@ -3,7 +3,7 @@ import { omitUndefined } from "../base/objects.ts";
 import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
 import type { Flag, Flags, FlagSources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { CliError, exitCode, isSystemError, scaleDeadlines, systemFailure, usageError } from "../cluster/system/mod.ts";
+import { CliError, exitCode, isSystemError, setCommandWait, systemFailure, usageError } from "../cluster/system/mod.ts";
 import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
 import { print, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
@@ -56,7 +56,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
       ...explicitFlags.map((name) => [name, "flag"] as const),
       ...readVariables(verb.flags, explicitFlags, given),
     ]);
-    if (typeof given.wait === "number") scaleDeadlines(given.wait);
+    if (typeof given.wait === "number") setCommandWait(given.wait);
     await run(given, sources);
   });
 }

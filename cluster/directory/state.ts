@@ -1,14 +1,14 @@
 import { parseWithBigints, stringifyWithBigints } from "../../api/codec/json.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Disk, Platform } from "../../platform/mod.ts";
-import type { ManifestObject, NodeSettings } from "../model/mod.ts";
+import type { JoinedMachine, ManifestObject, NodeSettings } from "../model/mod.ts";
 import {
   type CliError,
-  defaultWaitMs,
   failedError,
   type FileLock,
   listDirectory,
   lockFile,
+  otherCommandWaitMs,
   readTextIfPresent,
 } from "../system/mod.ts";
 import { clusterPaths, dataDirectory, homeDirectory } from "./home.ts";
@@ -27,8 +27,8 @@ export interface BootstrapConfig {
 
 /** The progress of a cluster's creation, stored in `clusterPaths.creation` until the cluster is complete. */
 export type CreationProgress =
-  /** Files are being written. No process has run, so there is no data to lose. */
-  | { readonly step: "prepare" }
+  /** Files are being written. No process has run, so there is no data to lose. A join may have made its Node. */
+  | { readonly step: "prepare"; readonly joining?: Omit<JoinedMachine, "number"> }
   /** All files are written, so `start` can finish the creation. */
   | ({ readonly step: "start" } & BootstrapConfig);
 
@@ -80,7 +80,7 @@ export async function clusterDirectories(disk: Disk): Promise<string[]> {
 }
 
 /** Taken while a command creates, starts, stops, restores or removes a cluster. @throws DeadlineError */
-export function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<FileLock> {
+export function lockLifecycle(name: string, platform: Platform, waitMs = otherCommandWaitMs()): Promise<FileLock> {
   const holder = `another command that starts, stops or removes cluster "${name}"`;
   return lockFile(`${dataDirectory(name)}/${clusterPaths.lifecycleLock}`, holder, waitMs, platform);
 }

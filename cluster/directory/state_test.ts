@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { cliPlatform } from "../host/access/mod.ts";
+import { defaultWaitMs, setCommandWait } from "../system/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { directoryState, lockLifecycle, readCreationProgress, writeCreationProgress } from "./state.ts";
 
@@ -27,4 +28,15 @@ Deno.test("writeCreationProgress() keeps the 64-bit integers of the manifests", 
   const creation = { step: "start", nodes: [], objects: [{ object, file: "a.yaml" }] } as const;
   await writeCreationProgress("a", creation, cliPlatform().disk);
   assert.deepEqual(await readCreationProgress("a", cliPlatform().disk), creation);
+});
+
+Deno.test("a command waits for another one's lock no longer than its --wait", async () => {
+  using _home = new ScratchHome({ "a/cluster.json": specText("a") });
+  using _lock = await lockLifecycle("a", cliPlatform());
+  setCommandWait(100);
+  try {
+    await assert.rejects(lockLifecycle("a", cliPlatform()), /Timed out after 0 s waiting for another command/);
+  } finally {
+    setCommandWait(defaultWaitMs);
+  }
 });

@@ -13,6 +13,20 @@ export function scaleDeadlines(waitMs: number): void {
   deadlineScale = Math.max(deadlineScale, waitMs / defaultWaitMs);
 }
 
+// deno-lint-ignore sauropod/no-module-state -- a process of the CLI runs one command
+let commandWaitMs = defaultWaitMs;
+
+/** Applies a command's `--wait`, which lengthens every deadline, or shortens the wait for other commands. */
+export function setCommandWait(waitMs: number): void {
+  scaleDeadlines(waitMs);
+  commandWaitMs = Math.min(waitMs, defaultWaitMs);
+}
+
+/** Returns how long to wait for another command on the same cluster, before scaling. */
+export function otherCommandWaitMs(): number {
+  return commandWaitMs;
+}
+
 export function scaledTimeout(ms: number): number {
   return Math.min(Math.round(ms * deadlineScale), maxDeadlineMs);
 }

@@ -1,7 +1,7 @@
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { failedError, notReadyError, withLock } from "../../system/mod.ts";
+import { failedError, lockFile, notReadyError, otherCommandWaitMs } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import {
   applySpec,
@@ -44,7 +44,10 @@ export async function withReconfigureLock<T>(
   change: (control: ClusterControl) => Promise<T>,
 ): Promise<T> {
   await control.status();
-  return await withLock(`${control.directory}/${clusterPaths.reshapeLock}`, () => change(control), control.platform);
+  const path = `${control.directory}/${clusterPaths.reshapeLock}`;
+  const holder = `another command, which holds the lock ${path}`;
+  using _lock = await lockFile(path, holder, otherCommandWaitMs(), control.platform);
+  return await change(control);
 }
 
 /** @throws CliError if the running version does not support reconfiguration */
