@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { isCompiled } from "../../platform/program/mod.ts";
-import { exists, failedError, tryRead } from "../system/mod.ts";
+import { downloadTimeoutMs, exists, failedError, runWithTimeout, tryRead } from "../system/mod.ts";
 import { ownProgram } from "./program.ts";
 
 const name = "@kubernetes/client-node";
@@ -24,21 +24,35 @@ export function readApiTyping(className: string): string | undefined {
   return tryRead(`${typingsDirectory()}/${className}.d.ts`) ?? undefined;
 }
 
-function downloadCommand(options: Deno.CommandOptions): Deno.Command {
+function downloadArgs(): string[] {
   const lock = `--lock=${ownProgram.file("cluster/directory/api_typings.lock")}`;
-  const args = ["cache", "--quiet", "--no-config", "--frozen", lock, `npm:${name}@${version}`];
-  return new Deno.Command(ownProgram.deno, { args, cwd: "/", stdin: "null", stdout: "null", ...options });
+  return ["cache", "--quiet", "--no-config", "--frozen", lock, `npm:${name}@${version}`];
 }
 
-/** Downloads missing typings in a process that may outlive this one. If that fails, the next call tries again. */
+const quietly = { cwd: "/", stdin: "null", stdout: "null" } as const;
+
+/** `deno cache` has no timeout, and the command that starts it may have exited, so this script keeps the deadline. */
+const downloadScript = `const [ms, ...args] = Deno.args;
+await new Deno.Command(Deno.execPath(), { args, signal: AbortSignal.timeout(Number(ms)) }).spawn().status;`;
+
+/** Starts `deno ARGS` in a process that may outlive this one, but not its deadline. */
+export function runDenoInBackground(args: readonly string[], timeoutMs: number): Deno.ChildProcess {
+  const wrapped = ["eval", "--no-config", downloadScript, "--", String(timeoutMs), ...args];
+  return new Deno.Command(ownProgram.deno, { args: wrapped, ...quietly, stderr: "null", detached: true }).spawn();
+}
+
+/** Downloads missing typings in the background. If that fails, the next call tries again. */
 export function fetchApiTypingsInBackground(): void {
-  if (!exists(typingsDirectory())) downloadCommand({ stderr: "null", detached: true }).spawn().unref();
+  if (!exists(typingsDirectory())) runDenoInBackground(downloadArgs(), downloadTimeoutMs).unref();
 }
 
 /** Downloads the typings if they are missing, and returns their directory. @throws CliError */
 export async function fetchApiTypings(): Promise<string> {
   const directory = typingsDirectory();
-  if (!exists(directory)) await downloadCommand({ stderr: "inherit" }).spawn().status;
+  if (!exists(directory)) {
+    const options = { args: downloadArgs(), ...quietly, stderr: "inherit" } as const;
+    await runWithTimeout(`the download of ${name}`, downloadTimeoutMs, ownProgram.deno, options);
+  }
   if (!exists(directory)) throw failedError(`Cannot download ${name} ${version} to ${directory}`);
   return directory;
 }
