@@ -12,7 +12,7 @@ import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { getsKubeconfigContext } from "../cluster/operations/lifecycle/mod.ts";
 import { formatFileSize, ok, printNote } from "./output.ts";
 import { withCliErrors } from "./snapshot.ts";
-import { fetchImages, onInterrupt, printProgressEvent } from "./up.ts";
+import { fetchImages, onInterrupt, StartPrinter } from "./up.ts";
 
 /** Implements `cluster backup`, which saves a whole cluster to one file and restores it. */
 
@@ -42,16 +42,18 @@ export async function restore(
   const platform = cliPlatform();
   if (!await mayExist(file)) throw usageError(`There is no file ${file}`);
   const backup = await verifyBackup(platform.disk, toAbsolutePath(file));
+  const printer = new StartPrinter();
   const restored = await withCliErrors(() =>
     restoreCluster(backup, {
       name: name ?? backup.spec.name,
       replace,
       listen,
       waitMs,
-      onProgress: printProgressEvent,
+      onProgress: printer.onProgress,
       loadImages: (path) => fetchImages([{ path }]),
     }, platform)
   );
+  printer.requireUnblocked(restored.spec.name);
   const unreadyPods = await waitForPods(restored, waitMs, platform);
   const done = `Restored cluster "${restored.spec.name}" as of ${backup.manifest.savedAt}`;
   if (unreadyPods.length > 0) {

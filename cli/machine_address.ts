@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { whyNotHoldable } from "../cluster/host/network/mod.ts";
 import { changeAddresses } from "../cluster/operations/reshape/mod.ts";
 import { ok, printNote } from "./output.ts";
-import { printProgressEvent } from "./up.ts";
+import { StartPrinter } from "./up.ts";
 
 export async function changeMachineAddresses(
   spec: ClusterSpec,
@@ -19,10 +19,11 @@ export async function changeMachineAddresses(
       `Invalid address "${word}": use ADDRESS or MACHINE=ADDRESS, with an IPv4 address that others reach`,
     );
   });
+  const printer = new StartPrinter();
   const { virtualIp, listen } = await changeAddresses(
     spec.name,
     moves,
-    { waitMs, onProgress: printProgressEvent },
+    { waitMs, onProgress: printer.onProgress },
     cliPlatform(),
   );
   for (const [name, address] of moves) ok(`${name ?? "this machine"} is at ${address}`);
@@ -31,4 +32,5 @@ export async function changeMachineAddresses(
   if (listen !== spec.listen) {
     printNote("a machine that reaches no other control plane must be told: status there says how");
   }
+  printer.requireUnblocked(spec.name);
 }

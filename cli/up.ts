@@ -4,6 +4,7 @@ import {
   createCluster,
   type CreateOptions,
   getsKubeconfigContext,
+  isLastingProblem,
   type Progress,
   readManifests,
   resumeCluster,
@@ -88,18 +89,35 @@ export async function start(
 ): Promise<void> {
   const startedAt = performance.now();
   let hasProblems = false;
-  let isBlocked = false;
+  const printer = new StartPrinter();
   const onProgress = (event: Progress) => {
     hasProblems ||= event.kind === "notReady";
-    isBlocked ||= event.kind === "notReady" && event.isLasting === true;
-    printProgressEvent(event);
+    printer.onProgress(event);
   };
   const spec = await resumeCluster(checkClusterName(name), { ...options, onProgress }, cliPlatform());
   if (hasProblems && options.output === "text") print((await statusTable(spec, cliPlatform())).text);
   else await report(spec, options.output, performance.now() - startedAt);
-  const summary = `Started, with the problem above. deno task cluster status --name ${name} checks again`;
-  if (isBlocked) throw notReadyError(summary);
-  if (hasProblems) printProgress(summary);
+  printer.requireUnblocked(name);
+  if (hasProblems) printProgress(startedWithProblem(name));
+}
+
+function startedWithProblem(name: string): string {
+  return `Started, with the problem above. deno task cluster status --name ${name} checks again`;
+}
+
+/** Prints the progress of a command that starts an existing cluster, which stays up even if a firewall blocks its pods. */
+export class StartPrinter {
+  #isBlocked = false;
+
+  readonly onProgress = (event: Progress): void => {
+    this.#isBlocked ||= isLastingProblem(event);
+    printProgressEvent(event);
+  };
+
+  /** @throws CliError with the exit code 3 */
+  requireUnblocked(name: string): void {
+    if (this.#isBlocked) throw notReadyError(startedWithProblem(name));
+  }
 }
 
 export function printProgressEvent(event: Progress): void {

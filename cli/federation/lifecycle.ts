@@ -8,7 +8,9 @@ import { federationCommand, hubNames } from "../../cluster/directory/mod.ts";
 import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
 import { runtimeFallbackNotice } from "../../cluster/operations/control/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { balancerUrl } from "../../cluster/model/mod.ts";
+import { kebabCase } from "../../base/values/mod.ts";
+import { checkClusterName, readSpec } from "../../cluster/directory/mod.ts";
+import { balancerUrl, type FlagSources, isHub } from "../../cluster/model/mod.ts";
 import { ok, printNote, printProgress } from "../output.ts";
 import { status } from "./status.ts";
 
@@ -17,7 +19,24 @@ type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] &
   readonly output: "text" | "json";
 };
 
-export async function up({ workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags): Promise<void> {
+async function noteUnusedFlags(name: string, sources: FlagSources): Promise<void> {
+  const forNewClusters = [...sources].flatMap(([flag, source]) =>
+    source === "flag" && !["name", "members", "wait", "output"].includes(flag) ? [`--${kebabCase(flag)}`] : []
+  );
+  const hub = await readSpec(checkClusterName(name));
+  if (forNewClusters.length === 0 || hub === null || !isHub(hub)) return;
+  printNote(
+    `Federation "${name}" exists: its clusters keep their settings, and only new members get ${
+      forNewClusters.join(", ")
+    }`,
+  );
+}
+
+export async function up(
+  { workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags,
+  sources: FlagSources,
+): Promise<void> {
+  await noteUnusedFlags(shared.name, sources);
   const startedAt = performance.now();
   const notices = new Set<string>();
   const firstReporter = new Map<string, string>();

@@ -116,7 +116,7 @@ const up = defineVerb({
   },
   examples: ["deno task cluster federation up --members 3"],
   notes: "Flags apply to the clusters that do not exist yet. If the command is interrupted, run it again.",
-  run: async (given) => (await import("../federation/lifecycle.ts")).up(given),
+  run: async (given, sources) => (await import("../federation/lifecycle.ts")).up(given, sources),
 });
 
 const down = defineVerb({

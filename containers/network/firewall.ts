@@ -6,12 +6,19 @@ import { createPodNetwork } from "./pod_network.ts";
 
 /** No node has this /24. Unlike in the cluster's other reserved blocks, only its first address is local to the host. */
 const probeBlock = 238;
-const port = 9;
+/** Some firewalls let all high ports pass, so the second is only for a process that cannot bind the first. */
+const [privilegedPort, unprivilegedPort] = [9, 19_009];
 const labels = {
   input: "connect to the host",
   output: "connect from the host",
   forward: "connect to another pod",
 } as const;
+
+type ProbeConfig = ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">;
+type ProbeDeps = NetworkDeps & {
+  readonly launcher: Pick<Launcher, "runSandbox" | "signal">;
+  readonly disk: Pick<Disk, "remove">;
+};
 
 /**
  * Tests whether a host firewall blocks pods, in a cluster network that is set up. It sends packets from a sandbox instead
@@ -20,12 +27,18 @@ const labels = {
  * @param config.directory a temporary directory for the sandboxes
  * @return the netfilter hook of the first connection that failed, or null
  */
-export async function findFirewall(
-  config: ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">,
-  deps: NetworkDeps & {
-    readonly launcher: Pick<Launcher, "runSandbox" | "signal">;
-    readonly disk: Pick<Disk, "remove">;
-  },
+export async function findFirewall(config: ProbeConfig, deps: ProbeDeps): Promise<keyof typeof labels | null> {
+  return await probeOnPort(privilegedPort, config, deps).catch((error) =>
+    error instanceof LaunchError && error.step.startsWith("listen ")
+      ? probeOnPort(unprivilegedPort, config, deps)
+      : Promise.reject(error)
+  );
+}
+
+async function probeOnPort(
+  port: number,
+  config: ProbeConfig,
+  deps: ProbeDeps,
 ): Promise<keyof typeof labels | null> {
   const { clusterCidr, directory, marks } = config;
   const block = `${clusterCidr.split(".", 2).join(".")}.${probeBlock}`;

@@ -81,6 +81,13 @@ inOwnNetwork(import.meta.url, () => {
     assert.equal(await probeFirewall(spec, platform), null);
   });
 
+  test("probeFirewall() uses another port if it cannot listen on its first", async () => {
+    using _discard = Deno.listen({ port: 9 });
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    await iptables("-I FORWARD -j REJECT");
+    assert.equal((await probeFirewall(spec, platform))?.blocked, "forward");
+  });
+
   test("the commands that a problem suggests cure it", async () => {
     const nft = (hook: string) =>
       `nft 'table inet mine { chain my_${hook} { type filter hook ${hook} priority 0; ct state new reject; }; }'`;

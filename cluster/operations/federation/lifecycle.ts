@@ -4,7 +4,7 @@ import { mapLimit } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { hasAbsoluteSocketPath } from "../../host/supervisor/mod.ts";
 import { type ClusterSpec, hubControllers, type NodeSettings } from "../../model/mod.ts";
-import { CliError, DeadlineError, failedError, usageError } from "../../system/mod.ts";
+import { CliError, DeadlineError, failedError, notReadyError, usageError } from "../../system/mod.ts";
 import {
   belongsToFederation,
   checkClusterName,
@@ -25,6 +25,7 @@ import {
 import {
   type BringUpOptions,
   createCluster,
+  isLastingProblem,
   removeCluster,
   removeClusterLocked,
   resumeCluster,
@@ -161,9 +162,11 @@ async function start(
   platform: Platform,
 ): Promise<ClusterSpec> {
   const { name, federation } = request;
+  let isBlocked = false;
   const options: BringUpOptions = {
     waitMs,
     onProgress(event) {
+      isBlocked ||= isLastingProblem(event);
       if (event.kind !== "ready") onNote(name, event.kind === "log" ? event.line : `${event.name} ${event.detail}`);
     },
   };
@@ -174,6 +177,7 @@ async function start(
     const spec = exists
       ? await resumeCluster(name, options, platform)
       : await createCluster(request, { ...options, ...creation }, platform);
+    if (isBlocked) throw notReadyError("Started, but its pods' traffic is blocked");
     onReady(spec);
     return spec;
   } catch (cause) {

@@ -4,4 +4,4 @@ export * from "./bring_up.ts";
 export * from "./exchange.ts";
 export { parseManifestText } from "./manifest_text.ts";
 export { checkListenAddress, checkNodeCounts, checkRequest, findCriAddress, type UpRequest } from "./provision.ts";
-export type { BringUpOptions, Progress } from "./wait_ready.ts";
+export { type BringUpOptions, isLastingProblem, type Progress } from "./wait_ready.ts";

@@ -3,7 +3,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import type { FirewallProblem } from "../../host/network/mod.ts";
 import { type ClusterSpec, hasOtherMachines } from "../../model/mod.ts";
-import { failedError, notReadyError } from "../../system/mod.ts";
+import { notReadyError } from "../../system/mod.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 
 export interface TrafficCheck {
@@ -30,9 +30,8 @@ export async function requirePodTraffic(
   await Promise.allSettled([firewall, ready]);
   await ready;
   const problem = await firewall.catch((cause) => {
-    const message = `Cannot check whether pod traffic flows: ${errorMessage(cause)}`;
-    if (isNew) throw failedError(message, { cause });
-    warn(message);
+    // The nodes are Ready, so a check that cannot be made is no reason to remove the cluster.
+    warn(`Cannot check whether pod traffic flows: ${errorMessage(cause)}`);
     return null;
   });
   if (problem !== null) {

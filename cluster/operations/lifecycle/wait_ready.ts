@@ -18,6 +18,11 @@ export type Progress =
   /** A line of a failing component's log. */
   | { readonly kind: "log"; readonly line: string };
 
+/** Returns whether the event reports a problem that waiting does not end. The command must then exit with 3. */
+export function isLastingProblem(event: Progress): boolean {
+  return event.kind === "notReady" && event.isLasting === true;
+}
+
 export interface BringUpOptions {
   readonly waitMs: number;
   /** Keeps a new cluster that fails to start. An existing cluster is always kept. */
