@@ -4,10 +4,10 @@
  */
 import { utf8 } from "../../base/bytes.ts";
 import { parse, stringify } from "yaml";
-import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import { clusterPaths, dataDirectory } from "../../cluster/directory/home.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
+import { findKubectl } from "../e2e/harness.ts";
 import { type Api, apiOver } from "./api.ts";
 import { kubectlAt } from "./kubectl.ts";
 import { report, runCatalogue } from "./run.ts";
@@ -73,17 +73,19 @@ const at = Deno.args.indexOf("--only");
 const only = at < 0 ? "" : Deno.args[at + 1] ?? "";
 let failed = true;
 try {
-  await cluster("up", "--name", name, "--control-planes", "3", "--workers", "0", "--hollow-nodes", "2");
+  // Without a pod network, the Endpoints of the API are the apiservers' own addresses, for any user.
+  const shape = ["--control-planes", "3", "--workers", "0", "--hollow-nodes", "2", "--runtime", "hollow"];
+  await cluster("up", "--name", name, ...shape);
   const { api, servers, close } = await access();
   console.log(`Kubernetes 1.36, ${servers.length} apiservers over TLS: ${servers.join(" ")}`);
   const kubectl = kubectlAt(
-    await fetchedTool(kubectlTool),
+    await findKubectl(),
     `${dataDirectory(name)}/${clusterPaths.kubeconfig}`,
     `${scratch}/cache`,
   );
   const outcomes = await runCatalogue(api, { kubectl, compact }, { only });
   report(outcomes, console.log);
-  failed = outcomes.some((it) => it.state === "failed");
+  failed = !outcomes.some((it) => it.state === "passed") || outcomes.some((it) => it.state === "failed");
   close();
 } finally {
   await cluster("down", "--name", name);
