@@ -13,6 +13,12 @@ export interface JoinedMachine {
 /** A leaving machine sets this annotation on its Node, and the `machines` component then deletes the Node. */
 export const leavingAnnotation = "sauropod.dev/leaving";
 
+/**
+ * While a worker joins, this says `N ms from TIME`: then its Node is deleted, unless that has become Ready. The time only
+ * tells a repeated join from the first, because the cluster counts from when it sees the annotation.
+ */
+export const joinTimeoutAnnotation = "sauropod.dev/join-timeout";
+
 /** If this is "true" on a joined machine's Node, all pod traffic to and from that machine uses VXLAN. */
 export const vxlanAnnotation = "sauropod.dev/vxlan";
 

@@ -68,7 +68,13 @@ export {
 } from "./extras.ts";
 export type { Flag, Flags, FlagSources, ParsedValue } from "./flag_types.ts";
 export { hubControllers } from "./hub.ts";
-export { type JoinedMachine, leavingAnnotation, reflectorAnnotation, vxlanAnnotation } from "./joined.ts";
+export {
+  type JoinedMachine,
+  joinTimeoutAnnotation,
+  leavingAnnotation,
+  reflectorAnnotation,
+  vxlanAnnotation,
+} from "./joined.ts";
 export {
   caValidityDays,
   leafValidityDays,

@@ -128,7 +128,7 @@ export class SimMachineSet {
         await reshaping.client.create(info, object).catch((error) => isAlreadyExists(error) || Promise.reject(error));
       }
       const client = this.first.client(node);
-      await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform.timers);
+      await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform);
       const number = workerNumberOf(await awaitPodCidr(client, node, platform));
       const { name, port } = reshaping.spec;
       const joined = { node, number, server: `${listen}:${port}` };

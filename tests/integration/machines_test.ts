@@ -6,7 +6,7 @@ import { silentLog, testRandom } from "../../client/testing.ts";
 import { requestCertificate } from "../../cluster/operations/machines/certificates.ts";
 import { startMachineController } from "../../cluster/operations/machines/controller.ts";
 import { announceLeaving, awaitPodCidr, makeNode, requireFreeName } from "../../cluster/operations/machines/node.ts";
-import { leavingAnnotation } from "../../cluster/model/joined.ts";
+import { joinTimeoutAnnotation, leavingAnnotation } from "../../cluster/model/joined.ts";
 import { renewCertificatesByCsr } from "../../cluster/operations/machines/renewal.ts";
 import { tokenSecret } from "../../cluster/operations/machines/token.ts";
 import { clusterInfoPath, objectsForJoining } from "../../cluster/operations/machines/join_objects.ts";
@@ -94,10 +94,10 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
 
     const far = clientOf(inProcess(server, { commonName: "system:node:far", organizations: ["system:nodes"] }));
     await requireFreeName(guest, "far");
-    await makeNode(far, { name: "far", address: "192.168.1.9" }, time);
+    await makeNode(far, { name: "far", address: "192.168.1.9" }, platform);
     assert.equal(await during(server, () => awaitPodCidr(far, "far", time)), "10.64.237.0/24");
     // Interrupted after that, it finds its own name when it comes again, from another address.
-    await makeNode(far, { name: "far", address: "192.168.1.2" }, time);
+    await makeNode(far, { name: "far", address: "192.168.1.2" }, platform);
     await admin.create(nodes, { metadata: { name: "worker-1" } });
     await assert.rejects(requireFreeName(guest, "worker-1"), /has a node named "worker-1" already/);
     const wanted = { node: "far", purpose: "server", addresses: ["10.64.237.1"] } as const;
@@ -133,6 +133,16 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     assert.equal((await admin.get(nodes, "far")).metadata?.annotations?.[leavingAnnotation], undefined);
     await announceLeaving(far, { name: "far", address: "192.168.1.2" });
     await during(server, () => gone(admin, time));
+
+    // A killed join is dropped after its timeout, unless its Node has become Ready.
+    const began = time.now();
+    for (const name of ["near", "far"]) {
+      await makeNode(admin, { name, address: "192.168.1.2", timeoutMs: 3_000 }, platform);
+    }
+    await admin.patch(nodes, { name: "near", subresource: "status" }, "merge", { status: { conditions: ready } });
+    await during(server, () => gone(admin, time));
+    assert.ok(time.now() - began >= 3_000);
+    assert.equal((await admin.get(nodes, "near")).metadata?.annotations?.[joinTimeoutAnnotation], undefined);
   } finally {
     await keeper.stop();
     await controllers.stop();

@@ -190,7 +190,10 @@ async function publish(
   { isNew, merge, waitMs }: { readonly isNew: boolean; readonly merge: boolean; readonly waitMs: number },
   platform: PlatformWithClient,
 ): Promise<void> {
-  if (isWorkerOnly(spec)) return;
+  if (isWorkerOnly(spec)) {
+    if (isNew) await (await import("../machines/mod.ts")).clearJoinTimeout(platform.client, spec.joined?.node ?? "");
+    return;
+  }
   if (isNew && spec.joined === undefined) {
     await applyAddOns(spec, platform.client);
     await publishWellKnownObjects(spec, platform.client);
@@ -368,13 +371,21 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   const spec = await readSpec(name, platform.disk).catch(() => null);
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
-  const notDeregistered = (spec?.joined ?? spec?.roster) === undefined
-    ? null
-    : await (await import("../machines/mod.ts")).deregisterMachine(createLiveControl(name, platform));
+  const notDeregistered = await deregister(name, spec, platform);
   await stopProcesses(name, platform);
   const problems = await removeKubeconfig(name);
   await removeData(name, platform);
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
+}
+
+/** Tells the other machines that this one leaves. @returns what the user has to do if they cannot be told */
+async function deregister(name: string, spec: ClusterSpec | null, platform: Platform): Promise<string | null> {
+  const creation = spec === null ? await readCreationProgress(name, platform.disk).catch(() => null) : null;
+  const joining = creation?.step === "prepare" ? creation.joining : undefined;
+  if ((joining ?? spec?.joined ?? spec?.roster) === undefined) return null;
+  const { deregisterMachine, withdrawJoin } = await import("../machines/mod.ts");
+  const control = createLiveControl(name, platform);
+  return await (joining === undefined ? deregisterMachine(control) : withdrawJoin(joining, control));
 }
 
 async function warnAboutHost(spec: ClusterSpec, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {

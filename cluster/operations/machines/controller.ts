@@ -7,7 +7,8 @@ import { errorMessage } from "../../../base/errors.ts";
 import { createInformer } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../../platform/mod.ts";
-import { reflectorAnnotation } from "../../model/mod.ts";
+import { isReady, joinTimeoutAnnotation, reflectorAnnotation } from "../../model/mod.ts";
+import { clearJoinTimeout } from "./node.ts";
 import {
   hasReflector,
   isServingCsrAllowed,
@@ -65,22 +66,39 @@ export function startMachineController(
   let timer: Timer | null = null;
   let reconcilePromise: Promise<void> = Promise.resolve();
   let isStopped = false;
+  /** When each unfinished join was first seen, on this machine's clock, because the joining machine's may differ. */
+  const joinsSince = new Map<string, number>();
 
   async function reconcile(): Promise<void> {
     const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
     const failures: unknown[] = [];
     // Collect errors, so that one bad Node or CSR does not block the others.
     const collectError = (work: Promise<unknown>) => work.catch((error) => void failures.push(error));
+    const joins = new Set(nodes.list().map(({ metadata }) => joinKey(metadata)));
+    for (const key of joinsSince.keys()) if (!joins.has(key)) joinsSince.delete(key);
     if (isLeader?.()) {
       for (const assignment of assignments) await collectError(assign(assignment));
       for (const node of leaving) {
         await collectError(client.delete(nodeResource, node).then(() => log.info("a machine has left", { node })));
       }
+      for (const node of nodes.list()) await collectError(superviseJoin(node));
       for (const request of requests.list()) await collectError(reviewServingRequest(request));
     }
     await connect(neighbours, collectError);
     if (neighbours.length > 0) await collectError(announceReflector());
     if (failures.length > 0) throw failures[0];
+  }
+
+  /** Deletes the Node of a worker whose join was killed. */
+  async function superviseJoin(node: Readonly<Node>): Promise<void> {
+    const { name = "", annotations = {}, resourceVersion = "" } = node.metadata ?? {};
+    const timeoutMs = Number.parseInt(annotations[joinTimeoutAnnotation] ?? "");
+    if (!(timeoutMs > 0) || annotations[machineAddressAnnotation] === undefined) return;
+    if (isReady(node)) return await clearJoinTimeout(client, name);
+    const now = deps.clock.monotonic();
+    if (now - joinsSince.getOrInsert(joinKey(node.metadata), now) < timeoutMs) return;
+    await client.delete(nodeResource, name, undefined, { preconditions: { resourceVersion } });
+    log.info("a join has not finished in time, and its Node is deleted", { node: name });
   }
 
   async function announceReflector(): Promise<void> {
@@ -178,6 +196,10 @@ export function startMachineController(
       await reconcilePromise;
     },
   };
+}
+
+function joinKey(metadata: Node["metadata"]): string {
+  return `${metadata?.uid} ${metadata?.annotations?.[joinTimeoutAnnotation]}`;
 }
 
 /** Ignores the frequent heartbeat updates, by comparing only annotations and the pod CIDR. */

@@ -10,7 +10,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { unsealEncryptionConfig, writeEncryptionConfig } from "./key_distribution.ts";
 import { failedError, notReadyError, sourceAddressFor, usageError } from "../../system/mod.ts";
-import { clusterPaths, type HostResourceClaims, writeSpec } from "../../directory/mod.ts";
+import { clusterPaths, type HostResourceClaims, writeCreationProgress, writeSpec } from "../../directory/mod.ts";
 import {
   cidrsOverlap,
   claimGivenSlice,
@@ -32,7 +32,7 @@ import { discoverCa, type JoinTarget, requireClockSkewWithin, unknownTokenError 
 import { fetchRosterFrom, prepareNewStoreMembers, withRoster } from "./follower.ts";
 import { directClient, type PublishedRoster } from "./roster_object.ts";
 import { fetchKeys, installKeys } from "./shared_keys.ts";
-import { announceLeaving, awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
+import { awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfigMap, joinedMachineSpec, parseJoinData, type SharedSpec } from "./join_objects.ts";
 import { describeMtuLimit, findMtuLimit } from "./path_mtu.ts";
@@ -115,7 +115,10 @@ export async function provisionJoiningMachine(
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
-  const number = await registerNode({ ...candidate, server, ca, directory, vxlan }, tokenClient, platform);
+  await writeCreationProgress(name, { step: "prepare", joining: { node: nodeName, server, address } }, platform.disk);
+  // The roster has the deadline of a control plane's join.
+  const timeoutMs = keys === null ? 2 * waitMs : undefined;
+  const number = await registerNode({ ...candidate, server, ca, directory, vxlan, timeoutMs }, tokenClient, platform);
   const localSpec = {
     ...joinedMachineSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
     ...controlPlane,
@@ -138,10 +141,10 @@ async function requirePathMtu(server: string, platform: Platform): Promise<void>
 
 /** Creates the Node, and gets its certificates. @returns the worker's number */
 async function registerNode(
-  { name: node, address, server, ca, directory, vxlan }:
+  { name: node, address, server, ca, directory, vxlan, timeoutMs }:
     & JoinCandidate
     & Record<"server" | "ca" | "directory", string>
-    & { readonly vxlan: boolean },
+    & { readonly vxlan: boolean; readonly timeoutMs: number | undefined },
   tokenClient: RestClient,
   platform: Platform,
 ): Promise<number> {
@@ -157,20 +160,14 @@ async function registerNode(
   }
   await write("ca.crt", ca);
   using client = directClient([server], { tls: { ca, ...own } }, platform);
-  await makeNode(client, { name: node, address }, platform.timers);
-  try {
-    await setVxlan(client, node, vxlan);
-    const podCidr = await awaitPodCidr(client, node, platform);
-    const addresses = [podCidr.replace(/0\/24$/, "1")];
-    const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
-    await write(`${node}-serving.crt`, serving.cert);
-    await write(`${node}-serving.key`, serving.key);
-    return workerNumberOf(podCidr);
-  } catch (error) {
-    // Have the Node deleted, or a retry would find its name taken.
-    await announceLeaving(client, { name: node, address }).catch(() => {});
-    throw error;
-  }
+  await makeNode(client, { name: node, address, timeoutMs }, platform);
+  await setVxlan(client, node, vxlan);
+  const podCidr = await awaitPodCidr(client, node, platform);
+  const addresses = [podCidr.replace(/0\/24$/, "1")];
+  const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
+  await write(`${node}-serving.crt`, serving.cert);
+  await write(`${node}-serving.key`, serving.key);
+  return workerNumberOf(podCidr);
 }
 
 /** Prefers the cluster's API port, so that one DNS name or virtual IP can point to any machine. */

@@ -22,7 +22,7 @@ export {
 export { runMembershipController } from "./membership_controller.ts";
 export { machineIdentity } from "./neighbours.ts";
 export { connectToMachines, unreachableAfterStart, unreachableMachines } from "./pod_traffic.ts";
-export { awaitPodCidr, makeNode, workerNumberOf } from "./node.ts";
+export { awaitPodCidr, clearJoinTimeout, makeNode, workerNumberOf } from "./node.ts";
 export {
   faultToleranceText,
   type MachineRow,
@@ -31,7 +31,7 @@ export {
   requireOthersStopped,
 } from "./overview.ts";
 export { addressProblem, hasUnpublishedAddress, ownAddressOf, withAddresses } from "./readdress.ts";
-export { deregisterMachine, removeMachine } from "./removal.ts";
+export { deregisterMachine, removeMachine, withdrawJoin } from "./removal.ts";
 export { lockRestarts } from "./restart_lock.ts";
 export {
   changeRoster,

@@ -4,9 +4,9 @@ import { nodes } from "../../../api/resources.ts";
 import { isAlreadyExists, isNotFound } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import type { Platform, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { failedError, notReadyError } from "../../system/mod.ts";
-import { isReady, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
+import { isReady, joinTimeoutAnnotation, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
 
 type NodeObject = Node & KubeObject;
@@ -29,17 +29,27 @@ export async function requireFreeName(client: RestClient, name: string): Promise
   throw failedError(`The cluster has a node named "${name}" already`, { hint: "choose another with --node-name" });
 }
 
-/** Creates this machine's Node, or takes over a reusable one. @param address where other machines reach this one */
+/**
+ * Creates this machine's Node, or takes over a reusable one.
+ * @param address where other machines reach this one @param timeoutMs after which the cluster drops an unfinished join
+ */
 export async function makeNode(
   client: RestClient,
-  { name, address }: { readonly name: string; readonly address: string },
-  timers: Timers,
+  { name, address, timeoutMs }: {
+    readonly name: string;
+    readonly address: string;
+    readonly timeoutMs?: number | undefined;
+  },
+  { clock, timers }: Pick<Platform, "clock" | "timers">,
 ): Promise<void> {
+  const annotations = {
+    [machineAddressAnnotation]: address,
+    ...timeoutMs !== undefined &&
+      { [joinTimeoutAnnotation]: `${timeoutMs} ms from ${new Date(clock.now()).toISOString()}` },
+  };
   for (let waitedMs = 0;; waitedMs += pollIntervalMs) {
     try {
-      await client.create<NodeObject>(nodes, {
-        metadata: { name, annotations: { [machineAddressAnnotation]: address } },
-      });
+      await client.create<NodeObject>(nodes, { metadata: { name, annotations } });
       return;
     } catch (error) {
       if (!isAlreadyExists(error) || waitedMs >= madeWithinMs) throw error;
@@ -49,12 +59,16 @@ export async function makeNode(
     // A machine that has announced its departure is about to be removed.
     if (metadata?.annotations?.[leavingAnnotation] === undefined) {
       await client.patch(nodes, { name }, "merge", {
-        metadata: { annotations: { [machineAddressAnnotation]: address } },
+        metadata: { annotations: { [joinTimeoutAnnotation]: null, ...annotations } },
       });
       return;
     }
     await timers.sleep(pollIntervalMs);
   }
+}
+
+export async function clearJoinTimeout(client: RestClient, name: string): Promise<void> {
+  await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [joinTimeoutAnnotation]: null } } });
 }
 
 export async function setVxlan(client: RestClient, name: string, isUsed: boolean): Promise<void> {

@@ -2,9 +2,25 @@
 import { poll } from "../../../platform/async/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { adminTls, readTlsIdentity } from "../../host/access/mod.ts";
-import { CliError, defaultWaitMs, failedError, notReadyError, scaledTimeout, usageError } from "../../system/mod.ts";
+import {
+  CliError,
+  defaultWaitMs,
+  failedError,
+  notReadyError,
+  readTextIfPresent,
+  scaledTimeout,
+  usageError,
+} from "../../system/mod.ts";
+import { clusterPaths } from "../../directory/mod.ts";
 import type { MachineControl } from "./control.ts";
-import { apiAddressOf, type ClusterSpec, otherMachines, ownMachine, withMachine } from "../../model/mod.ts";
+import {
+  apiAddressOf,
+  type ClusterSpec,
+  type JoinedMachine,
+  otherMachines,
+  ownMachine,
+  withMachine,
+} from "../../model/mod.ts";
 import { withdrawFromRoster } from "./control_plane_join.ts";
 import { adoptRoster, controlPlaneAddresses, refreshRoster } from "./follower.ts";
 import { removalBlocker } from "./membership_plan.ts";
@@ -106,9 +122,28 @@ export async function deregisterMachine(control: MachineControl): Promise<string
 
 async function deregisterWorker(spec: ClusterSpec, control: MachineControl): Promise<string | null> {
   if (spec.joined === undefined) return null;
-  const { node, server, address } = spec.joined;
+  return await deregisterNode(spec.joined, () => clientOf(spec, controlPlaneAddresses(spec), control));
+}
+
+/** Has the Node of a join deleted that ended before it wrote its spec. @returns what the user has to do, or null */
+export async function withdrawJoin(
+  joining: Omit<JoinedMachine, "number">,
+  { directory, platform }: MachineControl,
+): Promise<string | null> {
+  const read = (file: string) => readTextIfPresent(`${directory}/${clusterPaths.pki}/${file}`, platform.disk);
+  const [ca, cert, key] = await Promise.all(["ca.crt", `${joining.node}.crt`, `${joining.node}.key`].map(read));
+  // The Node is created only after these files.
+  if (!ca || !cert || !key) return null;
+  const options = { tls: { ca, cert, key }, requestTimeoutMs: responseMs };
+  return await deregisterNode(joining, () => directClient([joining.server], options, platform));
+}
+
+async function deregisterNode(
+  { node, server, address }: Omit<JoinedMachine, "number">,
+  connect: () => RestClient & Disposable,
+): Promise<string | null> {
   try {
-    using client = clientOf(spec, controlPlaneAddresses(spec), control);
+    using client = connect();
     await announceLeaving(client, { name: node, address });
     return null;
   } catch (error) {
