@@ -1,6 +1,7 @@
 import {
   BatchError,
   batchMediaType,
+  batchPath,
   type BatchRequest,
   type BatchResponse,
   decodeBatchRequests,
@@ -8,6 +9,7 @@ import {
   maxBatchBytes,
 } from "../api/batch.ts";
 import { badRequest, methodNotAllowed, requestEntityTooLarge } from "../api/status.ts";
+import { writeStreamPath } from "../api/write_stream.ts";
 import { copyIfShared } from "../base/bytes.ts";
 import { BytesResponse } from "../platform/bytes_response.ts";
 import { headerLines } from "../platform/header_lines.ts";
@@ -15,7 +17,6 @@ import type { RequestContext } from "../platform/mod.ts";
 import { warningHeaders } from "./chain/request_id.ts";
 import type { Exchange, Handler } from "./exchange.ts";
 import { isLongRunning, isReadOnly } from "./exchange.ts";
-import type { RequestInfo, ResourceRequest } from "./request_info.ts";
 import { respondBytes } from "./respond.ts";
 
 /** Creates the exchange for a request that has not passed any filter. */
@@ -36,18 +37,21 @@ export function handleBatch(handle: Handler, exchangeOf: ExchangeFactory): Handl
     }
     if (body.length > maxBatchBytes) throw requestEntityTooLarge(`limit is ${maxBatchBytes}`);
     const exchanges = decoded(body, innerExchanges(exchange, exchangeOf));
-    for (const { info } of exchanges) {
-      if (!isBatchable(info)) {
-        throw badRequest(`a batch holds writes of resources only, not ${info.method} ${info.path}`);
-      }
-    }
+    const other = exchanges.find((each) => !isBatchable(each))?.info;
+    if (other) throw badRequest(`a batch holds writes of resources only, not ${other.method} ${other.path}`);
     const responses = await Promise.all(exchanges.map(async (each) => await toBatchResponse(await handle(each), each)));
     return respondBytes(200, batchMediaType, encodeBatchResponses(responses));
   };
 }
 
-export function isBatchable(info: RequestInfo): info is ResourceRequest {
-  return info.kind === "resource" && !isReadOnly(info.method) && !isLongRunning(info);
+export function carriesWrites({ url: { pathname } }: Exchange): boolean {
+  return pathname === batchPath || pathname === writeStreamPath;
+}
+
+/** A CRD named `batch.sauropod.dev` would make the path of a batch that of a resource, so it is excluded by name. */
+export function isBatchable(exchange: Exchange): boolean {
+  const { info } = exchange;
+  return info.kind === "resource" && !isReadOnly(info.method) && !isLongRunning(info) && !carriesWrites(exchange);
 }
 
 /**

@@ -34,7 +34,7 @@ import { refuseCrossSite } from "./chain/same_origin.ts";
 import { trace, withTracing } from "./chain/trace.ts";
 import { addInstanceHeader } from "./chain/instance.ts";
 import { addResponseHeaders } from "./chain/request_id.ts";
-import { type ExchangeFactory, handleBatch } from "./batch.ts";
+import { carriesWrites, type ExchangeFactory, handleBatch } from "./batch.ts";
 import { ResourceCatalog } from "./catalog.ts";
 import { handleComponentStatuses } from "./component_statuses.ts";
 import type { ServerConfig, ServerDeps } from "./config.ts";
@@ -262,10 +262,6 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     readBody(deps.timers),
     ...deps.filter === undefined ? [] : [forEachWrite(deps.filter)],
   ];
-}
-
-function carriesWrites({ url: { pathname } }: Exchange): boolean {
-  return pathname === batchPath || pathname === writeStreamPath;
 }
 
 /** Skips `filter` for a batch or a write stream itself. Each write that it carries still passes the whole chain. */

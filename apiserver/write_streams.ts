@@ -91,7 +91,8 @@ export class WriteStreams {
       return misdirectedStatus;
     }
     // The response to a deletecollection is a list, which may not fit into a frame.
-    if (!isBatchable(exchange.info) || exchange.info.verb === "deletecollection") return misdirectedStatus;
+    const isList = exchange.info.kind === "resource" && exchange.info.verb === "deletecollection";
+    if (!isBatchable(exchange) || isList) return misdirectedStatus;
     const response = await this.#handle(exchange);
     return write.ignoresResult && response.ok ? response.status : await toBatchResponse(response, exchange);
   }

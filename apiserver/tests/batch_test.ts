@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { batchMediaType, type BatchRequest, decodeBatchResponses, encodeBatchRequests } from "../../api/batch.ts";
 import type { PeerIdentity } from "../../platform/mod.ts";
-import { type AnyJson, start, type TestServer } from "../testing.ts";
+import { type AnyJson, settle, start, type TestServer } from "../testing.ts";
 
 const scheduler: PeerIdentity = { commonName: "system:kube-scheduler", organizations: [] };
 
@@ -85,8 +85,16 @@ Deno.test("a batch is refused as a whole when it cannot be read or holds anythin
     assert.equal(code, 400);
     assert.match(body.message, /a batch holds writes of resources only, not GET/);
   }
-  const nested = await send(api, [request("POST", "/apis/sauropod.dev/v1/batch", {})]);
-  assert.equal(nested.code, 400);
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  await api.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+    metadata: { name: "batch.sauropod.dev" },
+    spec: { group: "sauropod.dev", scope: "Cluster", names: { kind: "Batch", plural: "batch" }, versions },
+  });
+  await settle();
+  assert.equal((await api.get("/apis/sauropod.dev/v1")).code, 200);
+  for (const name of ["batch", "batch?a=b", "x/../batch", "writes"]) {
+    assert.equal((await send(api, [request("POST", `/apis/sauropod.dev/v1/${name}`, {})])).code, 400, name);
+  }
   const exec = await send(api, [request("POST", "/api/v1/namespaces/default/pods/p/exec?command=sh", {})]);
   assert.equal(exec.code, 400);
   const broken = await api.raw("POST", "/apis/sauropod.dev/v1/batch", { body: "{", headers: {} });
