@@ -12,6 +12,7 @@ import { kindKey, templateKey } from "./core/names.ts";
 import { overridersFor } from "./core/override.ts";
 import { destinationsOf } from "./core/render.ts";
 import { canPropagate, isPropagatedKind, matchesAffinity, overridesOf, selectPolicy } from "./core/select.ts";
+import { whyNotApplied } from "./core/work_status.ts";
 import * as resources from "./resources.ts";
 import type {
   Cluster,
@@ -99,10 +100,11 @@ function roleOf(
   const report = status?.aggregatedStatus?.find(({ clusterName }) => clusterName === name);
   return [
     spec.replicas === undefined ? "a copy" : count(share?.replicas),
+    ...(spec.jobShares ?? []).filter((each) => each.name === name).map((each) => `completions: ${each.completions}`),
     ...(task === undefined
       ? []
       : [`keeps ${task.replicas === undefined ? "it" : count(task.replicas)} for the move (${task.reason})`]),
-    report?.applied ? `applied, health ${report.health}` : report?.appliedMessage ?? "not applied yet",
+    report?.applied ? `applied, health ${report.health}` : whyNotApplied(report),
     ...readiness,
     ...overrides.filter((each) => overridersFor(each, cluster).length > 0).map((each) =>
       `changed by the ${titleOf(each)}`

@@ -4,6 +4,8 @@ import type { ResourceInfo } from "../api/resources.ts";
 import type { EventRecorder, Informer, InformerOptions, RestClient } from "../client/mod.ts";
 import type { FederationDeps, LifecycleScope } from "./context.ts";
 import { dependencyKeysOf, namespaceAndCrdKeys, templateKeyOf } from "./core/binding.ts";
+import { isDivided } from "./core/choose.ts";
+import { followsWorkloads } from "./core/counts.ts";
 import { referenceOf, templateKey } from "./core/names.ts";
 import { crdNameOf, manifestOf, templateUidOf } from "./core/render.ts";
 import { selectorKeys } from "./core/select.ts";
@@ -61,7 +63,10 @@ export interface Hub {
   /** The propagation policies. Their `selector` index has the keys from `selectorKeys`. */
   readonly policies: KindPair<PropagationPolicy>;
   readonly overrides: KindPair<OverridePolicy>;
-  /** The `template`, `dependency` and `container` indexes take a template key; `definition` takes a CRD's UID. */
+  /**
+   * The `template`, `dependency` and `container` indexes take a template key; `definition` takes a CRD's UID.
+   * `divided` (workloads) and `follower` (their budgets and autoscalers) take a namespace.
+   */
   readonly bindings: KindPair<ResourceBinding>;
   /** Indexed by `template` key, and by `contents`: `WORK_NAMESPACE/NAME` for the manifest's namespace and CRD. */
   readonly works: Informer<Work>;
@@ -92,6 +97,9 @@ export async function startHubInformers(
         template: (binding) => [templateKeyOf(binding)],
         dependency: dependencyKeysOf,
         container: (binding) => namespaceAndCrdKeys(templateKeyOf(binding), binding.spec.definition),
+        divided: ({ metadata, spec }) =>
+          isDivided(spec.placement ?? {}, spec.replicas) ? [metadata?.namespace ?? ""] : [],
+        follower: ({ metadata, spec }) => followsWorkloads(spec) ? [metadata?.namespace ?? ""] : [],
         definition: ({ spec }) => spec.definition === undefined ? [] : [spec.definition.uid],
       },
     }),

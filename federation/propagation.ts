@@ -84,6 +84,10 @@ export function startPropagation(hub: Hub): void {
     }
     const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
     if (old?.metadata?.generation === binding?.metadata?.generation && equalJson(before, after)) return;
+    const workload = [old, binding].find((each) => each?.spec.replicas !== undefined);
+    for (const each of workload ? bindings.byIndex("follower", workload.metadata?.namespace ?? "") : []) {
+      queue.addAfter(templateKeyOf(each), statusDelayMs);
+    }
     for (const key of after) {
       // Batch changes to a widely shared dependency, since reconciling it reads all its dependents' bindings.
       const isShared = (bindings.byIndex("template", key)[0]?.spec.requiredBy?.length ?? 0) >= maxRequiredBy;

@@ -6,11 +6,14 @@ import { referenceTo } from "../client/mod.ts";
 import { type BindingContext, BindingWriter } from "./binding_writer.ts";
 import { desiredBinding, pickPropagationSettings, placesNothing, recoverBindingSpec } from "./core/binding.ts";
 import { affinityTermsOf } from "./core/choose.ts";
+import { indivisibleReason } from "./core/counts.ts";
+import { decideJobPlacement } from "./core/job_shares.ts";
 import { mobilityOf, replicasOf } from "./core/kinds.ts";
-import { isNamespaceOrCrd, splitTemplateKey } from "./core/names.ts";
+import { isNamespaceOrCrd, kindKey, splitTemplateKey } from "./core/names.ts";
 import { currentAffinityIndex, decidePlacement, type PlacementDecision } from "./core/place.ts";
 import { destinationsOf, manifestOf, memberOf, templateUidOf } from "./core/render.ts";
 import { canPropagate, selectorKeysMatching, selectPolicy } from "./core/select.ts";
+import { memberStatus } from "./core/work_status.ts";
 import type { Hub } from "./hub.ts";
 import { informerLagMs, maxRetryMs } from "./limits.ts";
 import { MemberViews } from "./member_views.ts";
@@ -159,21 +162,31 @@ export class TemplateReconciler {
   }
 
   #decide(
-    { key, kind, template, works }: Subject,
+    { key, kind, template, works, binding }: Subject,
     policy: Readonly<PropagationPolicy>,
     previous: Omit<BindingSpec, "resource">,
   ): PlacementDecision {
     const { members, deps } = this.#hub;
     const settings = pickPropagationSettings(policy.spec);
-    return decidePlacement({
+    const situation = {
       settings,
       replicas: replicasOf(kind, template),
       mobility: mobilityOf(kind, template),
+      indivisible: indivisibleReason(template),
       salt: crc32c(utf8(key)),
       previous,
       members: this.#views.of(key, template, settings, works),
       hasQuorum: members.liveness.hasQuorum(deps.clock.monotonic()),
       now: deps.clock.now(),
+    };
+    if (kindKey(template) !== "batch/Job") return decidePlacement(situation);
+    const held = [...works].filter(([, { spec }]) => spec.removing !== true);
+    const reports = [...binding?.status?.aggregatedStatus ?? [], ...held.map(([, work]) => memberStatus(work))];
+    return decideJobPlacement({
+      ...situation,
+      template,
+      manifests: new Map(held.map(([member, work]) => [member, manifestOf(work)])),
+      statuses: new Map(reports.map(({ clusterName, status }) => [clusterName, status])),
     });
   }
 }

@@ -5,14 +5,14 @@ import { controllerOf } from "../api/pods.ts";
 import { deployments, replicaSets } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import type { Informer } from "../client/mod.ts";
-import { aggregateStatus, isHelmRelease, type MemberReport } from "./core/aggregate.ts";
+import { aggregateStatus, isHelmRelease } from "./core/aggregate.ts";
 import { bindingStatus, type StatusInput } from "./core/binding.ts";
 import { isDivided } from "./core/choose.ts";
 import { includesFields } from "./core/health.ts";
 import { referenceOf, summaryLabel, uniqueName } from "./core/names.ts";
 import { destinationsOf } from "./core/render.ts";
 import type { Hub } from "./hub.ts";
-import type { Kind, Template } from "./types.ts";
+import type { Kind, MemberReport, Template } from "./types.ts";
 
 export class StatusWriter {
   readonly #hub: Hub;
@@ -57,6 +57,7 @@ export class StatusWriter {
       template,
       reports,
       isDivided: isDivided(placement, replicas),
+      jobShares: binding.spec.jobShares,
       isScheduled,
       now,
     });

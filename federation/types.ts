@@ -172,6 +172,15 @@ export interface TargetCluster {
   replicas?: number;
 }
 
+/** The part of a divided Job's completions that one member has to reach. */
+export interface JobShare {
+  name: string;
+  completions: number;
+  /** The counts that the member had reported when it lost the Job. Absent while it has the Job. */
+  succeeded?: number;
+  failed?: number;
+}
+
 /** Tracks replicas that are moving off a member. The purge mode decides when the old ones are removed. */
 export interface EvictionTask {
   fromCluster: string;
@@ -194,6 +203,8 @@ export interface Assignment {
   retainedClusters?: string[];
   /** Extension: the members that would be chosen if all were healthy. Set while a failback is pending. */
   homeClusters?: string[];
+  /** Extension: how a Job's completions are divided. */
+  jobShares?: JobShare[];
 }
 
 export interface DefinitionReference {
@@ -217,8 +228,16 @@ export interface MemberStatus {
   clusterName: string;
   applied: boolean;
   appliedMessage?: string;
+  /** Extension: the member whose rollout has to finish before this one gets the new pod template. */
+  waitsFor?: string;
   health: Health;
   status?: Json;
+}
+
+export interface MemberReport extends MemberStatus {
+  /** Whether the member is assigned a share, as opposed to only retaining or draining replicas. */
+  readonly isTarget: boolean;
+  readonly share: number;
 }
 
 /** A ResourceBinding or, without a namespace, a ClusterResourceBinding. */

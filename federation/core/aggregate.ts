@@ -1,18 +1,12 @@
 /** Aggregates the members' statuses into the template's, so that tools that wait for a rollout work on the hub. */
 import { type Condition, type NewCondition, setConditions } from "../../api/conditions.ts";
 import { asRecord, clone, getPath, items, type Json, numberOrZero, setPath, text } from "../../api/json_value.ts";
-import { formatTime } from "../../api/time.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import type { Kind, MemberStatus, Template } from "../types.ts";
+import type { JobShare, Kind, MemberReport, Template } from "../types.ts";
 import { sum } from "./divide.ts";
 import { conditionIn, isConditionTrue } from "./health.ts";
+import { jobStatus } from "./job_status.ts";
 import { keyOfKind } from "./kinds.ts";
-
-export interface MemberReport extends MemberStatus {
-  /** Whether the member is assigned a share, as opposed to only retaining or draining replicas. */
-  readonly isTarget: boolean;
-  readonly share: number;
-}
 
 export interface AggregationInput {
   readonly kind: Kind;
@@ -20,6 +14,7 @@ export interface AggregationInput {
   /** Members that are not Ready, or lack the latest template, report no status and Unknown health. */
   readonly reports: readonly MemberReport[];
   readonly isDivided: boolean;
+  readonly jobShares?: readonly JobShare[] | undefined;
   /** Whether the placement reflects the template's current replica count and policy. */
   readonly isScheduled: boolean;
   readonly now: number;
@@ -57,7 +52,7 @@ export function isHelmRelease({ metadata }: Readonly<Template>): boolean {
 
 /** The template's new status, or undefined to leave it alone. */
 export function aggregateStatus(aggregation: AggregationInput): Json | undefined {
-  const { kind, template, reports, now } = aggregation;
+  const { kind, template, reports } = aggregation;
   if (!kind.info.subresources.includes("status")) return undefined;
   const key = keyOfKind(kind.info);
   const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
@@ -65,7 +60,7 @@ export function aggregateStatus(aggregation: AggregationInput): Json | undefined
   const slowest = slowestOf(reports)?.status;
   switch (key) {
     case "batch/Job":
-      return jobStatus(currentStatus, reports, now);
+      return jobStatus(aggregation);
     case "batch/CronJob":
       return omitUndefined({
         lastScheduleTime: times(statuses, "lastScheduleTime").at(-1),
@@ -120,7 +115,10 @@ function isStalled({ status }: MemberReport): boolean {
  */
 function isObserved({ kind, reports, isScheduled, isDivided }: AggregationInput): boolean {
   const targets = reports.filter(({ isTarget }) => isTarget);
-  if (!isScheduled || targets.length === 0 || targets.some(({ health }) => health === "Unknown")) return false;
+  if (!isScheduled || targets.length === 0) return false;
+  // Members that wait for their turn would wait forever for a stalled one.
+  const known = targets.filter(({ health }) => health !== "Unknown");
+  if (known.length < targets.length) return isDivided && known.some(isStalled);
   const hasSurplus = ({ status, share }: MemberReport) =>
     numberOrZero(status?.["updatedReplicas"] ?? status?.["replicas"]) > share;
   const mayHide = kind.scale !== undefined && (reports.some(hasSurplus) || (!isDivided && targets.length > 1));
@@ -184,31 +182,4 @@ function customStatus(
     Object.assign(conditionIn(status, "Ready"), ready);
   }
   return status;
-}
-
-/** Aggregates a Job's status, which finishes when all members do. Counts never decrease; a finished status is final. */
-function jobStatus(own: Json, reports: readonly MemberReport[], now: number): Json | undefined {
-  const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
-  const startTime = own["startTime"] ?? times(statuses, "startTime")[0];
-  if (isConditionTrue(own, "Complete") || isConditionTrue(own, "Failed") || startTime === undefined) return undefined;
-  const total = (field: string) => sum(statuses.map((status) => numberOrZero(status[field])));
-  const atLeastOwn = (field: string) => Math.max(total(field), numberOrZero(own[field]));
-  const counts = { startTime, succeeded: atLeastOwn("succeeded"), failed: atLeastOwn("failed") };
-  const targets = reports.filter(({ isTarget }) => isTarget);
-  if (!targets.every(({ status }) => isConditionTrue(status, "Complete") || isConditionTrue(status, "Failed"))) {
-    return { ...counts, active: total("active"), ready: total("ready") };
-  }
-  const failed = targets.find(({ status }) => isConditionTrue(status, "Failed"));
-  const { reason, message } = failed === undefined
-    ? { reason: "CompletionsReached", message: "Reached expected number of succeeded pods" }
-    : {
-      reason: text(conditionIn(failed.status, "Failed")["reason"]),
-      message: `The Job has failed in ${failed.clusterName}`,
-    };
-  const types = failed === undefined ? ["SuccessCriteriaMet", "Complete"] : ["FailureTarget", "Failed"];
-  return {
-    ...counts,
-    ...(failed === undefined && { completionTime: times(statuses, "completionTime").at(-1) ?? formatTime(now) }),
-    conditions: setConditions([], types.map((type) => ({ type, status: "True", reason, message })), now),
-  };
 }

@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import type { Health } from "../types.ts";
-import { aggregateStatus, type AggregationInput, type MemberReport } from "./aggregate.ts";
+import type { Health, MemberReport } from "../types.ts";
+import { aggregateStatus, type AggregationInput } from "./aggregate.ts";
 import { builtInKinds } from "./kinds.ts";
 
 function report(replicas: number, health: Health, share = 2): MemberReport {

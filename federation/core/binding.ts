@@ -34,6 +34,7 @@ import type { PlacementDecision } from "./place.ts";
 import { destinationsOf, memberOf } from "./render.ts";
 import { policyAnnotationsOf } from "./select.ts";
 import { assignedMembers } from "./situation.ts";
+import { whyNotApplied } from "./work_status.ts";
 
 /** Returns the template's key, using the binding's own namespace so that it cannot refer to another namespace. */
 export function templateKeyOf({ metadata, spec }: Readonly<ResourceBinding>): string {
@@ -239,9 +240,7 @@ export function bindingStatus(
       ? condition("FullyApplied", true, { reason: "FullyAppliedSuccess", message: "Every member has the object" })
       : condition("FullyApplied", false, {
         reason: "FullyAppliedFailed",
-        message: unapplied.map((each) =>
-          `${each.clusterName}: ${each.appliedMessage ?? "not applied yet"}`
-        ).join("; ") ||
+        message: unapplied.map((each) => `${each.clusterName}: ${whyNotApplied(each)}`).join("; ") ||
           "No member is to have the object",
       }),
   ];

@@ -27,10 +27,12 @@ export interface PlacementRequest {
   readonly salt: number;
   /** Lets a failover ignore `minGroups`, which is better than leaving replicas on an unreachable member. */
   readonly ignoresMinimums?: boolean;
+  /** Why the object cannot be divided among several members, if it cannot. */
+  readonly indivisible?: string | undefined;
 }
 
 export interface PlacementFailure {
-  readonly reason: "NoClusterFit" | "Unschedulable";
+  readonly reason: "NoClusterFit" | "Unschedulable" | "NotDivisible";
   readonly message: string;
 }
 
@@ -40,9 +42,12 @@ export function affinityTermsOf(placement: Placement): readonly (ClusterAffinity
   return placement.clusterAffinities?.length ? placement.clusterAffinities : [placement.clusterAffinity ?? {}];
 }
 
-export function isDivided({ replicaScheduling }: Placement, replicas: number | undefined): boolean {
-  return replicas !== undefined && replicaScheduling !== undefined &&
-    replicaScheduling.replicaSchedulingType !== "Duplicated";
+export function asksForDivision({ replicaScheduling }: Placement): boolean {
+  return replicaScheduling !== undefined && replicaScheduling.replicaSchedulingType !== "Duplicated";
+}
+
+export function isDivided(placement: Placement, replicas: number | undefined): boolean {
+  return replicas !== undefined && asksForDivision(placement);
 }
 
 export function isDividedByCapacity({ replicaScheduling }: Placement): boolean {
@@ -109,6 +114,10 @@ function chooseWithin(term: ClusterAffinity, request: PlacementRequest, members:
     const share = shares?.[i] ?? replicas;
     return share > 0 || replicas === 0 ? [{ name, replicas: share }] : [];
   });
+  if (clusters.length > 1 && request.indivisible !== undefined && asksForDivision(placement)) {
+    const advice = "Choose one member, for example with the spread constraint maxGroups: 1";
+    return { refusal: { reason: "NotDivisible", message: `${request.indivisible}. ${advice}` } };
+  }
   return { clusters: clusters.sort((a, b) => a.name < b.name ? -1 : 1) };
 }
 

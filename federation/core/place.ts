@@ -64,6 +64,7 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     placement,
     replicas,
     salt: situation.salt,
+    indivisible: situation.indivisible,
     firstTerm: isFresh ? 0 : Math.max(0, term),
     mode: isFresh ? "fresh" : mayMove(situation) ? "usual" : "steady",
   };
@@ -85,6 +86,7 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
   const hasEvictionTarget = evictionChoice !== undefined && "clusters" in evictionChoice &&
     (divides || evictionChoice.clusters.some(({ name }) => !current.some((each) => each.name === name)));
   const keepsPlacement = divides && !isFresh && term >= 0 && current.length > 0 &&
+    (situation.indivisible === undefined || current.length === 1) &&
     sum(current.map((each) => each.replicas ?? 0)) === replicas && previous.replicas === replicas;
   // While a failover lasts, the workload can still be scaled on the members that are left.
   const baseRequest = { ...request, ignoresMinimums: divides && awaited.length > returning.length };

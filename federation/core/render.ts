@@ -1,9 +1,11 @@
 /** Turns a template and its binding into the Work for one member. */
-import { asRecord, getPath, setPath } from "../../api/json_value.ts";
+import { asRecord, setPath } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import type { BindingSpec, Cluster, Kind, OverridePolicy, Template, Work } from "../types.ts";
+import type { BindingSpec, Cluster, Kind, OverridePolicy, TargetCluster, Template, Work } from "../types.ts";
 import { isDivided } from "./choose.ts";
-import { apportion } from "./divide.ts";
+import { divideLikeWorkloads, dividePartition, DivisionError } from "./counts.ts";
+import { isConditionTrue } from "./health.ts";
+import { completionsOf } from "./job_shares.ts";
 import { replicasOf } from "./kinds.ts";
 import { conflictAnnotation, kindKey, managedLabel, memberOfNamespace, templateUidAnnotation } from "./names.ts";
 import { applyOverrides } from "./override.ts";
@@ -15,6 +17,8 @@ export interface RenderInput {
   readonly template: Readonly<Template>;
   readonly binding: Readonly<BindingSpec>;
   readonly overrides: readonly Readonly<OverridePolicy>[];
+  /** For a budget or an autoscaler that is divided: the replicas of its workloads in each member. */
+  readonly followedReplicas?: readonly TargetCluster[];
 }
 
 /** Returns the members that should have the object, through its own policy or as a dependency. */
@@ -40,18 +44,26 @@ export function crdNameOf(work: Readonly<Work>): string {
   return `${work.spec.resource}.${kindKey(manifestOf(work)).split("/")[0]}`;
 }
 
-/** @param existing the member's Work, if it has one @throws OverrideError */
+/** @param existing the member's Work, if it has one @throws OverrideError, DivisionError */
 export function renderWorkSpec(
-  { kind, template, binding, overrides }: RenderInput,
+  input: RenderInput,
   cluster: Readonly<Cluster>,
   existing: Readonly<Work> | undefined,
 ): Work["spec"] {
+  const { kind, template, binding, overrides } = input;
   const member = cluster.metadata?.name ?? "";
   let manifest = pruneTemplate(template);
   const replicas = replicasOf(kind, template) === undefined ? undefined : effectiveReplicas(binding, member);
   if (kind.scale !== undefined && replicas !== undefined) setPath(manifest, kind.scale.spec, replicas);
-  if (kindKey(template) === "batch/Job") divideCompletions(manifest, binding, member, existing);
+  const dividedKind = isDivided(binding.placement ?? {}, binding.replicas) ? kindKey(template) : undefined;
+  if (dividedKind === "batch/Job") divideJob(input, manifest, member, existing);
+  if (dividedKind === "apps/StatefulSet") dividePartition(manifest, binding, member);
+  divideLikeWorkloads(manifest, input.followedReplicas ?? [], member);
+  const completions = completionsOf(manifest);
   manifest = applyOverrides(manifest, overrides, cluster);
+  if (dividedKind === "batch/Job" && completionsOf(manifest) !== completions) {
+    throw new DivisionError("An override cannot change the completions of a divided Job");
+  }
   // Overrides must not restore replicas on a member that was evacuated.
   if (kind.scale !== undefined && replicas === 0 && binding.replicas !== 0) setPath(manifest, kind.scale.spec, 0);
 
@@ -71,18 +83,11 @@ export function renderWorkSpec(
   });
 }
 
-/** Divides a Job's completions in proportion to its parallelism. They are immutable, so existing Works keep theirs. */
-function divideCompletions(
-  job: Template,
-  binding: Readonly<BindingSpec>,
-  member: string,
-  existing?: Readonly<Work>,
-): void {
+/** Gives a Job its share of the completions, and stops it if the whole has failed. */
+function divideJob({ template, binding }: RenderInput, job: Template, member: string, existing?: Readonly<Work>): void {
   const spec = asRecord(job["spec"]);
-  const { completions } = spec;
-  const { clusters = [], placement = {}, replicas } = binding;
-  if (typeof completions !== "number" || !isDivided(placement, replicas)) return;
-  const shares = apportion(completions, clusters.map((each) => each.replicas ?? 0));
-  spec["completions"] = (existing && getPath(manifestOf(existing), "spec", "completions")) ??
-    shares[clusters.findIndex(({ name }) => name === member)] ?? 0;
+  const share = binding.jobShares?.find(({ name }) => name === member)?.completions ??
+    (existing && completionsOf(manifestOf(existing)));
+  if (share !== undefined) spec["completions"] = share;
+  if (isConditionTrue(template["status"], "FailureTarget")) spec["suspend"] = true;
 }

@@ -27,6 +27,8 @@ export interface PlacementContext {
   /** Undefined for an object without replicas. */
   readonly replicas: number | undefined;
   readonly mobility: Mobility;
+  /** Why the object cannot be divided among several members, if it cannot. */
+  readonly indivisible?: string | undefined;
   readonly salt: number;
   /** The previous decision, including the `placement` and `replicas` that it was computed for. */
   readonly previous: Omit<BindingSpec, "resource">;

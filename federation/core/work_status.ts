@@ -52,3 +52,8 @@ export function memberStatus(work: Readonly<Work>): MemberStatus {
     status: manifest?.status,
   });
 }
+
+export function whyNotApplied({ appliedMessage, waitsFor }: Partial<MemberStatus> = {}): string {
+  return appliedMessage ??
+    (waitsFor === undefined ? "not applied yet" : `waits until ${waitsFor} is updated and healthy`);
+}

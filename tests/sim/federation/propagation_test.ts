@@ -25,6 +25,7 @@ import {
   jobs,
   namespaces,
   persistentVolumeClaims,
+  podDisruptionBudgets,
   pods,
   resourceQuotas,
   roleBindings,
@@ -202,6 +203,52 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     await hub.until(async () => hasCondition(await hub.client.get<Job>(jobs, "job", namespace), "Complete"));
     equal((await hub.client.get<Job>(jobs, "job", namespace)).status?.succeeded, 2);
   });
+
+  await t.step("a divided Job is suspended as a whole, and stops when its failures add up to too many", async () => {
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "sauropod.dev/pause:1" }] } };
+    const spec = { parallelism: 2, completions: 4, backoffLimit: 1, suspend: true, template };
+    await hub.client.create<Job>(jobs, { metadata: { name: "failing", namespace }, spec });
+    await world.policy("failing", { resourceSelectors: [selecting(jobs, "failing")], placement: divided });
+    await world.condition(jobs, "failing", "Suspended", "JobSuspended");
+    await world.change(jobs, "failing", { spec: { suspend: false } });
+    await hub.until(async () => (await hub.client.get<Job>(jobs, "failing", namespace)).status?.active === 2);
+    await world.condition(jobs, "failing", "Suspended", "JobResumed");
+    for (const { client } of world.federation.members.values()) {
+      const [pod] = (await client.list(pods, { labelSelector: "job-name=failing" })).items;
+      const target = { name: pod?.metadata?.name ?? "", namespace, subresource: "status" };
+      await client.patch(pods, target, "merge", { status: { phase: "Failed" } });
+    }
+    await world.condition(jobs, "failing", "Failed", "BackoffLimitExceeded");
+    for (const member of world.names) equal((await world.find<Job>(member, jobs, "failing"))?.spec?.suspend, true);
+  });
+
+  await t.step(
+    "members with a rollout budget of one pod roll out in turn, and a budget follows their shares",
+    async () => {
+      const object = deployment("turns", 4);
+      const strategy = { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
+      Object.assign(object.spec ?? {}, { strategy, minReadySeconds: 1 });
+      await hub.client.create(deployments, object);
+      const spec = { minAvailable: 2, selector: { matchLabels: { app: "turns" } } };
+      await hub.client.create<Template>(podDisruptionBudgets, { metadata: { name: "turns", namespace }, spec });
+      const resourceSelectors = [selecting(deployments, "turns"), selecting(podDisruptionBudgets, "turns")];
+      await world.policy("turns", { resourceSelectors, placement: divided });
+      await world.settles("turns", [2, 2]);
+      for (const member of world.names) {
+        equal(getPath(await world.find(member, podDisruptionBudgets, "turns"), "spec", "minAvailable"), 1);
+      }
+      await world.change(deployments, "turns", { spec: { template: { metadata: { annotations: { version: "2" } } } } });
+      let fewest = Infinity;
+      await hub.until(async () => {
+        const [a, b] = await world.replicas("turns", "ready");
+        fewest = Math.min(fewest, Number(a) + Number(b));
+        const { status } = await hub.client.get<Deployment>(deployments, "turns", namespace);
+        return status?.observedGeneration === 2 && status.updatedReplicas === 4 && status.availableReplicas === 4;
+      });
+      equal(fewest, 3);
+      await hub.client.delete(deployments, "turns", namespace);
+    },
+  );
 
   await t.step(
     "a custom resource is divided by its scale subresource, and is Ready when it is in every member",
