@@ -21,6 +21,8 @@ export interface ExploreSettings extends RunSettings {
 /** A failure is rerun, because the seed determines the faults but not the operator's thread scheduling. */
 const reruns = 5;
 const shrinkTries = 2;
+/** A busy machine makes a correct operator slow, so a failure counts only if it repeats with waits this much longer. */
+const longerWait = { settle: 4, wait: 2 };
 /** Two runs miss a race with even odds half of the time, and these make that less than once in a hundred. */
 const controlRuns = 6;
 /** controller-runtime starts its workers up to 100 ms after its caches are filled. */
@@ -29,17 +31,25 @@ const pauseMsMin = 130;
 /**
  * Explores faults until the first failure and shrinks it. @throws CliError if the scenario cannot run without faults
  */
-export async function explore(settings: ExploreSettings, platform: Platform): Promise<Report> {
+export async function explore(settings: ExploreSettings, platform: Platform, runOnce = runScenario): Promise<Report> {
   const { onProgress, replay, seed } = settings;
   const records: RunRecord[] = [];
+  const longWaits = { settleMs: longerWait.settle * settings.settleMs, waitMs: longerWait.wait * settings.waitMs };
+  /** The number of failures that did not repeat. After the first, every run waits longer. */
+  let unconfirmed = 0;
   async function run(
     phase: RunRecord["phase"],
     faults: readonly Fault[],
     baseline: Baseline | null,
-    restMs = settings.restMs,
+    waits: Partial<RunSettings> = {},
   ): Promise<RunResult> {
     const startedMs = platform.clock.monotonic();
-    const result = await runScenario({ ...settings, restMs }, faults, baseline, platform);
+    const result = await runOnce(
+      { ...settings, ...unconfirmed > 0 && longWaits, ...waits },
+      faults,
+      baseline,
+      platform,
+    );
     records.push({
       phase,
       faults,
@@ -54,9 +64,13 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   onProgress("Running the scenario twice without faults", true);
   const faultFreeRuns: RunResult[] = [];
   while (faultFreeRuns.length < 2) {
-    const result = await run("quiet", [], null);
+    let result = await run("quiet", [], null);
     if (result.failure !== null) {
-      return { records, seed, masked: [], untried: 0, finding: { faults: [], result, failed: 1, tried: 1 } };
+      result = await run("quiet", [], null, longWaits);
+      if (result.failure !== null) {
+        return { records, seed, masked: [], untried: 0, finding: { faults: [], result, failed: 2, tried: 2 } };
+      }
+      unconfirmed++;
     }
     faultFreeRuns.push(result);
   }
@@ -64,27 +78,48 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   function report(finding: Finding | null): Report {
     const tried = new Set(records.flatMap(({ faults }) => faults.map(faultText)));
     const untried = replay === null ? apiFaults(steps).filter((fault) => !tried.has(faultText(fault))).length : 0;
-    return { records, seed, masked: [...baseline.masked], untried, finding };
+    return { records, seed, masked: [...baseline.masked], untried, unconfirmed, finding };
   }
 
-  /** Reruns the faults to see how often they cause a failure. Returns null if they never did. */
-  async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {
-    const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => runPastRaces("rerun", faults));
-    if (known === null && faults.length > 0 && all.every(({ injected }) => injected === 0)) {
+  /** Reruns the faults to see how often they cause a failure. Returns null if they never do with the longer wait. */
+  async function confirm(faults: readonly Fault[], failedBefore: number): Promise<Finding | null> {
+    const all: RunResult[] = [];
+    while (all.length < reruns && !all.at(-1)?.failure) all.push(await runPastRaces("rerun", faults, longWaits));
+    const result = all.at(-1);
+    if (!result?.failure) {
+      if (replay === null || faults.length === 0 || all.some(({ injected }) => injected > 0)) return null;
       throw failedError("None of the saved faults took place: the operator no longer makes those requests", {
         hint: "explore again without --replay",
       });
     }
-    const failed = all.filter(({ failure }) => failure !== null);
-    const result = failed[0] ?? known;
-    return result && { faults, result, failed: failed.length + (known ? 1 : 0), tried: reruns + (known ? 1 : 0) };
+    if (result.failure.differences.some(({ field, actual }) => field === "" && actual !== undefined)) {
+      // An object that should not exist may be one that the runs without faults did not wait for.
+      const control = await run("quiet", [], null, { restMs: Math.max(settings.restMs, settings.settleMs) });
+      if (control.failure === null) requireSameObjects(varyingBetween(baseline.states, control.states));
+    }
+    const rest = Array.from({ length: reruns - all.length });
+    all.push(...await mapLimit(rest, settings.jobs, () => runPastRaces("rerun", faults)));
+    const failed = all.filter(({ failure }) => failure !== null).length;
+    return { faults, result, failed: failed + failedBefore, tried: reruns + failedBefore };
+  }
+
+  /** Returns the faults without those that the failure does not need. */
+  async function shrink(faults: readonly Fault[]): Promise<readonly Fault[]> {
+    for (const fault of faults) {
+      const reducedFaults = faults.filter((each) => each !== fault);
+      for (let tries = 0; tries < shrinkTries && reducedFaults.length > 0 && faults !== reducedFaults; tries++) {
+        if ((await runPastRaces("shrink", reducedFaults)).failure !== null) faults = reducedFaults;
+      }
+    }
+    return faults;
   }
 
   /** Masks the fields that vary in more runs without faults. */
   async function maskRaces(): Promise<void> {
     onProgress("Running the scenario again without faults, to look for races", true);
     // A run that ended before the operator had finished would mask real failures, so these wait as long as a failure does.
-    const control = () => run("quiet", [], null, Math.max(settings.restMs, settings.settleMs)).catch(() => null);
+    const restMs = Math.max(settings.restMs, settings.settleMs);
+    const control = () => run("quiet", [], null, { restMs }).catch(() => null);
     for (const result of await mapLimit(Array.from({ length: controlRuns }), settings.jobs, control)) {
       const varying = result?.failure === null ? varyingBetween(baseline.states, result.states) : [];
       if (varying.every(({ field }) => field !== "")) varying.forEach((each) => masked.add(maskKeyOf(each)));
@@ -93,17 +128,21 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   }
   let masking: Promise<void> | undefined;
   /** Runs the faults, and once more if they failed only in fields that vary without faults too. */
-  async function runPastRaces(phase: RunRecord["phase"], faults: readonly Fault[]): Promise<RunResult> {
+  async function runPastRaces(
+    phase: RunRecord["phase"],
+    faults: readonly Fault[],
+    waits?: Partial<RunSettings>,
+  ): Promise<RunResult> {
     await masking;
-    const result = await run(phase, faults, baseline);
+    const result = await run(phase, faults, baseline, waits);
     const found = result.failure?.reason === "differs" ? result.failure.differences : [];
     if (found.length === 0 || found.some(({ field }) => field === "")) return result;
     await (masking ??= maskRaces());
     const isMasked = (each: Difference) =>
       [each, { ...each, actual: undefined }].some((it) => masked.has(maskKeyOf(it)));
-    return found.every(isMasked) ? await run(phase, faults, baseline) : result;
+    return found.every(isMasked) ? await run(phase, faults, baseline, waits) : result;
   }
-  if (replay !== null) return report(await confirm(replay, null));
+  if (replay !== null) return report(await confirm(replay, 0));
 
   for (
     const [phase, plans] of [["crash", crashPlans(steps)], ["seeded", seededPlans(steps, seed, settings.runs)]] as const
@@ -112,26 +151,25 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
       ? "Killing the operator after each write and during each step"
       : `Injecting faults of seed ${seed}`;
     onProgress(`${title}: ${plans.length} runs`, true);
-    const found: { faults: readonly Fault[]; result: RunResult }[] = [];
-    let done = 0;
-    await mapLimit(plans, settings.jobs, async (faults) => {
-      if (found.length > 0) return;
-      const result = await runPastRaces(phase, faults);
-      if (result.failure !== null) found.push({ faults, result });
-      onProgress(`${++done} of ${plans.length} runs`, done % 25 === 0);
-    });
-    if (found[0] === undefined) continue;
-    let { faults, result } = found[0];
-    onProgress("Found a failure; removing the faults that it does not need, and running it again", true);
-    faults = faults.filter(({ step }) => step <= (result.failure?.step ?? 0));
-    for (const fault of faults) {
-      const reducedFaults = faults.filter((each) => each !== fault);
-      for (let tries = 0; tries < shrinkTries && reducedFaults.length > 0 && faults !== reducedFaults; tries++) {
-        const shrunkResult = await runPastRaces("shrink", reducedFaults);
-        if (shrunkResult.failure !== null) [faults, result] = [reducedFaults, shrunkResult];
+    const remaining = new Set(plans);
+    while (remaining.size > 0) {
+      const failing: (readonly Fault[])[] = [];
+      await mapLimit([...remaining], settings.jobs, async (faults) => {
+        if (failing.length > 0) return;
+        const { failure } = await runPastRaces(phase, faults);
+        if (failure !== null) failing.push(faults.filter(({ step }) => step <= failure.step));
+        remaining.delete(faults);
+        const done = plans.length - remaining.size;
+        onProgress(`${done} of ${plans.length} runs`, done % 25 === 0);
+      });
+      for (const faults of failing) {
+        onProgress("A run has failed; removing the faults that it does not need, and running it again", true);
+        const fewer = await shrink(faults);
+        const finding = await confirm(fewer, 1) ?? (fewer === faults ? null : await confirm(faults, 1));
+        if (finding !== null) return report(finding);
+        unconfirmed++;
       }
     }
-    return report(await confirm(faults, result));
   }
   return report(null);
 }
@@ -148,12 +186,7 @@ function baselineOf(
     });
   }
   const varying = varyingBetween(first.states, second.states);
-  const objects = varying.filter(({ field }) => field === "");
-  if (objects.length > 0) {
-    throw failedError(`Two runs without faults made different objects:\n${differenceText(objects)}`, {
-      hint: "raise --rest if the operator had not finished, or list the kind under ignore in the scenario",
-    });
-  }
+  requireSameObjects(varying);
   const masked = new Set(varying.map(maskKeyOf));
   return {
     masked,
@@ -168,6 +201,15 @@ function baselineOf(
       notified,
     })),
   };
+}
+
+function requireSameObjects(varying: readonly Difference[]): void {
+  const objects = varying.filter(({ field }) => field === "");
+  if (objects.length > 0) {
+    throw failedError(`Two runs without faults made different objects:\n${differenceText(objects)}`, {
+      hint: "raise --rest if the operator had not finished, or list the kind under ignore in the scenario",
+    });
+  }
 }
 
 function varyingBetween(states: readonly ClusterState[], others: readonly ClusterState[]): Difference[] {

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import type { Json } from "../../api/json_value.ts";
-import { faultText, readFault, seededPlans } from "./faults.ts";
-import { junitXml } from "./report.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { explore, type ExploreSettings } from "./explore.ts";
+import { type Fault, faultText, readFault, seededPlans } from "./faults.ts";
+import { coverageText, junitXml, type Report } from "./report.ts";
+import type { RunSettings } from "./run.ts";
 import { readScenario, stepText } from "./scenario.ts";
 import { diffStates, firstRevision, maskKeyOf, stateOf } from "./state.ts";
 
@@ -99,4 +102,34 @@ Deno.test("junitXml() keeps an operator's text as text", () => {
     finding: { faults: [], result, failed: 1, tried: 1 },
   });
   assert.match(xml, /failures="1".*&lt;\/failure&gt;\?&amp;/s);
+});
+
+/** Explores a modelled operator that writes three times. `fails` decides each run from its faults and settings. */
+function exploreModel(fails: (faults: readonly Fault[], settings: RunSettings) => boolean): Promise<Report> {
+  const settings = { runs: 0, seed: 1, jobs: 2, replay: null, restMs: 1, settleMs: 100, waitMs: 100, onProgress() {} };
+  const differences = [{ object: "Site blog", field: "", expected: "", actual: undefined }];
+  return explore(
+    { ...settings, signal: new AbortController().signal } as unknown as ExploreSettings,
+    createDenoPlatform({ component: "test" }),
+    async (own, faults) => ({
+      ...{ states: [], watched: new Set(), pauseMs: 0, crashes: 0, story: [], output: "", injected: faults.length },
+      steps: [{ writes: 3, notified: [] }],
+      failure: fails(faults, own) ? { step: 0, reason: "differs", differences } : null,
+    }),
+  );
+}
+
+Deno.test("explore() reports no bug for an operator that is only slower than the wait, and says what it saw", async () => {
+  const report = await exploreModel((faults, { settleMs }) => faults.length > 0 && settleMs < 200);
+  assert.equal(report.finding, null);
+  assert.match(coverageText(report), /did not repeat with a longer wait/);
+  assert.equal((await exploreModel((_, { waitMs }) => waitMs < 200)).finding, null);
+});
+
+Deno.test("explore() goes on after a failure that does not repeat, and finds a later one that does", async () => {
+  const isAtWrite = (faults: readonly Fault[], n: number) => faults.some((it) => faultText(it).includes(`write ${n}`));
+  const { finding } = await exploreModel((faults, { settleMs }) =>
+    isAtWrite(faults, 3) || (isAtWrite(faults, 1) && settleMs < 200)
+  );
+  assert.deepEqual([isAtWrite(finding?.faults ?? [], 3), finding?.failed, finding?.tried], [true, 6, 6]);
 });

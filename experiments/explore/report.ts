@@ -27,6 +27,8 @@ export interface Report {
   readonly masked: readonly string[];
   /** How many of the possible API faults no run has tried. */
   readonly untried: number;
+  /** How many failures did not repeat with a longer wait. */
+  readonly unconfirmed?: number;
   readonly finding: Finding | null;
 }
 
@@ -54,12 +56,13 @@ export function differenceText(all: readonly Difference[]): string {
 }
 
 /** Describes a search's coverage, so that a search whose faults never fired does not look thorough. */
-export function coverageText({ records, untried }: Report): string {
+export function coverageText({ records, untried, unconfirmed = 0 }: Report): string {
   const total = (count: (record: RunRecord) => number) => records.reduce((sum, each) => sum + count(each), 0);
   const crashes = total(({ crashes }) => crashes);
   return [
     `${total(({ injected }) => injected)} of ${total(({ faults }) => faults.length)} planned faults fired`,
     ...untried === 0 ? [] : [`${untried} possible ones were never tried (raise --runs)`],
+    ...unconfirmed === 0 ? [] : [`${unconfirmed} failed, but did not repeat with a longer wait (raise --settle)`],
     ...crashes === 0 ? [] : [`the operator crashed by itself ${crashes} time${crashes === 1 ? "" : "s"}`],
   ].join("; ");
 }
