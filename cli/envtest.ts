@@ -16,6 +16,11 @@ interface EnvtestFlags {
   readonly command: readonly string[];
 }
 
+interface SuiteResult {
+  readonly code: number;
+  readonly usedStandIn: boolean;
+}
+
 export async function envtest({ mode, kubernetesVersion, dir, command }: EnvtestFlags): Promise<number> {
   requireUnix("envtest");
   const [program, ...args] = command;
@@ -41,7 +46,7 @@ export async function envtest({ mode, kubernetesVersion, dir, command }: Envtest
           [envtestModeEnvVar]: mode,
           ...version && { [envtestVersionEnvVar]: version },
         });
-      return await (versions.length > 1 ? runOnEach(versions, run) : run(versions[0]));
+      return versions.length > 1 ? await runOnEach(versions, run) : (await run(versions[0])).code;
     }
     print(Object.entries(assets.variables).map(([name, value]) => `export ${name}=${shellWord(value)}`).join("\n"));
     printNote(`Ignored flags and failed starts will be listed in ${assets.logFile}`);
@@ -52,7 +57,7 @@ export async function envtest({ mode, kubernetesVersion, dir, command }: Envtest
 }
 
 /** Runs the suite on each version, and prints a table. @returns the exit code of the first run that failed, or 0 */
-async function runOnEach(versions: readonly string[], run: (version: string) => Promise<number>): Promise<number> {
+async function runOnEach(versions: readonly string[], run: (version: string) => Promise<SuiteResult>): Promise<number> {
   const rows: string[][] = [];
   let [firstFailure, isInterrupted] = [0, false];
   using _signals = onSignals(() => isInterrupted = true);
@@ -64,10 +69,11 @@ async function runOnEach(versions: readonly string[], run: (version: string) => 
     }
     printProgress(`Kubernetes ${version}`);
     const startedAt = performance.now();
-    const code = await run(version);
+    const { code, usedStandIn } = await run(version);
     firstFailure ||= code;
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-    rows.push([version, code === 0 ? "passed" : `failed (exit code ${code})`, `${seconds} s`]);
+    const success = usedStandIn ? "passed" : "not tested (no stand-in was started)";
+    rows.push([version, code === 0 ? success : `failed (exit code ${code})`, `${seconds} s`]);
   }
   print(table(["KUBERNETES", "RESULT", "TIME"], rows));
   return firstFailure;
@@ -78,12 +84,20 @@ async function runSuite(
   args: readonly string[],
   assets: Assets,
   variables: Readonly<Record<string, string>>,
-): Promise<number> {
+): Promise<SuiteResult> {
+  const startsBefore = await readTextIfPresent(assets.startsFile);
   const before = await readTextIfPresent(assets.logFile) ?? "";
   const code = await runInForeground(program, args, { ...assets.variables, ...variables });
   const logged = (await readTextIfPresent(assets.logFile) ?? "").slice(before.length).split("\n").filter(Boolean);
   for (const line of new Set(logged)) printNote(`warning: ${line}`);
-  return code;
+  const usedStandIn = await readTextIfPresent(assets.startsFile) !== startsBefore;
+  if (!usedStandIn) {
+    printNote(
+      "warning: the command never started the stand-in for kube-apiserver, so nothing ran on Sauropod. " +
+        "The suite may set DownloadBinaryAssets or fixed paths, or go test may have cached its result (add -count=1).",
+    );
+  }
+  return { code, usedStandIn };
 }
 
 /** Returns a shell expression for kubectl's path. If it is not on the PATH, it is downloaded on first use. */

@@ -59,6 +59,12 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
     assert.match(stderr, /warning: kube-apiserver: cannot start: Cannot read --tls-cert-file/);
   });
 
+  await t.step("a command that succeeds without starting the apiserver has not passed", async () => {
+    const { code, stdout, stderr } = await test.cluster(["envtest", "--kubernetes-version", "1.34,1.36", "--", "true"]);
+    assert.deepEqual([code, stdout.includes("passed")], [0, false]);
+    assert.match(stderr, /never started/);
+  });
+
   await t.step("a directory with real binaries is left alone", async () => {
     await Deno.writeTextFile(`${directory}/kubectl`, "real");
     const { code, stderr } = await run(Deno.execPath(), [...cliFlags, "envtest", "--dir", directory]);

@@ -23,6 +23,8 @@ export interface Assets extends Disposable {
   readonly variables: Readonly<Record<string, string>>;
   /** Where the stand-ins report ignored flags and failed starts. */
   readonly logFile: string;
+  /** Grows by a byte whenever the stand-in for kube-apiserver is started. */
+  readonly startsFile: string;
 }
 
 /** Writes `etcd`, `kube-apiserver` and `kubectl` into `directory`, an absolute path. @throws CliError */
@@ -49,10 +51,12 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
     return value === undefined ? `unset ${name}` : `export ${name}=${shellWord(value)}`;
   });
   const logFile = `${directory}/warnings.log`;
+  const startsFile = `${directory}/.starts`;
   for (const name of programs) {
     const lines = name === "kubectl" ? [`exec ${options.kubectl} "$@"`] : [
       // The help lists no flags, because envtest passes some flags only if the help mentions them.
       `case "$1" in -h | --help | --version) echo "Sauropod's stand-in for ${name}"; exit 0 ;; esac`,
+      ...name === "kube-apiserver" ? [`{ echo >>${shellWord(startsFile)}; } 2>/dev/null`] : [],
       ...cache,
       ...options.version === undefined
         ? []
@@ -67,6 +71,7 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
   }
   return {
     logFile,
+    startsFile,
     variables: {
       KUBEBUILDER_ASSETS: directory,
       // Kubebuilder's Makefile overwrites KUBEBUILDER_ASSETS. TEST_ASSET_* take precedence over it, and ENVTEST_USE_ENV
