@@ -122,30 +122,3 @@ Deno.test("once a full disk has room, its alarm ends by itself, also after a res
   await put("k");
   await world.complete(member.stop());
 });
-
-Deno.test("the quota's alarm stays until it is disarmed, also when it comes right after the start", async () => {
-  const world = createWorld({ seed: 4 });
-  const members = [{ id: "m1", peerAddress: "tcp:m1:1", clientAddress: "tcp:m1:2" }];
-  const timers = { tickMs: 25, heartbeatTicks: 2, electionTicks: 16 };
-  const config = {
-    clusterId: "c",
-    id: "m1",
-    members,
-    dataDirectory: "/data",
-    timers,
-    quotaBytes: 5_000,
-    segmentBytes: 64 * 1024,
-  };
-  const member = await world.complete(startMember(config, world.host("m1").platform));
-  assert.ok(await world.runUntil(() => member.status().leaderId === "m1", 20_000));
-  const run = (operation: Operation) =>
-    world.complete(member.store.txn({ compare: [], success: [operation], failure: [] }));
-  await assert.rejects(async () => {
-    for (let i = 0; i < 10; i++) await run({ kind: "put", key: utf8("k"), value: new Uint8Array(3_000) });
-  }, { code: "NoSpace" });
-  await run({ kind: "delete", key: utf8("k") });
-  await world.complete(member.store.compact(member.status().revision));
-  await world.run(world.nowMs + 30_000);
-  assert.equal((await world.complete(member.store.alarm({ action: "list" }))).length, 1);
-  await world.complete(member.stop());
-});

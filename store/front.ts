@@ -7,6 +7,7 @@ import { AutoCompaction, type CompactionPolicy } from "./auto_compaction.ts";
 import type { LeaseCheckpoint } from "./lease/lease_table.ts";
 import { storeLimits } from "./limits.ts";
 import { fixedMembership } from "./membership.ts";
+import { Quota } from "./quota.ts";
 import { defragment } from "./defragment.ts";
 import { checkTxn, hasPut, isReadOnly } from "./mvcc/check.ts";
 import type { Command, CommandRejection, CommandResult } from "./mvcc/command.ts";
@@ -68,6 +69,8 @@ export interface FrontConfig {
   readonly leaseCheckpointIntervalMs?: number;
   /** Above this size, puts are rejected and the NoSpace alarm is raised. Default 2 GiB, as in etcd. */
   readonly quotaBytes?: number;
+  /** Called when a put is rejected for exceeding the quota. */
+  readonly onQuotaExceeded?: () => void;
 }
 
 /** A member's state machine and watch hub, connected to each other but not yet to a log. */
@@ -102,8 +105,7 @@ export function createMemberState(
  * and watches use local state, and writes go through consensus. On the leader it also expires leases and compacts.
  */
 export class StoreFront implements Store {
-  /** Whether a write has been rejected for exceeding the quota since startup. */
-  hasMetQuota = false;
+  readonly quota: Quota;
   readonly membership: Membership;
   readonly #machine: StoreStateMachine;
   readonly #mvcc: Mvcc;
@@ -139,12 +141,20 @@ export class StoreFront implements Store {
     this.#deps = parts.deps;
     this.#config = parts.config;
     this.#quotaBytes = parts.config.quotaBytes ?? storeLimits.databaseBytesMax;
+    const compact = (revision: number) => void this.#consensus.propose({ kind: "compact", revision }).catch(() => {});
+    this.quota = new Quota({
+      quotaBytes: this.#quotaBytes,
+      compacts: parts.config.compaction.mode !== "off",
+      mvcc: this.#mvcc,
+      timers: parts.deps.timers,
+      compact,
+    });
     this.#compaction = new AutoCompaction({
       policy: parts.config.compaction,
       state: this.#mvcc,
       clock: parts.deps.clock,
       timers: parts.deps.timers,
-      compact: (revision) => void this.#consensus.propose({ kind: "compact", revision }).catch(() => {}),
+      compact,
     });
     this.membership = parts.consensus.membership ?? fixedMembership(() => parts.consensus.status().memberId);
     parts.machine.onApplied((command) => this.#afterApply(command));
@@ -175,8 +185,8 @@ export class StoreFront implements Store {
       await this.#consensus.readIndex();
       return txnOf(this.#mvcc.readTxn(request));
     }
-    if (this.#mvcc.bytes > this.#quotaBytes && hasPut(request)) {
-      this.hasMetQuota = true;
+    if (this.quota.isExceeded && hasPut(request)) {
+      this.#config.onQuotaExceeded?.();
       this.raiseAlarm("NoSpace");
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }
@@ -384,6 +394,7 @@ export class StoreFront implements Store {
     if (leading === this.#leading) return;
     this.#leading = leading;
     this.#compaction.setLeading(leading);
+    this.quota.setLeading(leading);
     if (leading) {
       this.#mvcc.leases.promote(this.#deps.clock.monotonic(), this.#config.leaseExtensionMs);
       this.#armLeases();
@@ -404,6 +415,8 @@ export class StoreFront implements Store {
       if (command.kind === "leaseCheckpoint") this.#applyRenewals(command.leases);
       if (command.kind === "leaseGrant") this.#armLeases();
       else this.#compaction.written();
+      this.quota.written();
+      if (command.kind === "txn" && this.quota.isExceeded && !hasPut(command.request)) this.quota.deletedWhileFull();
     }
     if (command?.kind === "compact") this.#armFree();
     // A write may push a congested watch back to history; a compaction may end a slow one.

@@ -73,6 +73,8 @@ export const storeLimits = {
 
   /** The revisions of history that automatic compaction retains. */
   compactionRetentionRevisions: 100_000,
+  /** History may take this share of the quota even if the current values leave less. */
+  historyQuotaShareMin: 1 / 32,
   compactionIntervalMs: 10_000,
   /** The samples per retention period in periodic compaction. History is kept at most one sample interval too long. */
   compactionSamples: 10,
@@ -96,7 +98,7 @@ export const storeLimits = {
   /** How many times, and at what interval, a member reports its full disk to the leader. */
   noSpaceTries: 5,
   noSpaceRetryMs: 200,
-  /** How often a member with a full disk checks for free space. */
+  /** How often a member checks whether a NoSpace alarm can end. */
   spaceCheckMs: 2_000,
 
   hashCheckIntervalMs: 10_000,

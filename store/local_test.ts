@@ -141,7 +141,7 @@ Deno.test("createLocalStore() over its quota refuses puts and raises NoSpace unt
     await assert.rejects(put(store, "k"), { code: "NoSpace" });
     assert.deepEqual(await store.alarm({ action: "disarm", ...alarm }), [alarm]);
     await put(store, "k");
-  }, { quotaBytes: 2_000 });
+  }, { quotaBytes: 2_000, compaction: { mode: "off" } });
 });
 
 Deno.test("createLocalStore() hashes at a revision, and refuses one that is compacted or yet to come", async () => {

@@ -107,6 +107,7 @@ export async function startMember(
       leaseExtensionMs: electionMs,
       ...omitUndefined({ leaseCheckpointIntervalMs: config.leaseCheckpointIntervalMs }),
       quotaBytes: config.quotaBytes ?? storeLimits.databaseBytesMax,
+      onQuotaExceeded: () => noSpaceMonitor.quotaExceeded(),
     },
   });
   const hashCheck = new HashCheck({
@@ -121,15 +122,16 @@ export async function startMember(
     log: platform.log,
     intervalMs: config.hashCheckIntervalMs ?? storeLimits.hashCheckIntervalMs,
   });
-  const noSpaceMonitor = new NoSpaceMonitor({
+  const noSpaceMonitor: NoSpaceMonitor = new NoSpaceMonitor({
     id: config.id,
     leaderId: () => replica.status().leaderId,
-    raised: () => machine.mvcc.alarms.list().some(({ memberId, kind }) => memberId === config.id && kind === "NoSpace"),
+    alarmed: () => machine.mvcc.alarms.list().flatMap(({ memberId, kind }) => kind === "NoSpace" ? [memberId] : []),
+    isBehind: () => replica.status().appliedIndex < replica.status().commitIndex,
+    connected: (member) => replica.connected(member),
     raise: (member) => front.raiseAlarm("NoSpace", member),
     end: (member) => front.endAlarm("NoSpace", member),
-    hasMetQuota: () => front.hasMetQuota,
-    hasSpace: async () =>
-      machine.mvcc.bytes <= (config.quotaBytes ?? storeLimits.databaseBytesMax) && await replica.hasSpace(),
+    isOverQuota: () => front.quota.isExceeded,
+    hasDiskSpace: () => replica.hasSpace(),
     sendNote: (member, note) => replica.sendNote(member, note),
     timers: platform.timers,
   });

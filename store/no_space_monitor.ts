@@ -5,14 +5,17 @@ import { encodePeerNote, peerNoteKind } from "./notes.ts";
 export interface NoSpaceMonitorDeps {
   readonly id: string;
   readonly leaderId: () => string | null;
-  /** Whether this member's NoSpace alarm is active. */
-  readonly raised: () => boolean;
+  /** The members whose NoSpace alarm is active. */
+  readonly alarmed: () => readonly string[];
+  /** Whether committed entries, which may raise an alarm, are not applied yet. */
+  readonly isBehind: () => boolean;
+  readonly connected: (member: string) => boolean;
   /** Raises a member's alarm. Leader only. */
   readonly raise: (member: string) => void;
   /** Clears a member's alarm. Leader only. */
   readonly end: (member: string) => void;
-  readonly hasSpace: () => Promise<boolean>;
-  readonly hasMetQuota: () => boolean;
+  readonly hasDiskSpace: () => Promise<boolean>;
+  readonly isOverQuota: () => boolean;
   readonly sendNote: (member: string, note: Uint8Array) => void;
   readonly timers: Timers;
 }
@@ -20,14 +23,13 @@ export interface NoSpaceMonitorDeps {
 /**
  * Raises the NoSpace alarm when this member's disk is full, through the leader. The alarm stops puts, which keeps the
  * rest of the WAL segment for the deletes and compactions that free space. The report is repeated, because it may be
- * lost or there may be no leader. The alarm is cleared once there is space. A quota alarm must be cleared by hand, as
- * in etcd, unless it is on at start-up, when its cause is unknown.
+ * lost or there may be no leader. Unlike etcd, a member clears its alarm once the disk and the quota have room. The
+ * leader does so for a member that is gone.
  */
 export class NoSpaceMonitor {
   readonly #deps: NoSpaceMonitorDeps;
   #timer: Timer | null = null;
   #check: Timer | null = null;
-  #started = false;
   #wasFull = false;
   #closed = false;
 
@@ -42,10 +44,13 @@ export class NoSpaceMonitor {
     this.#checkLater();
   }
 
-  /** Called when a leader is known. The first call schedules a check for an alarm that predates this process. */
+  quotaExceeded(): void {
+    if (this.#check === null) this.#checkLater();
+  }
+
+  /** Called when a leader is known, to check for an alarm that predates this process or that leader. */
   led(): void {
-    if (!this.#started) this.#checkLater();
-    this.#started = true;
+    if (this.#check === null) this.#checkLater();
   }
 
   close(): void {
@@ -62,12 +67,16 @@ export class NoSpaceMonitor {
   }
 
   async #checkSpace(): Promise<void> {
-    const { id, leaderId, raised, end, hasSpace, hasMetQuota, sendNote } = this.#deps;
+    const { id, leaderId, alarmed, isBehind, connected, end, hasDiskSpace, isOverQuota, sendNote } = this.#deps;
     this.#check = null;
-    if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
-    if (await hasSpace()) {
-      const leader = leaderId();
-      if (leader === id) end(id);
+    if (this.#wasFull || alarmed().includes(id)) this.#wasFull = !await hasDiskSpace();
+    if (alarmed().length === 0 && !isBehind() && !this.#wasFull) return;
+    const leader = leaderId();
+    // The leader may have cleared the alarm while this member was cut off.
+    if (this.#wasFull && this.#timer === null && !this.#closed) this.#reportFull(1);
+    for (const member of isOverQuota() ? [] : alarmed()) {
+      if (member === id ? this.#wasFull : leader !== id || connected(member)) continue;
+      if (leader === id) end(member);
       else if (leader !== null) sendNote(leader, encodePeerNote(peerNoteKind.space));
     }
     // Repeat until the alarm is cleared, because the message may be lost.
@@ -75,9 +84,9 @@ export class NoSpaceMonitor {
   }
 
   #reportFull(tries: number): void {
-    const { id, leaderId, raised, raise, sendNote, timers } = this.#deps;
+    const { id, leaderId, alarmed, raise, sendNote, timers } = this.#deps;
     this.#timer = null;
-    if (raised()) return;
+    if (alarmed().includes(id)) return;
     const leader = leaderId();
     if (leader === id) raise(id);
     else if (leader !== null) sendNote(leader, encodePeerNote(peerNoteKind.noSpace));

@@ -42,7 +42,7 @@ export async function inspectMember(location: LogLocation, watermark: WatermarkC
  * Replays the whole log, including entries not known to be committed, because a follower learns of a commit later than
  * the client does. @throws StoreError Corrupt, DiskError
  */
-async function readContent(location: LogLocation) {
+export async function readLogContent(location: LogLocation) {
   const storage = await readStorage(location);
   if (storage === null) throw new StoreError("Corrupt", `Cannot use the log at ${location.directory}: it is missing`);
   const { snapshotData, entries } = storage.restored;
@@ -57,7 +57,7 @@ async function readContent(location: LogLocation) {
     if (!isTombstone(latest)) kvs.push(latest);
   });
   const leases = new Map(mvcc.leases.ids().map((id) => [id, mvcc.leases.ttlSeconds(id) ?? 0]));
-  return { kvs, leases, revision: mvcc.revision };
+  return { kvs, leases, revision: mvcc.revision, alarms: mvcc.alarms.list() };
 }
 
 /** Reads the initial state of a new cluster from a member's log. @throws StoreError Corrupt, DiskError */
@@ -65,7 +65,7 @@ export async function readStateFromLog(
   location: LogLocation,
   chooseRevision: RevisionChooser = bumpRevision,
 ): Promise<SeedState & { readonly keys: number }> {
-  const { kvs, leases, ...content } = await readContent(location);
+  const { kvs, leases, ...content } = await readLogContent(location);
   const revision = await chooseRevision(content.revision);
   async function* parts(): AsyncGenerator<Uint8Array> {
     const snapshot = new CompactedSnapshotBuilder({ revision, leases });
@@ -83,7 +83,7 @@ export async function saveBackupFromLog(
   location: LogLocation,
   { path, ...header }: Omit<BackupHeader, "revision"> & { readonly path: string },
 ): Promise<void> {
-  const { kvs, leases, revision } = await readContent(location);
+  const { kvs, leases, revision } = await readLogContent(location);
   const file = await location.disk.open(path, { create: true, truncate: true });
   try {
     const writer = new BackupWriter(file);

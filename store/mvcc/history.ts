@@ -12,13 +12,35 @@ export interface HistoryEntry {
 /** All retained writes in revision order, for watches that start in the past. */
 export class History {
   readonly #entries = new Deque<HistoryEntry>();
+  /** The value of `#supersededBytes` before each entry. */
+  readonly #supersededBefore = new Deque<number>();
+  /** A running total of the bytes that a compaction past the entries frees. */
+  #supersededBytes = 0;
 
   get size(): number {
     return this.#entries.size;
   }
 
-  append(entry: HistoryEntry): void {
+  /** @param supersededBytes the size of the versions that only reads from before this write need */
+  append(entry: HistoryEntry, supersededBytes = 0): void {
     this.#entries.push(entry);
+    this.#supersededBefore.push(this.#supersededBytes);
+    this.#supersededBytes += supersededBytes;
+  }
+
+  /** The size of the versions that the writes after `revision` superseded. */
+  bytesAfter(revision: number): number {
+    return this.#bytesFrom(this.indexOf(revision + 1));
+  }
+
+  /** The lowest revision whose {@linkcode bytesAfter} is at most `bytes`, or 0 if the whole history is that small. */
+  revisionKeeping(bytes: number): number {
+    const first = this.#firstIndex((index) => this.#bytesFrom(index) <= bytes);
+    return first === 0 ? 0 : this.#entries.at(first - 1)?.kv.modRevision ?? 0;
+  }
+
+  #bytesFrom(index: number): number {
+    return this.#supersededBytes - (this.#supersededBefore.at(index) ?? this.#supersededBytes);
   }
 
   at(index: number): HistoryEntry | undefined {
@@ -27,13 +49,17 @@ export class History {
 
   /** Index of the first entry with modRevision >= `revision`; `size` when there is none. */
   indexOf(revision: number): number {
+    return this.#firstIndex((index) => (this.#entries.at(index)?.kv.modRevision ?? revision) >= revision);
+  }
+
+  /** A binary search for the first index from which on `holds` is true. */
+  #firstIndex(holds: (index: number) => boolean): number {
     let low = 0;
     let high = this.#entries.size;
     while (low < high) {
       const middle = (low + high) >> 1;
-      const entry = this.#entries.at(middle);
-      if (entry !== undefined && entry.kv.modRevision < revision) low = middle + 1;
-      else high = middle;
+      if (holds(middle)) high = middle;
+      else low = middle + 1;
     }
     return low;
   }
@@ -41,11 +67,14 @@ export class History {
   /** Removes and returns the oldest entry if it is older than `revision`. */
   shiftBefore(revision: number): HistoryEntry | undefined {
     const first = this.#entries.at(0);
-    return first !== undefined && first.kv.modRevision < revision ? this.#entries.shift() : undefined;
+    if (first === undefined || first.kv.modRevision >= revision) return undefined;
+    this.#supersededBefore.shift();
+    return this.#entries.shift();
   }
 
   clear(): void {
     this.#entries.clear();
+    this.#supersededBefore.clear();
   }
 }
 

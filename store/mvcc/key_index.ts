@@ -23,6 +23,11 @@ export function versionBytes(kv: KeyValue): number {
   return versionOverheadBytes + kv.key.length + valueLength(kv);
 }
 
+/** The size of a version while it is a key's current value. */
+export function liveBytesOf(kv: KeyValue | undefined): number {
+  return kv === undefined || isTombstone(kv) ? 0 : versionBytes(kv);
+}
+
 export function isTombstone(kv: KeyValue): boolean {
   return kv.version === 0;
 }
@@ -57,6 +62,7 @@ export function liveVersionAt(record: KeyRecord, revision: number): KeyValue | u
 export class KeyIndex {
   readonly #tree = new BTree<KeyRecord>();
   #bytes = 0;
+  #liveBytes = 0;
 
   get size(): number {
     return this.#tree.size;
@@ -67,12 +73,18 @@ export class KeyIndex {
     return this.#bytes;
   }
 
+  /** The part of {@linkcode bytes} that the current values take, which no compaction frees. */
+  get liveBytes(): number {
+    return this.#liveBytes;
+  }
+
   get(text: string): KeyRecord | undefined {
     return this.#tree.get(text);
   }
 
   append(record: KeyRecord | undefined, text: string, kv: KeyValue): KeyRecord {
     this.#bytes += versionBytes(kv);
+    this.#liveBytes += liveBytesOf(kv) - liveBytesOf(record?.latest);
     if (record === undefined) {
       const fresh: KeyRecord = { text, latest: kv, older: null };
       this.#tree.set(text, fresh);
@@ -97,6 +109,7 @@ export class KeyIndex {
   clear(): void {
     this.#tree.clear();
     this.#bytes = 0;
+    this.#liveBytes = 0;
   }
 
   /** Drops versions that no read at or after `compactRevision` can see. That revision's tombstone stays for watches. */

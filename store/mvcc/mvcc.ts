@@ -18,7 +18,15 @@ import { checkRange, checkTxn, hasPut } from "./check.ts";
 import { type Command, type CommandRejection, commandRejection, type CommandResult } from "./command.ts";
 import { History, type HistoryEntry } from "./history.ts";
 import { intervalOf, keyText } from "./interval.ts";
-import { isTombstone, KeyIndex, type KeyRecord, liveVersionAt, tombstone } from "./key_index.ts";
+import {
+  isTombstone,
+  KeyIndex,
+  type KeyRecord,
+  liveBytesOf,
+  liveVersionAt,
+  tombstone,
+  versionBytes,
+} from "./key_index.ts";
 import { type MemoryOptions, SpillableVersion, toPlainKeyValue, toStoredVersion, valueLength } from "./overflow.ts";
 
 /** The effect of one command: its result, and its writes in order, all of revision `revision`. */
@@ -87,6 +95,21 @@ export class Mvcc {
   /** The size of all retained versions: keys, values and overhead. */
   get bytes(): number {
     return this.index.bytes;
+  }
+
+  /** The size of the current values. */
+  get liveBytes(): number {
+    return this.index.liveBytes;
+  }
+
+  /** The size of the superseded versions that can still be read. Unlike {@linkcode bytes}, it falls at once on compaction. */
+  get historyBytes(): number {
+    return this.history.bytesAfter(this.#compactRevision);
+  }
+
+  /** The revision to compact to, so that {@linkcode historyBytes} is at most `bytes`. */
+  revisionKeeping(bytes: number): number {
+    return this.history.revisionKeeping(bytes);
   }
 
   /** The overflow file space that compacted values still occupy, in addition to {@linkcode bytes}. */
@@ -409,10 +432,10 @@ export class Mvcc {
 
   /** Appends `entry` to the history and spills old values to disk. `record` is its key's record, if one existed. */
   #appendHistory(entry: HistoryEntry, record: KeyRecord | undefined): void {
-    this.history.append(entry);
+    const superseded = record?.older?.at(-1);
+    this.history.append(entry, liveBytesOf(superseded) + (isTombstone(entry.kv) ? versionBytes(entry.kv) : 0));
     if (this.#memory === null) return;
     this.#recentBytes += valueLength(entry.kv);
-    const superseded = record?.older?.at(-1);
     const first = this.history.at(this.#coldEntries);
     if (record !== undefined && superseded !== undefined && superseded.modRevision < (first?.kv.modRevision ?? 0)) {
       spillToDisk(superseded, this.#memory);

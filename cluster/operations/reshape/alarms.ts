@@ -1,6 +1,6 @@
 import type { Store } from "../../../store/mod.ts";
 
-/** As in etcd, NoSpace alarms do not clear by themselves. @return the members that had the alarm */
+/** Clears the NoSpace alarms without waiting for the members' next check. @return the members that had the alarm */
 export async function disarmNoSpaceAlarms(store: Store): Promise<string[]> {
   const ended: string[] = [];
   for (const { memberId, kind } of await store.alarm({ action: "list" })) {

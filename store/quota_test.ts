@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { utf8 } from "../base/bytes.ts";
+import { createWorld } from "../platform/sim/mod.ts";
+import { type Member, type MemberConfig, startMember } from "./member.ts";
+import type { Operation } from "./types.ts";
+
+const quotaBytes = 40_000;
+
+async function startStore(options: Partial<MemberConfig> = {}) {
+  const world = createWorld({ seed: 4 });
+  const members = ["m1", "m2", "m3"].map((id) => ({ id, peerAddress: `tcp:${id}:1`, clientAddress: `tcp:${id}:2` }));
+  const timers = { tickMs: 25, heartbeatTicks: 2, electionTicks: 16 };
+  const hosts = new Map(members.map(({ id }) => [id, world.host(id).platform]));
+  const running = new Map<string, Member>();
+  const leader = () => running.values().find((each) => each.status().leaderId === each.status().memberId);
+  async function store() {
+    assert.ok(await world.runUntil(() => leader() !== undefined, world.nowMs + 20_000));
+    return (leader() as Member).store;
+  }
+  async function start(more: Partial<MemberConfig>): Promise<void> {
+    for (const [id, platform] of hosts) {
+      const config = {
+        clusterId: "c",
+        id,
+        members,
+        dataDirectory: "/data",
+        timers,
+        quotaBytes,
+        segmentBytes: 64 * 1024,
+      };
+      running.set(id, await world.complete(startMember({ ...config, ...more }, platform)));
+    }
+  }
+  async function stop(ids = [...running.keys()]): Promise<void> {
+    for (const id of ids) {
+      await world.complete((running.get(id) as Member).stop());
+      running.delete(id);
+    }
+  }
+  const run = async (operation: Operation) =>
+    await world.complete((await store()).txn({ compare: [], success: [operation], failure: [] }));
+  const put = (key: string) => run({ kind: "put", key: utf8(key), value: new Uint8Array(3_000) });
+  await start(options);
+  return {
+    start,
+    stop,
+    put,
+    status: () => (leader() as Member).status(),
+    remove: (key: string) => run({ kind: "delete", key: utf8(key) }),
+    wait: (ms: number) => world.run(world.nowMs + ms),
+    alarms: async () => (await world.complete((await store()).alarm({ action: "list" }))).map(({ kind }) => kind),
+    hashes: () => new Set(running.values().map((each) => each.stateHash())),
+    fill: (keyOf: (i: number) => string) =>
+      assert.rejects(async () => {
+        for (let i = 0; i < 20; i++) await put(keyOf(i));
+      }, { code: "NoSpace" }),
+  };
+}
+
+Deno.test("history is compacted before it fills the quota, under either policy, and the members stay equal", async () => {
+  for (const options of [{}, { compaction: { mode: "periodic", keepMs: 3_600_000 } }] as const) {
+    const it = await startStore(options);
+    for (let i = 0; i < 60; i++) {
+      await it.put("k");
+      assert.ok(it.status().databaseBytes <= quotaBytes);
+    }
+    await it.wait(1_000);
+    assert.ok(it.status().revision - it.status().compactRevision >= 2, "recent history stays");
+    assert.equal(it.hashes().size, 1);
+    await it.stop();
+  }
+});
+
+Deno.test("a full store keeps its alarm across a restart, and takes writes again after a deletion", async () => {
+  const it = await startStore();
+  await it.fill((i) => `k${i}`);
+  await it.stop();
+  await it.start({});
+  await it.wait(20_000);
+  assert.deepEqual(await it.alarms(), ["NoSpace"]);
+  await it.remove("k0");
+  await it.wait(5_000);
+  await it.put("k0");
+  await it.stop();
+});
+
+Deno.test("the quota's alarm ends after a deletion although the member that raised it is down", async () => {
+  const it = await startStore();
+  await it.fill((i) => `k${i}`);
+  await it.wait(1_000);
+  await it.stop([it.status().memberId]);
+  await it.wait(5_000);
+  await it.remove("k0");
+  await it.wait(5_000);
+  assert.deepEqual(await it.alarms(), []);
+  await it.stop();
+});
+
+Deno.test("a store that history has filled, as earlier releases left it, recovers at its next start", async () => {
+  const it = await startStore({ compaction: { mode: "off" } });
+  await it.fill(() => "k");
+  await it.stop();
+  await it.start({});
+  await it.wait(5_000);
+  await it.put("k");
+  await it.stop();
+});
+
+Deno.test("without automatic compaction a full store keeps its history until a deletion, and then recovers", async () => {
+  const it = await startStore({ compaction: { mode: "off" } });
+  await it.put("other");
+  await it.fill(() => "k");
+  await it.wait(30_000);
+  assert.deepEqual([await it.alarms(), it.status().compactRevision], [["NoSpace"], 0]);
+  await it.remove("other");
+  await it.wait(15_000);
+  await it.put("k");
+  await it.stop();
+});
