@@ -11,12 +11,19 @@ export async function runCommand(
   { program, args }: Command,
   { processes }: Pick<Platform, "processes">,
   signal?: AbortSignal,
+  /** Sends SIGKILL, which also ends a process that is stopped or ignores `signal`'s SIGTERM. */
+  killSignal?: AbortSignal,
 ): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }> {
   const child = processes.spawn(program, { args, env: hostEnvironment(), cwd: ".", stdin: "null", ownGroup: false });
   const terminate = () => child.kill("SIGTERM");
   signal?.addEventListener("abort", terminate);
+  const kill = () => child.kill("SIGKILL");
+  killSignal?.addEventListener("abort", kill);
   const output = Promise.all([new Response(child.stdout).text(), new Response(child.stderr).text()]);
-  const { code } = await child.exited.finally(() => signal?.removeEventListener("abort", terminate));
+  const { code } = await child.exited.finally(() => {
+    signal?.removeEventListener("abort", terminate);
+    killSignal?.removeEventListener("abort", kill);
+  });
   const [stdout, stderr] = await output;
   return { code, stdout, stderr };
 }

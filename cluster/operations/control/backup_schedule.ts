@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { nextDelayMs } from "../../../base/backoff.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { abortAfter } from "../../../platform/async/mod.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory, denoRunCommand, homeDirectory, ownProgram } from "../../directory/mod.ts";
@@ -11,6 +12,11 @@ import { type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 const checkMs = 10_000;
 /** The first retry is quick, for a cluster that was restarting. Later ones are rare, because each attempt pauses pods. */
 const retryBackoff = { initialMs: 15_000, maxMs: 600_000 };
+
+/** A save is reported as hanging after this long, or after one interval if that is shorter. */
+const hangingMs = 600_000;
+/** A save is killed after this long, or after one interval if that is longer, so that its lock and pods are released. */
+const abandonMs = 3_600_000;
 
 type Identity = Pick<ClusterSpec, "name" | "clusterId">;
 
@@ -103,9 +109,25 @@ export async function runBackupSchedule(
     if (!spec.backupSchedule || isWorkerOnly(spec) || spec.isRemoved === true) return;
     if (!isBackupDue(await scheduledBackups(spec, disk), spec.backupSchedule.everyMs, clock.now())) return;
     const command = denoRunCommand(ownProgram, [], ownProgram.file("cluster/entry/scheduled_backup.ts"), spec.name);
-    const { code, stderr } = await runCommand(command, platform, signal);
+    const { everyMs } = spec.backupSchedule;
+    const [reportMs, killMs] = [Math.min(everyMs, hangingMs), Math.max(everyMs, abandonMs)];
+    const started = new Date(clock.now()).toISOString();
+    const hang = `it began at ${started} and has not finished; it is ended after ${
+      Math.round(killMs / 60_000)
+    } minutes`;
+    let reported: Promise<void> | undefined;
+    const timer = timers.schedule(reportMs, () => reported = recordFailure(hang));
+    using deadline = abortAfter(timers, killMs);
+    const { code, stderr } = await runCommand(command, platform, signal, deadline.signal).finally(() => timer.cancel());
+    await reported;
+    if (deadline.signal.aborted) throw new Error(`it began at ${started}, hung, and was ended`);
     if (code !== 0) throw new Error(stderr.trim() || `its process ended with code ${code}`);
     log.info("saved a scheduled backup", { directory: backupDirectory(spec) });
+  }
+  async function recordFailure(message: string): Promise<void> {
+    log.error("a scheduled backup failed", { error: message });
+    // This write fails on a full disk, which `status` reports separately.
+    await writeText(disk, clusterPaths.backupFailure, message).catch(() => {});
   }
   let retryMs: number | undefined;
   while (await timers.sleep(retryMs ?? checkMs, signal).then(() => true, () => false)) {
@@ -116,9 +138,7 @@ export async function runBackupSchedule(
     } catch (error) {
       if (signal.aborted) return;
       retryMs = nextDelayMs(retryBackoff, retryMs);
-      log.error("a scheduled backup failed", { error: String(error) });
-      // This write fails on a full disk, which `status` reports separately.
-      await writeText(disk, clusterPaths.backupFailure, errorMessage(error)).catch(() => {});
+      await recordFailure(errorMessage(error));
     }
   }
 }
