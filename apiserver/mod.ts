@@ -9,5 +9,5 @@ export { configurationOfFlags, type OidcFlags, parseAuthenticationConfiguration 
 export { parseTokenFile } from "./authn/static_tokens.ts";
 export { parseTokenWebhook } from "./authn/webhook.ts";
 export type { Exchange, Filter } from "./exchange.ts";
-export { createStoredCodec, type StoredCodec, UnreadableValueError } from "./stored_codec.ts";
+export { createStoredCodec, isObjectKey, type StoredCodec, UnreadableValueError } from "./stored_codec.ts";
 export { isEncrypted } from "./encryption/transform.ts";

@@ -19,6 +19,11 @@ export class UnreadableValueError extends Error {
   override readonly name = "UnreadableValueError";
 }
 
+/** Returns false for a key of another client of the store. */
+export function isObjectKey(key: Uint8Array): boolean {
+  return fromUtf8(key).startsWith("/registry/");
+}
+
 export interface StoredCodec {
   /** `stale` means that the rule's first provider did not write the value. @throws UnreadableValueError */
   decrypt(kv: Stored): { readonly plain: Uint8Array; readonly stale: boolean };

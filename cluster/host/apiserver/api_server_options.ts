@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { parseYaml } from "../../../api/codec/mod.ts";
 import { encodeBase64 } from "../../../base/base64.ts";
 import {
@@ -178,28 +179,41 @@ export interface LoadedOptions {
   readonly authentication: Required<ServerConfig>["authentication"];
 }
 
-export function loadApiServerOptions(options: ApiServerOptions): LoadedOptions {
+/** @param root the cluster's directory */
+export function loadApiServerOptions(options: ApiServerOptions, root = "."): LoadedOptions {
+  const load = <T>(file: string, parse: (value: unknown) => T) =>
+    loadText(root, file, (text) => parse(parseYaml(text).value));
   return {
     ...(options.encryption === true ? { encryption: load(files.encryption, parseEncryptionConfiguration) } : {}),
     ...(options.audit === true ? { auditPolicy: load(files.audit, parseAuditPolicy) } : {}),
     authentication: {
       ...(options.authentication === true ? load(files.authentication, parseAuthenticationConfiguration) : {}),
-      ...(options.tokens === true
-        ? { tokens: parseTokenFile(decodeTextFile(Deno.readFileSync(`${clusterPaths.config}/${files.tokens}`))) }
-        : {}),
+      ...(options.tokens === true ? { tokens: loadText(root, files.tokens, parseTokenFile) } : {}),
       ...(options.tokenWebhook === true ? { webhook: load(files.tokenWebhook, parseTokenWebhook) } : {}),
     },
   };
+}
+
+/** Returns an error message for each file that would keep an apiserver from starting. */
+export function configProblems(options: ApiServerOptions, root: string): string[] {
+  return Object.keys(files).filter((option) => option in options).flatMap((option) => {
+    try {
+      loadApiServerOptions({ [option]: true }, root);
+      return [];
+    } catch (error) {
+      return [errorMessage(error)];
+    }
+  });
 }
 
 export function auditLogPath(component: string): string {
   return `${clusterPaths.logs}/audit-${component}.log`;
 }
 
-function load<T>(file: string, parse: (value: unknown) => T): T {
-  const path = `${clusterPaths.config}/${file}`;
+function loadText<T>(root: string, file: string, parse: (text: string) => T): T {
+  const path = join(root, clusterPaths.config, file);
   try {
-    return parse(parseYaml(decodeTextFile(Deno.readFileSync(path))).value);
+    return parse(decodeTextFile(Deno.readFileSync(path)));
   } catch (cause) {
     throw new Error(`Cannot use ${path}: ${errorMessage(cause)}`, { cause });
   }

@@ -1,5 +1,5 @@
 /** The apiserver's options and encryption keys. This package loads the whole apiserver. */
-export { configPaths, type OptionsWithFiles, readApiServerUpFlags } from "./api_server_options.ts";
+export { configPaths, configProblems, type OptionsWithFiles, readApiServerUpFlags } from "./api_server_options.ts";
 export {
   canDecryptCurrent,
   parseEncryptionRules,

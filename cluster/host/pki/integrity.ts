@@ -1,7 +1,8 @@
-import { createPrivateKey, createPublicKey, X509Certificate } from "node:crypto";
+import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { extname } from "node:path";
 import type { Disk } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import { certificateAuthorities, certificatesOf, type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 import { failedError, listDirectory, readTextIfPresent } from "../../system/mod.ts";
 
 const parsers: Readonly<Record<string, (pem: string) => unknown>> = {
@@ -31,6 +32,66 @@ export async function findDamagedPkiFiles(name: string, disk: Disk): Promise<str
     }
   }
   return damaged;
+}
+
+/** Returns the files in `pki/` without which no certificate or token can be issued. */
+export function signingFiles(isPresent: (file: string) => boolean): string[] {
+  const pairs = certificateAuthorities.map((name) => [`${name}.crt`, `${name}.key`]);
+  // Clusters of the first release have no front-proxy CA.
+  return [
+    ...pairs.filter((pair) => !pair.join().includes("front-proxy") || pair.some(isPresent)).flat(),
+    "sa.key",
+    "sa.pub",
+  ];
+}
+
+/**
+ * Explains which of the files that the components need are missing or do not fit together. They must be parsable.
+ * @param external the files for an external etcd, which only have to exist
+ */
+export async function findUnusablePkiFiles(
+  spec: ClusterSpec,
+  external: readonly string[],
+  disk: Disk,
+): Promise<string[]> {
+  const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
+  const texts = new Map<string, string>();
+  for (const file of await listDirectory(directory, disk) ?? []) {
+    texts.set(file, await readTextIfPresent(`${directory}/${file}`, disk).catch(() => null) ?? "");
+  }
+  const signing = isWorkerOnly(spec) ? ["ca.crt"] : signingFiles((file) => texts.has(file));
+  const leaves = [
+    ...isWorkerOnly(spec) ? [] : certificatesOf(spec).filter(({ authority }) => signing.includes(`${authority}.crt`)),
+    ...spec.joined === undefined ? [] : [{ file: spec.joined.node, authority: "ca" }],
+    ...isWorkerOnly(spec) ? [{ file: "proxy", authority: "ca" }] : [],
+  ];
+  const missing = [...signing, ...leaves.flatMap(({ file }) => [`${file}.crt`, `${file}.key`]), ...external]
+    .filter((file) => !texts.get(file));
+  if (missing.length > 0) return [`${directory} lacks ${[...new Set(missing)].join(", ")}`];
+  const blocks = (file: string) => texts.get(file)?.match(new RegExp(pemBlock, "g")) ?? [];
+  const certificates = (name: string) => blocks(`${name}.crt`).map((pem) => new X509Certificate(pem));
+  const der = (key: KeyObject) => key.export({ type: "spki", format: "der" }).toString("hex");
+  const fits = (name: string, publicKeys: readonly KeyObject[]) =>
+    publicKeys.map(der).includes(der(createPublicKey(createPrivateKey(blocks(`${name}.key`)[0] ?? ""))));
+  const mismatched = [
+    ...signing.flatMap((file) => /^(.*)\.key$/.exec(file)?.[1] ?? []),
+    ...leaves.map(({ file }) => file),
+  ]
+    .filter((name) =>
+      !fits(
+        name,
+        name === "sa"
+          ? blocks("sa.pub").map((pem) => createPublicKey(pem))
+          : certificates(name).map((it) => it.publicKey),
+      )
+    );
+  const foreign = leaves.filter(({ file, authority }) =>
+    !certificates(authority).some(({ publicKey }) => certificates(file)[0]?.verify(publicKey))
+  );
+  return [
+    ...mismatched.map((name) => `${directory}/${name}.key does not belong to ${name}.${name === "sa" ? "pub" : "crt"}`),
+    ...foreign.map(({ file, authority }) => `${directory}/${file}.crt was not issued by ${authority}.crt`),
+  ];
 }
 
 /** @throws CliError if a key or certificate of the cluster is damaged */

@@ -1,4 +1,4 @@
 /** Issuing and renewing the certificates of a cluster's components. */
 export { issueMissingCertificates, writeIdentities } from "./identities.ts";
-export { findDamagedPkiFiles, requireIntactPki } from "./integrity.ts";
+export { findDamagedPkiFiles, findUnusablePkiFiles, requireIntactPki, signingFiles } from "./integrity.ts";
 export { findInvalidCertificate, type RenewalResult, renewCertificates } from "./renewal.ts";

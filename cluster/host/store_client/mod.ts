@@ -3,6 +3,7 @@ export { storeClientConfig } from "./store_access.ts";
 export {
   installStagedData,
   memberDirectory,
+  memberLog,
   reseedStore,
   storeIdOf,
   watermarkConfigOf,

@@ -17,6 +17,11 @@ export function memberDirectory(root: string, member: string): string {
   return `${root}/data/${member}`;
 }
 
+/** Locates a member's log, for reading it from outside the member. */
+export function memberLog(disk: Disk, root: string, spec: ClusterSpec, member: string) {
+  return { disk, directory: memberDirectory(root, member), identity: { clusterId: storeIdOf(spec), memberId: member } };
+}
+
 /** The watermark is outside `data/`, so that it survives the loss of a member's data. */
 export function watermarkPath(root: string, spec: ClusterSpec, member: string): string {
   return `${root}/members/${storeIdOf(spec)}/${member}`;

@@ -1,26 +1,20 @@
 /** Checks that a backup or restore includes everything the cluster needs, so that unusable data is reported. */
-import { type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.ts";
+import { isObjectKey, type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { readBackup } from "../../../store/mod.ts";
 import { configPaths, loadStoredCodec } from "../../host/apiserver/mod.ts";
 import { exists, failedError } from "../../system/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { certificateAuthorities, type ClusterSpec } from "../../model/mod.ts";
-import { readSavedObjects, resourceOf } from "./objects.ts";
+import { signingFiles } from "../../host/pki/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+import { readSavedObjects } from "./objects.ts";
 
 /** Refuses a cluster that lacks a key or a configuration file. Certificates are not checked: a restore issues them. */
 export function requireKeyFiles(spec: ClusterSpec): void {
   const directory = dataDirectory(spec.name);
-  const pairs = certificateAuthorities.map((name) => ["crt", "key"].map((end) => `${clusterPaths.pki}/${name}.${end}`));
   const isPresent = (path: string) => exists(`${directory}/${path}`);
-  // Clusters of the first release have no front-proxy CA.
-  const needed = pairs.filter((pair) => !pair.join().includes("front-proxy") || pair.some(isPresent)).flat();
-  const missing = [
-    ...needed,
-    `${clusterPaths.pki}/sa.key`,
-    `${clusterPaths.pki}/sa.pub`,
-    ...configPaths(spec.apiServer ?? {}),
-  ]
+  const inPki = (file: string) => `${clusterPaths.pki}/${file}`;
+  const missing = [...signingFiles((file) => isPresent(inPki(file))).map(inPki), ...configPaths(spec.apiServer ?? {})]
     .filter((path) => !isPresent(path));
   if (missing.length === 0) return;
   throw failedError(`Cannot save cluster "${spec.name}": ${directory} lacks ${missing.join(", ")}`, {
@@ -52,7 +46,7 @@ export async function inspectSavedStore(spec: ClusterSpec, snapshot: string, pla
 export async function findUndecryptable(disk: Disk, snapshot: string, codec: StoredCodec): Promise<string | null> {
   try {
     await readBackup(disk, snapshot, (block) => {
-      for (const kv of block.kind === "pairs" ? block.pairs : []) if (resourceOf(kv) !== "") codec.decrypt(kv);
+      for (const kv of block.kind === "pairs" ? block.pairs : []) if (isObjectKey(kv.key)) codec.decrypt(kv);
     });
     return null;
   } catch (error) {

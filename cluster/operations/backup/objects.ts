@@ -4,7 +4,7 @@ import type { Node, PersistentVolume, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath, items, text } from "../../../api/json_value.ts";
 import { nodes, persistentVolumes, pods } from "../../../api/resources.ts";
 import { diskLabel, localVolumeHandle, machineAddressAnnotation } from "../../../api/volume_binding.ts";
-import { isEncrypted, type StoredCodec } from "../../../apiserver/mod.ts";
+import { isEncrypted, isObjectKey, type StoredCodec } from "../../../apiserver/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import type { Disk } from "../../../platform/mod.ts";
@@ -24,9 +24,8 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns "" for a key of another client of the store. */
-export function resourceOf({ key }: KeyValue): string {
-  const [before, root, resource = ""] = fromUtf8(key).split("/", 3);
-  return before === "" && root === "registry" ? resource : "";
+function resourceOf({ key }: KeyValue): string {
+  return isObjectKey(key) ? fromUtf8(key).split("/")[2] ?? "" : "";
 }
 
 export interface SavedObjects {

@@ -21,3 +21,4 @@ export {
 } from "./host_warnings.ts";
 export { withNodeLeasesRenewed } from "./node_leases.ts";
 export * from "./processes.ts";
+export { describeAlarms, storeAlarmProblems } from "./store_alarms.ts";

@@ -34,7 +34,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
         case "incomplete":
           return missingFinding("A command that creates or removes it has not finished", incompleteHint(name));
         case "stopped":
-          return ok("stopped");
+          return problems.length === 0 ? ok("stopped") : [];
         case "orphaned":
           return missingFinding(
             "Its supervisor is not running or cannot be reached, so failed components may not be restarted",
@@ -51,7 +51,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
-  ...(["clock", "address", "disk", "backups", "firewall", "machines", "creation"] as const).map((
+  ...(["clock", "address", "disk", "store", "files", "backups", "firewall", "machines", "creation"] as const).map((
     name,
   ): Check<ClusterFacts> => ({
     name,

@@ -1,4 +1,4 @@
-/** Detects problems of the host's clock, address, disk, firewall and backups, for `status` and `doctor`. */
+/** Detects problems of the host's clock, address, disk, firewall, store and backups, for `status` and `doctor`. */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Lease, Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -8,7 +8,7 @@ import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { backupProblem, runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
+import { backupProblem, runningClustersOf, storeAlarmProblems, type SupervisorStatus } from "../control/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import {
   type ClusterSpec,
@@ -27,6 +27,8 @@ export interface HostProblem {
     | "clock"
     | "address"
     | "disk"
+    | "store"
+    | "files"
     | "certificates"
     | "backups"
     | "firewall"
@@ -66,6 +68,7 @@ export async function hostProblems(
   if (status === null) found.push(supervisorProblem(spec));
   else {
     found.push(stepProblem(status.clockStep), await certificateProblem(spec, platform));
+    for (const { cause, cure } of await storeAlarmProblems(spec, platform)) found.push({ check: "store", cause, cure });
     if (hasOtherMachines(spec) || spec.joined !== undefined) {
       const allReady = status.components.every(({ ready }) => ready);
       const problems = await raceTimeout(

@@ -10,7 +10,10 @@ import { hostProblems } from "./host_problems.ts";
 
 /** Reads the facts about all of this user's clusters, including incomplete ones. */
 export async function readClusterFacts(platform: Platform): Promise<ClusterFacts[]> {
-  return await Promise.all((await clusterDirectories(platform.disk)).map((name) => readCluster(name, platform)));
+  const facts: ClusterFacts[] = [];
+  // Clusters are read one at a time, because each check holds a store in memory and may change the working directory.
+  for (const name of await clusterDirectories(platform.disk)) facts.push(await readCluster(name, platform));
+  return facts;
 }
 
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
@@ -25,7 +28,15 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     throw error;
   });
   if (status === "unresponsive") return { ...facts, state: status };
-  const problems = await hostProblems(spec, status, platform, { probes: true });
+  // Imported lazily, because it loads the store and the apiserver, which `status` does not need.
+  const { startProblems } = await import("./start_problems.ts");
+  const unusable = await startProblems(spec, status !== null, platform);
+  // The other checks call the API with the administrator's certificate, which may be among the unusable files.
+  const others = await hostProblems(spec, status, platform, { probes: true }).catch((error) => {
+    if (unusable.length === 0) throw error;
+    return [];
+  });
+  const problems = [...others, ...unusable];
   if (status === null) {
     const isOrphaned = problems.some(({ check }) => check === "supervisor") ||
       (await recordedProcesses(dataDirectory(name))).some(isAlive);

@@ -69,7 +69,7 @@ import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
 import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
-import { type BringUpOptions, type PlatformWithClient, waitReady } from "./wait_ready.ts";
+import { type BringUpOptions, type PlatformWithClient, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
 export interface CreateOptions extends BringUpOptions {
   readonly retain: boolean;
@@ -302,7 +302,11 @@ export async function resumeClusterLocked(
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
   );
   const withClient = { ...platform, client: adminClient(spec, platform) };
-  const ready = withNodeLeasesRenewed(nodes, withClient, () => waitReady(spec, startedAt, options, withClient));
+  const ready = withNodeLeasesRenewed(
+    nodes,
+    withClient,
+    () => waitReadyOrAlarmed(spec, startedAt, options, withClient),
+  );
   const firewall = allowPodTraffic(spec, platform);
   await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: creation !== null }, platform);
   await warnAboutHost(spec, options, platform);

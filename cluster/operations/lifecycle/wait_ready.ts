@@ -1,13 +1,13 @@
 import { isControllerEnabled } from "../../../api/controller_names.ts";
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes as nodeResource, serviceAccounts } from "../../../api/resources.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { type ClusterSpec, definitionOf, isReady, isStandby, processesOf } from "../../model/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 import { CliError, failedError, notReadyError } from "../../system/mod.ts";
-import { failureDetails, queryStatus } from "../control/mod.ts";
+import { failureDetails, queryStatus, storeAlarmProblems } from "../control/mod.ts";
 import { memberProblems } from "../../host/store/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
 
@@ -36,6 +36,8 @@ export interface BringUpOptions {
 export type PlatformWithClient = Platform & { readonly client: RestClient };
 
 const pollMs = 25;
+/** This exceeds the time in which a store that has room again clears its alarm. */
+const alarmCheckMs = 5_000;
 /** A component that restarts this often during startup is considered broken. */
 const restartsMax = 6;
 
@@ -45,10 +47,11 @@ export async function waitReady(
   startedAt: number,
   options: BringUpOptions,
   platform: PlatformWithClient,
+  signal?: AbortSignal,
 ): Promise<void> {
   // The deadline starts now, because a first start's downloads have their own.
   const deadline = platform.clock.monotonic() + options.waitMs;
-  await waitForComponents(spec, startedAt, deadline, options, platform);
+  await waitForComponents(spec, startedAt, deadline, { ...options, signal }, platform);
   if (spec.storeOnly === true) return;
   const { client } = platform;
   const { joined } = spec;
@@ -63,6 +66,7 @@ export async function waitReady(
     platform,
     { timeoutMs: deadline - platform.clock.monotonic(), intervalMs: pollMs },
     async () => {
+      signal?.throwIfAborted();
       // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
       const [list, hasAccount] = await Promise.all([
         client.list<Node>(nodeResource).catch(() => null),
@@ -86,11 +90,53 @@ export async function waitReady(
   options.onProgress({ kind: "ready", name: "nodes", detail: `${expectedNodes} of ${expectedNodes} Ready`, elapsedMs });
 }
 
+/**
+ * Like {@linkcode waitReady}, for a cluster with data, whose store may have an alarm. A full store counts as started
+ * once the API serves deletions, since nodes and leaders cannot become ready without writing.
+ */
+export async function waitReadyOrAlarmed(
+  spec: ClusterSpec,
+  startedAt: number,
+  options: BringUpOptions,
+  platform: PlatformWithClient,
+): Promise<void> {
+  const stop = new AbortController();
+  const ready = waitReady(spec, startedAt, options, platform, stop.signal);
+  const settled = ready.then(() => true, () => true);
+  const isServing = () => platform.client.list(nodeResource, { limit: 1 }).then(() => true, () => false);
+  for (let earlier = false;;) {
+    const isSettled = await raceTimeout(platform.timers, alarmCheckMs, settled, () => false);
+    const problems = await storeAlarmProblems(spec, platform);
+    const [first] = problems;
+    if (first === undefined && isSettled) return await ready;
+    if (first?.kind === "Corrupt") {
+      stop.abort();
+      throw notReadyError(first.cause, { hint: first.cure });
+    }
+    // An alarm that only history caused ends within seconds, so it is reported if a later check finds it too.
+    if (first !== undefined && earlier) {
+      if (!await isServing()) {
+        if (isSettled) return await ready;
+        continue;
+      }
+      stop.abort();
+      return options.onProgress({
+        kind: "notReady",
+        name: "store:",
+        detail: `${first.cause}: ${first.cure}`,
+        isLasting: true,
+      });
+    }
+    earlier = first !== undefined;
+    if (isSettled) await platform.timers.sleep(alarmCheckMs);
+  }
+}
+
 async function waitForComponents(
   spec: ClusterSpec,
   startedAt: number,
   deadline: number,
-  options: BringUpOptions,
+  options: BringUpOptions & { readonly signal: AbortSignal | undefined },
   platform: Platform,
 ): Promise<void> {
   const announced = new Set<string>();
@@ -101,6 +147,7 @@ async function waitForComponents(
   );
   for (let whileReady = 0;;) {
     const components = (await queryStatus(spec.name, platform, { whileReady }))?.components ?? [];
+    options.signal?.throwIfAborted();
     whileReady = components.filter(({ ready }) => ready).length;
     for (const component of components) {
       if (!component.ready || announced.has(component.name)) continue;

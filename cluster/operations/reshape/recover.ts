@@ -9,13 +9,7 @@ import { problemFilePath } from "../../host/store/mod.ts";
 import { hasQuorum } from "./members.ts";
 import { type ClusterSpec, otherMachines, storeMemberName, storeMembers } from "../../model/mod.ts";
 import { requireOthersStopped } from "../machines/mod.ts";
-import {
-  installStagedData,
-  memberDirectory,
-  reseedStore,
-  storeIdOf,
-  watermarkConfigOf,
-} from "../../host/store_client/mod.ts";
+import { installStagedData, memberLog, reseedStore, watermarkConfigOf } from "../../host/store_client/mod.ts";
 
 /** Disaster recovery: a new store from one member's data, as etcd's `--force-new-cluster` makes one. */
 
@@ -96,8 +90,7 @@ export async function readNewestStoreLog(spec: ClusterSpec, platform: Platform):
 }
 
 function logOf(spec: ClusterSpec, member: string, { disk }: Platform): Parameters<typeof readStateFromLog>[0] {
-  const directory = memberDirectory(dataDirectory(spec.name), member);
-  return { disk, directory, identity: { clusterId: storeIdOf(spec), memberId: member } };
+  return memberLog(disk, dataDirectory(spec.name), spec, member);
 }
 
 async function inspect(spec: ClusterSpec, platform: Platform): Promise<Member[]> {
