@@ -10,7 +10,7 @@ export const clusterPackages: readonly string[] = [
     .split(" ").map((name) => `host/${name}`),
   "host/images",
   "host/network",
-  ..."control machines lifecycle reshape encryption backup federation doctor".split(" ")
+  ..."control machines lifecycle reshape encryption certificates backup federation doctor".split(" ")
     .map((name) => `operations/${name}`),
   ..."config scheduler kind envtest".split(" ").map((name) => `compat/${name}`),
   "request",

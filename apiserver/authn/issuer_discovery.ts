@@ -20,16 +20,16 @@ export async function handleIssuerDiscovery(registry: Deps, exchange: Exchange):
   if (request.method !== "GET" && request.method !== "HEAD") {
     throw methodNotAllowed({ group: "", resource: "" }, request.method.toLowerCase());
   }
-  const key = await registry.tokens.publicKey();
+  const keys = await registry.tokens.publicKeys();
   const { address, port } = registry.config.advertise;
-  const [type, document] = url.pathname === keysPath ? ["application/jwk-set+json", { keys: [key] }] as const : [
+  const [type, document] = url.pathname === keysPath ? ["application/jwk-set+json", { keys }] as const : [
     "application/json",
     {
       issuer: registry.tokens.issuer,
       jwks_uri: `https://${address}:${port}${keysPath}`,
       response_types_supported: ["id_token"],
       subject_types_supported: ["public"],
-      id_token_signing_alg_values_supported: [key.alg],
+      id_token_signing_alg_values_supported: [...new Set(keys.map(({ alg }) => alg))],
     },
   ] as const;
   const response = respondBytes(200, type, utf8(JSON.stringify(document)));

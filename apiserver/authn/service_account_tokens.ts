@@ -1,10 +1,12 @@
 import { exportJWK, importPKCS8, importSPKI, type JWK, jwtVerify, SignJWT } from "jose";
+import { must } from "../../base/assert.ts";
 import { encodeBase64Url } from "../../base/base64.ts";
 import { asStrings, getPath, text } from "../../api/json_value.ts";
 import { serviceAccountUser, type User } from "./user.ts";
 
 export interface ServiceAccountKeys {
   readonly privateKeyPem: string;
+  /** The public keys that verify tokens. The first is that of `privateKeyPem`. */
   readonly publicKeyPem: string;
   /** `iss` of tokens, and the default audience. */
   readonly issuer: string;
@@ -43,8 +45,8 @@ type Algorithm = "ES256" | "RS256";
 export class ServiceAccountTokenIssuer {
   readonly #keys: ServiceAccountKeys;
   #signingKey: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
-  #verifyingKey: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
-  #publicJwk: Promise<PublicJwk> | undefined;
+  #verifyingKeys: Promise<{ key: Key; algorithm: Algorithm }[]> | undefined;
+  #publicJwks: Promise<PublicJwk[]> | undefined;
 
   constructor(keys: ServiceAccountKeys) {
     this.#keys = keys;
@@ -57,7 +59,7 @@ export class ServiceAccountTokenIssuer {
   async sign(request: TokenRequest): Promise<string> {
     this.#signingKey ??= importWith(importPKCS8, this.#keys.privateKeyPem);
     const { key, algorithm } = await this.#signingKey;
-    const { kid } = await this.publicKey();
+    const { kid } = must((await this.publicKeys())[0], "there is a public key");
     return await new SignJWT({
       "kubernetes.io": {
         namespace: request.namespace,
@@ -78,29 +80,29 @@ export class ServiceAccountTokenIssuer {
       .sign(key);
   }
 
-  publicKey(): Promise<PublicJwk> {
-    return this.#publicJwk ??= publicJwk(this.#keys.publicKeyPem);
+  publicKeys(): Promise<PublicJwk[]> {
+    return this.#publicJwks ??= Promise.all(splitKeys(this.#keys.publicKeyPem).map(publicJwk));
   }
 
   /** Returns the claims of a valid token for one of `audiences` (default: this API's), or null. `now` is epoch ms. */
   async verify(token: string, now: number, audiences = [this.#keys.issuer]): Promise<TokenClaims | null> {
-    this.#verifyingKey ??= importWith(importSPKI, this.#keys.publicKeyPem);
-    const { key, algorithm } = await this.#verifyingKey;
-    let payload: unknown;
-    try {
+    this.#verifyingKeys ??= Promise.all(splitKeys(this.#keys.publicKeyPem).map((pem) => importWith(importSPKI, pem)));
+    for (const { key, algorithm } of await this.#verifyingKeys) {
       const verified = await jwtVerify(token, key, {
         issuer: this.#keys.issuer,
         audience: audiences,
         algorithms: [algorithm],
         currentDate: new Date(now),
         requiredClaims: ["exp", "sub"],
-      });
-      payload = verified.payload;
-    } catch {
-      return null;
+      }).catch(() => null);
+      if (verified !== null) return claimsOf(verified.payload);
     }
-    return claimsOf(payload);
+    return null;
   }
+}
+
+function splitKeys(pem: string): string[] {
+  return pem.split(/(?=-----BEGIN )/);
 }
 
 function claimsOf(payload: unknown): TokenClaims | null {

@@ -9,6 +9,7 @@ import { dashboard } from "./dashboard.ts";
 import { dns } from "./dns.ts";
 import { doctor } from "./doctor.ts";
 import { down } from "./down.ts";
+import { certificateVerbs } from "./certificates.ts";
 import { encryptionVerbs } from "./encryption.ts";
 import { envtest } from "./envtest.ts";
 import { events } from "./events.ts";
@@ -78,6 +79,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   leave,
   machineVerbs,
   encryptionVerbs,
+  certificateVerbs,
   federationVerbs,
   backupVerbs,
   snapshotVerbs,

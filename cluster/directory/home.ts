@@ -28,6 +28,8 @@ export const clusterPaths = {
   /** Records the changes made to the kubeconfig of the user who invoked sudo. */
   callersKubeconfigUndo: "kubeconfig.sudo.undo.json",
   pki: "pki",
+  /** The journal of `certificates rotate`. It exists until the former keys are dropped. */
+  rotation: "pki/rotation.json",
   /** The keys for encryption at rest. */
   encryption: "config/encryption.yaml",
   /** The settings of `up`, with their origins. */

@@ -109,6 +109,41 @@ export async function renewCertificate(cert: string, by: KeyPair, now: number): 
   return renewed.toString("pem") + "\n";
 }
 
+/** Issues a certificate with the subject and extensions of `cert`, for a new key and from another CA. */
+export async function reissueCertificate(cert: string, by: KeyPair): Promise<KeyPair> {
+  const { pair, pem } = await newKey();
+  return { cert: await signAgain(cert, by, pair.publicKey, leafValidityDays), key: pem };
+}
+
+/** Certifies a CA by another one, so that those who trust `by` accept what that CA issues. */
+export function crossSign(cert: string, by: KeyPair): Promise<string> {
+  return signAgain(cert, by, new x509.X509Certificate(cert).publicKey, caValidityDays);
+}
+
+async function signAgain(
+  cert: string,
+  by: KeyPair,
+  publicKey: CryptoKey | x509.PublicKey,
+  days: number,
+): Promise<string> {
+  const [old, signer] = [new x509.X509Certificate(cert), new x509.X509Certificate(by.cert)];
+  const signed = await x509.X509CertificateGenerator.create({
+    serialNumber: serialNumber(),
+    subject: old.subjectName,
+    issuer: signer.subjectName,
+    notBefore: new Date(Date.now() - backdateMs),
+    notAfter: new Date(Date.now() + days * dayMs),
+    publicKey,
+    signingKey: await importKey(by.key),
+    signingAlgorithm: algorithm,
+    extensions: [
+      ...old.extensions.filter((each) => !(each instanceof x509.AuthorityKeyIdentifierExtension)),
+      await x509.AuthorityKeyIdentifierExtension.create(signer.publicKey),
+    ],
+  });
+  return signed.toString("pem") + "\n";
+}
+
 export function importKey(pem: string): Promise<CryptoKey> {
   const der = new Uint8Array(readPem(pem)[0]?.bytes ?? []);
   return crypto.subtle.importKey("pkcs8", der, algorithm, true, ["sign"]);

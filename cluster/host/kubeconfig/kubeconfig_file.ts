@@ -72,7 +72,7 @@ async function contextOf(spec: ClusterSpec): Promise<KubeContext> {
 }
 
 /** Converts a key to SEC 1, as kubeadm and kind write it. Some clients, such as fabric8, accept nothing else. */
-function asSec1(pem: string): string {
+export function asSec1(pem: string): string {
   return createPrivateKey(pem).export({ type: "sec1", format: "pem" }).toString();
 }
 
@@ -149,10 +149,9 @@ export async function requireMergeable(name: string, spec: ClusterSpec | null, k
 /** Changes only the certificates, in the kubeconfig in the cluster's `directory` and in those it was merged into. */
 export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap<string, string>): Promise<void> {
   const records = await readRecords(directory);
-  const renew = (text: string) => {
-    for (const [before, after] of renewed) text = text.replaceAll(btoa(before), btoa(after));
-    return text;
-  };
+  const encoded = new Map([...renewed].map(([before, after]) => [btoa(before), btoa(after)]));
+  // Only whole values are replaced, because a CA's text is also the beginning of a bundle that contains it.
+  const renew = (text: string) => text.replace(/[A-Za-z0-9+/]+=*/g, (value) => encoded.get(value) ?? value);
   for (const path of [...recordFiles, clusterPaths.kubeconfig].map((file) => `${directory}/${file}`)) {
     const text = await readTextIfPresent(path);
     if (text !== null) await writeTextAtomic(path, renew(text));

@@ -4,6 +4,7 @@ import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
+import { withFirstBlock } from "./pem_blocks.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
@@ -55,7 +56,8 @@ async function complete(path: string, request: LeafRequest, issue: Issue): Promi
   const existingSans = new Set(parsed.subjectAltName?.split(", "));
   if ((request.names ?? []).every((name) => existingSans.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
   // Keep the key, so that a component starting right now reads a matching pair.
-  await writeTextAtomic(`${path}.crt`, (await issue({ ...request, replaces: existingPair })).cert);
+  const { cert } = await issue({ ...request, replaces: existingPair });
+  await writeTextAtomic(`${path}.crt`, withFirstBlock(existingPair.cert, cert));
 }
 
 async function readPair(path: string): Promise<KeyPair | null> {

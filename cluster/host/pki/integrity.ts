@@ -4,15 +4,13 @@ import type { Disk } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 import { failedError, listDirectory, readTextIfPresent } from "../../system/mod.ts";
+import { pemBlocks } from "./pem_blocks.ts";
 
 const parsers: Readonly<Record<string, (pem: string) => unknown>> = {
   ".crt": (pem) => new X509Certificate(pem),
   ".key": createPrivateKey,
   ".pub": createPublicKey,
 };
-
-/** Deno's parsers refuse text around a PEM block, which its TLS accepts. */
-const pemBlock = /-----BEGIN (?!EC PARAMETERS)[^]*?-----END [A-Z ]+-----/;
 
 /** Returns the paths, within the cluster's directory, of its own keys and certificates that cannot be read or parsed. */
 export async function findDamagedPkiFiles(name: string, disk: Disk): Promise<string[]> {
@@ -26,7 +24,9 @@ export async function findDamagedPkiFiles(name: string, disk: Disk): Promise<str
     if (parse === undefined) continue;
     try {
       const text = await readTextIfPresent(`${directory}/${file}`, disk);
-      if (text !== null) parse(pemBlock.exec(text)?.[0] ?? "");
+      if (text === null) continue;
+      const [first = "", ...others] = pemBlocks(text);
+      for (const block of extname(file) === ".key" ? [first] : [first, ...others]) parse(block);
     } catch {
       damaged.push(`${clusterPaths.pki}/${file}`);
     }
@@ -68,7 +68,7 @@ export async function findUnusablePkiFiles(
   const missing = [...signing, ...leaves.flatMap(({ file }) => [`${file}.crt`, `${file}.key`]), ...external]
     .filter((file) => !texts.get(file));
   if (missing.length > 0) return [`${directory} lacks ${[...new Set(missing)].join(", ")}`];
-  const blocks = (file: string) => texts.get(file)?.match(new RegExp(pemBlock, "g")) ?? [];
+  const blocks = (file: string) => pemBlocks(texts.get(file) ?? "");
   const certificates = (name: string) => blocks(`${name}.crt`).map((pem) => new X509Certificate(pem));
   const der = (key: KeyObject) => key.export({ type: "spki", format: "der" }).toString("hex");
   const fits = (name: string, publicKeys: readonly KeyObject[]) =>

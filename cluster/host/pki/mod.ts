@@ -2,3 +2,12 @@
 export { issueMissingCertificates, writeIdentities } from "./identities.ts";
 export { findDamagedPkiFiles, findUnusablePkiFiles, requireIntactPki, signingFiles } from "./integrity.ts";
 export { findInvalidCertificate, type RenewalResult, renewCertificates } from "./renewal.ts";
+export {
+  beginOverlap,
+  dropFormerKeys,
+  endRotation,
+  readRotationStep,
+  rollRotationForward,
+  switchToNewKeys,
+  trustNewKeys,
+} from "./rotation.ts";

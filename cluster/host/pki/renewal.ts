@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { Component, Platform } from "../../../platform/mod.ts";
 import { exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { caValidityDays, leafValidityDays, renewalFraction } from "../../model/mod.ts";
+import { withFirstBlock } from "./pem_blocks.ts";
 
 /** How often the wall clock is compared with the renewal deadline. It can jump, for example after a suspend. */
 const checkMs = 10_000;
@@ -94,7 +95,7 @@ export async function renewCertificates(directory: string, now: number): Promise
     // Imported lazily, because the X.509 library is needed only about once a year.
     const { renewCertificate } = await import("../authority/mod.ts");
     const key = await Deno.readTextFile(`${directory}/${authority.file.replace(/crt$/, "key")}`);
-    const cert = await renewCertificate(found.cert, { cert: authority.cert, key }, now);
+    const cert = withFirstBlock(found.cert, await renewCertificate(found.cert, { cert: authority.cert, key }, now));
     await writeTextAtomic(`${directory}/${found.file}`, cert);
     renewed.set(found.cert, cert);
     wasTooLate ||= now < found.parsed.validFromDate.getTime() || now > found.parsed.validToDate.getTime();

@@ -1,10 +1,16 @@
 import assert from "node:assert/strict";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import type { ChildProcess } from "../../../platform/mod.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { clusterPaths, parseSpec } from "../../directory/mod.ts";
+import { specText } from "../../testing.ts";
 import { hostPlatform } from "../../system/mod.ts";
 import {
   backupDirectory,
   isBackupDue,
   pruneBackups,
   removeTempFiles,
+  runBackupSchedule,
   scheduledBackupPath,
   scheduledBackups,
 } from "./backup_schedule.ts";
@@ -45,4 +51,31 @@ Deno.test("pruneBackups() removes only this cluster's oldest scheduled backups, 
     else Deno.env.set("SAUROPOD_HOME", before);
     await Deno.remove(home, { recursive: true });
   }
+});
+
+Deno.test("a scheduled backup that hangs is reported after ten minutes, killed after its interval, and tried again", async () => {
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("here");
+  const signals: string[] = [];
+  let spawned = 0;
+  function spawn(): ChildProcess {
+    spawned++;
+    const exit = Promise.withResolvers<{ code: number }>();
+    const kill = (signal: string) => (signals.push(signal), exit.resolve({ code: 137 }));
+    return { exited: exit.promise, kill, stdout: null, stderr: null } as unknown as ChildProcess;
+  }
+  const spec = parseSpec(specText("a", { backupSchedule: { everyMs: 2 * hour, keep: 1 } }), "spec");
+  await world.complete(platform.disk.mkdir(clusterPaths.run));
+  void runBackupSchedule(() => spec, new AbortController().signal, {
+    ...platform,
+    processes: { ...platform.processes, spawn },
+  });
+  const failureAt = async (ms: number) => {
+    await world.run(ms);
+    return await world.complete(platform.disk.readFile(clusterPaths.backupFailure).then(fromUtf8, () => ""));
+  };
+  assert.equal(await failureAt(9 * 60_000), "");
+  assert.match(await failureAt(11 * 60_000), /has not finished/);
+  assert.match(await failureAt(2 * hour + 60_000), /hung, and was ended/);
+  assert.deepEqual([signals, spawned], [["SIGKILL"], 2]);
 });

@@ -112,7 +112,18 @@ const machineCases: readonly Case<MachineFacts>[] = [
   { check: "kubectl", lacks: { kubectl: "v1.30.2" }, state: "limited", says: /from 1\.35 to 1\.37/ },
 ];
 const clusterCases: readonly Case<ClusterFacts>[] = [
-  ...(["clock", "address", "disk", "certificates", "backups", "firewall", "machines", "creation"] as const).map(
+  ...([
+    "clock",
+    "address",
+    "disk",
+    "store",
+    "files",
+    "certificates",
+    "backups",
+    "firewall",
+    "machines",
+    "creation",
+  ] as const).map(
     (check) => {
       const problems = [{ check, cause: "the cause", cure: "the cure" }];
       return { check, lacks: { problems }, state: "missing", says: /the cause the cure/ } as const;

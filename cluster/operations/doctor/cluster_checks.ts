@@ -11,6 +11,8 @@ export interface ClusterFacts {
   readonly notReady: readonly string[];
   /** The certificate that expires first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;
+  /** Whether a rotation has replaced the keys, and the former ones were not dropped yet. */
+  readonly trustsFormerKeys?: boolean;
   readonly problems?: readonly HostProblem[];
   readonly now: number;
 }
@@ -59,8 +61,14 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
   })),
   {
     name: "certificates",
-    judge({ name, state, certificate, now, problems = [] }) {
+    judge({ name, state, certificate, now, problems = [], trustsFormerKeys }) {
       if (problems.some(({ check }) => check === "certificates")) return findingsOf(problems, "certificates");
+      if (trustsFormerKeys) {
+        return limitedFinding(
+          "The former CAs and ServiceAccount key are still trusted",
+          `deno task cluster certificates rotate --drop-old-keys --name ${name}`,
+        );
+      }
       if (certificate === null || state !== "running") return []; // Starting the cluster renews them.
       const days = Math.floor((certificate.endsAt - now) / dayMs);
       if (days >= renewedBeforeDays) return ok(`valid for ${days} days, and renewed in time`);

@@ -4,6 +4,7 @@ import type { Lease, Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { leases, nodes, selfSubjectReviews } from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
@@ -18,7 +19,7 @@ import {
   topologyOf,
   workersOf,
 } from "../../model/mod.ts";
-import { findInvalidCertificate } from "../../host/pki/mod.ts";
+import { findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 import { exists } from "../../system/mod.ts";
 
@@ -87,7 +88,20 @@ export async function hostProblems(
       found.push(problem && { check: "backups", ...problem });
     }
   }
-  return [...found, creationProblem(spec)].filter((each) => each !== null);
+  return [...found, creationProblem(spec), await rotationProblem(spec, platform)].filter((each) => each !== null);
+}
+
+async function rotationProblem({ name }: ClusterSpec, { disk }: Platform): Promise<HostProblem | null> {
+  if (!exists(`${dataDirectory(name)}/${clusterPaths.rotation}`)) return null;
+  const command = `deno task cluster certificates rotate --name ${name}`;
+  try {
+    const step = await readRotationStep(dataDirectory(name), disk);
+    if (step === null || step === "overlap") return null;
+    const cure = `if that command was interrupted, ${command} finishes it`;
+    return { check: "certificates", cause: "The replacement of the cluster's keys has not finished", cure };
+  } catch (error) {
+    return { check: "certificates", cause: errorMessage(error), cure: `delete it, and run ${command}` };
+  }
 }
 
 function creationProblem({ name, joined }: ClusterSpec): HostProblem | null {

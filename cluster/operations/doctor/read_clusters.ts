@@ -4,7 +4,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { DeadlineError, isAlive } from "../../system/mod.ts";
 import { clusterDirectories, clusterPaths, dataDirectory, directoryState, readSpec } from "../../directory/mod.ts";
 import { queryStatusAfterStandbys, recordedProcesses } from "../control/mod.ts";
-import { findDamagedPkiFiles } from "../../host/pki/mod.ts";
+import { findDamagedPkiFiles, readRotationStep } from "../../host/pki/mod.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 import { hostProblems } from "./host_problems.ts";
 
@@ -46,6 +46,7 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     ...facts,
     problems,
     state: "running",
+    trustsFormerKeys: await readRotationStep(dataDirectory(name), platform.disk).catch(() => null) === "overlap",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
     certificate: await firstToExpire(`${dataDirectory(name)}/${clusterPaths.pki}`, platform),
   };

@@ -67,7 +67,7 @@ import {
 } from "../../host/network/mod.ts";
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
-import { renewCertificates, requireIntactPki } from "../../host/pki/mod.ts";
+import { renewCertificates, requireIntactPki, rollRotationForward } from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, type PlatformWithClient, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
@@ -269,6 +269,8 @@ export async function resumeClusterLocked(
     });
   }
   if (runningClustersOf(name).original !== null) requireDirectoryInPlace(name);
+  const warn = (line: string) => options.onProgress({ kind: "log", line });
+  await rollRotationForward({ root: dataDirectory(name), disk: platform.disk, warn });
   // A moved cluster is restarted too, because its processes still use the old path.
   if (directoryProblemOf(name) !== null || await queryStatus(name, platform) === null) {
     requireKnownFields(spec);

@@ -24,7 +24,7 @@ export {
 export { reserveRevision } from "./revision.ts";
 export { configureSchedulers } from "./schedulers.ts";
 export { convertToMultiMachine, replaceRosterMember } from "./several_machines.ts";
-export { replaceComponents, upgrade } from "./upgrade.ts";
+export { replaceComponents, rollAddOns, upgrade } from "./upgrade.ts";
 export { addMappings, mappingFailures, removeMappings } from "./ports.ts";
 export { checkVersionSkew, checkVersionStep, upgradeKubernetes } from "./kubernetes_upgrade.ts";
 export { findRemovedApiUses, type RemovedApiUse } from "./removed_apis.ts";

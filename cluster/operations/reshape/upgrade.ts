@@ -122,7 +122,7 @@ async function replaceSupervisor(
 }
 
 /** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
-async function rollAddOns({ client, platform, report }: ReconfigureContext): Promise<void> {
+export async function rollAddOns({ client, platform, report }: ReconfigureContext): Promise<void> {
   const namespace = "kube-system";
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
   for (const info of [deployments, daemonSets]) {

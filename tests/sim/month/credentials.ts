@@ -37,7 +37,7 @@ export async function synchronousSigningKeys(): Promise<SigningKeys> {
   });
   // This fills the caches.
   const tokens = new ServiceAccountTokenIssuer({ privateKeyPem, publicKeyPem, issuer: "" });
-  await Promise.all([tokens.publicKey(), tokens.verify("", 0)]);
+  await Promise.all([tokens.publicKeys(), tokens.verify("", 0)]);
   const serviceAccount = { name: "a", uid: "a" };
   await tokens.sign({ namespace: "a", serviceAccount, audiences: [], issuedAt: 0, expiresAt: 1, id: "a" });
   const restore = () => [...cached, "sign", "verify"].forEach((name) => Reflect.deleteProperty(crypto.subtle, name));
