@@ -44,7 +44,7 @@ export const storeOptions = {
   autoCompactionRetention: {
     value: "<n>",
     help:
-      "history that the store keeps: hours or a duration such as 30m, or a count in revision mode; 0 keeps all (default: 100000 revisions)",
+      "history that the store keeps: hours or a duration such as 30m, or a count in revision mode, as far as the quota allows; 0 keeps all (default: 100000 revisions)",
   },
   quotaBackendBytes: {
     value: "<n>",

@@ -93,6 +93,8 @@ export const promises: Readonly<Record<string, string>> = {
     drops a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
     removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
+    is reported in the same way => cluster/operations/control/backup_schedule_test.ts => a scheduled backup that hangs
+    cannot read, is refused => cluster/operations/backup/objects_test.ts => fails on any value that no key decrypts
     Renamed files are kept => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups
     Every earlier watch gets 410 => tests/long/snapshot_test.ts => old revisions answer 410
@@ -132,7 +134,12 @@ export const promises: Readonly<Record<string, string>> = {
     cannot pose as a control plane => apiserver/tests/auth_test.ts => may not pass its Node off
     take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's range
   `,
+  "store.md": `
+    itself once there is room => store/quota_test.ts => takes writes again after a deletion
+    only 10 s after a deletion => store/quota_test.ts => keeps its history until a deletion
+  `,
   "security.md": `
+    all that they signed are refused => tests/e2e/key_rotation_test.ts => drop the old ones only when asked
     no symbolic link in either leads => tests/e2e/isolation_steps.ts => no mount leads out
     each refuse all others => tests/e2e/isolation_steps.ts => can do no more there than under runc
     also to RUN in builds => containers/build/run_test.ts => restricts its devices

@@ -62,7 +62,9 @@ export async function findUnusablePkiFiles(
   const signing = isWorkerOnly(spec) ? ["ca.crt"] : signingFiles((file) => texts.has(file));
   const leaves = [
     ...isWorkerOnly(spec) ? [] : certificatesOf(spec).filter(({ authority }) => signing.includes(`${authority}.crt`)),
-    ...spec.joined === undefined ? [] : [{ file: spec.joined.node, authority: "ca" }],
+    ...spec.joined === undefined
+      ? []
+      : ["", "-serving"].map((end) => ({ file: `${spec.joined?.node}${end}`, authority: "ca" })),
     ...isWorkerOnly(spec) ? [{ file: "proxy", authority: "ca" }] : [],
   ];
   const missing = [...signing, ...leaves.flatMap(({ file }) => [`${file}.crt`, `${file}.key`]), ...external]
