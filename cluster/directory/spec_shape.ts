@@ -1,4 +1,5 @@
 /** The types of the fields of `cluster.json`. A type error here names a new field of the spec. */
+import { kubernetesVersions } from "../../api/versions/mod.ts";
 import {
   anyObject,
   between,
@@ -107,7 +108,7 @@ export const specShape: Shape = object<ClusterSpec>({
   ...storedOptionShapes(),
   ...requestFieldShapes,
   kubernetesVersion: text,
-  upgradingFrom: text,
+  upgradingFrom: oneOf(kubernetesVersions),
   featureGates: texts,
   storeId: text,
   formerStoreIds: texts,
