@@ -14,7 +14,7 @@ export interface OrdinaryUser {
 }
 
 /** Tests that may run at the same time choose different IDs. */
-export async function ordinaryUser(id: number, firstSubordinateId: number): Promise<OrdinaryUser> {
+export async function ordinaryUser(id: number, firstSubordinateId: number, timeoutMs = 120_000): Promise<OrdinaryUser> {
   const home = await makeHome(id);
   const copy = await readableCopy(home);
   const kubectl = `${home}/bin/kubectl`;
@@ -30,7 +30,7 @@ export async function ordinaryUser(id: number, firstSubordinateId: number): Prom
   const known = noRanges === null ? await knownUser(home, id, firstSubordinateId) : [];
   const become = [...known, "setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups"];
   const as = (program: string, args: readonly string[]) =>
-    run("unshare", [...become, program, ...args], { env, cwd: home, timeoutMs: 120_000 });
+    run("unshare", [...become, program, ...args], { env, cwd: home, timeoutMs });
   const deno = ["run", "--allow-all", "--quiet", "--no-check", copy.pathOf(`${root}cluster/main.ts`)];
   return { home, kubectl, run: as, cluster: (args) => as(copy.deno, [...deno, ...args]) };
 }
