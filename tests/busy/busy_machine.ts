@@ -6,7 +6,7 @@ import { succeeded, TestHome } from "../e2e/harness.ts";
 
 /** `deno task soak:busy`: a default cluster under ten busy loops per core, while images unpack and their pods start. */
 
-const busyMs = 10 * 60_000;
+const busyMs = Number(Deno.env.get("BUSY_MINUTES") ?? 10) * 60_000;
 const loopsPerCore = 10;
 const layersPerImage = 127;
 /** Bounds a single command; the test asserts nothing about speed. */

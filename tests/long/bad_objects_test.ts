@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { runBadObjectsSeed } from "../sim/bad_objects/run.ts";
+import { run, succeeded } from "../e2e/harness.ts";
 
 Deno.test("invalid stored objects of every kind harm only themselves: a canary rolls out, also after a restart", async () => {
-  let confined = 0;
-  for (let seed = 1; seed <= 2; seed++) confined += (await runBadObjectsSeed(seed)).confined;
-  assert.ok(confined > 0, "some objects made a component throw");
+  const args = ["task", "--quiet", "soak:objects", "--seeds", "2"];
+  const output = succeeded(await run(Deno.execPath(), args, { timeoutMs: 1_790_000 }));
+  assert.match(output, /^2 passed, 0 failed$/m);
+  assert.match(output, /"confined":[1-9]/, "some objects made a component throw");
 });

@@ -3,6 +3,7 @@ import { skipIf } from "../../platform/deno/test_tools.ts";
 import { listing, unexplained } from "../differential/report.ts";
 import { runSuites, suites } from "../differential/run.ts";
 import { laterGates, type Target } from "../differential/target.ts";
+import { run, succeeded } from "../e2e/harness.ts";
 import { upstreamMissing } from "./upstream.ts";
 
 const all = Object.keys(suites);
@@ -10,7 +11,6 @@ const all = Object.keys(suites);
 /** The controllers' scenarios take the longest, so they run only at the two ends of the range. */
 const runs: readonly [title: string, target: Target, suites: readonly string[]][] = [
   ["1.34 with the gates of 1.36", { kubernetesVersion: "1.34", featureGates: laterGates }, all],
-  ["1.34", { kubernetesVersion: "1.34", featureGates: [] }, ["objects"]],
   ["1.33", { kubernetesVersion: "1.33", featureGates: [] }, [
     "requests",
     "objects",
@@ -33,3 +33,11 @@ for (const [title, target, names] of runs) {
     },
   );
 }
+
+Deno.test(
+  skipIf(upstreamMissing("1.34"), "deno task differential finds the objects of Kubernetes 1.34 alike"),
+  async () => {
+    const args = ["task", "--quiet", "differential", "objects", "--slice", "--kubernetes-version", "1.34"];
+    assert.match(succeeded(await run(Deno.execPath(), args, { timeoutMs: 590_000 })), /^[1-9]\d* passed, 0 failed$/m);
+  },
+);

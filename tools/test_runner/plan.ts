@@ -18,6 +18,7 @@ const needsRegistry: readonly string[] = [
   "tests/long/operator_test.ts",
   "tests/long/package_test.ts",
   "tests/long/recovery_test.ts",
+  "tests/long/rewriting_tasks_test.ts",
 ];
 
 /** Tests that start clusters. Each file has a process of its own. */

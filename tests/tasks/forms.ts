@@ -1,0 +1,66 @@
+/** The smallest form in which CI starts each task of deno.json that `.ci/run` does not run itself. */
+
+export interface SmallestForm {
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Matches the output, to show that the task has done something. */
+  readonly prints: RegExp;
+  /** Defaults to 0 alone. */
+  readonly exitCodes?: readonly number[];
+  readonly needsRoot?: true;
+  readonly programs?: readonly string[];
+}
+
+const passed = /\b[1-9]\d* passed\W+0 failed/;
+const oneSeed: SmallestForm = { args: ["--seeds", "1"], prints: passed };
+
+/** These run in a network namespace with only a loopback, where there is one. */
+export const smallestForms: Readonly<Record<string, SmallestForm>> = {
+  "cluster": { args: ["version"], prints: /sauropod/i },
+  "test:unit": { args: ["tests/tasks"], prints: passed },
+  // Arguments only add to this task's folders. The runner names the first path without tests, so the others have some.
+  "test:pure": { args: ["last"], prints: /no tests in last$/m, exitCodes: [2] },
+  "sim": oneSeed,
+  "soak": { args: ["--seeds", "1", "--processes", "1"], prints: passed },
+  "soak:controllers": oneSeed,
+  "soak:machine-seeds": oneSeed,
+  "soak:federation": oneSeed,
+  "soak:federation-users": oneSeed,
+  "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
+  "soak:scheduler": { args: ["--filter", "float32 estimates"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
+  "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
+  "soak:leaks": { args: ["--filter", "every apiserver refuses"], env: { LASTING_MINUTES: "1" }, prints: passed },
+  "fuzz": { args: ["--filter", "YAML reads back"], env: { FUZZ_RUNS: "10", FUZZ_SEED: "1" }, prints: passed },
+  "bench:score": { args: ["--quick"], prints: /^1000 +wasm /m },
+  "conformance": { args: ["--only", "FlowSchema"], prints: passed },
+  "soak:commands": { args: ["values", "port list"], prints: passed },
+  "soak:busy": {
+    env: { BUSY_MINUTES: "0" },
+    prints: passed,
+    needsRoot: true,
+    programs: ["busybox"],
+  },
+  // Its shortest run builds three machines, so it only loads its faults and refuses another.
+  "soak:broken": { args: ["--only", "none"], prints: /There is no fault "none".*healthy/s, exitCodes: [2] },
+  // Each of its tests takes minutes, so they are only loaded. tests/long/machines_test.ts uses the same machines.
+  "soak:machines": { args: ["--filter", "no test has this title"], prints: /[1-9]\d* filtered out/, needsRoot: true },
+  "soak:pairs": {
+    args: ["--limit", "1", " root ", "all-in-one", "encryption-provider-config"],
+    prints: passed,
+    needsRoot: true,
+    programs: ["nft", "curl"],
+  },
+};
+
+/** These tasks write files. They run in a copy of the repository, which they must leave as it is. */
+export const rewritingTasks: readonly string[] = ["gen", "wasm", "golden", "fmt"];
+
+/** These tasks are started by a test that needs their work anyway. */
+export const startedByTests: Readonly<Record<string, string>> = {
+  bench: "tests/long/bench_controllers_test.ts",
+  "soak:objects": "tests/long/bad_objects_test.ts",
+  suite: "tests/long/kubectl_suite_test.ts",
+  differential: "tests/long/differential_test.ts",
+};
+
+export const needsVirtualMachine: readonly string[] = ["test:vm"];
