@@ -254,7 +254,7 @@ export async function runLife(row: ClusterRow, number: number, onStep: (step: st
   onStep("down");
   await life.cluster("down");
   assert.ok(!exists(life.directory), "the directory is left");
-  assert.deepEqual((await processesUnder(user.home)).filter((each) => !/^\d+: etcd /.test(each)), []);
+  assert.deepEqual((await processesUnder(user.home)).filter((each) => !/^\d+: \S*etcd --data-dir/.test(each)), []);
   assert.doesNotMatch((await user.kubectl(["config", "get-contexts"])).stdout, /sauropod/);
   assert.equal(await networkState(), networkBefore);
 }

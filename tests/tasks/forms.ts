@@ -13,6 +13,7 @@ export interface SmallestForm {
 
 const passed = /\b[1-9]\d* passed\W+0 failed/;
 const oneSeed: SmallestForm = { args: ["--seeds", "1"], prints: passed };
+const onlyLoaded: SmallestForm = { args: ["--filter", "no test has this title"], prints: /[1-9]\d* filtered out/ };
 
 /** These run in a network namespace with only a loopback, where there is one. */
 export const smallestForms: Readonly<Record<string, SmallestForm>> = {
@@ -29,7 +30,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "float32 estimates"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
-  "soak:leaks": { args: ["--filter", "every apiserver refuses"], env: { LASTING_MINUTES: "1" }, prints: passed },
+  // CI runs both of its files as tests.
+  "soak:leaks": onlyLoaded,
   "fuzz": { args: ["--filter", "YAML reads back"], env: { FUZZ_RUNS: "10", FUZZ_SEED: "1" }, prints: passed },
   "bench:score": { args: ["--quick"], prints: /^1000 +wasm /m },
   "conformance": { args: ["--only", "FlowSchema"], prints: passed },
@@ -43,7 +45,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // Its shortest run builds three machines, so it only loads its faults and refuses another.
   "soak:broken": { args: ["--only", "none"], prints: /There is no fault "none".*healthy/s, exitCodes: [2] },
   // Each of its tests takes minutes, so they are only loaded. tests/long/machines_test.ts uses the same machines.
-  "soak:machines": { args: ["--filter", "no test has this title"], prints: /[1-9]\d* filtered out/, needsRoot: true },
+  "soak:machines": { ...onlyLoaded, needsRoot: true },
   "soak:pairs": {
     args: ["--limit", "1", " root ", "all-in-one", "encryption-provider-config"],
     prints: passed,
