@@ -225,16 +225,11 @@ function evictionEvent(pod: Readonly<Pod>, text: string): PendingEvent {
   return { ...event, source: "taint-eviction-controller" };
 }
 
-/** Returns how long a pod tolerates the taint: the shortest matching toleration, or Infinity if unlimited. */
+/** Returns how long a pod tolerates the taint, or Infinity. As upstream, the first matching toleration counts. */
 function toleratedMs(taint: Readonly<Taint>, tolerations: readonly Toleration[], timers: NodeTimers): number {
-  const matching = tolerations.filter((toleration) => tolerates(toleration, taint));
-  if (matching.length === 0) {
-    const lost = taint.key === unreachableTaint || taint.key === notReadyTaint;
-    return lost ? timers.podEvictionMs : 0;
+  const first = tolerations.find((toleration) => tolerates(toleration, taint));
+  if (first === undefined) {
+    return taint.key === unreachableTaint || taint.key === notReadyTaint ? timers.podEvictionMs : 0;
   }
-  return Math.min(
-    ...matching.map((each) =>
-      each.tolerationSeconds === undefined ? Infinity : Math.max(0, each.tolerationSeconds) * 1000
-    ),
-  );
+  return first.tolerationSeconds === undefined ? Infinity : Math.max(0, first.tolerationSeconds) * 1000;
 }

@@ -205,3 +205,11 @@ Deno.test("garbageCollectPods() removes pods of absent and out-of-service nodes,
     }],
   });
 });
+
+Deno.test("reconcileNode() lets the first matching toleration decide, even if a later one is shorter", () => {
+  const forEver: Toleration = { operator: "Exists" };
+  const short: Toleration = { key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 };
+  const pods = [pod("stays", [forEver, short]), pod("leaves", [short, forEver])];
+  const view = { node: node("Unknown", bothTaints), pods, silentForMs: 60_000, taintedForMs: taintedFor(5_000) };
+  assert.deepEqual(deleted(reconcile(view).actions), ["leaves"]);
+});
