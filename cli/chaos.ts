@@ -1,60 +1,92 @@
-import { notReadyError, signalProcess } from "../cluster/system/mod.ts";
-import { type ComponentStatus, isPaused, pauseProcess, resumeProcess } from "../cluster/host/supervisor/mod.ts";
-import { dataDirectory } from "../cluster/directory/mod.ts";
+/** The verbs that inject single faults and heal them. */
+import type { Platform } from "../platform/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
+import { type ComponentState, describeFaults, type Fault, type FaultRequest } from "../cluster/host/faults/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
-import { ok } from "./output.ts";
-import { componentStatuses } from "./status.ts";
+import {
+  createLiveControl,
+  healFaults,
+  injectFaults,
+  liveFaultableCluster,
+} from "../cluster/operations/control/mod.ts";
+import { ok, printNote } from "./output.ts";
 
-/** Selects a running component by name (`store-1`) or kind (`store`). With `leader`, only the leader matches. */
-export function selectComponent(
-  components: readonly ComponentStatus[],
-  target: string,
-  leader: boolean,
-): ComponentStatus {
-  const named = components.filter((each) => each.name === target || each.kind === target);
-  if (named.length === 0) {
-    const kinds = [...new Set(components.map((each) => each.kind))].join(", ");
-    throw notReadyError(`No component "${target}"`, { hint: `kinds: ${kinds}; names: cluster status` });
+/** The owner recorded on faults injected from the command line. `heal` removes faults of every owner. */
+const owner = "user";
+
+/** Injects a fault, which lasts until `chaos heal` is run or its time is over. */
+export async function chaosInject(spec: ClusterSpec, request: FaultRequest): Promise<void> {
+  const platform = cliPlatform();
+  const cluster = liveFaultableCluster(spec, platform);
+  // The message shows the process that was chosen, which may be gone by then.
+  const seen = new Map<string, ComponentState>();
+  const states: typeof cluster.states = async (options) => {
+    const all = await cluster.states(options);
+    for (const each of all) seen.getOrInsert(each.name, each);
+    return all;
+  };
+  const { faults, silent } = await injectFaults(request, owner, { ...cluster, states }, platform);
+  const flag = spec.name === "default" ? "" : ` --name ${spec.name}`;
+  for (const fault of faults) {
+    const { name, role, pid } = seen.get(fault.targets[0] ?? "") ?? {};
+    if (name === undefined || fault.verb !== "kill" && fault.verb !== "pause") fault.lines.forEach((line) => ok(line));
+    else if (fault.verb === "kill") ok(`killed ${name}${role === "" ? "" : ` (${role})`}, pid ${pid}`);
+    else ok(`paused ${name}, pid ${pid}; cluster chaos resume ${name} resumes it`);
   }
-  const candidates = leader ? named.filter((each) => each.role === "leader") : named;
-  if (candidates.length === 0) {
-    throw notReadyError(`No ${target} is the leader at the moment`, { hint: "try again in a moment" });
-  }
-  const running = candidates.filter((each) => each.pid !== null);
-  const first = running[0];
-  if (first === undefined) throw notReadyError(`${target} is not running`);
-  return first;
+  noteSilence(silent);
+  const forMs = Math.max(...faults.map(({ forMs = Infinity }) => forMs));
+  if (forMs === 0) return;
+  printNote(
+    `${forMs === Infinity ? "" : `it lasts ${forMs / 1_000} s, unless `}deno task cluster chaos heal${flag} ends it`,
+  );
 }
 
-/** SIGKILLs one component; the supervisor restarts it. */
-export async function chaosKill(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
-  const component = selectComponent(await componentStatuses(spec, cliPlatform()), target, leader);
-  if (component.pid === null || !signalProcess(component.pid, "SIGKILL")) {
-    throw notReadyError(`${component.name} is not running`);
+/** Ends the pause of one target, or every pause if `target` is undefined. */
+export async function chaosResume(spec: ClusterSpec, target: string | undefined): Promise<void> {
+  const { faults, resumed } = await healFaults(spec, { verb: "pause", target }, cliPlatform());
+  for (const { name, pid } of resumed) ok(`resumed ${name}, pid ${pid}`);
+  const isListed = (fault: Fault) => resumed.some(({ name }) => fault.targets.includes(name));
+  for (const fault of faults) if (!isListed(fault)) ok(`resumed ${fault.targets.join(", ")}`);
+  if (faults.length + resumed.length === 0) {
+    printNote(target === undefined ? "nothing was paused" : `${target} was not paused by itself`);
   }
-  const role = component.role === "" ? "" : ` (${component.role})`;
-  ok(`killed ${component.name}${role}, pid ${component.pid}`);
 }
 
-/** Sends SIGSTOP to one component. Its connections stay open but idle, and the supervisor does not restart it. */
-export async function chaosPause(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
-  const component = selectComponent(await componentStatuses(spec, cliPlatform()), target, leader);
-  const { name, pid } = component;
-  if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
-    throw notReadyError(`${component.name} is not running`);
+/** Removes the faults of one target, or all faults, regardless of their owner. */
+export async function chaosHeal(spec: ClusterSpec, target?: string): Promise<void> {
+  const platform = cliPlatform();
+  const { faults, resumed, remaining, silent } = await healFaults(spec, { target }, platform);
+  const lines = describeFaults({ faults });
+  const unlisted = resumed.filter(({ name }) =>
+    !faults.some(({ outages = [] }) => outages.some((each) => each.name === name))
+  );
+  for (const line of [...lines, ...unlisted.map(({ name }) => `${name} is paused`)]) ok(`healed: ${line}`);
+  noteSilence(silent);
+  if (lines.length + resumed.length === 0) {
+    ok(remaining.length === 0 ? "nothing was broken" : `no fault was aimed at ${target}`);
   }
-  ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} resumes it`);
+  for (const line of describeFaults({ faults: remaining })) printNote(`still broken: ${line}`);
+  const hadFullDisk = faults.some(({ disks = [] }) => disks.some(({ full }) => full));
+  if (hadFullDisk && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
 }
 
-/** Sends SIGCONT to one component, or to all paused components if `target` is null. */
-export async function chaosResume(spec: ClusterSpec, target: string | null): Promise<void> {
-  const all = await componentStatuses(spec, cliPlatform());
-  const chosen = target === null ? all : [selectComponent(all, target, false)];
-  const directory = dataDirectory(spec.name);
-  for (const { name, pid } of chosen) {
-    if (pid === null || (target === null && !isPaused({ directory, name, pid }))) continue;
-    resumeProcess({ directory, name, pid });
-    ok(`resumed ${name}, pid ${pid}`);
+function noteSilence(silent: readonly string[]): void {
+  if (silent.length > 0) printNote(`not yet known to ${silent.join(", ")} (paused, or very busy)`);
+}
+
+/** If the store cannot be reached the NOSPACE alarm stays, and `etcdctl alarm disarm` clears it later. */
+async function clearNoSpaceAlarms(spec: ClusterSpec, platform: Platform): Promise<void> {
+  // Imported lazily, because no other command in this file needs the store client.
+  const [{ disarmNoSpaceAlarms, withStore }, { StoreError }] = await Promise.all([
+    import("../cluster/operations/reshape/mod.ts"),
+    import("../store/mod.ts"),
+  ]);
+  try {
+    for (const member of await withStore(createLiveControl(spec.name, platform), disarmNoSpaceAlarms)) {
+      ok(`${member}: its NoSpace alarm is off`);
+    }
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    printNote(`the store did not answer (${error.code}): NoSpace alarms, if any, are still on`);
   }
 }

@@ -1,8 +1,5 @@
-import type { Lease } from "../api/gen/types.ts";
-import { leases } from "../api/resources.ts";
 import { featuresOf } from "../api/versions/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { adminClient } from "../cluster/host/access/mod.ts";
 import type { ComponentStatus } from "../cluster/host/supervisor/mod.ts";
 import { externalStorePki, memberProblems } from "../cluster/host/store/mod.ts";
 import { type HostProblem, hostProblems } from "../cluster/operations/doctor/mod.ts";
@@ -12,19 +9,10 @@ import {
   queryStatus,
   queryStatusAfterStandbys,
   requestFaultChange,
-  type SupervisorStatus,
+  withLeaders,
 } from "../cluster/operations/control/mod.ts";
 import type { MachineRow } from "../cluster/operations/machines/mod.ts";
-import {
-  balancerUrl,
-  type ClusterSpec,
-  electionLeases,
-  type Instance,
-  instancesOf,
-  instancesOfKind,
-  isWorkerOnly,
-  processesOf,
-} from "../cluster/model/mod.ts";
+import { balancerUrl, type ClusterSpec, instancesOf, instancesOfKind, isWorkerOnly } from "../cluster/model/mod.ts";
 import { hostSystem, residentBytes } from "../cluster/system/mod.ts";
 import type { ScheduledBackups } from "./backup_schedule.ts";
 import { formatMegabytes, table } from "./output.ts";
@@ -60,59 +48,10 @@ export interface ClusterStatus {
   readonly machines?: readonly MachineRow[];
   /** Changes of the host that affect the cluster, each with its remedy. It is absent if there are none. */
   readonly problems?: readonly HostProblem[];
+  /** The injected faults. It is absent if there are none. */
+  readonly faults?: readonly string[];
   /** Present only if this machine saves scheduled backups. */
   readonly backups?: ScheduledBackups;
-}
-
-const apiTimeoutMs = 2_000;
-
-/** Returns the supervisor's component statuses, adding the Lease leaders if the API responds. */
-export async function componentStatuses(spec: ClusterSpec, platform: Platform): Promise<readonly ComponentStatus[]> {
-  return await withLeaders(spec, await queryStatusAfterStandbys(spec.name, platform), platform);
-}
-
-async function withLeaders(
-  spec: ClusterSpec,
-  status: SupervisorStatus | null,
-  platform: Platform,
-): Promise<readonly ComponentStatus[]> {
-  if (status === null) return processesOf(spec).map(stoppedStatus);
-  const holders = await leaseHolders(spec, platform);
-  return status.components.map((each) => {
-    const holder = holders.get(each.kind);
-    if (holder === undefined || !each.ready) return each;
-    return { ...each, role: holder === each.name ? "leader" : "standby" };
-  });
-}
-
-function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStatus {
-  const staticFields = { name, kind, node: worker?.node ?? null, address };
-  return {
-    ...staticFields,
-    pid: null,
-    role: "",
-    detail: "",
-    ready: false,
-    state: "stopped",
-    restarts: 0,
-    readyAfterMs: null,
-  };
-}
-
-async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<string, string>> {
-  const holders = new Map<string, string>();
-  const read = async () => {
-    const client = adminClient(spec, platform);
-    await Promise.all(
-      electionLeases.map(async ([kind, name]) => {
-        const lease = await client.get<Lease>(leases, name, "kube-system").catch(() => null);
-        const holder = lease?.spec?.holderIdentity;
-        if (holder !== undefined && holder !== "") holders.set(kind, holder);
-      }),
-    );
-  };
-  await Promise.race([read(), platform.timers.sleep(apiTimeoutMs)]);
-  return holders;
 }
 
 export async function statusJson(
@@ -121,12 +60,14 @@ export async function statusJson(
   { probes = false } = {},
 ): Promise<ClusterStatus> {
   const supervisor = await queryStatusAfterStandbys(spec.name, platform);
-  const [components, problems] = await Promise.all([
+  const [components, problems, faults] = await Promise.all([
     withLeaders(spec, supervisor, platform),
     hostProblems(spec, supervisor, platform, { probes }),
+    supervisor === null ? [] : faultLines(spec, platform),
   ]);
   return {
     ...(problems.length === 0 ? {} : { problems }),
+    ...(faults.length === 0 ? {} : { faults }),
     name: spec.name,
     kubernetesVersion: featuresOf(spec).gitVersion,
     ...spec.upgradingFrom && { upgradingFrom: spec.upgradingFrom },
@@ -148,6 +89,10 @@ export async function statusJson(
         ),
       }),
   };
+}
+
+async function faultLines({ name }: ClusterSpec, platform: Platform): Promise<string[]> {
+  return describeFaults((await requestFaultChange(name, null, platform)).table, platform.clock.now());
 }
 
 function etcdEndpoints(spec: ClusterSpec): string[] {
@@ -214,7 +159,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     each.address,
     each.detail,
   ]);
-  const faults = supervisor === null ? [] : describeFaults((await requestFaultChange(spec.name, null, platform)).table);
+  const faults = supervisor === null ? [] : await faultLines(spec, platform);
   const isDown = (name: string) => !components.some((each) => each.name === name && each.ready);
   const problems = (await memberProblems(spec)).filter(({ name }) => isDown(name));
   const total = resident.reduce((sum, each) => sum + each, 0);

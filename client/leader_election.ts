@@ -35,6 +35,11 @@ export interface LeaderElectionConfig {
   readonly retryPeriodMs: number;
   /** Aligns renewals to the wall clock, so that processes on one machine wake together. Default false. */
   readonly alignsRenewals?: boolean | undefined;
+  /**
+   * Takes over as slowly as client-go does: the candidate polls the Lease instead of watching it, and waits for the
+   * expiry of one that an earlier process held under the same identity. Default false.
+   */
+  readonly waitsForExpiry?: boolean | undefined;
   /** Called each time this candidate becomes leader. `leadership` aborts when leadership is lost. */
   readonly onStartedLeading: (leadership: AbortSignal) => void;
   readonly onStoppedLeading?: () => void;
@@ -106,6 +111,9 @@ export async function releaseLease(
   }
 }
 
+/** client-go's candidates poll after one retry period, plus up to this many more. */
+const pollJitterFactor = 1.2;
+
 class Election implements LeaderElection {
   readonly ready: Promise<void> = Promise.resolve();
   readonly #config: LeaderElectionConfig;
@@ -119,11 +127,14 @@ class Election implements LeaderElection {
   #announcedLeader = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
+  /** Whether a Lease that names this candidate's identity is its own, and not that of an earlier process. */
+  #ownsIdentity: boolean;
   #wake: () => void = () => {};
 
   constructor(config: LeaderElectionConfig, deps: LeaderElectionDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#ownsIdentity = config.waitsForExpiry !== true;
     this.#status = deps.metrics.gauge("leader_election_master_status", "1 while this one holds the Lease, by its name.")
       .with({ name: config.name });
     this.#status.set(0);
@@ -138,7 +149,7 @@ class Election implements LeaderElection {
       updated: (_old, lease) => this.#observe(lease),
       deleted: () => this.#onLeaseDeleted(),
     });
-    this.#informer.start();
+    if (config.waitsForExpiry !== true) this.#informer.start();
     this.#done = this.#run();
   }
 
@@ -160,7 +171,7 @@ class Election implements LeaderElection {
     const { signal } = this.#stop;
     try {
       while (!signal.aborted) {
-        if (!await this.#acquire()) return;
+        if (!await (this.#config.waitsForExpiry ? this.#acquireByPolling() : this.#acquire())) return;
         await this.#lead();
       }
     } finally {
@@ -181,6 +192,15 @@ class Election implements LeaderElection {
       }
       // Sleep until the Lease expires. The watch wakes us earlier if the holder changes, so no polling is needed.
       await this.#sleep(heldForMs + this.#deps.random.next() * Math.min(20, retryPeriodMs / 4));
+    }
+    return false;
+  }
+
+  async #acquireByPolling(): Promise<boolean> {
+    while (!this.#stop.signal.aborted) {
+      const isRead = await this.#read().then(() => true, () => false);
+      if (isRead && await this.#tryAcquireOrRenew()) return true;
+      await this.#sleep(this.#config.retryPeriodMs * (1 + pollJitterFactor * this.#deps.random.next()), true);
     }
     return false;
   }
@@ -223,6 +243,7 @@ class Election implements LeaderElection {
       // Use the cached Lease first. If it is stale, the update fails with a conflict.
       const currentLease = this.#observed ?? await this.#read();
       if (this.#heldByOtherForMs() > 0) return false;
+      this.#ownsIdentity = true;
       if (currentLease === null) {
         const newLease = { metadata: { name, namespace }, spec: this.#spec(null, clock.now()) };
         this.#observe(await client.create<LeaseObject>(leases, newLease));
@@ -267,7 +288,7 @@ class Election implements LeaderElection {
   #heldByOtherForMs(): number {
     const spec = this.#observed?.spec;
     const holder = spec?.holderIdentity ?? "";
-    if (holder === "" || holder === this.#config.identity) return 0;
+    if (holder === "" || (holder === this.#config.identity && this.#ownsIdentity)) return 0;
     // The Lease's duration is rounded up to seconds, so prefer our configured one, which candidates share.
     const durationMs = Math.max(this.#config.leaseDurationMs, ((spec?.leaseDurationSeconds ?? 0) - 1) * 1000);
     return Math.max(0, this.#observedAt + durationMs - this.#deps.clock.monotonic());

@@ -6,7 +6,7 @@ import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./tes
 
 const timing = { leaseDurationMs: 2000, renewDeadlineMs: 1500, retryPeriodMs: 250 };
 
-function setUp() {
+function setUp({ waitsForExpiry = false } = {}) {
   const time = new VirtualTime();
   const api = createFakeApi({ clock: time.clock });
   const log: string[] = [];
@@ -26,6 +26,7 @@ function setUp() {
       name: "test",
       identity,
       ...timing,
+      waitsForExpiry,
       onStartedLeading: (leadership) => {
         log.push(`${Math.round(time.clock.monotonic())} ${identity} leads`);
         leadership.addEventListener("abort", () => log.push(`${Math.round(time.clock.monotonic())} ${identity} stops`));
@@ -150,4 +151,16 @@ Deno.test("releaseLease() frees the Lease of a dead holder, and nobody else's", 
   await time.advance(50);
   assert.equal(a.isLeader, true);
   await stop(a);
+});
+
+Deno.test("with waitsForExpiry, a restarted leader waits for the Lease of its predecessor to expire", async () => {
+  const { time, api, candidate, stop } = setUp({ waitsForExpiry: true });
+  const spec = { holderIdentity: "a", leaseDurationSeconds: 2 };
+  await api.client.create<LeaseObject>(leases, { metadata: { name: "test", namespace: "kube-system" }, spec });
+  const restarted = candidate("a", 1);
+  await time.advance(timing.leaseDurationMs - 1);
+  assert.equal(restarted.isLeader, false);
+  await time.advance(2.2 * timing.retryPeriodMs + 1);
+  assert.equal(restarted.isLeader, true);
+  await stop(restarted);
 });

@@ -95,6 +95,8 @@ export const addressRepairDelayMs = 1_000;
 export const secretTokenTtlSeconds = 2 ** 32;
 /** The requeue delay for a decision whose deadline has already passed, which avoids a busy loop. */
 export const overdueRecheckMs = 1_000;
+/** Reading a Lease for longer than this fraction of the node grace period counts as an outage of the API. */
+export const slowLeaseReadFraction = 0.25;
 /** The heartbeat grace period for a node whose kubelet is known to be running (upstream's default). */
 export const runningKubeletGraceMs = 50_000;
 /** The delay before a claim's event names the unscheduled pod that it waits for (half of upstream's resync period). */

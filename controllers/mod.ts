@@ -57,9 +57,12 @@ export interface ControllerManagerTimers {
   readonly renewDeadlineMs: number;
   readonly retryPeriodMs: number;
   readonly alignsRenewals?: boolean;
+  readonly waitsForExpiry?: boolean;
   readonly nodeMonitorPeriodMs: number;
   /** A node without a heartbeat for longer than this is marked Unknown. */
   readonly nodeMonitorGraceMs: number;
+  /** The time between the NoExecute taints of two lost nodes in one zone. Defaults to a fifth of the grace period. */
+  readonly nodeEvictionIntervalMs?: number;
   /** Returns the multiplier for the grace period of hollow nodes. Defaults to 1. */
   readonly hollowSlowness?: () => number;
   /** Returns whether a node's kubelet has been running since its last heartbeat, and so is only slow. */
@@ -142,6 +145,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     renewDeadlineMs: config.timers.renewDeadlineMs,
     retryPeriodMs: config.timers.retryPeriodMs,
     alignsRenewals: config.timers.alignsRenewals,
+    waitsForExpiry: config.timers.waitsForExpiry,
     onStartedLeading(leadership) {
       config.onRole?.("leader");
       informers.start();
@@ -201,7 +205,14 @@ function controllersBySource(
       nodeLifecycleController(
         informers,
         client,
-        { periodMs, graceMs, podEvictionMs, hollowSlowness, isKubeletRunning },
+        {
+          periodMs,
+          graceMs,
+          podEvictionMs,
+          hollowSlowness,
+          isKubeletRunning,
+          evictionIntervalMs: config.timers.nodeEvictionIntervalMs,
+        },
         platform,
       ),
       podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),

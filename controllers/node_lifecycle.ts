@@ -48,6 +48,7 @@ export function nodeLifecycleController(
   client: RestClient,
   timers: NodeTimers & {
     readonly periodMs: number;
+    readonly evictionIntervalMs?: number | undefined;
     readonly hollowSlowness?: (() => number) | undefined;
     readonly isKubeletRunning?: ((node: string, silentMs: number) => boolean) | undefined;
   },
@@ -107,7 +108,13 @@ export function nodeLifecycleController(
   async function confirmHeartbeatMissed(name: string, memory: NodeRecord, now: number): Promise<void> {
     const node = nodes.get(name);
     if (node === undefined || !isReady(node) || !isLost(node, now)) return;
-    const renewTime = (await getLiveObject<Lease>(client, leasesInfo, name, leaseNamespace))?.spec?.renewTime;
+    // If the API does not serve this process, it probably did not take the kubelets' heartbeats either.
+    const lease = await getLiveObject<Lease>(client, leasesInfo, name, leaseNamespace).catch((error) => {
+      restartGrace();
+      throw error;
+    });
+    if (clock.monotonic() - now > timers.graceMs * limits.slowLeaseReadFraction) restartGrace();
+    const renewTime = lease?.spec?.renewTime;
     const known = [undefined, memory.liveRenewTime, leases.get(`${leaseNamespace}/${name}`)?.spec?.renewTime];
     if (!known.includes(renewTime)) memory.seenAt = clock.monotonic();
     memory.liveRenewTime = renewTime;
@@ -161,7 +168,7 @@ export function nodeLifecycleController(
     const last = lastEvictionAt.get(zone);
     const interval = evictionIntervalMs(
       zones(now).get(zone) ?? { ready: 0, lost: 0 },
-      timers.graceMs * limits.evictionIntervalFraction,
+      timers.evictionIntervalMs ?? timers.graceMs * limits.evictionIntervalFraction,
     );
     return interval === Infinity || (last !== undefined && now - last < interval);
   }
@@ -213,7 +220,6 @@ export function nodeLifecycleController(
       await confirmHeartbeatMissed(key, memory, now);
       const node = nodes.get(key);
       if (node === undefined) return;
-      // If all nodes are unhealthy, this process may be the one that is partitioned, so double the grace period.
       const lost = isLost(node, now);
       const evictionHeld = lost && areAllNodesUnhealthy(now);
       const isUnhealthy = lost || memory.taintedAt.size > 0;
@@ -223,7 +229,7 @@ export function nodeLifecycleController(
         {
           node,
           pods: isUnhealthy ? pods.byIndex(index.node, key) : [],
-          silentForMs: evictionHeld ? silentForMs / 2 : silentForMs,
+          silentForMs,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
           evictionHeld,
           taintingHeld: !isReady(node) && isEvictionRateLimited(node, now),

@@ -2,12 +2,11 @@ import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { ComponentStatus } from "../cluster/host/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/system/errors.ts";
-import { linkFaultsBetween } from "../cluster/host/faults/names.ts";
+import type { FaultRequest } from "../cluster/host/faults/mod.ts";
+import { healFaults, injectFaults, liveFaultableCluster } from "../cluster/operations/control/faults.ts";
 import { queryStatusAfterStandbys, requestFaultChange } from "../cluster/operations/control/processes.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import { storeMembers } from "../cluster/model/addresses.ts";
-import { dataDirectory } from "../cluster/directory/home.ts";
-import { pauseProcess, resumeProcess } from "../cluster/host/supervisor/process_state.ts";
 import { signalProcess } from "../cluster/system/processes.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import * as limits from "./limits.ts";
@@ -34,7 +33,7 @@ export class FaultInjector {
   readonly #platform: Platform;
   /** Identifies this run in the fault table, so that healing does not remove other runs' faults. */
   readonly #owner: string;
-  readonly #paused = new Map<string, number>();
+  readonly #paused = new Set<string>();
   #hasFaults = false;
 
   constructor(spec: ClusterSpec, platform: Platform) {
@@ -55,45 +54,36 @@ export class FaultInjector {
     if (!signalProcess(pid, "SIGKILL")) throw new CliError(exitCode.notReady, `${name} is not running`);
   }
 
-  pause({ name, pid }: TargetProcess): void {
-    this.#paused.set(name, pid);
-    if (!pauseProcess({ directory: dataDirectory(this.#spec.name), name, pid })) {
-      throw new CliError(exitCode.notReady, `${name} is not running`);
-    }
+  async pause({ name }: Pick<TargetProcess, "name">): Promise<void> {
+    this.#paused.add(name);
+    await this.#inject({ verb: "pause", targets: [name], options: {} });
   }
 
-  resume(name: string): void {
-    const pid = this.#paused.get(name);
-    if (pid !== undefined) resumeProcess({ directory: dataDirectory(this.#spec.name), name, pid });
-    this.#paused.delete(name);
+  async resume(name: string): Promise<void> {
+    if (this.#paused.delete(name)) await healFaults(this.#spec, { verb: "pause", target: name }, this.#platform);
   }
 
   /** Cuts the links between the named members of the store; clients still reach both sides. */
   async isolate(names: readonly string[], options: { oneWay: boolean }): Promise<void> {
-    const stores = processesOf(this.#spec).filter((each) => each.kind === "store");
-    const side = stores.filter((each) => names.includes(each.name));
-    const others = stores.filter((each) => !names.includes(each.name));
-    const cut = { cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 };
-    const links = linkFaultsBetween([side, others], cut, { ...options, owner: this.#owner });
-    this.#hasFaults = true;
-    await requestFaultChange(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
+    await this.#inject({ verb: "partition", targets: [names.join(","), "store"], options });
   }
 
   /** Adds latency and packet loss to every link between members. */
-  async disturb(condition: { delayMs: number; jitterMs: number; lossRate: number }): Promise<void> {
-    const stores = processesOf(this.#spec).filter((each) => each.kind === "store");
-    const links = linkFaultsBetween(stores.map((each) => [each]), { cut: false, ...condition }, {
-      oneWay: false,
-      owner: this.#owner,
-    });
-    this.#hasFaults = true;
-    await requestFaultChange(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
+  async disturb(
+    { delayMs, jitterMs, lossRate }: { delayMs: number; jitterMs: number; lossRate: number },
+  ): Promise<void> {
+    const targets = processesOf(this.#spec).filter(({ kind }) => kind === "store").map(({ name }) => name);
+    await this.#inject({ verb: "delay", targets, options: { by: delayMs, jitter: jitterMs } });
+    if (lossRate > 0) await this.#inject({ verb: "drop", targets, options: { share: lossRate } });
   }
 
   async fillDisk(component: string): Promise<void> {
+    await this.#inject({ verb: "disk-full", targets: [component], options: {} });
+  }
+
+  async #inject(request: FaultRequest): Promise<void> {
     this.#hasFaults = true;
-    const disks = [{ component, full: true, owner: this.#owner }];
-    await requestFaultChange(this.#spec.name, { kind: "add", links: [], disks }, this.#platform);
+    await injectFaults(request, this.#owner, liveFaultableCluster(this.#spec, this.#platform), this.#platform);
   }
 
   get faulty(): boolean {
@@ -108,7 +98,7 @@ export class FaultInjector {
 
   /** Heals every fault of this run that is still in effect. Never rejects, since the cluster may be gone. */
   async healAll(): Promise<void> {
-    for (const name of [...this.#paused.keys()]) this.resume(name);
+    for (const name of [...this.#paused]) await this.resume(name).catch(() => {});
     await this.healFaults().catch(() => {});
   }
 
@@ -163,9 +153,11 @@ export class FaultInjector {
     const [target] = targets;
     onTarget(target.name);
     const recoveryTimeout = new AbortController();
+    // The supervisor needs several round trips to record a pause, so the signal that starts the clock is sent here.
+    if (scenario === "pause-leader") signalProcess(target.pid, "SIGSTOP");
     const startWallMs = clock.now();
     const at = clock.monotonic();
-    if (scenario === "pause-leader") this.pause(target);
+    if (scenario === "pause-leader") await this.pause(target);
     else if (scenario === "partition-leader") await this.isolate([target.name], { oneWay: false });
     else for (const each of targets) this.kill(each);
     const observed = scenario === "apiserver-kill"
@@ -178,7 +170,7 @@ export class FaultInjector {
       if (scenario === "pause-leader" || scenario === "partition-leader") {
         await timers.sleep(limits.pauseMs, signal);
         await this.healFaults();
-        this.resume(target.name);
+        await this.resume(target.name);
       }
       const newLeader = await observed;
       signal.throwIfAborted();

@@ -37,12 +37,20 @@ export interface HollowNodesConfig {
   /** The capacity of each node. The default is 32 CPUs, 256 GiB of memory, 100 GiB of disk and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
+  /** Returns further labels for a 0-based node index. */
+  readonly labelsOf?: (index: number) => Readonly<Record<string, string>>;
   /** Returns the pod CIDR for a 0-based node index. CIDRs may repeat, because simulated pods are never dialled. */
   readonly podCidrOf: (index: number) => string;
   /** Gives nodes and pods an IPv6 address beside their IPv4 one. */
   readonly isDualStack?: boolean;
   readonly startDelayMs?: number;
   readonly allowedPeers?: readonly string[];
+}
+
+interface SimulatedNode {
+  readonly name: string;
+  readonly index: number;
+  readonly runtime: HollowRuntime;
 }
 
 /** The total number of Event series that all nodes cache, which is also their total Event queue size. */
@@ -99,52 +107,57 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
     const facts = await readHostFacts(deps.disk, "/");
     const capacity = { ...defaultCapacity, pods: String(limits.maxPods), ...config.capacity };
     const volumes = createSimulatedVolumes(client);
-    for (let i = 0; i < config.count; i++) {
-      const name = `${config.prefix}-${i + 1}`;
-      const podCidr = config.podCidrOf(i);
+    const simulated = new Map(Array.from({ length: config.count }, (_, index) => {
+      const name = `${config.prefix}-${index + 1}`;
       const runtime = new HollowRuntime({
-        podCidr,
+        podCidr: config.podCidrOf(index),
         nodeAddress: config.address,
         startDelayMs: config.startDelayMs ?? 50,
+        powerLostAtMs: () => deps.simulatedFaults?.powerLostAtMs(name),
       }, deps);
-      agents.set(
-        name,
-        new NodeAgent({
-          features,
-          node: {
-            name,
-            address: config.address,
-            port,
-            labels: { [hollowNodeLabel]: "true", ...config.labels },
-            capacity,
-            allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
-            podCidr,
-            isDualStack: config.isDualStack,
-            info: { ...facts.info, ...nodeVersions(features, runtime) },
-          },
-          statusManager: {
-            ...statusTimersOf(config.timers),
-            firstBeatMs: config.timers.heartbeatMs * i / config.count,
-          },
-          eventSeries: Math.max(eventSeriesMin, Math.ceil(sharedEventSeries / config.count)),
-          timings: timingsOf(config.timers),
-          clusterDomain: "cluster.local",
-          seccompDirectory: "",
-          eviction: null,
-        }, {
-          ...deps,
-          metrics: sharedMetrics,
-          runtime,
-          handlers: null,
-          volumes,
-          files: null,
-          observe: () => Promise.resolve(new Map()),
-          space: null,
-          services: () => [],
-        }),
-      );
-    }
-    closers.push(stopAgents);
+      return [name, { name, index, runtime }];
+    }));
+    const createAgent = ({ name, index, runtime }: SimulatedNode) =>
+      new NodeAgent({
+        features,
+        node: {
+          name,
+          address: config.address,
+          port,
+          labels: { [hollowNodeLabel]: "true", ...config.labels, ...config.labelsOf?.(index) },
+          capacity,
+          allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
+          podCidr: config.podCidrOf(index),
+          isDualStack: config.isDualStack,
+          info: { ...facts.info, ...nodeVersions(features, runtime) },
+        },
+        statusManager: {
+          ...statusTimersOf(config.timers),
+          firstBeatMs: config.timers.heartbeatMs * index / config.count,
+        },
+        eventSeries: Math.max(eventSeriesMin, Math.ceil(sharedEventSeries / config.count)),
+        timings: timingsOf(config.timers),
+        clusterDomain: "cluster.local",
+        seccompDirectory: "",
+        eviction: null,
+      }, {
+        ...deps,
+        metrics: sharedMetrics,
+        runtime,
+        handlers: null,
+        volumes,
+        files: null,
+        observe: () => Promise.resolve(new Map()),
+        space: null,
+        services: () => [],
+      });
+    let silentNodes: ReadonlySet<string> = new Set();
+    deps.simulatedFaults?.follow((faults) => silentNodes = faults.silentNodes)();
+    for (const node of simulated.values()) if (!silentNodes.has(node.name)) agents.set(node.name, createAgent(node));
+    closers.push(async () => {
+      for (const agent of agents.values()) agent.stop();
+      for (const { runtime } of simulated.values()) await runtime.stop();
+    });
     if (stopped) return;
     await startAgents();
     const nodeInformer = createInformer<Node & KubeObject>(client, nodes, {}, deps);
@@ -153,11 +166,36 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       updated: (_, node) => agents.get(node.metadata?.name ?? "")?.nodeChanged(node),
       deleted: (node) => agents.get(node.metadata?.name ?? "")?.nodeDeleted(),
     });
-    podInformer.subscribe(podHandlers((pod) => agents.get(pod.spec?.nodeName ?? "")));
+    const handlers = podHandlers((pod) => agents.get(pod.spec?.nodeName ?? ""));
+    podInformer.subscribe(handlers);
     closers.push(() => nodeInformer.stop(), () => podInformer.stop());
     nodeInformer.start();
     podInformer.start();
     await Promise.all([nodeInformer.synced, podInformer.synced]);
+
+    /** A node that was silent has missed events, so it gets a new agent, which starts from the informers' state. */
+    async function revive(node: SimulatedNode, own: readonly Readonly<PodObject>[]): Promise<void> {
+      const agent = createAgent(node);
+      agents.set(node.name, agent);
+      agent.start();
+      const object = nodeInformer.get(node.name);
+      if (object !== undefined) agent.nodeChanged(object);
+      own.forEach(handlers.added);
+      await agent.removeLeftovers();
+    }
+    const unfollow = deps.simulatedFaults?.follow(({ silentNodes, nodesWithoutPower, killedPods }) => {
+      for (const name of silentNodes) {
+        agents.get(name)?.stop();
+        agents.delete(name);
+      }
+      for (const name of nodesWithoutPower) simulated.get(name)?.runtime.losePower();
+      for (const uid of killedPods) for (const { runtime } of simulated.values()) runtime.killContainers(uid);
+      const returning = [...simulated.values()].filter(({ name }) => !agents.has(name) && !silentNodes.has(name));
+      const byNode = Map.groupBy(returning.length === 0 ? [] : podInformer.list(), (pod) => pod.spec?.nodeName);
+      for (const node of returning) void revive(node, byNode.get(node.name) ?? []);
+    });
+    if (stopped) unfollow?.();
+    else closers.push(() => unfollow?.());
   }
 
   async function startAgents(): Promise<void> {
@@ -166,13 +204,6 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       agent.start();
       await agent.registered;
     });
-  }
-
-  async function stopAgents(): Promise<void> {
-    for (const agent of agents.values()) {
-      agent.stop();
-      await agent.runtime.stop();
-    }
   }
 
   return {

@@ -22,6 +22,7 @@ import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
 import { createPodFiles } from "./pod_files.ts";
+import type { SimulatedFaults } from "./simulated_faults.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import { measuredRuntime } from "./runtime/measured.ts";
 import { openRuntime, type RuntimeConfig } from "./runtime/open.ts";
@@ -114,6 +115,7 @@ export interface KubeletDeps extends Platform {
   readonly components?: ComponentSource;
   /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
+  readonly simulatedFaults?: SimulatedFaults;
 }
 
 export const defaultAllowedPeers: readonly string[] = ["kube-apiserver"];
@@ -155,6 +157,7 @@ class Kubelet {
     const runtime = measuredRuntime(await openRuntime(this.#config, this.#deps), this.#deps);
     await runtime.start();
     this.#closers.push(() => runtime.stop());
+    this.#followSimulatedFaults(runtime);
     const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local" } = this.#config;
     const { isolates, mounts } = runtime;
     const podPidsLimit = this.#config.podPidsLimit ??
@@ -296,6 +299,14 @@ class Kubelet {
     this.#stopped = true;
     // Close in reverse order, so that pod workers stop before the runtime does.
     for (const close of this.#closers.splice(0).reverse()) await close();
+  }
+
+  #followSimulatedFaults(runtime: ContainerRuntime): void {
+    const { simulatedFaults } = this.#deps;
+    if (!(runtime instanceof HollowRuntime) || simulatedFaults === undefined) return;
+    this.#closers.push(
+      simulatedFaults.follow(({ killedPods }) => killedPods.forEach((uid) => runtime.killContainers(uid))),
+    );
   }
 
   #eviction(): EvictionConfig {

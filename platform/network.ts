@@ -189,6 +189,8 @@ export interface HttpsCall extends HttpsTarget {
   readonly insecure?: boolean;
   /** Accepts the malformed responses that Go's client accepts. A proxy must not, because it passes them on. */
   readonly lenient?: boolean;
+  /** The local address to connect from. By default the kernel chooses. */
+  readonly from?: string | undefined;
 }
 
 /** A protocol upgrade request to an extension apiserver. Its headers must include `upgrade`. */

@@ -1,2 +1,9 @@
 export { cidrMatcher } from "./core/addresses.ts";
-export { type KernelOptions, type ProxyConfig, type ProxyDeps, startProxy } from "./proxy.ts";
+export {
+  type KernelOptions,
+  type Proxy,
+  type ProxyConfig,
+  type ProxyDeps,
+  type ProxyFaults,
+  startProxy,
+} from "./proxy.ts";

@@ -59,10 +59,26 @@ export interface KernelOptions {
   readonly report: (problem: string) => void;
 }
 
+/** What injected faults mean for a proxy. */
+export interface ProxyFaults {
+  /**
+   * The proxies of a machine share its Services' addresses and its tables. One that is about to be stopped or cut off
+   * leaves both to the others, and keeps only its node's ports.
+   */
+  readonly yieldsToOthers: boolean;
+  /** Whether no packet gets from a client to an endpoint. */
+  readonly isCut: (client: string, endpoint: string) => boolean;
+}
+
+export interface Proxy extends Component {
+  /** Resolves once the faults are in effect. */
+  setFaults(faults: ProxyFaults): Promise<void>;
+}
+
 /** Starts the proxy, which serves Services and enforces NetworkPolicies. Its kernel rules remain after it stops. */
-export function startProxy(config: ProxyConfig, deps: ProxyDeps): Component {
+export function startProxy(config: ProxyConfig, deps: ProxyDeps): Proxy {
   const proxy = new ServiceProxy(config, deps);
-  return { ready: proxy.start(), stop: () => proxy.stop() };
+  return { ready: proxy.start(), stop: () => proxy.stop(), setFaults: (faults) => proxy.setFaults(faults) };
 }
 
 class ServiceProxy {
@@ -87,6 +103,7 @@ class ServiceProxy {
   #enforced: Policies | null = null;
   #permits: ConnectionFilter | null = null;
   #writer: NftablesWriter | null = null;
+  #faults: ProxyFaults = { yieldsToOthers: false, isCut: () => false };
   #syncTimer: Timer | null = null;
   #machineTimer: Timer | null = null;
   #forwardsTimer: Timer | null = null;
@@ -109,9 +126,11 @@ class ServiceProxy {
     // Set the source explicitly: the kernel would pick the other cluster's node IP, which bypasses its policies.
     const sourceFor = (ip: string) => cidrMatcher(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
     const addressOf = ({ ip, port }: Endpoint) => dialAddress(this.#forwards, ip, port);
+    const isCut = (client: string, endpoint: string) => this.#faults.isCut(client, endpoint);
+    const permitsDatagrams: ConnectionFilter = (flow) => !isCut(flow.from, flow.to) && permits(flow);
     this.#dataplanes = [
-      new UserspaceDataplane(own, { ...deps, node, permits, sourceFor, addressOf, streams: network.streams }),
-      new DatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
+      new UserspaceDataplane(own, { ...deps, node, permits, isCut, sourceFor, addressOf, streams: network.streams }),
+      new DatagramDataplane(own, { ...deps, node, permits: permitsDatagrams, datagrams: network.datagrams }),
     ];
     this.#healthPorts = own === null ? null : new HealthCheckServer(own.address, deps);
     this.#ownPods = podClient === undefined || own === null
@@ -147,15 +166,27 @@ class ServiceProxy {
     await Promise.all(parts.map((each) => each?.stop()));
   }
 
+  async setFaults(faults: ProxyFaults): Promise<void> {
+    const hasChanged = faults.yieldsToOthers !== this.#faults.yieldsToOthers;
+    this.#faults = faults;
+    if (this.#state === "stopped") return;
+    this.#dataplanes[0].closeCutConnections();
+    this.#dataplanes[1].judgeAgain();
+    if (!hasChanged) return;
+    await this.#writer?.setYielding(faults.yieldsToOthers);
+    if (this.#state !== "starting") await this.#listen();
+  }
+
   async #openKernel(): Promise<void> {
     const { kernel } = this.#deps;
     if (kernel === undefined) return;
     // Imported lazily because it is Linux-only.
     const { NftablesWriter } = await import("./kernel/writer.ts");
     this.#machine = await kernel.readMachine();
-    const socket = await kernel.open().catch((error) => toError(error));
-    const deps = { ...this.#deps, socket, report: kernel.report };
+    const open = () => kernel.open().catch((error) => toError(error));
+    const deps = { ...this.#deps, socket: await open(), open, report: kernel.report };
     this.#writer = new NftablesWriter(kernel.ranges, { hasServices: kernel.mode === "nft" }, deps);
+    await this.#writer.setYielding(this.#faults.yieldsToOthers);
     if (this.#state === "stopped") this.#writer.stop();
     this.#watchMachine(kernel);
   }
@@ -248,6 +279,9 @@ class ServiceProxy {
     this.#hostPorts = hostPortRoutes(this.#ownPods?.list() ?? [], this.#config.nodeAddress ?? "");
     const services = buildRouteTable([...this.#userspaceRoutes.values()].flat());
     const table = new Map([...services, ...this.#hostPorts, ...forwardRoutes(this.#forwards)]);
+    if (this.#faults.yieldsToOthers) {
+      for (const [key, route] of table) table.set(key, { ...route, clusterIP: "", externalIPs: [] });
+    }
     await Promise.all(this.#dataplanes.map((each) => each.apply(table)));
   }
 }

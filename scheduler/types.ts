@@ -25,6 +25,7 @@ export interface SchedulerConfig {
     readonly renewDeadlineMs: number;
     readonly retryPeriodMs: number;
     readonly alignsRenewals?: boolean;
+    readonly waitsForExpiry?: boolean;
   };
   readonly onScheduled?: (timing: SchedulingTiming) => void;
 }

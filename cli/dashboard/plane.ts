@@ -7,12 +7,12 @@ import { FaultInjector } from "../../experiments/fault_injector.ts";
 import { isStoreScenario, type Scenario, scenarios } from "../../experiments/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls } from "../../cluster/host/access/mod.ts";
-import { type ComponentStatus, isPaused, resumeProcess } from "../../cluster/host/supervisor/mod.ts";
+import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
 import { describeFaults, type FaultTable } from "../../cluster/host/faults/mod.ts";
 import { type ClusterSpec, definitionOf, electionLeases, isRootless } from "../../cluster/model/mod.ts";
 import { requestFaultChange } from "../../cluster/operations/control/mod.ts";
 import { dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
-import { chaosHeal } from "../chaos_faults.ts";
+import { chaosHeal } from "../chaos.ts";
 import { printNote } from "../output.ts";
 import type { RunningTrial } from "./trial.ts";
 
@@ -71,8 +71,6 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     const faultInjector = new FaultInjector(spec, this.#platform);
     const all = await faultInjector.components();
     if (action === "heal") {
-      const directory = dataDirectory(spec.name);
-      for (const { name, pid } of all) if (pid !== null) resumeProcess({ directory, name, pid });
       await chaosHeal(spec);
       this.#faultInjectors.length = 0;
     } else if (action === "trial") {
@@ -84,7 +82,7 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     } else {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);
-      if (action !== "isolate") faultInjector[action]({ ...component, pid: component.pid });
+      if (action !== "isolate") await faultInjector[action]({ ...component, pid: component.pid });
       else if (definitionOf(component).isRaftMember) await faultInjector.isolate([target], { oneWay: false });
       else throw badRequest("Only members of the store can be isolated");
       if (action !== "kill") this.#faultInjectors.push(faultInjector);

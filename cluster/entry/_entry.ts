@@ -13,7 +13,7 @@ import { onSignals, registerProcess } from "../system/processes.ts";
 import { sendControlRequest } from "../host/supervisor/control.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
-import { applyFaultTable, listenForFaults } from "./_faults.ts";
+import { createFaultFeed, listenForFaults } from "./_faults.ts";
 import { clusterPaths } from "../directory/home.ts";
 import { createListenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -57,8 +57,9 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
   startRepeatCountFlusher(platform);
   startIdleGc(platform.timers);
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
-  applyFaultTable(name, decodeTable(tryRead(clusterPaths.faults)), faultPlatform);
-  listenForFaults(name, faultPlatform, platform);
+  const faults = createFaultFeed(name, faultPlatform);
+  await faults.publish(decodeTable(tryRead(clusterPaths.faults)));
+  listenForFaults(name, faults, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };
@@ -74,8 +75,9 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
     spec,
     currentSpec: createSpecReader(spec, platform),
     instance,
-    timers: timersOf(spec.timers),
+    timers: timersOf(spec.timers, spec.timerOverrides),
     platform,
+    faults,
     diskFaults: faultPlatform.disk,
     dataDirectory: Deno.cwd(),
     identity: readIdentity,

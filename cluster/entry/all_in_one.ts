@@ -2,9 +2,9 @@ import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { createMetrics, warmUpEntropy, withSyncFastPath } from "../../platform/deno/mod.ts";
 import { createNextTurn, withInProcessHttp } from "../../platform/deno/in_process/mod.ts";
-import type { Component } from "../../platform/mod.ts";
+import type { Component, Network } from "../../platform/mod.ts";
 import { type ComponentKind, components } from "../model/components.ts";
-import { type Instance, instancesOf } from "../model/topology.ts";
+import { createListenerLookup, type Instance, instancesOf } from "../model/topology.ts";
 import { InstancePool } from "../host/supervisor/pool.ts";
 import { type EntryContext, registerProcessMetrics, runEntry } from "./_entry.ts";
 import { setUpWorkerNetwork, type WorkerNetwork } from "./_network.ts";
@@ -16,7 +16,8 @@ import { kubelet } from "./kubelet.ts";
 import { proxy } from "./proxy.ts";
 import { scheduler } from "./scheduler.ts";
 import { store } from "./store.ts";
-import { faultyDisk } from "../../platform/faults/mod.ts";
+import { faultyDisk, faultyHttpClient, LinkFaults } from "../../platform/faults/mod.ts";
+import { namesIn } from "../host/faults/queries.ts";
 
 type StartComponent = (
   entry: EntryContext,
@@ -43,7 +44,7 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, StartCompon
 /**
  * Runs all components in this process, where they reach the apiserver and the store in memory. This saves about
  * twenty copies of the runtime. In exchange, Raft shares the event loop with everything else, one crash restarts all
- * components, and none can be killed individually.
+ * components, and only those of a worker can be stopped or cut off by themselves.
  */
 export function allInOne(host: EntryContext): Component {
   const nextTurn = createNextTurn();
@@ -60,15 +61,29 @@ export function allInOne(host: EntryContext): Component {
       const starting = start(instance);
       started.set(name, starting);
       starting.then((component) => component.ready).then(() => {
+        if (started.get(name) !== starting) return;
         pool.report({ name, pid: Deno.pid, ready: true, role: "", detail: "" });
-        if (pool.statuses().every((status) => status.ready)) ready.resolve();
-      }, ready.reject);
+        if (pool.statuses().every((status) => status.ready || status.state === "off")) ready.resolve();
+      }, (error) => started.get(name) === starting && ready.reject(error));
       return Deno.pid;
     },
-    async end(stopping) {
-      for (const { name } of stopping) await (await started.get(name))?.stop();
+    end,
+    async kill(instances) {
+      await end(instances);
+      for (const { name } of instances) pool.exited(name, { pid: Deno.pid });
     },
   }, entry.platform);
+  async function end(stopping: readonly Instance[]): Promise<void> {
+    for (const { name } of stopping) {
+      const component = started.get(name);
+      started.delete(name);
+      await (await component)?.stop();
+    }
+  }
+  // A signal would stop the whole process, so a paused node's components are stopped too, and later started again.
+  const holdMutex = new Mutex();
+  entry.faults.follow((table) => holdMutex.run(() => pool.hold(namesIn(table, "component", "off", "paused"))));
+  void pool.hold(namesIn(entry.faults.table, "component", "off", "paused"));
   pool.start(instances);
   entry.reportRole("", `${instances.length} components`);
   return { ready: ready.promise, stop: () => pool.stopAll() };
@@ -89,12 +104,28 @@ function createStarter(
       networkMutex.run(() => setUpWorkerNetwork(contextOf(entry, instance))),
     ]),
   );
+  const contexts = new Map(instances.map((instance) => [instance.name, withOwnLinks(entry, instance)]));
   return async (instance) => {
     const { kind, worker } = instance;
     invariant(kind !== "all-in-one", "a host is no instance of its own");
-    const start = async () => await entries[kind](contextOf(entry, instance), networks.get(worker?.node));
+    const start = async () =>
+      await entries[kind](contextOf(contexts.get(instance.name) ?? entry, instance), networks.get(worker?.node));
     return await (components[kind].wave === "servers" ? serverMutex.run(start) : start());
   };
+}
+
+/** Lets the faults of a worker's links apply to its calls in this process. */
+function withOwnLinks(entry: EntryContext, { name, worker }: Instance): EntryContext {
+  if (worker === null) return entry;
+  const { platform, faults, spec } = entry;
+  const links = new LinkFaults({ self: name, nameOf: createListenerLookup({ ...spec, allInOne: false }) }, platform);
+  faults.follow((table) => links.set(table.links));
+  const { http } = platform.network;
+  const network: Network = {
+    ...platform.network,
+    http: { ...http, client: (options) => faultyHttpClient(http.client(options), links) },
+  };
+  return { ...entry, platform: { ...platform, network } };
 }
 
 function contextOf(entry: EntryContext, instance: Instance): EntryContext {

@@ -3,7 +3,8 @@ import { type BalancerConfig, startBalancer } from "../host/balancer/balancer.ts
 import { clusterPaths } from "../directory/home.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import { ownMachine } from "../model/roster.ts";
-import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
+import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf, type Worker } from "../model/topology.ts";
+import { connectionConditionOf, namesIn } from "../host/faults/queries.ts";
 import { withPortMappingServer } from "../host/network/port_server.ts";
 import { withPodAccess } from "../host/rootless/pod_access.ts";
 import { exportUnexplainedMemory } from "../host/supervisor/memory_watch.ts";
@@ -28,9 +29,12 @@ export async function balancer(entry: EntryContext): Promise<Component> {
     timers: timers.balancer,
   }, platform);
   exportUnexplainedMemory(platform.metrics, entry.dataDirectory);
+  const isBroken = ({ node, address }: Worker) =>
+    namesIn(entry.faults.table, "node", "paused").has(node) ||
+    connectionConditionOf(entry.faults.table)(null, address)?.cut === true;
   return await withMetrics(
     entry,
-    withPodAccess(withPortMappingServer(balancer, currentSpec, platform), spec, platform),
+    withPodAccess(withPortMappingServer(balancer, { currentSpec, isBroken }, platform), spec, platform),
   );
 }
 

@@ -6,6 +6,8 @@ import { hollowPodCidr } from "../model/addresses.ts";
 import { hollowSlowdownFactor } from "../model/timers.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
+import { zoneLabelsAt } from "../model/zones.ts";
+import { simulatedFaultsOf } from "../wiring/faults.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 
 const eventsPath = /^\/api\/v1\/namespaces\/[^/]+\/events\b/;
@@ -32,12 +34,13 @@ export function hollowNodes(entry: EntryContext): Component {
     port,
     tls,
     podCidrOf: hollowPodCidr,
+    labelsOf: (index) => zoneLabelsAt(spec, index),
     timers: {
       ...timers.node,
       heartbeatMs: timers.node.heartbeatMs * slowdownFactor,
       monitorGraceMs: timers.node.monitorGraceMs * slowdownFactor,
     },
-  }, { client, ...platform });
+  }, { client, ...platform, simulatedFaults: simulatedFaultsOf(entry.faults) });
 }
 
 if (import.meta.main) await runEntry(hollowNodes);

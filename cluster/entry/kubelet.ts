@@ -1,5 +1,5 @@
 import type { RestClient } from "../../client/types.ts";
-import type { Component, TlsIdentity } from "../../platform/mod.ts";
+import type { Component, Streams, TlsIdentity } from "../../platform/mod.ts";
 import type { ImageStore, PodNetwork } from "../../containers/mod.ts";
 import { type KubeletDeps, type SharedRuntimeResources, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
@@ -7,14 +7,23 @@ import { addOnPrograms } from "../host/addons/addons.ts";
 import { criSettingsOf } from "../host/runtime/cri.ts";
 import { mapsMultipleIds } from "../host/rootless/ids.ts";
 import { clusterPaths } from "../directory/home.ts";
-import { cgroupNameOf, hasOtherMachines, kubeletPort, podPrefix, proxyMetricsPort } from "../model/addresses.ts";
+import {
+  cgroupNameOf,
+  hasOtherMachines,
+  kubeletPort,
+  podPrefix,
+  probeSourceAddress,
+  proxyMetricsPort,
+} from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
+import { packetFaultsOf } from "../host/faults/queries.ts";
+import { simulatedFaultsOf } from "../wiring/faults.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { type EntryContext, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork, setUpWorkerNetwork } from "./_network.ts";
 import { mirrorPodSource } from "./_system_pods.ts";
-import { runtimeOf } from "../model/runtimes.ts";
+import { hasOwnPodNetwork, runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
 import { optionsOfWorker } from "../model/worker_options.ts";
 import { ownMarkerEnvironment } from "../operations/control/cluster_mark.ts";
@@ -39,6 +48,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
   const containers = maintainedNetwork === null || !managesContainers
     ? undefined
     : await containersOf(entry, maintainedNetwork.network);
+  const podAccess = podAccessOf(entry);
   const component = startKubelet({
     ...config,
     // A joined machine's kubelet has separate client and serving certificates, as Kubernetes's signers issue them.
@@ -60,10 +70,12 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
   }, {
     client,
     ...platform,
+    network: { ...platform.network, streams: podAccess.streams },
+    simulatedFaults: simulatedFaultsOf(entry.faults),
     certificates,
     connectCsi: csiConnector(entry),
     components: mirrorPodSource(entry),
-    probes: { callHttps, dialHttp2: http2.dial },
+    probes: podAccess,
     ...hasOtherMachines(spec) && await machineDeps(entry, { client, tls, images: containers?.images }),
   });
   return {
@@ -72,6 +84,21 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
       maintainedNetwork?.stop();
       await component.stop();
     },
+  };
+}
+
+/** Returns the kubelet's ways to its own pods. They pass the rules that drop the packets of a partitioned node. */
+function podAccessOf(
+  { spec, faults, platform: { network: { streams } } }: EntryContext,
+): NonNullable<KubeletDeps["probes"]> & { readonly streams: Streams } {
+  const sourceFor = (target: string) =>
+    hasOwnPodNetwork(spec) && target.includes(`${podPrefix(spec)}.`) && packetFaultsOf(faults.table).length > 0
+      ? { from: probeSourceAddress(spec) }
+      : {};
+  return {
+    callHttps: (call) => callHttps({ ...call, ...sourceFor(call.via?.hostname ?? new URL(call.url).hostname) }),
+    dialHttp2: (address, options) => http2.dial(address, { ...options, ...sourceFor(address) }),
+    streams: { ...streams, dial: (address, options) => streams.dial(address, { ...options, ...sourceFor(address) }) },
   };
 }
 

@@ -1,11 +1,12 @@
 import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { cidrMatcher, type KernelOptions, startProxy } from "../../proxy/mod.ts";
+import { cidrMatcher, type KernelOptions, type Proxy, startProxy } from "../../proxy/mod.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachineNetwork } from "../host/network/pod_network.ts";
 import { controlPlanePorts } from "../model/system_pods.ts";
 import { controlPlaneCidr, loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
+import { proxyFaultsOf } from "../wiring/faults.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { must } from "../../base/assert.ts";
@@ -21,7 +22,7 @@ export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwo
     ...platform,
   };
   const network = await networkSetUp;
-  if (network === null) return await withMetrics(entry, startProxy(config, deps));
+  if (network === null) return await withMetrics(entry, followingFaults(entry, startProxy(config, deps)));
   const { listenPort } = network.capabilities;
   const isServed = cidrMatcher([serviceCidr(spec), loadBalancerCidr(spec), controlPlaneCidr(spec)]);
   const node = {
@@ -31,7 +32,13 @@ export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwo
   const more = { podClient: deps.client, ...await kernelOf(entry) };
   const portsBySpec = new WeakMap<EntryContext["spec"], ReturnType<typeof controlPlanePorts>>();
   const forwards = () => portsBySpec.getOrInsertComputed(entry.currentSpec(), controlPlanePorts);
-  return await withMetrics(entry, startProxy({ ...config, network: node, forwards }, { ...deps, ...more }));
+  const started = startProxy({ ...config, network: node, forwards }, { ...deps, ...more });
+  return await withMetrics(entry, followingFaults(entry, started));
+}
+
+function followingFaults({ faults, instance, currentSpec }: EntryContext, proxy: Proxy): Component {
+  const unfollow = faults.follow((table) => proxy.setFaults(proxyFaultsOf(table, instance, currentSpec())));
+  return { ready: proxy.ready, stop: () => (unfollow(), proxy.stop()) };
 }
 
 /** Returns the kernel dependencies, or none with an external CNI, which handles packets and NetworkPolicies itself. */

@@ -55,6 +55,7 @@ const supervisor = startSupervisor({
     // A removed machine's pods are rescheduled elsewhere, so all its containers are deleted.
     await (current.isRemoved ? stopLeftoverContainers(current.name) : removeFormerWorkers(current, platform));
   },
+  nodes: async () => (await import("../operations/control/node_faults.ts")).createNodeControl(readOwnSpec, platform),
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
     // Imported lazily, because membership changes are rare.
@@ -72,7 +73,7 @@ const supervisor = startSupervisor({
       import("../host/supervisor/lease_release.ts"),
       import("../host/access/api_access.ts"),
     ]);
-    await releaseLeaseOf(instance, () => adminClient(spec, platform), platform);
+    await releaseLeaseOf(instance, spec, () => adminClient(spec, platform), platform);
   },
   command({ kind, name }) {
     const { needsLargeHeap, isRaftMember } = components[kind];

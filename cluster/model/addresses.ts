@@ -183,6 +183,11 @@ export function controlPlaneCidr(spec: ClusterSpec): string {
   return `${podPrefix(spec)}.${controlPlaneBlock}.0/24`;
 }
 
+/** Returns the address from which kubelets reach their own pods while a fault drops the host's other packets. */
+export function probeSourceAddress(spec: ClusterSpec): string {
+  return `${podPrefix(spec)}.${controlPlaneBlock}.2`;
+}
+
 /** Returns the address at which pods reach a component that listens at `host`, which is in 127.S.0.0/24. */
 export function podFacingHost(spec: ClusterSpec, host: string): string {
   return hasPodNetwork(spec) ? `${podPrefix(spec)}.${controlPlaneBlock}.${host.split(".")[3]}` : host;

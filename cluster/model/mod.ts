@@ -18,6 +18,7 @@ export {
   maxStoreNumber,
   podFacingHost,
   podPrefix,
+  probeSourceAddress,
   serviceCidr,
   simulatedRange,
   storeMemberName,
@@ -161,6 +162,7 @@ export {
   standbyTimeoutMs,
   stopGraceMs,
 } from "./supervision.ts";
+export { readTimer, type TimerName, timerNames, timerProblem } from "./named_timers.ts";
 export {
   alignsPeriodicRequests,
   type ClusterTimers,
@@ -197,3 +199,4 @@ export {
   type WorkerOptions,
 } from "./worker_options.ts";
 export { hostEndOf, maxMappings, PortConflictDetector } from "./mapped_ports.ts";
+export { maxZones, zoneAt, zoneLabel, zoneLabelsAt } from "./zones.ts";

@@ -4,6 +4,7 @@ import type { CompactionPolicy } from "../../store/mod.ts";
 /** The entries of `clusterOptions` that the spec stores as they are. Their help explains them. */
 export interface StoredOptions {
   readonly allInOne?: boolean;
+  readonly zones?: number;
   readonly allocateNodeCidrs?: boolean;
   readonly isolateNodes?: boolean;
   /** In millicores. */
@@ -16,11 +17,14 @@ export interface StoredOptions {
   readonly leaseCheckpoints?: boolean;
   readonly controllers?: readonly string[];
   readonly evictionHard?: string;
+  /** Each is `NAME=DURATION`. */
+  readonly timerOverrides?: readonly string[];
 }
 
 /** Whether each machine has its own value, or receives the cluster's when it joins. Every node can read a shared one. */
 export const storedOptionScopes = {
   allInOne: "machine",
+  zones: "shared",
   allocateNodeCidrs: "shared",
   isolateNodes: "shared",
   nodeCpus: "machine",
@@ -31,6 +35,7 @@ export const storedOptionScopes = {
   leaseCheckpoints: "shared",
   controllers: "shared",
   evictionHard: "shared",
+  timerOverrides: "shared",
 } as const satisfies Record<keyof StoredOptions, Scope>;
 
 type Scope = "machine" | "shared";

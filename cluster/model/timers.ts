@@ -1,31 +1,11 @@
 import { invariant } from "../../base/assert.ts";
+import type { ClusterTimers } from "./cluster_timers.ts";
+import { type TimerOverrides, withOverrides } from "./named_timers.ts";
 
 /** Every timing of a cluster, by profile. docs/timers.md explains each line; every published figure names its profile. */
 export type TimerProfile = "fast" | "network" | "upstream";
 
-export interface ClusterTimers {
-  readonly store: {
-    readonly tickMs: number;
-    readonly heartbeatTicks: number;
-    readonly electionTicks: number;
-    readonly batchesAppends?: boolean;
-    readonly rest?: { readonly ticks: number; readonly maxRequests: number };
-  };
-  readonly leaderElection: {
-    readonly leaseDurationMs: number;
-    readonly renewDeadlineMs: number;
-    readonly retryPeriodMs: number;
-  };
-  readonly node: {
-    readonly heartbeatMs: number;
-    readonly monitorPeriodMs: number;
-    readonly monitorGraceMs: number;
-    readonly podEvictionMs: number;
-    readonly pressureTransitionMs: number;
-  };
-  readonly apiServer: { readonly endpointReconcileMs: number };
-  readonly balancer: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
-}
+export type { ClusterTimers };
 
 const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
   // The election timeout is well above the pauses for garbage collection (19 ms) and a snapshot's fsync (26 ms), and
@@ -46,6 +26,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       heartbeatMs: 1_000,
       monitorPeriodMs: 250,
       monitorGraceMs: 4_000,
+      evictionIntervalMs: 800,
       podEvictionMs: 2_000,
       pressureTransitionMs: 30_000,
     },
@@ -62,20 +43,22 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       heartbeatMs: 1_000,
       monitorPeriodMs: 500,
       monitorGraceMs: 12_000,
+      evictionIntervalMs: 2_400,
       podEvictionMs: 20_000,
       pressureTransitionMs: 30_000,
     },
     apiServer: { endpointReconcileMs: 2_000 },
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
   },
-  // etcd's and Kubernetes's own defaults.
+  // etcd's and Kubernetes's own defaults, without the shortcuts that the other profiles take.
   upstream: {
-    store: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 },
-    leaderElection: { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 },
+    store: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10, ignoresClosedConnections: true },
+    leaderElection: { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000, waitsForExpiry: true },
     node: {
       heartbeatMs: 10_000,
       monitorPeriodMs: 5_000,
       monitorGraceMs: 50_000,
+      evictionIntervalMs: 10_000,
       podEvictionMs: 300_000,
       pressureTransitionMs: 300_000,
     },
@@ -110,8 +93,8 @@ function assertSurvivesSilence({ store, leaderElection, node, balancer }: Cluste
 assertSurvivesSilence(profiles.network);
 assertSurvivesSilence(profiles.upstream);
 
-export function timersOf(profile: TimerProfile): ClusterTimers {
-  return profiles[profile];
+export function timersOf(profile: TimerProfile, overrides: TimerOverrides = []): ClusterTimers {
+  return withOverrides(profiles[profile], overrides);
 }
 
 /** With more workers, simultaneous heartbeats would wake the store from its idle mode and delay other requests. */
@@ -130,7 +113,13 @@ const hollowBeatsPerSecond = 200;
  * Returns the factor that stretches simulated nodes' heartbeat and grace periods. Without it, 5,000 nodes on fast
  * timers would saturate the cluster with heartbeats.
  */
-export function hollowSlowdownFactor({ timers, hollowNodes }: { timers: TimerProfile; hollowNodes: number }): number {
+export function hollowSlowdownFactor(
+  { timers, timerOverrides, hollowNodes }: {
+    timers: TimerProfile;
+    timerOverrides?: TimerOverrides;
+    hollowNodes: number;
+  },
+): number {
   if (timers === "upstream") return 1;
-  return Math.max(1, hollowNodes / hollowBeatsPerSecond * 1_000 / profiles[timers].node.heartbeatMs);
+  return Math.max(1, hollowNodes / hollowBeatsPerSecond * 1_000 / timersOf(timers, timerOverrides).node.heartbeatMs);
 }

@@ -1,6 +1,7 @@
-import { deepStrictEqual as deepEqual, ok } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, match, ok } from "node:assert/strict";
 import { silentApiServerMs as clientLimitMs } from "../../client/mod.ts";
-import { alignsPeriodicRequests, apiServerFailoverMs } from "./timers.ts";
+import { readTimer, timerProblem } from "./named_timers.ts";
+import { alignsPeriodicRequests, apiServerFailoverMs, timersOf } from "./timers.ts";
 
 Deno.test("clients leave a silent apiserver within the time that the timer profiles allow for it", () => {
   ok(clientLimitMs <= apiServerFailoverMs);
@@ -9,4 +10,19 @@ Deno.test("clients leave a silent apiserver within the time that the timer profi
 Deno.test("only a machine with few workers that has joined no cluster aligns its requests", () => {
   const specs = [{ workers: 3 }, { workers: 7 }, { workers: 1, joined: {} }];
   deepEqual(specs.map(alignsPeriodicRequests), [true, false, false]);
+});
+
+Deno.test("named timers replace the profile's, and the store's election timeout is kept when its heartbeat changes", () => {
+  const timers = timersOf("upstream", ["nodeMonitorGrace=20s", "storeHeartbeat=50ms"]);
+  deepEqual([timers.node.monitorGraceMs, timers.node.podEvictionMs], [20_000, 300_000]);
+  deepEqual([timers.store.tickMs, readTimer(timers, "storeElection")], [50, 1_000]);
+});
+
+Deno.test("timerProblem() accepts every profile, and names the two timers that contradict each other", () => {
+  for (const profile of ["fast", "network", "upstream"] as const) deepEqual(timerProblem(timersOf(profile), []), null);
+  const problem = (...overrides: string[]) => timerProblem(timersOf("upstream"), overrides) ?? "";
+  match(problem("nodeMonitorGrace=4s"), /^nodeMonitorGrace \(4s\) must be at least 2 times nodeHeartbeat \(10s\)/);
+  match(problem("leaseDuration=10s"), /^leaseDuration .* renewDeadline/);
+  match(problem("storeElection=200ms"), /^storeElection .* storeHeartbeat/);
+  match(problem("retryPeriod=0s"), /^retryPeriod must be from/);
 });

@@ -2,6 +2,7 @@
 export {
   apiServerOptionNames,
   checkDependencies,
+  checkTimersAndZones,
   clusterOptions,
   type Option,
   type OptionValues,
@@ -29,6 +30,7 @@ export {
   parseHostNames,
   parseMemoryBytes,
   parseObjectName,
+  parseTimerOverrides,
   parseWholeNumber,
   path,
   port,

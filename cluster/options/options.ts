@@ -4,9 +4,12 @@ import {
   maxControlPlanes,
   maxHollowNodes,
   maxWorkers,
+  maxZones,
   type ParsedValue,
   type StoredOptions,
   storedOptionScopes,
+  timerProblem,
+  timersOf,
   workerRuntimes,
 } from "../model/mod.ts";
 import { defaultKubernetesVersion } from "../../api/versions/mod.ts";
@@ -26,6 +29,7 @@ import {
   parseFeatureGates,
   parseHostNames,
   parseMemoryBytes,
+  parseTimerOverrides,
   path,
 } from "./value_types.ts";
 import { parseKubernetesVersion, versionRangeText } from "./kubernetes_version.ts";
@@ -161,6 +165,12 @@ export const clusterOptions = {
     defaultText: "1",
     needs: "maxWorkers",
   },
+  zones: {
+    value: "<n>",
+    help: "number of zones, named zone-a, zone-b and so on, which nodes and control planes are dealt to in turn",
+    parse: parseWholeNumber,
+    max: maxZones,
+  },
   cloud: {
     value: "<name>",
     help: "simulate a cloud provider of this name: nodes get provider IDs and three zones",
@@ -226,6 +236,11 @@ export const clusterOptions = {
     help: "timer profile for elections, heartbeats and evictions (docs/timers.md)",
     choices: ["fast", "network", "upstream"],
     default: "fast",
+  },
+  timerOverrides: {
+    value: "<timers>",
+    help: "comma-separated timers that differ from the profile's, e.g. nodeMonitorGrace=20s,podEviction=1m",
+    parse: parseTimerOverrides,
   },
   port: { value: "<port>", help: "port of the API on 127.0.0.1 (default: a free port)", parse: parsePortNumber },
   listen: {
@@ -331,5 +346,19 @@ export function checkDependencies(values: OptionValues): void {
   for (const [name, { needs }] of Object.entries<Option>(clusterOptions)) {
     if (needs === undefined || !given.has(name) || given.has(needs)) continue;
     throw usageError(`--${kebabCase(name)} goes with --${kebabCase(needs)}`);
+  }
+}
+
+/** Refuses timers and zones that contradict each other or another option. @throws CliError */
+export function checkTimersAndZones(
+  { timers = "fast", timerOverrides = [], zones, cloud, maxWorkers }: OptionValues,
+): void {
+  const problem = timerProblem(timersOf(timers), timerOverrides);
+  if (problem !== null) {
+    throw usageError(`Invalid timers: ${problem}`, { hint: "docs/timers.md has each profile's values" });
+  }
+  if (zones === 0) throw usageError(`Invalid --zones 0: must be from 1 to ${maxZones}`);
+  if (zones !== undefined && (cloud ?? maxWorkers) !== undefined) {
+    throw usageError("--zones does not go with --cloud or --max-workers, whose cloud provider has zones of its own");
   }
 }

@@ -3,7 +3,7 @@ import { isIpv4 } from "../../api/names.ts";
 import { formatQuantity, quantityFromInteger } from "../../api/quantity.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 import * as values from "../../base/values/mod.ts";
-import { type AddOn, addOns, type Flag, type NodeMount } from "../model/mod.ts";
+import { type AddOn, addOns, type Flag, type NodeMount, timerNames } from "../model/mod.ts";
 import { parseKubernetesVersion } from "./kubernetes_version.ts";
 
 /** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
@@ -106,6 +106,19 @@ export function parseFeatureGates(text: string): string[] {
   });
 }
 
+/** Parses a text such as `nodeMonitorGrace=20s,podEviction=1m`, and writes each duration with its unit. */
+export function parseTimerOverrides(text: string): string[] {
+  // A comma between digits is a decimal separator.
+  return text.split(/,(?!\d)/).filter((each) => each.trim() !== "").map((each) => {
+    const [, name, value] = /^([^=]+)=(.+)$/s.exec(values.trimSpaceAndQuotes(each)) ?? [];
+    if (name === undefined || value === undefined) {
+      throw new values.ValueError("Not a timer such as nodeMonitorGrace=20s.");
+    }
+    const ms = values.parseDurationMs(value);
+    return `${parseChoice(timerNames, name.trim())}=${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}`;
+  });
+}
+
 /** Parses a list of DNS names and IPv4 addresses, such as `api.example.org,192.168.1.10`. */
 export function parseHostNames(text: string): string[] {
   const names = values.parseNameList(text.toLowerCase());
@@ -143,6 +156,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.parseNameList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseControllerList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseHostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [parseTimerOverrides, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseFeatureGates, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseKubernetesVersion, { schema: { type: ["string", "number"], examples: kubernetesVersions }, write: identity }],
   [parseAddOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: identity }],

@@ -12,6 +12,7 @@ import {
   connectToStore,
   type InstanceContext,
   kubeletConfig,
+  simulatedFaultsOf,
   startControllerManagerInstance,
   startFederationInstance,
   startMachinesInstance,
@@ -68,7 +69,8 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     const config = kubeletConfig(context);
     // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
     const client = componentClient("kubelet", apiTransport(context, { tls: config.tls }), "json");
-    return { component: startKubelet({ ...config, runtime: "hollow", capacity }, { client, ...context.platform }) };
+    const deps = { client, ...context.platform, simulatedFaults: simulatedFaultsOf(context.faults) };
+    return { component: startKubelet({ ...config, runtime: "hollow", capacity }, deps) };
   },
   machines(context) {
     const readRequest = () => Promise.reject(new Error("The simulator cannot read certificate requests"));

@@ -20,10 +20,12 @@ import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 export interface SimMachineSetOptions
   extends
     Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions">,
-    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "leaseCheckpoints"> {
+    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "leaseCheckpoints">,
+    Pick<ClusterSpec, "zones" | "timerOverrides"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;
+  readonly hasFaultyDisks?: boolean;
   /** Set if several clusters share a world: this one's name, and the second octet of its addresses. */
   readonly among?: { readonly name: string; readonly slice: number };
 }
@@ -41,7 +43,10 @@ export class SimMachineSet {
   /** The counterpart of a live cluster's reshape lock. */
   readonly #reshapeMutex = new Mutex();
 
-  constructor(world: World, { capacity, tokenKeys, snapshotEntries, among, ...shape }: SimMachineSetOptions) {
+  constructor(
+    world: World,
+    { capacity, tokenKeys, snapshotEntries, hasFaultyDisks, among, ...shape }: SimMachineSetOptions,
+  ) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
     const prefix = among === undefined ? "" : `${name}/`;
     this.admin = world.host(`${prefix}admin`);
@@ -53,6 +58,7 @@ export class SimMachineSet {
       capacity,
       tokenKeys,
       snapshotEntries,
+      hasFaultyDisks,
     };
     this.first = new SimSupervisor(this.#site, {
       version: 1,

@@ -31,7 +31,7 @@ export class SimProcess implements SimMachine {
   ready = false;
   current: RunningComponent | null = null;
   readonly #instance: Instance;
-  readonly #host: SimHost;
+  readonly host: SimHost;
   readonly #owner: ProcessOwner;
   #pid = 0;
   #role = "";
@@ -40,16 +40,16 @@ export class SimProcess implements SimMachine {
     // The kind is one of `simComponentStarters`.
     this.kind = instance.kind === "kubelet" ? "worker" : instance.kind as SimKind;
     this.#instance = instance;
-    this.#host = host;
+    this.host = host;
     this.#owner = owner;
   }
 
   get name(): string {
-    return this.#host.name;
+    return this.host.name;
   }
 
   get running(): boolean {
-    return this.starts > 0 && this.#host.running;
+    return this.starts > 0 && this.host.running;
   }
 
   get leads(): boolean {
@@ -66,9 +66,9 @@ export class SimProcess implements SimMachine {
 
   powerOn(): void {
     if (this.running) return;
-    const platform = this.#host.running ? this.#host.platform : this.#host.restart();
+    const platform = this.host.running ? this.host.platform : this.host.restart();
     const generation = ++this.starts;
-    const isCurrent = () => this.starts === generation && this.#host.running;
+    const isCurrent = () => this.starts === generation && this.host.running;
     const onFailure = (error: unknown) => {
       if (!isCurrent()) return;
       if (!isMemberRemovedError(error)) platform.log.error("ended by itself", { error: String(error) });
@@ -93,13 +93,13 @@ export class SimProcess implements SimMachine {
   powerOff(options: { silent?: boolean; keepDisk?: boolean }): void {
     if (!this.running) return;
     this.current = null;
-    this.#host.crash(options);
+    this.host.crash(options);
     this.#report(false, "");
   }
 
   /** Kills the process and reports its exit to the supervisor. */
   exit(code: number): void {
-    if (this.running) this.#host.crash({ keepDisk: true });
+    if (this.running) this.host.crash({ keepDisk: true });
     this.#owner.pool.exited(this.#instance.name, { pid: this.#pid, code });
     [this.current, this.ready, this.#role] = [null, false, ""];
   }
@@ -111,7 +111,7 @@ export class SimProcess implements SimMachine {
   }
 
   stall(durationMs: number): void {
-    this.#host.stall(durationMs);
+    this.host.stall(durationMs);
   }
 
   #report(ready: boolean, role: string): void {

@@ -29,6 +29,7 @@ import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
 import {
+  checkTimersAndZones,
   clusterOptions,
   type ProgramOptions,
   readProgramOptions,
@@ -40,12 +41,14 @@ import { parseStoreFlags } from "../host/store/mod.ts";
 import { usageError } from "../system/mod.ts";
 
 /** The options of `up` that have an effect in the simulator. */
-const simulatedOptions = [
+export const simulatedOptions = [
   "kubernetesVersion",
   "featureGates",
   "controlPlanes",
   "workers",
+  "zones",
   "timers",
+  "timerOverrides",
   "controllers",
   "schedulerConfig",
   "leaseCheckpoints",
@@ -151,7 +154,7 @@ function checkCounts({ controlPlanes = 3, workers = 3 }: SimCounts): void {
 }
 
 /** @throws RangeError for the seed and the counts, and CliError for any other option */
-async function readSimOptions(options: SimOptions): Promise<SimMachineSetOptions> {
+export async function readSimOptions(options: SimOptions): Promise<SimMachineSetOptions> {
   const { seed, capacity = defaultCapacity } = options;
   if (!Number.isSafeInteger(seed)) throw new RangeError(`Invalid seed ${seed}: must be a whole number`);
   const counts = { controlPlanes: Number(options.controlPlanes ?? 3), workers: Number(options.workers ?? 3) };
@@ -163,6 +166,7 @@ async function readSimOptions(options: SimOptions): Promise<SimMachineSetOptions
     onLog: shape.callback,
     logLevel: shape.oneOf(["debug", "info", "warn", "error"]),
   });
+  checkTimersAndZones(values);
   const { kubernetesVersion, featureGates, timers = "fast", schedulerConfig } = values;
   const schedulerProfiles = schedulerConfig === undefined
     ? undefined

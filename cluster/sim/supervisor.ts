@@ -2,10 +2,12 @@ import { must } from "../../base/assert.ts";
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { Mutex } from "../../platform/async/mod.ts";
+import { DiskFaults, faultyDisk } from "../../platform/faults/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import type { SimAuthority, World } from "../../platform/sim/mod.ts";
 import type { ClusterControl } from "../operations/control/mod.ts";
 import { certificatesOf, type ClusterSpec, type Instance, instancesOf, timersOf, topologyOf } from "../model/mod.ts";
+import { FaultFeed, type FaultTable, noFaults } from "../host/faults/mod.ts";
 import { withoutMember } from "../operations/reshape/mod.ts";
 import { type ComponentStatus, InstancePool, ownVersions, releaseLeaseOf } from "../host/supervisor/mod.ts";
 import { apiTransport, type InstanceContext } from "../wiring/mod.ts";
@@ -18,6 +20,8 @@ export interface SimEnvironment extends SimSettings {
   readonly platform: Platform;
   /** The prefix of every host name, so that several clusters can share a world. */
   readonly prefix: string;
+  /** Lets the table of faults reach the disks. It costs every write a few promises, so it is off by default. */
+  readonly hasFaultyDisks?: boolean | undefined;
 }
 
 /** One machine's supervisor, which runs the real instance pool on simulated processes. */
@@ -27,6 +31,9 @@ export class SimSupervisor {
   readonly control: ClusterControl;
   readonly #site: SimEnvironment;
   readonly #processes = new Map<string, SimProcess>();
+  /** The feed of each instance's present process. */
+  readonly #feeds = new Map<string, FaultFeed>();
+  #faults = noFaults;
 
   constructor(site: SimEnvironment, spec: ClusterSpec) {
     this.#site = site;
@@ -49,6 +56,16 @@ export class SimSupervisor {
 
   get processes(): SimProcess[] {
     return simulatedInstances(this.spec).map((instance) => this.#processOf(instance));
+  }
+
+  /** The processes by the names of their instances, which for a worker differ from those of its host. */
+  get processesByInstance(): ReadonlyMap<string, SimProcess> {
+    return this.#processes;
+  }
+
+  async publishFaults(table: FaultTable): Promise<void> {
+    this.#faults = table;
+    for (const feed of this.#feeds.values()) await feed.publish(table);
   }
 
   startAll(): void {
@@ -86,12 +103,20 @@ export class SimSupervisor {
     platform: Platform,
     reportRole: InstanceContext["reportRole"],
   ): Promise<RunningComponent> {
+    const faults = new FaultFeed(this.#faults);
+    this.#feeds.set(instance.name, faults);
+    const diskFaults = new DiskFaults(platform);
+    faults.follow(({ disks }) =>
+      void (diskFaults.condition = disks.find((each) => each.component === instance.name) ?? null)
+    );
+    const disk = this.#site.hasFaultyDisks ? faultyDisk(platform.disk, diskFaults) : platform.disk;
     return await must(simComponentStarters[instance.kind], "only those are wanted")({
       spec: this.spec,
       currentSpec: () => this.spec,
       instance,
-      timers: timersOf(this.spec.timers),
-      platform: withOwnSockets(platform, this.#site.prefix),
+      timers: timersOf(this.spec.timers, this.spec.timerOverrides),
+      platform: withOwnSockets({ ...platform, disk }, this.#site.prefix),
+      faults,
       dataDirectory: "",
       identity: (name) => this.identity(name),
       reportRole,
@@ -104,8 +129,14 @@ export class SimSupervisor {
       spawn: (instance) => this.#processOf(instance).spawn(),
       end: async (instances) =>
         void await Promise.all(instances.map((each) => this.#processOf(each).stop(platform.timers))),
+      kill: async (instances, withoutPower) => {
+        for (const instance of instances) {
+          if (withoutPower.has(instance.name)) this.#processOf(instance).powerOff({ silent: true });
+          this.#processOf(instance).exit(137);
+        }
+      },
       onMemberRemoved: ({ name }) => void this.control.changeSpec(withoutMember(name)).then(this.control.reload),
-      onEnded: (instance) => void releaseLeaseOf(instance, () => this.client("admin"), platform),
+      onEnded: (instance) => void releaseLeaseOf(instance, this.spec, () => this.client("admin"), platform),
     }, platform);
   }
 

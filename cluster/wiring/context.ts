@@ -1,5 +1,6 @@
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import type { DirectAccess } from "../../store/mod.ts";
+import type { FaultFeed } from "../host/faults/mod.ts";
 import type { ClusterSpec, ClusterTimers, Instance } from "../model/mod.ts";
 
 /**
@@ -13,6 +14,8 @@ export interface InstanceContext {
   readonly instance: Instance;
   readonly timers: ClusterTimers;
   readonly platform: Platform;
+  /** The injected faults, for the components that must react to them by themselves. */
+  readonly faults: FaultFeed;
   /** The cluster's own directory, which is also the working directory. */
   readonly dataDirectory: string;
   /** Returns the certificate and key defined under this name, with their CA certificate. */

@@ -33,6 +33,7 @@ export function startControllerManagerInstance(
       alignsRenewals: alignsPeriodicRequests(spec),
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
+      nodeEvictionIntervalMs: timers.node.evictionIntervalMs,
       hollowSlowness: () => hollowSlowdownFactor(currentSpec()),
       podEvictionMs: timers.node.podEvictionMs,
       namespaceDelayMs: spec.timers === "upstream" ? 5_000 : 2_000,

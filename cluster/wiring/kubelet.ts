@@ -5,6 +5,7 @@ import {
   isRootless,
   optionsOfWorker,
   tcpEndpoint,
+  zoneLabelsAt,
 } from "../model/mod.ts";
 import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAddressAnnotation, otherMachineLabel } from "../../api/volume_binding.ts";
@@ -28,6 +29,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     runtime: spec.runtime,
     containerObstacle: spec.containerObstacle,
     labels: {
+      ...zoneLabelsAt(spec, worker.number - 1),
       ...spec.joined && { [otherMachineLabel]: "true" },
       ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
     },

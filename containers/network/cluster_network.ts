@@ -11,6 +11,7 @@ import {
   routeMessage,
 } from "./links.ts";
 import { linkIndexFromName, linkNamePrefix, networkName, tunnelLink, tunnelPort } from "./own_links.ts";
+import { type PacketLoss, packetLossMessage } from "./packet_loss.ts";
 import {
   accept,
   address,
@@ -75,6 +76,8 @@ export interface ClusterNetwork {
    */
   addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkCapabilities>;
+  /** Replaces the simulated losses of packets. @param kubeletAddress a source address that is exempt from them */
+  dropPackets(losses: readonly PacketLoss[], kubeletAddress: string): Promise<void>;
   /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
@@ -116,6 +119,10 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       });
       const made = await makeTable(forwarding);
       return { ...made, lacking: [...lacking, ...made.lacking] };
+    },
+    dropPackets(losses, kubeletAddress) {
+      const message = packetLossMessage(tables.faults, losses, { kubeletAddress, relay: config.relay });
+      return launcher.changeNetwork([nftablesCall(`write table ${tables.faults}`, message)]);
     },
     async tearDown() {
       // If the sysctls are read-only, forwarding was never enabled.
@@ -217,10 +224,10 @@ function hostRelayRules({ hostAddress, relay }: ClusterNetworkConfig): Rule[] {
   );
 }
 
-/** Names the cluster's nftables tables: the one written here, and two that the proxies write and leave behind. */
-export function nftTableNames({ address }: Ipv4Cidr): Record<"shared" | "services" | "policies", string> {
+/** Names the cluster's nftables tables: two that are written here, and two that the proxies write and leave behind. */
+export function nftTableNames({ address }: Ipv4Cidr): Record<"shared" | "faults" | "services" | "policies", string> {
   const shared = `sauropod-${networkName(address)}`;
-  return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
+  return { shared, faults: `${shared}-faults`, services: `${shared}-services`, policies: `${shared}-policies` };
 }
 
 export function nodeTableName(range: Ipv4Cidr, worker: number): string {

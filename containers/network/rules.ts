@@ -209,6 +209,11 @@ export function jump(chain: string): Attribute[] {
   return verdict(-3, [2, chain]);
 }
 
+/** Returns to the chain that jumped to this one. */
+export function leaveChain(): Attribute[] {
+  return verdict(-5);
+}
+
 function verdict(code: number, ...more: Attribute[]): Attribute[] {
   const verdictRegister = 0;
   return [expression("immediate", [[1, verdictRegister], [2, [[2, [[1, code], ...more]]]]])];

@@ -62,9 +62,9 @@ export function startNemesis(
         return;
       case "pause-leader":
       case "pause-one":
-        injector.pause(target);
+        await injector.pause(target);
         await hold();
-        return injector.resume(target.name);
+        return await injector.resume(target.name);
       case "partition-leader":
       case "partition-one":
         await injector.isolate([target.name], { oneWay: false });

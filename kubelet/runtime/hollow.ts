@@ -25,6 +25,8 @@ export interface HollowRuntimeConfig {
   readonly podCidr: string;
   readonly nodeAddress: string;
   readonly startDelayMs: number;
+  /** Returns when the node last lost power, on the wall clock. */
+  readonly powerLostAtMs?: (() => number | undefined) | undefined;
 }
 
 interface SimulatedContainer {
@@ -80,7 +82,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   /**
    * Recreates a pod that the API shows as running, with the same IP, as if it had survived a kubelet restart. Known or
-   * non-running pods are ignored.
+   * non-running pods are ignored. A pod from before a loss of power is recreated with its sandbox stopped.
    */
   restore(pod: Readonly<Pod>): void {
     const { uid = "", namespace = "", name = "" } = pod.metadata ?? {};
@@ -111,7 +113,22 @@ export class HollowRuntime implements ContainerRuntime {
         imageId: each.imageID,
       }, unlessInvalid(() => simulatedExit(pod, each.name), undefined));
     }
-    for (const each of this.#containersOf(uid)) this.#scheduleExit(each);
+    const restored = this.#containersOf(uid);
+    const lostAtMs = this.#config.powerLostAtMs?.() ?? -Infinity;
+    if (restored.length > 0 && restored.every(({ container }) => container.startedAtMs <= lostAtMs)) {
+      void this.stopPodSandbox(sandbox.id);
+    }
+    for (const each of restored) this.#scheduleExit(each);
+  }
+
+  /** Ends the containers of a pod as SIGKILL would. */
+  killContainers(podUid: string): void {
+    for (const { container } of this.#containersOf(podUid)) this.#end(container, 137);
+  }
+
+  /** Ends all sandboxes and their containers. */
+  losePower(): void {
+    for (const id of this.#sandboxes.keys()) void this.stopPodSandbox(id);
   }
 
   async runPodSandbox(config: SandboxConfig): Promise<Sandbox> {

@@ -1,5 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
 import type { NodeSize } from "../core/node_size.ts";
+import type { SimulatedFaults } from "../simulated_faults.ts";
 import type { SharedRuntimeResources } from "./container/open.ts";
 import type { CriConnectionSettings } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
@@ -29,7 +30,7 @@ export interface RuntimeConfig {
   readonly cri?: CriConnectionSettings;
 }
 
-export type RuntimeDeps = Platform;
+export type RuntimeDeps = Platform & { readonly simulatedFaults?: SimulatedFaults };
 
 const defaultHollowStartDelayMs = 50;
 
@@ -41,7 +42,8 @@ export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Pro
   const { runtime, podCidr, nodeAddress, dataDirectory, denoPath, owner = dataDirectory, programs = [] } = config;
   if (runtime === "hollow") {
     const startDelayMs = config.hollowStartDelayMs ?? defaultHollowStartDelayMs;
-    return new HollowRuntime({ podCidr, nodeAddress, startDelayMs }, deps);
+    const powerLostAtMs = () => deps.simulatedFaults?.powerLostAtMs(config.nodeName);
+    return new HollowRuntime({ podCidr, nodeAddress, startDelayMs, powerLostAtMs }, deps);
   }
   if (runtime === "cri") {
     if (config.cri === undefined) throw new TypeError("the cri runtime needs the address of one");

@@ -128,13 +128,14 @@ export async function dialHttp2(
     readonly tls?: Partial<TlsIdentity>;
     readonly onClose?: (error: Error | null) => void;
     readonly onGoAway?: () => void;
+    readonly from?: string | undefined;
   },
 ): Promise<Http2Connection> {
   const at = parseAddress(address);
   // Callers time out sooner but cannot cancel the dial, so it needs its own deadline.
   using deadline = abortAfter(createTimers(), handshakeTimeoutMs, () => new Error("the handshake takes too long"));
   try {
-    const wire = await dialWire(at, options.tls, deadline.signal);
+    const wire = await dialWire(at, options, deadline.signal);
     const { onClose, onGoAway } = options;
     return runHttp2OverWire(wire, {
       role: "client",
@@ -151,10 +152,14 @@ export async function dialHttp2(
 
 async function dialWire(
   at: ReturnType<typeof parseAddress>,
-  identity: Partial<TlsIdentity> | undefined,
+  { tls: identity, from }: { readonly tls?: Partial<TlsIdentity>; readonly from?: string | undefined },
   signal: AbortSignal,
 ): Promise<Wire> {
   if (at.kind === "unix") return denoWire(await Deno.connect({ transport: "unix", path: at.path }));
+  if (identity === undefined && from !== undefined) {
+    const { connectTcp } = await import("../node/connect.ts");
+    return nodeWire(await connectTcp(at.host, at.port, signal, from));
+  }
   if (identity === undefined) return denoWire(await connectDeno(at.host, at.port, signal));
   const { connectTls } = await import("./tls_client.ts");
   const tls = { ca: identity.ca, cert: identity.cert, key: identity.key, ALPNProtocols: ["h2"] };

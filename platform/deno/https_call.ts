@@ -24,13 +24,13 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
   const pinned = call.insecure === true || url.protocol === "http:" ? [] : pinnedCertificates(ca, hostname);
   const { connectTcp } = await import("../node/connect.ts");
   const place = { host: call.via?.hostname ?? hostname, port: call.via?.port ?? port };
-  const tcp = url.protocol === "http:" ? undefined : await connectTcp(place.host, place.port, call.signal);
+  const tcp = url.protocol === "http:" ? undefined : await connectTcp(place.host, place.port, call.signal, call.from);
   return await new Promise<Response>((resolve, reject) => {
     call.signal.throwIfAborted();
     const outgoing = request({
       method: call.method,
       ...place,
-      ...tcp && { socket: tcp },
+      ...tcp ? { socket: tcp } : call.from !== undefined && { localAddress: call.from },
       ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
       path: `${url.pathname}${url.search}`,
       agent: false,

@@ -1,5 +1,5 @@
 import type { UserModules } from "../user_modules.ts";
-import { DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from "../faults/mod.ts";
+import { ClockFaults, DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from "../faults/mod.ts";
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { OpenDatabase } from "../database.ts";
@@ -48,11 +48,12 @@ function writeStderr(line: string): void {
   }
 }
 
-/** The real platform, with handles to inject network and disk faults at run time. */
+/** The real platform, with handles to inject network, disk and clock faults at run time. */
 export interface FaultInjectablePlatform {
   readonly platform: Platform;
   readonly links: LinkFaults;
   readonly disk: DiskFaults;
+  readonly clock: ClockFaults;
 }
 
 /** @param options.nameOf maps an address to its component, or to null if faults never apply to it */
@@ -62,7 +63,8 @@ export function createFaultInjectablePlatform(
   const real = createDenoPlatform(options);
   const { frames, streams, http } = real.network;
   const links = new LinkFaults({ self: options.component, nameOf: options.nameOf }, real);
-  const disk = new DiskFaults();
+  const disk = new DiskFaults(real);
+  const clock = new ClockFaults(real);
   const network = {
     ...real.network,
     frames: faultyFrames(frames, links),
@@ -72,7 +74,8 @@ export function createFaultInjectablePlatform(
       client: (clientOptions: Parameters<typeof http.client>[0]) => createHttpClient(clientOptions, links),
     },
   };
-  return { platform: { ...real, disk: faultyDisk(real.disk, disk), network }, links, disk };
+  const platform = { ...real, clock: clock.clock, timers: clock.timers, disk: faultyDisk(real.disk, disk), network };
+  return { platform, links, disk, clock };
 }
 
 /** Creates the real platform. Its parts are independent, and open no resources until they are used. */

@@ -1,4 +1,4 @@
-import type { TLSSocket } from "node:tls";
+import type { Socket } from "node:net";
 import { toError } from "../../base/errors.ts";
 import { closeFlushMs, firstReadBufferBytes, readBufferBytes } from "../limits.ts";
 import { NetworkError, type PeerIdentity } from "../mod.ts";
@@ -51,7 +51,7 @@ export function denoWire(conn: Deno.Conn): Wire {
  * tls_server.ts). Only types are imported from node:tls, so a process without TLS does not load it.
  * @param peer the client whose certificate the server requires. Data that arrives after its expiry ends the connection.
  */
-export function nodeWire(socket: TLSSocket, peer?: PeerIdentity | null): Wire {
+export function nodeWire(socket: Socket, peer?: PeerIdentity | null): Wire {
   let earlyChunks: Uint8Array[] = [];
   let deliver = (chunk: Uint8Array): void => void earlyChunks.push(chunk);
   let ended = false;

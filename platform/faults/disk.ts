@@ -1,16 +1,37 @@
-import { type Disk, DiskError, type DiskFile } from "../mod.ts";
+import { type Disk, DiskError, type DiskFile, type Millis, type Platform } from "../mod.ts";
+import { LinkDirection } from "./links.ts";
 
 export interface DiskCondition {
   /** Creating or growing a file fails. Overwriting, reading, renaming and removing still work. */
   readonly full: boolean;
+  /** No fsync finishes while this is set. */
+  readonly stalled?: boolean;
+  /** The time that each fsync takes longer. */
+  readonly delayMs?: Millis;
 }
 
 /** Holds the current fault condition, which {@linkcode faultyDisk} checks on every write. */
 export class DiskFaults {
-  condition: DiskCondition | null = null;
+  /** A sync waits for a slow or stalled disk as a packet does for a slow or cut link. */
+  readonly syncs: LinkDirection;
+  #condition: DiskCondition | null = null;
+
+  constructor(deps: Pick<Platform, "timers" | "random">) {
+    this.syncs = new LinkDirection(deps);
+  }
+
+  get condition(): DiskCondition | null {
+    return this.#condition;
+  }
+
+  set condition(condition: DiskCondition | null) {
+    this.#condition = condition;
+    const { stalled = false, delayMs = 0 } = condition ?? {};
+    this.syncs.set(stalled || delayMs > 0 ? { cut: stalled, delayMs, jitterMs: 0, lossRate: 0 } : null);
+  }
 }
 
-/** Wraps a disk so that it can simulate ENOSPC, without root and without filling a real disk. */
+/** Wraps a disk so that it can simulate ENOSPC and slow syncs, without root and without filling a real disk. */
 export function faultyDisk(disk: Disk, faults: DiskFaults): Disk {
   return {
     ...disk,
@@ -20,6 +41,7 @@ export function faultyDisk(disk: Disk, faults: DiskFaults): Disk {
     },
     async writeFileAtomic(path, bytes, options) {
       if (isFull(faults)) throw noSpace("write", path);
+      if (faults.syncs.condition !== null) await faults.syncs.pass();
       await disk.writeFileAtomic(path, bytes, options);
     },
     openScratch(directory) {
@@ -52,7 +74,7 @@ function faultyFile(file: DiskFile, faults: DiskFaults): DiskFile {
       if (isFull(faults) && length > await file.size()) throw noSpace("truncate", file.path);
       await file.truncate(length);
     },
-    sync: () => file.sync(),
+    sync: () => faults.syncs.condition === null ? file.sync() : faults.syncs.pass().then(() => file.sync()),
     close: () => file.close(),
   };
 }

@@ -3,6 +3,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { FrameConnection } from "../mod.ts";
 import { createWorld, type World } from "../sim/mod.ts";
 import {
+  ClockFaults,
   DiskFaults,
   faultyDisk,
   faultyFrames,
@@ -132,7 +133,7 @@ Deno.test("streams wait on a cut link and go on when it heals; whoever is no com
 
 Deno.test("a full disk refuses what grows and takes what does not, until there is room again", async () => {
   const world = createWorld({ seed: 5 });
-  const faults = new DiskFaults();
+  const faults = new DiskFaults(world.host("a").platform);
   const disk = faultyDisk(world.host("a").platform.disk, faults);
   await world.complete((async () => {
     const file = await disk.open("log", { create: true });
@@ -171,4 +172,35 @@ Deno.test("a lossy disk's file reads what was written and leaves the real one wh
       equal(fromUtf8(await disk.readFile(path)), skipSync ? "head----" : "head12--", "what a power failure leaves");
     }
   })());
+});
+
+Deno.test("a slow disk delays each sync, and a stalled one holds it until the fault ends", async () => {
+  const world = createWorld({ seed: 6 });
+  const { platform } = world.host("a");
+  const faults = new DiskFaults(platform);
+  const file = await world.complete(faultyDisk(platform.disk, faults).open("log", { create: true }));
+  faults.condition = { full: false, delayMs: 100 };
+  const startedAt = world.nowMs;
+  await world.complete(file.sync());
+  equal(Math.floor((world.nowMs - startedAt) / 10), 10);
+  faults.condition = { full: false, stalled: true };
+  let isSynced = false;
+  const syncing = file.sync().then(() => isSynced = true);
+  await world.run(world.nowMs + 60_000);
+  equal(isSynced, false);
+  faults.condition = null;
+  await world.complete(syncing);
+});
+
+Deno.test("a drifting clock runs fast with its timers, and after healing only its wall clock is set back", async () => {
+  const world = createWorld({ seed: 7 });
+  const real = world.host("a").platform;
+  const faults = new ClockFaults(real);
+  const errors = () => [faults.clock.now() - real.clock.now(), Math.round(faults.clock.monotonic() - world.nowMs)];
+  faults.set({ offsetMs: 5_000, drift: 0.25 });
+  await world.complete(faults.timers.sleep(1_000));
+  deepEqual([world.nowMs, ...errors()], [800, 5_200, 200]);
+  faults.set(null);
+  await world.run(2_000);
+  deepEqual(errors(), [0, 200]);
 });

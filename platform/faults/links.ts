@@ -12,6 +12,16 @@ export interface LinkCondition {
   readonly lossRate: number;
 }
 
+/** Returns the condition of a link that has both faults. */
+export function combineConditions(a: LinkCondition, b: LinkCondition): LinkCondition {
+  return {
+    cut: a.cut || b.cut,
+    delayMs: a.delayMs + b.delayMs,
+    jitterMs: a.jitterMs + b.jitterMs,
+    lossRate: 1 - (1 - a.lossRate) * (1 - b.lossRate),
+  };
+}
+
 /** The condition applies to data that `from` sends to `to`, whichever of the two dialled. */
 export interface LinkRule extends LinkCondition {
   readonly from: string;

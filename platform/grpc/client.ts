@@ -9,7 +9,12 @@ import { decodeGrpcMessage, grpcCode, GrpcError } from "./status.ts";
 /** Opens an HTTP/2 connection. @throws NetworkError */
 export type DialHttp2 = (
   address: Address,
-  options: { readonly tls?: Partial<TlsIdentity>; readonly onClose?: (error: Error | null) => void },
+  options: {
+    readonly tls?: Partial<TlsIdentity>;
+    readonly onClose?: (error: Error | null) => void;
+    /** The local address of a connection without TLS. By default the kernel chooses. */
+    readonly from?: string | undefined;
+  },
 ) => Promise<Http2Connection>;
 
 export interface GrpcClientOptions {

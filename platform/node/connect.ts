@@ -5,10 +5,10 @@ import { connect, type Socket } from "node:net";
  * leaks 28 kB for each TLS socket that is destroyed before it connects. Rejects with the signal's reason or the
  * socket's error.
  */
-export function connectTcp(host: string, port: number, signal?: AbortSignal): Promise<Socket> {
+export function connectTcp(host: string, port: number, signal?: AbortSignal, localAddress?: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
-    const socket = connect({ host, port });
+    const socket = connect({ host, port, ...localAddress !== undefined && { localAddress } });
     const onAbort = () => fail(signal?.reason);
     function fail(error: unknown): void {
       signal?.removeEventListener("abort", onAbort);

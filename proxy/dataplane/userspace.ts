@@ -20,6 +20,8 @@ export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly streams: Streams;
   readonly node: NodeNetwork;
   readonly permits: ConnectionFilter;
+  /** Whether an injected fault drops the packets between a client and an endpoint, which the proxy must not relay. */
+  readonly isCut?: (client: string, endpoint: string) => boolean;
   /** The address from which to connect to an endpoint. Undefined: the kernel chooses. */
   readonly sourceFor?: (endpoint: string) => string | undefined;
   /** The address to dial for an endpoint. Default: its own. */
@@ -44,6 +46,8 @@ export class UserspaceDataplane {
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
   readonly #bound = new Map<string, BoundListener>();
   readonly #open = new Set<ByteConnection>();
+  /** The addresses of the client and the endpoint, for each connection to an endpoint. */
+  readonly #relayed = new Map<ByteConnection, readonly [client: string, endpoint: string]>();
   readonly #connections: Counter;
   /** Addresses that failed to bind, so that each failure is logged only once. */
   readonly #failedAddresses = new Set<string>();
@@ -66,6 +70,10 @@ export class UserspaceDataplane {
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
     return this.#mutex.run(() => this.#listen());
+  }
+
+  closeCutConnections(): void {
+    for (const [backend, ends] of this.#relayed) if (this.#deps.isCut?.(...ends)) backend.close();
   }
 
   async stop(): Promise<void> {
@@ -158,11 +166,13 @@ export class UserspaceDataplane {
       }
       if (this.#stopped) return backend.close();
       this.#open.add(backend);
+      this.#relayed.set(backend, [clientIP, hostOf(backend.remote)]);
       this.#connections.add(1, { outcome: "connected" });
       try {
         await splice(client, backend, { bufferBytes: limits.spliceBufferBytes, until: "both" });
       } finally {
         this.#open.delete(backend);
+        this.#relayed.delete(backend);
       }
     } finally {
       this.#open.delete(client);
@@ -198,6 +208,8 @@ export class UserspaceDataplane {
       if (endpoint === null) return null;
       using deadline = abortAfter(timers, limits.dialTimeoutMs, () => new Error("the endpoint does not answer"));
       try {
+        // No answer would come, so the attempt lasts until its deadline.
+        if (this.#deps.isCut?.(clientIP, endpoint.ip)) await timers.sleep(2 * limits.dialTimeoutMs, deadline.signal);
         const from = sourceFor?.(endpoint.ip);
         const options = { signal: deadline.signal, ...from === undefined ? {} : { from } };
         return await streams.dial(tcpAddress(addressOf?.(endpoint) ?? endpoint.ip, endpoint.port), options);

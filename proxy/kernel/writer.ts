@@ -13,6 +13,8 @@ import { ServiceTable } from "./service_table.ts";
 export type WriterDeps = Pick<Platform, "clock" | "timers" | "log" | "metrics"> & {
   /** The netfilter socket, which the writer closes when it stops, or the error from opening it. */
   readonly socket: NetfilterSocket | Error;
+  /** Opens the socket that replaces it when the writer gives up its role. */
+  readonly open: () => Promise<NetfilterSocket | Error>;
   /** Reports a problem to the user. An empty string clears it. */
   readonly report: (problem: string) => void;
 };
@@ -32,13 +34,17 @@ export class NftablesWriter {
   readonly #services: TableState<ServiceTable> = { lack: "Services are not served", ...initialState };
   readonly #policies: TableState<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...initialState };
   #desired: { readonly machine: Machine; readonly policies: Policies | null } | null = null;
+  #socket: NetfilterSocket | Error;
   #isElected = false;
+  #isYielding = false;
+  #isStopped = false;
   #timer: Timer | null = null;
 
   constructor(ranges: PodRanges, { hasServices }: { readonly hasServices: boolean }, deps: WriterDeps) {
     this.#ranges = ranges;
     this.#hasServices = hasServices;
     this.#deps = deps;
+    this.#socket = deps.socket;
     this.#writes = deps.metrics.gauge(
       "sauropod_proxy_kernel_writer",
       "1 for the proxy that writes its machine's tables.",
@@ -74,13 +80,29 @@ export class NftablesWriter {
     this.#changed.clear();
   }
 
+  /** Leaves the role to the other proxies, or competes for it again. */
+  async setYielding(isYielding: boolean): Promise<void> {
+    this.#isYielding = isYielding;
+    if (!isYielding || !this.#isElected) return;
+    // Only closing the socket releases its claim.
+    const socket = await this.#deps.open();
+    const unused = this.#isStopped ? socket : this.#socket;
+    if (!(unused instanceof Error)) unused.close();
+    this.#socket = socket;
+    this.#isElected = false;
+    this.#services.table = this.#policies.table = null;
+    this.#writes.set(0);
+  }
+
   stop(): void {
+    this.#isStopped = true;
     this.#timer?.cancel();
-    if (!(this.#deps.socket instanceof Error)) this.#deps.socket.close();
+    if (!(this.#socket instanceof Error)) this.#socket.close();
   }
 
   #elect(): boolean {
-    const { socket } = this.#deps;
+    const socket = this.#socket;
+    if (this.#isYielding) return false;
     if (socket instanceof Error) return true; // so that the write reports the error
     // The netlink port ID is the cluster CIDR's first address. Automatic port IDs are small PIDs, so they cannot clash.
     this.#isElected ||= socket.claim(parseCidrRange(this.#ranges.clusterCidr)?.first ?? 0);
@@ -102,7 +124,8 @@ export class NftablesWriter {
 
   /** Runs `act` and reports failures. @param isNeeded false suppresses the report, if the table is not needed */
   #try(state: TableState<unknown>, isNeeded: boolean, act: (socket: NetfilterSocket) => void): void {
-    const { clock, log, socket, report } = this.#deps;
+    const { clock, log, report } = this.#deps;
+    const socket = this.#socket;
     if (clock.monotonic() < state.retryAt) return;
     const wasWritten = state.table !== null;
     let problem = "";

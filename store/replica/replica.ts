@@ -130,7 +130,10 @@ class RunningReplica<R> implements Replica<R> {
           for (const listener of this.#noteListeners) listener(member, note);
         },
         onConnected: (member) => this.#connectionChanged(() => this.#state.raft.peerConnected(member)),
-        onConnectionLost: (member) => this.#connectionChanged(() => this.#state.raft.peerConnectionLost(member)),
+        onConnectionLost: (member) =>
+          config.timers.ignoresClosedConnections
+            ? this.#state.raft.unreachable(member)
+            : this.#connectionChanged(() => this.#state.raft.peerConnectionLost(member)),
         onDropped: (member) => this.#state.raft.unreachable(member),
         onSnapshotSent: (member, delivered) =>
           runRaftInput(this.#state, () => this.#state.raft.snapshotSent(member, delivered)),

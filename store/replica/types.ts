@@ -30,6 +30,8 @@ export interface ReplicaTimers {
   readonly electionTicks: number;
   /** Sends followers outside the quorum only one append per tick. It is meant for members that share a machine. */
   readonly batchesAppends?: boolean;
+  /** As in etcd, followers wait for the election timeout even if the leader's connection has closed. */
+  readonly ignoresClosedConnections?: boolean;
   /** Enables quiescence: up to `maxRequests` per `ticks` (at most 255), the leader sends one heartbeat per `ticks`. */
   readonly rest?: { readonly ticks: number; readonly maxRequests: number };
 }

@@ -1,7 +1,7 @@
 import { parseInteger, parseMilli } from "../../../api/quantity.ts";
 import { parseBoolean, parseIntegerBetween, trimSpaceAndQuotes } from "../../../base/values/mod.ts";
-import { type Flags, maxHollowNodes, maxPodsLimit, maxWorkers } from "../../model/mod.ts";
-import { nodePath, parseCpuMillis, parseMemoryBytes } from "../../options/mod.ts";
+import { type Flags, maxHollowNodes, maxPodsLimit, maxWorkers, timerNames } from "../../model/mod.ts";
+import { nodePath, parseCpuMillis, parseMemoryBytes, parseTimerOverrides } from "../../options/mod.ts";
 import type { DocumentNode } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { checkQuantity, maxPids } from "./kubelet_settings.ts";
@@ -24,6 +24,8 @@ export function readSauropodConfig(draft: ConfigBuilder, tree: DocumentNode, fie
       readFeatureGates(draft, each);
       draft.areGatesOptional = false;
     },
+    timers: (each) => each.kind === "mapping" ? readTimers(draft, each) : draft.say("timers", each),
+    timerOverrides: (each) => draft.sayMore("timerOverrides", each),
     nodes: (each) => readNodes(draft, each),
     ports: (each) => draft.items(each).forEach((item) => readPortMapping(draft, item, "nodePort")),
     images(each) {
@@ -42,6 +44,16 @@ export function readSauropodConfig(draft: ConfigBuilder, tree: DocumentNode, fie
   });
   const countFlags = ["workers", "hollowNodes"].filter((name) => draft.nodes.length > 0 && draft.has(name));
   for (const name of countFlags) draft.refuse(tree, `nodes says how many there are: leave out ${name}`);
+}
+
+/** Reads `{ profile: upstream, nodeMonitorGrace: 20s }`. */
+function readTimers(draft: ConfigBuilder, tree: DocumentNode): void {
+  const named = timerNames.map((name): [string, FieldHandler] => [
+    name,
+    (each) =>
+      draft.extend("timerOverrides", draft.value(each, (text) => parseTimerOverrides(`${name}=${text}`)) ?? [], each),
+  ]);
+  draft.fields(tree, { profile: (each) => draft.say("timers", each), ...Object.fromEntries(named) });
 }
 
 /** Tells an archive path from an image name by its prefix or file extension. */

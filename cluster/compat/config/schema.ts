@@ -1,4 +1,4 @@
-import { type Flag, type Flags, maxHollowNodes, maxPodsLimit } from "../../model/mod.ts";
+import { type Flag, type Flags, maxHollowNodes, maxPodsLimit, timerNames } from "../../model/mod.ts";
 import { textType, valueTypes } from "../../options/mod.ts";
 import { sauropodFormat } from "./own_format.ts";
 
@@ -98,11 +98,18 @@ export function configJsonSchema(fields: Flags): Schema {
       kind: { const: sauropodFormat.kind },
       ...Object.fromEntries(flags),
       ...extras,
+      ...fields.timers && { timers: timersSchema(fields.timers) },
     }, ["apiVersion", "kind"]),
   };
 }
 
-function schemaOfField({ help, value, choices, parse, max, default: preset }: Flag): Schema {
+function timersSchema(flag: Flag): Schema {
+  const { description, ...profile } = schemaOfField(flag);
+  const named = timerNames.map((name) => [name, { type: "string", examples: ["20s"] }]);
+  return { description, anyOf: [profile, object({ profile, ...Object.fromEntries(named) })] };
+}
+
+export function schemaOfField({ help, value, choices, parse, max, default: preset }: Flag): Schema {
   const description = { description: help };
   if (choices !== undefined) {
     return { ...description, enum: choices, ...(preset === undefined ? {} : { default: preset }) };

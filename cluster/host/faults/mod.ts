@@ -1,4 +1,29 @@
-/** The table of injected faults, and its distribution to components. */
-export { describeFaults, describeLinks, linkFaultsBetween, resolveInstances, resolvePartitionSides } from "./names.ts";
+/** The kinds of faults and their targets, the table of injected faults, and its distribution to components. */
+export { FaultFeed } from "./feed.ts";
+export {
+  type FaultKind,
+  faultKinds,
+  type FaultRequest,
+  type FaultVerb,
+  faultVerbs,
+  parseFaultDuration,
+  planFaults,
+} from "./kinds.ts";
+export { cutLink, describeLinks, linksBetween } from "./links.ts";
 export * from "./publisher.ts";
-export { asFaultChange, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
+export * from "./queries.ts";
+export {
+  addition,
+  asFaultChange,
+  asFaultTable,
+  describeFaults,
+  type Fault,
+  type FaultChange,
+  type FaultTable,
+  isEmpty,
+  isHealedBy,
+  noFaults,
+  type Outage,
+  type PacketFault,
+} from "./table.ts";
+export { type ComponentState, dependsOnObjects, type FaultableCluster, resolveTargets } from "./targets.ts";

@@ -1,9 +1,19 @@
 import { Mutex } from "../../../platform/async/mod.ts";
-import type { FrameConnection, Timers } from "../../../platform/mod.ts";
+import type { FrameConnection, Platform, Timer } from "../../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../../system/mod.ts";
-import { applyFaultChange, asFaultTable, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
+import {
+  applyFaultChange,
+  asFaultTable,
+  describeFaults,
+  type Fault,
+  type FaultChange,
+  type FaultTable,
+  isEmpty,
+  noFaults,
+  withFaults,
+} from "./table.ts";
 
-/** How long to wait for the components to acknowledge a new table. A paused component exceeds this. */
+/** How long to wait for the components to acknowledge a new table. A very busy component exceeds this. */
 const ackTimeoutMs = 1_000;
 
 export interface PublishResult {
@@ -16,20 +26,31 @@ export interface FaultPublisher {
   readonly table: FaultTable;
   /** Sends the table to a component now and after every change. Takes ownership of the connection. */
   subscribe(name: string, connection: FrameConnection): void;
-  /** Resolves once the file is written and every subscriber has acknowledged or timed out. */
+  /** Resolves once the change is in effect. If it cannot be, the previous table is restored and the call rejects. */
   change(change: FaultChange): Promise<PublishResult>;
 }
 
+/** Carries out the faults that components cannot apply to themselves, such as signals and dropped packets. */
+export interface FaultEnforcer {
+  /** Called before the components learn of the table. @returns those that are stopped, and so cannot acknowledge it */
+  prepare(table: FaultTable): Promise<ReadonlySet<string>>;
+  /** Called once they have, so that a proxy has handed over its work before it is stopped. */
+  enforce(table: FaultTable): Promise<void>;
+}
+
 /**
- * Publishes the fault table to the components. Those that start later read it from a file before they dial anyone.
- * Faults last only as long as the supervisor runs.
+ * Keeps the fault table, publishes it to the components, and ends each fault when its time is over. Components that
+ * start later read it from a file before they dial anyone. Faults last only as long as the supervisor runs.
  */
 export function createFaultPublisher(
-  config: { readonly save: (table: FaultTable) => Promise<void> },
-  deps: { readonly timers: Timers; readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array },
+  config: { readonly save: (table: FaultTable) => Promise<void>; readonly enforcer: FaultEnforcer },
+  deps: Pick<Platform, "clock" | "timers" | "log"> & {
+    readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array;
+  },
 ): FaultPublisher {
   const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
   const ackWaiters = new Set<() => void>();
+  const expiries = new Map<Fault, Timer>();
   let table = noFaults;
   const changeMutex = new Mutex();
 
@@ -50,11 +71,10 @@ export function createFaultPublisher(
     connection.send(deps.encode({ op: "table", table }));
   }
 
-  function unacknowledged(): string[] {
-    return [...listeners].flatMap(([name, each]) => each.version < table.version ? [name] : []);
-  }
-
-  async function broadcast(): Promise<PublishResult> {
+  /** @returns the components that have not acknowledged the table in time */
+  async function broadcast(stopped: ReadonlySet<string>): Promise<string[]> {
+    const unacknowledged = () =>
+      [...listeners].flatMap(([name, each]) => each.version < table.version && !stopped.has(name) ? [name] : []);
     for (const { connection } of listeners.values()) connection.send(deps.encode({ op: "table", table }));
     await new Promise<void>((resolve) => {
       const done = () => {
@@ -69,7 +89,39 @@ export function createFaultPublisher(
       ackWaiters.add(check);
       check();
     });
-    return { table, silent: unacknowledged() };
+    return unacknowledged();
+  }
+
+  async function publish(next: FaultTable): Promise<string[]> {
+    table = next;
+    const stopped = await config.enforcer.prepare(table);
+    await config.save(table);
+    const silent = await broadcast(stopped);
+    await config.enforcer.enforce(table);
+    return silent;
+  }
+
+  async function replaceTable(next: FaultTable): Promise<PublishResult> {
+    const before = table.faults;
+    const silent = await publish(next).catch(async (error) => {
+      // A failed healing is not undone: the table is right, and the next change tries again.
+      if (next.faults.some((fault) => !before.includes(fault))) await publish(withFaults(table, before));
+      throw error;
+    }).finally(scheduleExpiries);
+    deps.log.info("faults changed", { faults: describeFaults(table) });
+    const lasting = table.faults.filter(({ forMs }) => forMs !== 0);
+    if (lasting.length < table.faults.length) await publish(withFaults(table, lasting));
+    return { table, silent };
+  }
+
+  function scheduleExpiries(): void {
+    for (const [fault, timer] of expiries) if (!table.faults.includes(fault) && expiries.delete(fault)) timer.cancel();
+    for (const fault of table.faults) {
+      if (!fault.forMs || expiries.has(fault)) continue;
+      const end = () => replaceTable(withFaults(table, table.faults.filter((each) => each !== fault)));
+      const onFailure = (error: unknown) => deps.log.error("cannot heal a fault", { error: String(error) });
+      expiries.set(fault, deps.timers.schedule(fault.forMs, () => void changeMutex.run(end).catch(onFailure)));
+    }
   }
 
   return {
@@ -77,18 +129,13 @@ export function createFaultPublisher(
       return table;
     },
     subscribe,
-    change: (change) =>
-      changeMutex.run(async () => {
-        table = applyFaultChange(table, change);
-        await config.save(table);
-        return await broadcast();
-      }),
+    change: (change) => changeMutex.run(() => replaceTable(applyFaultChange(table, change, deps.clock.now()))),
   };
 }
 
-/** Encodes the fault table's file, which is empty if there are no faults. */
+/** Encodes the fault table's file, which is empty if there is nothing to know. */
 export function encodeTable(table: FaultTable): string {
-  return isEmpty(table) ? "" : JSON.stringify(table) + "\n";
+  return isEmpty(table) && Object.keys(table.powerLostAtMs).length === 0 ? "" : JSON.stringify(table) + "\n";
 }
 
 /** Decodes the fault table's file. A missing, empty or unreadable file means that there are no faults. */

@@ -1,12 +1,68 @@
 import { asRecord } from "../../../api/json_value.ts";
-import { type DiskCondition, type LinkRule, rulesMax } from "../../../platform/faults/mod.ts";
+import {
+  type ClockCondition,
+  combineConditions,
+  type DiskCondition,
+  type LinkCondition,
+  type LinkRule,
+  rulesMax,
+} from "../../../platform/faults/mod.ts";
+import { describeLinks } from "./links.ts";
 
 /** The injected faults. The supervisor owns the table, and each component holds the newest version it received. */
 export interface FaultTable {
   /** Incremented on each change. */
   readonly version: number;
-  readonly links: readonly (LinkRule & Owned)[];
-  readonly disks: readonly (DiskCondition & Owned & { readonly component: string })[];
+  readonly faults: readonly Fault[];
+  /** The combined effect of all faults on each direction of a link. Components of earlier releases read only this. */
+  readonly links: readonly LinkFault[];
+  /** The combined effect of all faults on each disk. */
+  readonly disks: readonly DiskFault[];
+  /** When each node last lost power, on the wall clock. Simulated containers from before then are gone. */
+  readonly powerLostAtMs: Readonly<Record<string, number>>;
+}
+
+/** One injected fault, which begins and ends as a whole. */
+export interface Fault extends Owned, Partial<FaultEffects> {
+  /** The verb of `chaos` that injects it. */
+  readonly verb: string;
+  /** The components, nodes, zones or pods that it was aimed at. */
+  readonly targets: readonly string[];
+  /** What `status` and `events` say about it. */
+  readonly lines: readonly string[];
+  /** How long it lasts, by default until it is healed. With 0, it acts once and does not stay in the table. */
+  readonly forMs?: number;
+  /** When it ends, on the wall clock. The supervisor sets this. */
+  readonly endsAtMs?: number;
+}
+
+export interface FaultEffects {
+  readonly links: readonly LinkRule[];
+  readonly disks: readonly (DiskCondition & { readonly component: string })[];
+  readonly clocks: readonly (ClockCondition & { readonly component: string })[];
+  readonly outages: readonly Outage[];
+  readonly packets: readonly PacketFault[];
+}
+
+/** A fault of the processes of a component, or of the containers of a node or a pod. */
+export interface Outage {
+  readonly scope: "component" | "node" | "pod";
+  /** The name of the component or the node, or the pod's UID. */
+  readonly name: string;
+  /** The node of a pod. */
+  readonly node?: string;
+  /** What is `killed` is restarted as usual, and what is `down` or `off` is not. Only a simulated node is `cut off`. */
+  readonly state: typeof outageStates[number];
+  /** The share of the time in which a `starved` process runs. */
+  readonly share?: number;
+}
+
+const outageStates = ["killed", "down", "off", "paused", "starved", "cut off"] as const;
+
+/** A fault of the pods' packets in one direction, between CIDRs. Null stands for all addresses outside the other end. */
+export interface PacketFault extends LinkCondition {
+  readonly from: readonly string[] | null;
+  readonly to: readonly string[] | null;
 }
 
 /** The fault's owner, used to scope healing: `user` for the command line, or the name of an experiment's run. */
@@ -14,56 +70,175 @@ interface Owned {
   readonly owner: string;
 }
 
-export type LinkFault = FaultTable["links"][number];
-export type DiskFault = FaultTable["disks"][number];
+export type LinkFault = LinkRule & Owned;
+export type DiskFault = FaultEffects["disks"][number] & Owned;
 
 export type FaultChange =
-  | { readonly kind: "add"; readonly links: readonly LinkFault[]; readonly disks: readonly DiskFault[] }
-  /** Removes the faults of `owner`, or all faults if it is null. */
-  | { readonly kind: "heal"; readonly owner: string | null };
-
-export const noFaults: FaultTable = { version: 0, links: [], disks: [] };
-
-/** Applies a change to the table. A new fault replaces an earlier one on the same link direction or disk. */
-export function applyFaultChange(table: FaultTable, change: FaultChange): FaultTable {
-  const version = table.version + 1;
-  if (change.kind === "heal") {
-    const isRetained = (each: Owned) => change.owner !== null && each.owner !== change.owner;
-    return { version, links: table.links.filter(isRetained), disks: table.disks.filter(isRetained) };
+  /** Earlier releases send and read only `links` and `disks`. {@linkcode addition} fills in all three. */
+  | {
+    readonly kind: "add";
+    readonly links: readonly LinkFault[];
+    readonly disks: readonly DiskFault[];
+    readonly faults?: readonly Fault[];
   }
-  const links = new Map([...table.links, ...change.links].map((each) => [`${each.from}\n${each.to}`, each]));
-  const disks = new Map([...table.disks, ...change.disks].map((each) => [each.component, each]));
-  return { version, links: [...links.values()], disks: [...disks.values()] };
+  /** Removes the faults of `owner`, or of every owner if it is null. The other fields narrow the choice. */
+  | { readonly kind: "heal"; readonly owner: string | null; readonly verb?: string; readonly target?: string };
+
+export const noFaults: FaultTable = { version: 0, faults: [], links: [], disks: [], powerLostAtMs: {} };
+
+export function addition(faults: readonly Fault[]): FaultChange {
+  return { kind: "add", ...combinedEffects(faults), faults };
+}
+
+/** Applies a change. A fault replaces its owner's fault of the same verb and targets, and combines with all others. */
+export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: number): FaultTable {
+  if (change.kind === "heal") return withFaults(table, table.faults.filter((fault) => !isHealedBy(change, fault)));
+  const added = (change.faults ?? faultsOfEarlierRelease(change))
+    .map((fault) => fault.forMs === undefined ? fault : { ...fault, endsAtMs: nowMs + fault.forMs });
+  const keyOf = ({ owner, verb, targets }: Fault) => JSON.stringify([owner, verb, targets]);
+  const faults = new Map([...table.faults, ...added].map((fault) => [keyOf(fault), fault]));
+  const off = added.flatMap(({ outages = [] }) =>
+    outages.filter(({ scope, state }) => scope === "node" && state === "off")
+  );
+  const powerLostAtMs = { ...table.powerLostAtMs, ...Object.fromEntries(off.map(({ name }) => [name, nowMs])) };
+  return withFaults({ ...table, powerLostAtMs }, [...faults.values()]);
+}
+
+export function isHealedBy({ owner, verb, target }: FaultChange & { kind: "heal" }, fault: Fault): boolean {
+  return (owner === null || fault.owner === owner) && (verb === undefined || fault.verb === verb) &&
+    (target === undefined || fault.targets.includes(target));
+}
+
+/** Returns the next version of the table, which holds these faults. */
+export function withFaults({ version, powerLostAtMs }: FaultTable, faults: readonly Fault[]): FaultTable {
+  return { version: version + 1, faults, ...combinedEffects(faults), powerLostAtMs };
+}
+
+function combinedEffects(faults: readonly Fault[]): Pick<FaultTable, "links" | "disks"> {
+  const links = new Map<string, LinkFault>();
+  const disks = new Map<string, DiskFault>();
+  for (const { owner, ...effects } of faults) {
+    for (const link of effects.links ?? []) {
+      const key = `${link.from}\n${link.to}`;
+      const before = links.get(key);
+      links.set(key, { ...link, ...before && combineConditions(before, link), owner });
+    }
+    for (const { component, full, stalled = false, delayMs = 0 } of effects.disks ?? []) {
+      const before = disks.get(component);
+      disks.set(component, {
+        component,
+        owner,
+        full: full || before?.full === true,
+        stalled: stalled || before?.stalled === true,
+        delayMs: delayMs + (before?.delayMs ?? 0),
+      });
+    }
+  }
+  return { links: [...links.values()], disks: [...disks.values()] };
+}
+
+function faultsOfEarlierRelease({ links, disks }: Pick<FaultTable, "links" | "disks">): Fault[] {
+  return [
+    ...[...Map.groupBy(links, ({ owner }) => owner)].map(([owner, links]) => {
+      const lines = describeLinks(links);
+      return { owner, verb: "partition", targets: lines, lines, links };
+    }),
+    ...disks.map((disk) => {
+      const { owner, component } = disk;
+      return { owner, verb: "disk-full", targets: [component], lines: [`${component} disk full`], disks: [disk] };
+    }),
+  ];
 }
 
 export function isEmpty(table: FaultTable): boolean {
-  return table.links.length === 0 && table.disks.length === 0;
+  return table.faults.length === 0;
 }
 
+/** Returns a line or more for each fault. @param nowMs adds when each fault ends */
+export function describeFaults({ faults }: Pick<FaultTable, "faults">, nowMs?: number): string[] {
+  return faults.flatMap(({ lines, endsAtMs }) =>
+    endsAtMs === undefined || nowMs === undefined
+      ? lines
+      : lines.map((line) => `${line}, for ${Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s more`)
+  );
+}
+
+/** Reads a table of this release or an earlier one. */
 export function asFaultTable(value: unknown): FaultTable | null {
-  const { version, links, disks } = asRecord(value);
+  const { version, links, disks, faults, powerLostAtMs } = asRecord(value);
   if (typeof version !== "number" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
-  return { version, links, disks };
+  if (faults !== undefined && !isListOf(faults, isFault)) return null;
+  const times = Object.entries(asRecord(powerLostAtMs)).map(([node, atMs]) => [node, Number(atMs)]);
+  const all = faults ?? faultsOfEarlierRelease({ links, disks });
+  return { version, faults: all, links, disks, powerLostAtMs: Object.fromEntries(times) };
 }
 
 export function asFaultChange(value: unknown): FaultChange | null {
-  const { kind, owner, links, disks } = asRecord(value);
-  if (kind === "heal" && (owner === null || typeof owner === "string")) return { kind, owner };
-  if (kind === "add" && isListOf(links, isLinkFault) && isListOf(disks, isDiskFault)) return { kind, links, disks };
-  return null;
+  const { kind, owner, verb, target, links, disks, faults } = asRecord(value);
+  if (kind === "heal" && (owner === null || typeof owner === "string")) {
+    return { kind, owner, ...typeof verb === "string" && { verb }, ...typeof target === "string" && { target } };
+  }
+  if (kind !== "add" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
+  if (faults === undefined) return { kind, links, disks };
+  return isListOf(faults, isFault) ? { kind, links, disks, faults } : null;
 }
 
-function isListOf<T>(value: unknown, is: (each: unknown) => each is T): value is T[] {
+function isListOf<T>(value: unknown, is: (each: unknown) => each is T): value is T[];
+function isListOf(value: unknown, is: (each: unknown) => boolean): boolean;
+function isListOf(value: unknown, is: (each: unknown) => boolean): boolean {
   return Array.isArray(value) && value.length <= rulesMax && value.every(is);
 }
 
+function isText(value: unknown): value is string {
+  return typeof value === "string";
+}
+
+function isAmount(value: unknown): boolean {
+  return Number.isFinite(value) && Number(value) >= 0;
+}
+
+function isFault(value: unknown): value is Fault {
+  const { owner, verb, targets, lines, forMs = 0, links = [], disks = [], clocks = [], outages = [], packets = [] } =
+    asRecord(value);
+  return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
+    isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
+    isListOf(outages, isOutage) && isListOf(packets, isPacketFault);
+}
+
+function isLinkCondition(value: unknown): boolean {
+  const { cut, delayMs, jitterMs, lossRate } = asRecord(value);
+  return typeof cut === "boolean" && [delayMs, jitterMs, lossRate].every(isAmount);
+}
+
+function isLinkRule(value: unknown): boolean {
+  const { from, to } = asRecord(value);
+  return isText(from) && isText(to) && isLinkCondition(value);
+}
+
 function isLinkFault(value: unknown): value is LinkFault {
-  const { from, to, owner, cut, delayMs, jitterMs, lossRate } = asRecord(value);
-  return [from, to, owner].every((each) => typeof each === "string") && typeof cut === "boolean" &&
-    [delayMs, jitterMs, lossRate].every((each) => typeof each === "number" && Number.isFinite(each) && each >= 0);
+  return isLinkRule(value) && isText(asRecord(value).owner);
+}
+
+function isDiskCondition(value: unknown): boolean {
+  const { component, full, delayMs = 0 } = asRecord(value);
+  return isText(component) && typeof full === "boolean" && isAmount(delayMs);
 }
 
 function isDiskFault(value: unknown): value is DiskFault {
-  const { component, owner, full } = asRecord(value);
-  return typeof component === "string" && typeof owner === "string" && typeof full === "boolean";
+  return isDiskCondition(value) && isText(asRecord(value).owner);
+}
+
+function isClockCondition(value: unknown): boolean {
+  const { component, offsetMs, drift } = asRecord(value);
+  return isText(component) && Number.isFinite(offsetMs) && Number.isFinite(drift) && Number(drift) > -1;
+}
+
+function isOutage(value: unknown): boolean {
+  const { scope, name, state, share = 0 } = asRecord(value);
+  return isText(scope) && isText(name) && outageStates.some((each) => each === state) && isAmount(share);
+}
+
+function isPacketFault(value: unknown): boolean {
+  const { from, to } = asRecord(value);
+  return [from, to].every((end) => end === null || isListOf(end, isText)) && isLinkCondition(value);
 }

@@ -7,7 +7,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { Component, Listener, Platform } from "../../../platform/mod.ts";
 import { readOwnSpec } from "../../directory/mod.ts";
-import { type ClusterSpec, hostEndOf, isRootless, type PortMapping, workersOf } from "../../model/mod.ts";
+import { type ClusterSpec, hostEndOf, isRootless, type PortMapping, type Worker, workersOf } from "../../model/mod.ts";
 import { forwardPort } from "../rootless/mod.ts";
 import { forwardDatagrams, serveFlows, udpFlowOpener, unixSocketFlowOpener } from "./udp_forward.ts";
 
@@ -18,8 +18,14 @@ type Closable = Pick<Listener, "close">;
 type Deps = Pick<Platform, "network" | "disk" | "timers" | "clock" | "log">;
 type Serve = (mapping: PortMapping) => Promise<Closable>;
 
-export function withPortMappingServer(component: Component, currentSpec: () => ClusterSpec, deps: Deps): Component {
-  const server = followMappings(controlSockets.balancer, (mapping) => toNodes(mapping, currentSpec, deps), deps);
+export interface MappedNodes {
+  readonly currentSpec: () => ClusterSpec;
+  /** Whether an injected fault keeps a node's address from answering. A mapping to any node avoids it. */
+  readonly isBroken: (worker: Worker) => boolean;
+}
+
+export function withPortMappingServer(component: Component, nodes: MappedNodes, deps: Deps): Component {
+  const server = followMappings(controlSockets.balancer, (mapping) => toNodes(mapping, nodes, deps), deps);
   return {
     ready: Promise.all([component.ready, server]).then(() => {}),
     async stop() {
@@ -40,10 +46,10 @@ export function forwardMappings(deps: Deps): Promise<Closable> {
   }, deps);
 }
 
-async function toNodes(mapping: PortMapping, currentSpec: () => ClusterSpec, deps: Deps): Promise<Closable> {
+async function toNodes(mapping: PortMapping, { currentSpec, isBroken }: MappedNodes, deps: Deps): Promise<Closable> {
   const { listenAddress: host, hostPort: port, nodePort, node, protocol } = mapping;
   const targets = () =>
-    workersOf(currentSpec()).filter(({ number }) => node === undefined || node === `worker-${number}`)
+    workersOf(currentSpec()).filter((each) => node === undefined ? !isBroken(each) : node === `worker-${each.number}`)
       .map(({ address }) => ({ host: address, port: nodePort }));
   const inner = isRootless(currentSpec()) ? innerSocketOf(mapping) : null;
   if (inner !== null) await deps.disk.remove(inner); // A killed process leaves its socket behind.

@@ -5,7 +5,7 @@ import { parseObjectOrEmpty } from "../../system/mod.ts";
 import type { MemoryGrowth } from "../../model/mod.ts";
 import type { Versions } from "./versions.ts";
 
-export type ComponentState = "starting" | "ready" | "unresponsive" | "paused" | "waiting" | "stopped";
+export type ComponentState = "starting" | "ready" | "unresponsive" | "paused" | "off" | "waiting" | "stopped";
 
 export interface ComponentStatus {
   readonly name: string;

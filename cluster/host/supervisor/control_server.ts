@@ -1,5 +1,5 @@
-import type { ClockSteps, FrameConnection, Log, Timers } from "../../../platform/mod.ts";
-import { describeFaults, type FaultPublisher } from "../faults/mod.ts";
+import type { ClockSteps, FrameConnection, Timers } from "../../../platform/mod.ts";
+import type { FaultPublisher } from "../faults/mod.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControlMessage } from "./control.ts";
 import { StatusLongPolls } from "./held_statuses.ts";
 import { ProcessHost } from "./process_host.ts";
@@ -21,14 +21,14 @@ export interface ControlTarget {
 
 export function controlHandler(
   target: ControlTarget,
-  { log, timers }: { log: Log; timers: Timers },
+  { timers }: { timers: Timers },
 ): (connection: FrameConnection) => void {
   let connections = 0;
   const statusPolls = new StatusLongPolls(() => target.host.statuses().filter(({ ready }) => ready).length, timers);
   return (connection) => {
     if (++connections > connectionsMax) connection.close();
     connection.onClose = () => connections--;
-    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, statusPolls, log);
+    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, statusPolls);
   };
 }
 
@@ -37,7 +37,6 @@ function handle(
   connection: FrameConnection,
   target: ControlTarget,
   held: StatusLongPolls,
-  log: Log,
 ): void {
   const { host, faults } = target;
   const respond = (response: ControlResponse) => void connection.send(encodeControlMessage(response));
@@ -62,10 +61,7 @@ function handle(
     }
     case "faults":
       if (request.change === null) return respond({ op: "faults", table: faults.table, silent: [] });
-      return void faults.change(request.change).then((result) => {
-        log.info("faults changed", { faults: describeFaults(result.table) });
-        respond({ op: "faults", ...result });
-      }, refuse);
+      return void faults.change(request.change).then((result) => respond({ op: "faults", ...result }), refuse);
     case "status": {
       const status = () =>
         respond({

@@ -1,7 +1,7 @@
 import { releaseLease } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { components, type Instance } from "../../model/mod.ts";
+import { type ClusterSpec, components, type Instance, timersOf } from "../../model/mod.ts";
 
 /**
  * Releases the Lease of an exited component, so that a standby takes over immediately even though Leases are long. A
@@ -9,11 +9,12 @@ import { components, type Instance } from "../../model/mod.ts";
  */
 export async function releaseLeaseOf(
   { kind, name }: Instance,
+  { timers }: Pick<ClusterSpec, "timers">,
   connect: () => RestClient,
   platform: Platform,
 ): Promise<void> {
   const lease = components[kind].lease;
-  if (lease === undefined) return;
+  if (lease === undefined || timersOf(timers).leaderElection.waitsForExpiry) return;
   try {
     const lock = { namespace: "kube-system", name: lease, holder: name };
     if (await releaseLease(connect(), lock, platform.clock)) {

@@ -31,6 +31,8 @@ export interface InstanceHost {
   spawn(instance: Instance): number;
   /** Stops instances gracefully and resolves when they have exited. */
   end(instances: readonly Instance[]): Promise<void>;
+  /** Ends instances at once, and resolves when the pool knows that they have exited. */
+  kill(instances: readonly Instance[], withoutPower: ReadonlySet<string>): Promise<void>;
   /** Called when the set of running processes has changed. */
   onChange?(): void;
   /** Called when a store member exits because it was removed from the store. It is not restarted. */
@@ -52,6 +54,9 @@ export class InstancePool {
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   #byName = new Map<string, InstanceState>();
   readonly #lastExits = new WeakMap<InstanceState, Pick<ComponentStatus, "lastExit">>();
+  /** The held instances whose exit nobody may react to, because their machine has lost power. */
+  #withoutPower: ReadonlySet<string> = new Set();
+  #held: ReadonlySet<string> = new Set();
   #startedAt = 0;
   #areStandbysScheduled = false;
   /** The deadline for waiting on deferred standbys. Null until the cluster first becomes ready without them. */
@@ -101,6 +106,15 @@ export class InstancePool {
     this.#launch(state);
   }
 
+  /** Kills these instances and keeps them down, and starts those that were held until now. */
+  async hold(names: ReadonlySet<string>, withoutPower: ReadonlySet<string> = new Set()): Promise<void> {
+    const released = this.#held.difference(names);
+    [this.#held, this.#withoutPower] = [names, withoutPower];
+    for (const state of this.#all()) if (released.has(state.instance.name) && needsRestart(state)) this.#launch(state);
+    const running = this.#all().filter(({ instance, pid }) => names.has(instance.name) && pid !== null);
+    if (running.length > 0) await this.#host.kill(running.map(({ instance }) => instance), withoutPower);
+  }
+
   async stopAll(): Promise<void> {
     await this.#stop(this.#all(), "together");
     this.#host.onChange?.();
@@ -113,7 +127,11 @@ export class InstancePool {
 
   statuses(): ComponentStatus[] {
     const areStandbysExpected = this.#deps.clock.monotonic() < (this.#standbysExpectedBy ?? -Infinity);
-    return this.#all().map((state) => ({ ...statusOf(state, areStandbysExpected), ...this.#lastExits.get(state) }));
+    return this.#all().map((state) => ({
+      ...statusOf(state, areStandbysExpected),
+      ...this.#lastExits.get(state),
+      ...this.#held.has(state.instance.name) && !state.isStopping && { state: "off" as const },
+    }));
   }
 
   report(report: ReadinessReport & { readonly name: string; readonly pid: number }): void {
@@ -136,7 +154,8 @@ export class InstancePool {
     }
     if (decision.action !== "restart") return;
     this.#lastExits.set(state, { lastExit: { atMs: clock.now(), code, signal: signal ?? null } });
-    this.#host.onEnded?.(state.instance);
+    if (!this.#withoutPower.has(name)) this.#host.onEnded?.(state.instance);
+    if (this.#held.has(name)) return;
     log.warn("component ended, restarting", {
       component: name,
       code: code ?? null,
@@ -182,6 +201,8 @@ export class InstancePool {
   }
 
   #launch(state: InstanceState): void {
+    // The end of the hold starts it, even if it is being replaced.
+    if (this.#held.has(state.instance.name)) return void (state.isStopping = false);
     recordStart(state, this.#host.spawn(state.instance), this.#deps.clock.monotonic());
     this.#host.onChange?.();
   }

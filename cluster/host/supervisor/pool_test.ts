@@ -20,7 +20,15 @@ function deferringPool() {
   let nowMs = 0;
   const clock = { now: () => nowMs, monotonic: () => nowMs };
   let lastPid = 0;
-  const pool = new InstancePool({ spawn: () => ++lastPid, end: async () => {} }, { clock, timers, log });
+  const pool: InstancePool = new InstancePool({
+    spawn: () => ++lastPid,
+    end: async () => {},
+    async kill(instances) {
+      for (const { name, pid } of pool.statuses()) {
+        if (pid !== null && instances.some((each) => each.name === name)) pool.exited(name, { pid });
+      }
+    },
+  }, { clock, timers, log });
   pool.start(processesOf(JSON.parse(specText("demo", { controlPlanes: 3, workers: 1 }))), [], true);
   const names = (isWanted: Parameters<ReturnType<typeof pool.statuses>["filter"]>[0]) =>
     pool.statuses().filter(isWanted).map(({ name }) => name);
@@ -95,4 +103,16 @@ Deno.test("nobody waits for a deferred standby that has crashed", () => {
   fire((delayMs) => delayMs === standbyDelayMs(0));
   pool.exited("scheduler-1", { pid: pool.statuses().find(({ name }) => name === "scheduler-1")?.pid ?? 0, code: 1 });
   assert.deepEqual(imminent(), standbys.filter((name) => name !== "scheduler-1"));
+});
+
+Deno.test("a held instance is killed, stays down through restarts and replacements, and starts when released", async () => {
+  const { pool, settle, fire } = deferringPool();
+  settle();
+  const kubelet = () => pool.statuses().find(({ kind }) => kind === "kubelet");
+  await pool.hold(new Set(["kubelet-worker-1"]));
+  fire(() => true);
+  await pool.replace("kubelet-worker-1");
+  assert.deepEqual([kubelet()?.pid, kubelet()?.state], [null, "off"]);
+  await pool.hold(new Set());
+  assert.equal(kubelet()?.state, "starting");
 });

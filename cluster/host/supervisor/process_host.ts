@@ -7,6 +7,7 @@ import {
   signalProcess,
   spawnDetached,
   terminateProcesses,
+  waitForExit,
   writeTextAtomic,
 } from "../../system/mod.ts";
 import { readKernelWaitState, sampleMainThread } from "./process_state.ts";
@@ -50,6 +51,7 @@ export class ProcessHost {
       spawn: (instance) => this.#spawn(instance),
       end: (instances) =>
         terminateProcesses(instances.flatMap(({ name }) => this.#byName.get(name)?.process ?? []), stopGraceMs),
+      kill: (instances) => this.#kill(instances),
       onChange: () => this.#saveState(),
       onMemberRemoved: config.onMemberRemoved,
       onEnded: config.onEnded,
@@ -134,6 +136,16 @@ export class ProcessHost {
     this.#watch(name, identifyProcess(pid) ?? { pid, startTime: "" }, false);
     status.then(({ code, signal }) => this.pool.exited(name, { pid, code, signal }));
     return pid;
+  }
+
+  async #kill(instances: readonly Instance[]): Promise<void> {
+    const victims = instances.flatMap(({ name }) => {
+      const process = this.#byName.get(name)?.process;
+      return process === undefined ? [] : [{ name, process }];
+    });
+    for (const { process } of victims) if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
+    await waitForExit(victims.map(({ process }) => process), stopGraceMs);
+    for (const { name, process } of victims) this.pool.exited(name, { pid: process.pid, signal: "SIGKILL" });
   }
 
   #watch(name: string, process: ProcessId, isInherited: boolean): void {

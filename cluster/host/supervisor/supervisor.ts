@@ -6,6 +6,7 @@ import { writeTextAtomic } from "../../system/mod.ts";
 import { type Instance, memoryCheckIntervalMs, type RestartMode } from "../../model/mod.ts";
 import { encodeControlMessage } from "./control.ts";
 import { controlHandler } from "./control_server.ts";
+import { type NodeControl, ProcessFaultEnforcer } from "./fault_enforcer.ts";
 import type { InheritedProcess } from "./handover.ts";
 import { ProcessHost, type ProcessHostConfig } from "./process_host.ts";
 import { heartbeatMs } from "./watchdog.ts";
@@ -26,6 +27,8 @@ export interface SupervisorConfig extends ProcessHostConfig {
   /** Cleans up after instances that are no longer wanted. */
   readonly cleanUp?: () => Promise<void>;
   readonly relink?: () => Promise<void>;
+  /** Loads the code that breaks nodes and pods, which few supervisors need. */
+  readonly nodes: () => Promise<NodeControl>;
 }
 
 export interface Supervisor extends Component {
@@ -53,8 +56,12 @@ export function startSupervisor(
   const clockSteps = new ClockSteps(deps.clock);
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${clusterPaths.faults}`, encodeTable(table));
-  const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControlMessage });
-  const stopAll = () => stopping ??= host.stopAll();
+  const enforcer = new ProcessFaultEnforcer({ pool, directory: config.dataDirectory, nodes: config.nodes }, deps);
+  const faults = createFaultPublisher({ save: saveFaults, enforcer }, { ...deps, encode: encodeControlMessage });
+  function stopAll(): Promise<void> {
+    enforcer.close();
+    return stopping ??= host.stopAll();
+  }
   const replace = (name: string) => pool.replace(name, () => stopping !== null);
 
   /** Runs changes one at a time, and none once the supervisor is stopping. */
@@ -75,7 +82,9 @@ export function startSupervisor(
     for (const name of running) {
       await replace(name);
       const isSettled = () =>
-        !pool.statuses().some((each) => each.name === name && !each.ready && each.state !== "stopped");
+        !pool.statuses().some((each) =>
+          each.name === name && !each.ready && each.state !== "stopped" && each.state !== "off"
+        );
       await poll(deps, { timeoutMs: readyAgainMs, intervalMs: readyPollMs }, isSettled);
     }
   }
@@ -113,6 +122,9 @@ export function startSupervisor(
     host.checkMemory();
     every(memoryCheckIntervalMs, () => host.checkMemory());
     every(heartbeatMs, () => host.checkHealth());
+    every(heartbeatMs, () => {
+      enforcer.refresh().catch((error) => deps.log.error("cannot keep up a fault", { error: String(error) }));
+    });
     every(heartbeatMs, () => clockSteps.totalMs());
   }
 

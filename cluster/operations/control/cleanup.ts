@@ -129,7 +129,7 @@ async function ownNodesIfShared(spec: ClusterSpec, directory: string, { disk }: 
 }
 
 /** Removes the cgroups and mounts of the whole cluster, or of one node if `of.node` is set. */
-async function removeLimitsAndMounts(
+export async function removeLimitsAndMounts(
   spec: ClusterSpec,
   of: { readonly directory: string; readonly node?: string },
   platform: Platform,

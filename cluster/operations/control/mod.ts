@@ -3,6 +3,7 @@ export { backupDirectory, backupProblem, scheduledBackups } from "./backup_sched
 export { claimDirectory, removeTree } from "./claim.ts";
 export { readProcessTable } from "./cleanup.ts";
 export * from "./cluster_control.ts";
+export { componentStatuses, withLeaders } from "./component_statuses.ts";
 export { fetchDependencies } from "./dependencies.ts";
 export {
   currentDirectoryOf,
@@ -12,6 +13,7 @@ export {
   restoreSpecFromMarker,
   runningClustersOf,
 } from "./displaced.ts";
+export { healFaults, injectFaults, liveFaultableCluster, objectListers } from "./faults.ts";
 export {
   hostWarnings,
   logoutProblem,

@@ -46,7 +46,7 @@ import {
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
 import { markRemoved, removeDirectory, removeTree } from "./claim.ts";
 import { type ClusterSpec, engineFlags, isRootless, processesOf, runtimeOf } from "../../model/mod.ts";
-import type { FaultChange, PublishResult } from "../../host/faults/mod.ts";
+import { asFaultTable, type FaultChange, noFaults, type PublishResult } from "../../host/faults/mod.ts";
 import { cliPlatform } from "../../host/access/mod.ts";
 import {
   findIdMappings,
@@ -128,10 +128,11 @@ export async function requestFaultChange(
   name: string,
   change: FaultChange | null,
   platform: Platform,
-): Promise<PublishResult> {
+): Promise<PublishResult & { readonly isOfEarlierRelease: boolean }> {
   const response = await callSupervisor(name, { op: "faults", change }, platform);
-  if (response?.op === "faults") return response;
-  throw controlError(name, response);
+  if (response?.op !== "faults") throw controlError(name, response);
+  const { table, silent } = response;
+  return { table: asFaultTable(table) ?? noFaults, silent, isOfEarlierRelease: !("faults" in table) };
 }
 
 /** Returns the components' statuses. @throws CliError if no supervisor responds */

@@ -38,6 +38,7 @@ import {
 import {
   apiServerOptionNames,
   checkDependencies,
+  checkTimersAndZones,
   type OptionValues,
   resolveVersionSettings,
   storedOptions,
@@ -114,6 +115,7 @@ export function checkNodeCounts(
 export async function checkRequest(request: UpRequest): Promise<void> {
   checkClusterName(request.name);
   checkDependencies(request);
+  checkTimersAndZones(request);
   checkNodeCounts(request, "--");
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);

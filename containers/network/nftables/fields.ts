@@ -20,6 +20,7 @@ function headerField(type: number, header: number, offset: number, bytes: number
 
 export const sourceAddress: Field = headerField(types.address, headers.network, 12, 4);
 export const destinationAddress: Field = headerField(types.address, headers.network, 16, 4);
+export const sourcePort: Field = headerField(types.port, headers.transport, 0, 2);
 export const port: Field = headerField(types.port, headers.transport, 2, 2);
 export const protocol: Field = {
   type: types.protocol,

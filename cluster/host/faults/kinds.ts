@@ -1,0 +1,288 @@
+/**
+ * The kinds of faults. One entry here is a verb of `chaos`, a step of experiment files and a part of their schema
+ * (docs/development/add-a-fault.md).
+ */
+import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
+import type { LinkCondition } from "../../../platform/faults/mod.ts";
+import { usageError } from "../../system/mod.ts";
+import type { Flag, Flags, Instance, ParsedValue } from "../../model/mod.ts";
+import { duration, parseFraction } from "../../options/mod.ts";
+import { type FaultDraft, networkFaultOf, outagesOfTarget, powerLossOf, processesOfTarget } from "./effects.ts";
+import type { Fault } from "./table.ts";
+import { type FaultableCluster, resolveSides, resolveTargets, type Target } from "./targets.ts";
+
+type Values<F> = {
+  readonly [Name in keyof F]: F[Name] extends { value: string }
+    ? ParsedValue<F[Name]> | (F[Name] extends { default: number } | { required: true } ? never : undefined)
+    : boolean;
+};
+
+/** A request for a fault, from the command line or from a step of an experiment. */
+export interface FaultRequest {
+  readonly verb: FaultVerb;
+  /** A list of targets, or for a fault of the network a list for each side. */
+  readonly targets: readonly string[];
+  /** The parsed values of the kind's options. */
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+export interface FaultKind {
+  readonly summary: string;
+  /** Whether the fault lies between sides, or hits each of its targets. */
+  readonly takes: "sides" | "targets";
+  readonly options: Flags;
+  readonly examples: readonly string[];
+  plan(request: Omit<FaultRequest, "verb">, cluster: FaultableCluster): Promise<FaultDraft[]>;
+}
+
+/** Timers of `--for` are limited, so that a typing error does not make a fault look temporary. */
+const longestMs = 7 * 24 * 3_600_000;
+
+export function parseFaultDuration(text: string): number {
+  const ms = duration(text);
+  if (ms <= 0 || ms > longestMs) throw new ValueError("Must be from 1ms to 168h.");
+  return ms;
+}
+
+/** Returns a parser that also takes a sign. */
+function signed(parse: (text: string) => number): (text: string) => number {
+  return (text) => {
+    const [, sign, rest = ""] = /^([-+]?)(.*)$/s.exec(normalizeToAscii(text)) ?? [];
+    return sign === "-" ? -parse(rest) : parse(rest);
+  };
+}
+
+const commonOptions = {
+  for: {
+    value: "<duration>",
+    help: "heal the fault after this time",
+    parse: parseFaultDuration,
+    defaultText: "chaos heal does",
+  },
+  namespace: {
+    value: "<name>",
+    short: "-n",
+    help: "namespace of pod/NAME and of a selector's pods",
+    defaultText: "default",
+  },
+} as const satisfies Flags;
+
+const leader = { help: "choose the current leader of that kind" } as const satisfies Flag;
+const oneWay = { help: "affect only the traffic from the first side to the second" } as const satisfies Flag;
+
+interface Definition<F> {
+  readonly summary: string;
+  readonly options: F;
+  readonly examples?: readonly string[];
+}
+
+/** Defines a fault that hits each target by itself. With the option `leader`, a kind of component stands for one instance. */
+function onTargets<const F extends Flags>(
+  { summary, options, examples = [], effects }: Definition<F> & {
+    effects(
+      target: Target,
+      values: Values<F & typeof commonOptions>,
+      cluster: FaultableCluster,
+    ): Omit<FaultDraft, "targets">;
+  },
+): FaultKind {
+  return {
+    summary,
+    examples,
+    takes: "targets",
+    options: { ...options, ...commonOptions },
+    async plan({ targets, options: given }, cluster) {
+      const kindMeans = !("leader" in options) ? "all" : given.leader === true ? "leader" : "one";
+      const found = await resolveTargets(targets.join(","), cluster, { namespace: namespaceOf(given), kindMeans });
+      // Each value was parsed with its option's definition.
+      const values = given as Values<F & typeof commonOptions>;
+      return found.map((target) => ({ targets: [target.name], ...effects(target, values, cluster) }));
+    },
+  };
+}
+
+function betweenSides<const F extends Flags>(
+  { summary, options, examples = [], condition }: Definition<F> & {
+    condition(values: Values<F>): Partial<LinkCondition>;
+  },
+): FaultKind {
+  return {
+    summary,
+    examples,
+    takes: "sides",
+    options: { oneWay, ...options, ...commonOptions },
+    async plan({ targets, options: given }, cluster) {
+      const sides = await resolveSides(targets, cluster, { namespace: namespaceOf(given), kindMeans: "all" });
+      // Each value was parsed with its option's definition.
+      const whole = { cut: false, delayMs: 0, jitterMs: 0, lossRate: 0, ...condition(given as Values<F>) };
+      if (!whole.cut && whole.delayMs + whole.jitterMs + whole.lossRate === 0) {
+        throw usageError("A delay of 0 is no fault");
+      }
+      return [networkFaultOf(sides, { condition: whole, oneWay: given.oneWay === true }, cluster)];
+    },
+  };
+}
+
+function namespaceOf({ namespace }: FaultRequest["options"]): string {
+  return typeof namespace === "string" ? namespace : "default";
+}
+
+/** Returns the components whose disk or clock is to be broken. Pods use the machine's own, which stay as they are. */
+function componentsOf(target: Target, what: "disk" | "clock", cluster: FaultableCluster): Instance[] {
+  const instances = processesOfTarget(target, cluster);
+  if (instances.length > 0) return instances;
+  throw usageError(`${target.name} has no ${what} of its own`, {
+    hint: "name a component, a worker or a control plane",
+  });
+}
+
+function withoutPods({ name, nodes }: Target): string {
+  return nodes.length === 0 ? name : `${name} (without its pods)`;
+}
+
+export const faultKinds = {
+  kill: onTargets({
+    summary: "cut the power of a node or a zone, or SIGKILL a component or a pod's containers",
+    options: { leader },
+    examples: ["kill worker-2 --for 30s", "kill zone=zone-b", "kill store --leader"],
+    effects(target, values, cluster) {
+      if (target.kind === "machines") return { lines: [`${target.name} is off`], ...powerLossOf(target, cluster) };
+      if (values.for === undefined) {
+        return {
+          lines: [`${target.name} was killed`],
+          outages: outagesOfTarget(target, { state: "killed" }, cluster),
+          forMs: 0,
+        };
+      }
+      if (target.kind === "pod") {
+        throw usageError(`${target.name} cannot stay down, because its kubelet restarts it`, {
+          hint: "pause or partition it for a time, or kill its node",
+        });
+      }
+      return { lines: [`${target.name} is down`], outages: outagesOfTarget(target, { state: "down" }, cluster) };
+    },
+  }),
+  pause: onTargets({
+    summary: "SIGSTOP a component, a pod, or a node with its pods; connections stay open but idle",
+    options: { leader },
+    effects: (target, _, cluster) => ({
+      lines: [`${target.name} is paused`],
+      outages: outagesOfTarget(target, { state: "paused" }, cluster),
+    }),
+  }),
+  partition: betweenSides({
+    summary: "partition components, nodes or pods from each other: their traffic is silently dropped",
+    options: {},
+    examples: [
+      "partition worker-2 --for 1m",
+      "partition leader store",
+      "partition 'store-0|store-1,store-2'",
+      "partition apiserver-0 store --one-way",
+    ],
+    condition: () => ({ cut: true }),
+  }),
+  delay: betweenSides({
+    summary: "add latency to the links between components or nodes",
+    options: {
+      by: { value: "<duration>", help: "latency to add in each direction, e.g. 75ms", parse: duration, required: true },
+      jitter: {
+        value: "<duration>",
+        help: "maximum random latency to add on top of --by",
+        parse: duration,
+        default: 0,
+        defaultText: "none",
+      },
+    },
+    condition: ({ by, jitter }) => ({ delayMs: by, jitterMs: jitter }),
+  }),
+  drop: betweenSides({
+    summary: "drop a share of the traffic between components, nodes or pods; streams retransmit after 200 ms",
+    options: {
+      share: { value: "<share>", help: "share of the traffic to drop, e.g. 50%", parse: parseFraction, required: true },
+    },
+    condition: ({ share }) => ({ lossRate: share }),
+  }),
+  "disk-full": onTargets({
+    summary: "simulate a full disk for a component",
+    options: {},
+    effects: (target, _, cluster) => ({
+      lines: [`${withoutPods(target)} disk full`],
+      disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, full: true })),
+    }),
+  }),
+  "slow-disk": onTargets({
+    summary: "delay or stall each fsync of a component",
+    options: {
+      by: { value: "<duration>", help: "time to add to each fsync, e.g. 100ms", parse: parseFaultDuration },
+      stall: { help: "let no fsync finish until the fault is healed" },
+    },
+    examples: ["slow-disk leader --by 200ms --for 1m"],
+    effects(target, { by, stall }, cluster) {
+      if ((by === undefined) !== stall) throw usageError("A slow disk needs either a time (by) or a stall");
+      const condition = { full: false, stalled: stall, delayMs: by ?? 0 };
+      return {
+        lines: [`${withoutPods(target)} disk ${stall ? "stalled" : `+${by} ms`}`],
+        disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, ...condition })),
+      };
+    },
+  }),
+  clock: onTargets({
+    summary: "step the wall clock of a component, or let its clocks drift",
+    options: {
+      by: { value: "<duration>", help: "step of the wall clock, e.g. 5m or -90s", parse: signed(duration) },
+      drift: {
+        value: "<share>",
+        help: "share by which clocks and timers run fast, e.g. 10% or -10%",
+        parse: signed(parseFraction),
+      },
+    },
+    examples: ["clock worker-1 --by 10m", "clock scheduler --drift -20%"],
+    effects(target, { by = 0, drift = 0 }, cluster) {
+      if (by === 0 && drift === 0) throw usageError("A wrong clock needs a step (by), a drift or both");
+      if (drift <= -1) throw usageError("A clock cannot stand still", { hint: "chaos pause stops a component" });
+      if (Math.abs(by) > 100 * 365 * 24 * 3_600_000) throw usageError("A clock's step is limited to 100 years");
+      const words = [
+        ...by === 0 ? [] : [`${Math.abs(by) / 1_000} s ${by > 0 ? "ahead" : "behind"}`],
+        ...drift === 0 ? [] : [`${Math.round(Math.abs(drift) * 1e4) / 100} % ${drift > 0 ? "fast" : "slow"}`],
+      ];
+      return {
+        lines: [`${withoutPods(target)} clock ${words.join(", ")}`],
+        clocks: componentsOf(target, "clock", cluster).map(({ name }) => ({ component: name, offsetMs: by, drift })),
+      };
+    },
+  }),
+  starve: onTargets({
+    summary: "starve a component, a pod or a node of CPU: it runs for only a share of each 100 ms",
+    options: {
+      share: {
+        value: "<share>",
+        help: "share of the time in which it runs",
+        parse: parseFraction,
+        default: 0.1,
+        defaultText: "10%",
+      },
+    },
+    examples: ["starve apiserver --share 5% --for 30s"],
+    effects(target, { share }, cluster) {
+      if (share === 1) throw usageError("A share of 100% is no fault");
+      return {
+        lines: [`${target.name} runs ${Math.round(share * 1_000) / 10} % of the time`],
+        outages: outagesOfTarget(target, { state: "starved", share }, cluster),
+      };
+    },
+  }),
+} satisfies Record<string, FaultKind>;
+
+export type FaultVerb = keyof typeof faultKinds;
+export const faultVerbs = Object.keys(faultKinds) as readonly FaultVerb[];
+
+/** Returns the faults that a request stands for in this cluster. @throws CliError if it cannot have them */
+export async function planFaults(
+  { verb, ...request }: FaultRequest,
+  owner: string,
+  cluster: FaultableCluster,
+): Promise<Fault[]> {
+  const forMs = request.options.for;
+  const drafts = await faultKinds[verb].plan(request, cluster);
+  return drafts.map((draft) => ({ ...typeof forMs === "number" && { forMs }, ...draft, verb, owner }));
+}

@@ -1,0 +1,292 @@
+/** The vocabulary that all faults share: components, control planes, nodes, zones, pods and label selectors. */
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { isMirrorPod } from "../../../api/pods.ts";
+import { closestSpelling } from "../../../base/values/mod.ts";
+import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
+import {
+  type ClusterSpec,
+  components,
+  hollowPodCidr,
+  type Instance,
+  runtimeOf,
+  zoneAt,
+  zoneLabel,
+} from "../../model/mod.ts";
+
+/** The state of a component that matters when one of its kind is chosen. */
+export interface ComponentState {
+  readonly name: string;
+  readonly role: string;
+  readonly pid: number | null;
+  readonly state: string;
+}
+
+/** A cluster as the faults see it. Only pods and label selectors need its API. */
+export interface FaultableCluster {
+  readonly spec: ClusterSpec;
+  readonly instances: readonly Instance[];
+  /** @param options.withLeases also asks the API which scheduler and controller manager lead */
+  states(options: { readonly withLeases: boolean }): Promise<readonly ComponentState[]>;
+  nodes(labelSelector: string): Promise<readonly Node[]>;
+  pods(namespace: string, selectors: { labelSelector?: string; fieldSelector?: string }): Promise<readonly Pod[]>;
+}
+
+export interface TargetNode {
+  readonly name: string;
+  readonly podCidr: string;
+  /** Its kubelet and proxy. One of the nodes of `--hollow-nodes` has none of its own. */
+  readonly instances: readonly Instance[];
+  readonly isSimulated: boolean;
+}
+
+export interface TargetPod {
+  readonly uid: string;
+  readonly node: TargetNode;
+  /** Null for a pod with the address of its node. */
+  readonly address: string | null;
+}
+
+export interface Target {
+  /** Such as `store-1`, `worker-2`, `zone=zone-b` or `pod/default/web`. */
+  readonly name: string;
+  readonly kind: "component" | "machines" | "pod";
+  /** The component, or the components of the control planes among the machines. */
+  readonly instances: readonly Instance[];
+  readonly nodes: readonly TargetNode[];
+  readonly pods: readonly TargetPod[];
+  /** It was selected by its kind, and yields to a side that names it. */
+  readonly isOfKind?: true;
+}
+
+export interface TargetOptions {
+  readonly namespace: string;
+  /** Whether a kind of component, such as `store`, stands for all its instances, its leader or one that runs. */
+  readonly kindMeans: "all" | "leader" | "one";
+}
+
+const nothing = { instances: [], nodes: [], pods: [] } as const;
+
+/** Resolves a comma-separated list. Its `KEY=VALUE` items form one selector. @throws CliError if an item selects nothing */
+export async function resolveTargets(
+  text: string,
+  cluster: FaultableCluster,
+  options: TargetOptions,
+): Promise<Target[]> {
+  const found: Target[] = [];
+  for (const item of itemsOf(text)) found.push(...await resolveItem(item, cluster, options));
+  // A name wins over the kind that includes it.
+  const ordered = [...found.filter(({ isOfKind }) => isOfKind), ...found.filter(({ isOfKind }) => !isOfKind)];
+  return [...new Map(ordered.map((target) => [target.name, target])).values()];
+}
+
+function itemsOf(text: string): string[] {
+  // Commas inside parentheses belong to a set, as in `app in (web,db)`.
+  const items = text.split(/,(?![^(]*\))/).map((item) => item.trim());
+  const isLabel = (item: string) => isSelector(item) && zoneOf(item) === undefined;
+  const selector = items.filter(isLabel).join(",");
+  return [...items.filter((item) => !isLabel(item)), ...selector === "" ? [] : [selector]];
+}
+
+function isSelector(item: string): boolean {
+  return /[=(]/.test(item);
+}
+
+function zoneOf(item: string): string | undefined {
+  return /^(?:topology\.kubernetes\.io\/)?zone\s*==?\s*([\w.-]+)$/.exec(item)?.[1];
+}
+
+/** Whether only a running cluster can tell what the list selects. */
+export function dependsOnObjects(text: string, { zones }: Pick<ClusterSpec, "zones">): boolean {
+  return itemsOf(text).some((item) =>
+    zoneOf(item) === undefined ? isSelector(item) || /^(pods?|po)\//.test(item) : zones === undefined
+  );
+}
+
+async function resolveItem(item: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target[]> {
+  const zone = zoneOf(item);
+  if (zone !== undefined) return [await zoneTarget(zone, cluster)];
+  const [, pod] = /^(?:pods?|po)\/(.*)$/s.exec(item) ?? [];
+  const [, node] = /^(?:nodes?|no)\/(.*)$/s.exec(item) ?? [];
+  if (isSelector(item)) {
+    const only = pod !== undefined ? "pods" : node !== undefined ? "nodes" : null;
+    return await selected(pod ?? node ?? item, only, cluster, options);
+  }
+  if (pod !== undefined) return [await namedPod(pod, cluster, options)];
+  const named = nodeNamed(node ?? item, cluster);
+  if (named !== undefined) return [{ ...nothing, name: named.name, kind: "machines", nodes: [named] }];
+  const number = Number(/^control-plane-(\d+)$/.exec(item)?.[1]);
+  const instances = controlPlaneInstances(cluster).filter((each) => each.number === number);
+  if (instances.length > 0) return [{ ...nothing, name: item, kind: "machines", instances }];
+  return await componentTargets(item, cluster, options);
+}
+
+function controlPlaneInstances({ instances }: FaultableCluster): Instance[] {
+  return instances.filter(({ kind }) => ["control plane", "store member"].includes(components[kind].per));
+}
+
+function nodeNamed(name: string, { spec, instances }: FaultableCluster): TargetNode | undefined {
+  const own = instances.filter(({ worker }) => worker?.node === name);
+  const podCidr = own[0]?.worker?.podCidr;
+  if (podCidr !== undefined) return { name, podCidr, instances: own, isSimulated: runtimeOf(spec).images === "none" };
+  const number = Number(/^hollow-([1-9]\d*)$/.exec(name)?.[1]);
+  return number <= spec.hollowNodes
+    ? { name, podCidr: hollowPodCidr(number - 1), instances: [], isSimulated: true }
+    : undefined;
+}
+
+function requireOwnNode(name: string, cluster: FaultableCluster): TargetNode {
+  const node = nodeNamed(name, cluster);
+  if (node !== undefined) return node;
+  throw usageError(`Node ${name} does not run on this machine, so it and its pods cannot be broken from here`);
+}
+
+async function zoneTarget(zone: string, cluster: FaultableCluster): Promise<Target> {
+  const { spec } = cluster;
+  const instances = controlPlaneInstances(cluster).filter(({ number }) => zoneAt(spec, number) === zone);
+  const workers = cluster.instances.flatMap(({ kind, worker }) =>
+    kind === "kubelet" && worker !== null ? [worker] : []
+  );
+  const hollow = Array.from({ length: spec.hollowNodes }, (_, i) => ({ node: `hollow-${i + 1}`, number: i + 1 }));
+  const names = spec.zones === undefined
+    ? (await cluster.nodes(`${zoneLabel}=${zone}`)).map(({ metadata }) => metadata?.name ?? "")
+    : [...workers, ...hollow].filter(({ number }) => zoneAt(spec, number - 1) === zone).map(({ node }) => node);
+  if (names.length + instances.length === 0) {
+    const known = Array.from({ length: spec.zones ?? 0 }, (_, i) => zoneAt(spec, i)).join(", ");
+    throw usageError(`Nothing is in zone "${zone}"`, {
+      hint: known === "" ? "up --zones 3 makes zones" : `zones: ${known}`,
+    });
+  }
+  const nodes = names.map((name) => requireOwnNode(name, cluster));
+  return { ...nothing, name: `zone=${zone}`, kind: "machines", instances, nodes };
+}
+
+async function selected(
+  labelSelector: string,
+  only: "pods" | "nodes" | null,
+  cluster: FaultableCluster,
+  { namespace }: TargetOptions,
+): Promise<Target[]> {
+  const nodes = only === "pods" ? [] : await cluster.nodes(labelSelector);
+  const pods = only === "nodes" ? [] : (await cluster.pods(namespace, { labelSelector })).filter(isRunning);
+  if (nodes.length > 0 && pods.length > 0) {
+    throw usageError(`Both nodes and pods match ${labelSelector}`, {
+      hint: `say node/${labelSelector} or pod/${labelSelector}`,
+    });
+  }
+  if (nodes.length + pods.length === 0) {
+    throw notReadyError(`No node, and no running pod in namespace "${namespace}", matches ${labelSelector}`);
+  }
+  return [
+    ...nodes.map(({ metadata: { name = "" } = {} }): Target => {
+      return { ...nothing, name, kind: "machines", nodes: [requireOwnNode(name, cluster)] };
+    }),
+    ...pods.map((pod) => podTarget(pod, cluster)),
+  ];
+}
+
+function isRunning({ status }: Pod): boolean {
+  return status?.phase === "Running" || status?.phase === "Pending" && status.podIP !== undefined;
+}
+
+async function namedPod(path: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target> {
+  const [, namespace = options.namespace, name] = /^(?:([a-z\d-]+)\/)?([a-z\d.-]+)$/.exec(path) ?? [];
+  if (name === undefined) throw usageError(`Not a pod: "pod/${path}"`, { hint: "say pod/NAME or pod/NAMESPACE/NAME" });
+  const [pod] = await cluster.pods(namespace, { fieldSelector: `metadata.name=${name}` });
+  if (pod === undefined) throw notReadyError(`No pod "${name}" in namespace "${namespace}"`);
+  if (!isRunning(pod)) throw notReadyError(`Pod ${namespace}/${name} is not running`);
+  return podTarget(pod, cluster);
+}
+
+function podTarget(pod: Pod, cluster: FaultableCluster): Target {
+  const { namespace, name, uid = "" } = pod.metadata ?? {};
+  if (isMirrorPod(pod)) {
+    throw usageError(`${namespace}/${name} is a mirror pod`, { hint: "name its node, or the component that it shows" });
+  }
+  const node = requireOwnNode(pod.spec?.nodeName ?? "", cluster);
+  const address = pod.spec?.hostNetwork ? null : pod.status?.podIP ?? null;
+  return { ...nothing, name: `pod/${namespace}/${name}`, kind: "pod", pods: [{ uid, node, address }] };
+}
+
+async function componentTargets(word: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target[]> {
+  const { instances } = cluster;
+  const targetOf = (each: Instance): Target => ({ ...nothing, name: each.name, kind: "component", instances: [each] });
+  const [kind, means] = word === "leader" ? ["store", "leader"] : [word, options.kindMeans];
+  const named = instances.find(({ name }) => name === word);
+  const candidates = named === undefined ? instances.filter((each) => each.kind === kind) : [named];
+  if (candidates.length === 0) throw unknownTarget(word, cluster, options);
+  if (means === "all") return candidates.map((each) => named ? targetOf(each) : { ...targetOf(each), isOfKind: true });
+  const states =
+    (await cluster.states({ withLeases: candidates.some(({ kind }) => components[kind].lease !== undefined) })).filter((
+      { name },
+    ) => candidates.some((each) => each.name === name));
+  // The components of an all-in-one cluster have no states of their own, and the fault says why it cannot be injected.
+  if (states.length === 0) return candidates.slice(0, 1).map(targetOf);
+  const eligible = states.filter(({ role }) => means !== "leader" || role === "leader");
+  if (eligible.length === 0) {
+    const message = word === "leader" ? "No store member leads now" : `No ${word} is the leader at the moment`;
+    throw notReadyError(message, { hint: "try again in a moment" });
+  }
+  const running = eligible.filter(({ pid }) => pid !== null);
+  const chosen = running.find(({ state }) => state !== "paused") ?? running[0];
+  if (chosen === undefined) throw notReadyError(`${word} is not running`);
+  return candidates.filter(({ name }) => name === chosen.name).map(targetOf);
+}
+
+function unknownTarget(word: string, { spec, instances }: FaultableCluster, { kindMeans }: TargetOptions): CliError {
+  const kinds = [...new Set(instances.map(({ kind }) => kind))];
+  const nodes = [
+    ...new Set(instances.flatMap(({ worker }) => worker?.node ?? [])),
+    ...spec.hollowNodes ? ["hollow-1"] : [],
+  ];
+  const similar = closestSpelling(word, [...nodes, ...kinds, ...instances.map(({ name }) => name)]);
+  const hint =
+    `${similar === null ? "" : `did you mean ${similar}? `}a target is a node such as ${nodes[0] ?? "worker-1"}, ` +
+    `zone=ZONE, pod/NAME, a label selector, control-plane-0, leader, or a component of these kinds: ${
+      kinds.join(", ")
+    }`;
+  // The two exit codes are released behaviour.
+  return kindMeans === "all"
+    ? usageError(`No component or kind "${word}"`, { hint })
+    : notReadyError(`No component "${word}"`, { hint });
+}
+
+/**
+ * Resolves `['A|B']` or `['A', 'B']` into sides. A kind excludes the instances that any side includes otherwise.
+ * @throws CliError if something is on two sides
+ */
+export async function resolveSides(
+  groups: readonly string[],
+  cluster: FaultableCluster,
+  options: TargetOptions,
+): Promise<Target[][]> {
+  const resolved: Target[][] = [];
+  for (const side of groups.flatMap((each) => each.split("|"))) {
+    resolved.push(await resolveTargets(side, cluster, options));
+  }
+  const named = new Set(resolved.flat().filter(({ isOfKind }) => !isOfKind).flatMap(instancesOfTarget));
+  const sides = resolved.map((side) =>
+    side.filter((each) => !each.isOfKind || !each.instances.some((it) => named.has(it)))
+  );
+  const seen = new Map<string, Target[]>();
+  for (const side of sides) {
+    for (const target of side) {
+      const nodes = [
+        ...target.nodes,
+        ...target.pods.map(({ node }) => node).filter(({ name }) => isOnOtherSide(name, side)),
+      ];
+      for (const { name } of [target, ...instancesOfTarget(target), ...nodes]) {
+        if (seen.getOrInsert(name, side) !== side) throw usageError(`${name} is on two sides`);
+      }
+    }
+  }
+  return sides;
+
+  function isOnOtherSide(node: string, own: readonly Target[]): boolean {
+    return sides.some((side) => side !== own && side.some(({ nodes }) => nodes.some(({ name }) => name === node)));
+  }
+}
+
+/** Returns a target's components, including the kubelets and proxies of its nodes. */
+export function instancesOfTarget({ instances, nodes }: Target): Instance[] {
+  return [...instances, ...nodes.flatMap((node) => node.instances)];
+}

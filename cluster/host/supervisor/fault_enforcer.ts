@@ -1,0 +1,185 @@
+import type { Platform, ProcessId, Timer } from "../../../platform/mod.ts";
+import {
+  type FaultEnforcer,
+  type FaultTable,
+  namesIn,
+  noFaults,
+  type Outage,
+  outagesOf,
+  type PacketFault,
+  packetFaultsOf,
+  starvationPeriodMs,
+} from "../faults/mod.ts";
+import { identifyProcess, isAlive, signalProcess } from "../../system/mod.ts";
+import type { InstancePool } from "./pool.ts";
+import { pauseProcess, resumeProcess } from "./process_state.ts";
+
+/** What the faults of nodes and pods need of the machine. */
+export interface NodeControl {
+  /** Returns the processes in the containers of a node, or of one pod on it. */
+  containerProcesses(node: string, podUid?: string): Promise<ProcessId[]>;
+  /** Ends a node's containers and sandboxes, and removes what a loss of power would: their mounts and cgroups. */
+  powerOff(node: string): Promise<void>;
+  dropPackets(faults: readonly PacketFault[]): Promise<void>;
+}
+
+interface Suspension {
+  readonly outage: Outage;
+  processes: readonly ProcessId[];
+  /** The next signal to a starved process. */
+  timer?: Timer;
+}
+
+/** Carries out faults on this machine's processes and packets. */
+export class ProcessFaultEnforcer implements FaultEnforcer {
+  readonly #pool: InstancePool;
+  readonly #directory: string;
+  readonly #loadNodeControl: () => Promise<NodeControl>;
+  readonly #deps: Pick<Platform, "timers">;
+  readonly #suspensions = new Map<string, Suspension>();
+  /** The outages that act once, and have done so. */
+  readonly #done = new WeakSet<Outage>();
+  #packets: readonly PacketFault[] = [];
+  #table = noFaults;
+  #isClosed = false;
+
+  constructor(
+    config: { readonly pool: InstancePool; readonly directory: string; readonly nodes: () => Promise<NodeControl> },
+    deps: Pick<Platform, "timers">,
+  ) {
+    [this.#pool, this.#directory, this.#loadNodeControl, this.#deps] = [
+      config.pool,
+      config.directory,
+      config.nodes,
+      deps,
+    ];
+  }
+
+  async prepare(table: FaultTable): Promise<ReadonlySet<string>> {
+    if (this.#isClosed) return new Set();
+    this.#table = table;
+    const wanted = suspensionsOf(table);
+    for (const [key, suspension] of this.#suspensions) if (!wanted.has(key)) this.#resume(key, suspension);
+    const kinds = new Map(this.#pool.statuses().map(({ name, kind }) => [name, kind]));
+    for (const outage of outagesOf(table, "component", "killed")) {
+      if (this.#isFirstTime(outage)) signalAll(this.#processOf(outage.name), "SIGKILL");
+    }
+    // Whoever measures a failover starts the clock now, so only what must wait for the broadcast does.
+    await this.#suspend(({ scope, name }) => scope === "component" && kinds.get(name) !== "proxy");
+    const remaining = new Set(packetFaultsOf(table));
+    await this.#dropPackets(this.#packets.filter((fault) => remaining.has(fault)));
+    const paused = [...this.#suspensions.values()].map(({ outage }) => outage).filter(({ state }) =>
+      state === "paused"
+    );
+    return new Set(paused.map(({ name }) => name));
+  }
+
+  async enforce(table: FaultTable): Promise<void> {
+    if (this.#isClosed) return;
+    // Packets vanish first, so that nobody sees a killed container's connections close.
+    await this.#dropPackets(packetFaultsOf(table));
+    await this.#pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
+    await this.#suspend(() => true);
+    for (const outage of outagesOf(table, "node", "off")) {
+      if (this.#isFirstTime(outage)) await (await this.#loadNodeControl()).powerOff(outage.name);
+    }
+    for (const outage of outagesOf(table, "pod", "killed")) {
+      if (this.#isFirstTime(outage)) signalAll(await this.#processesOf(outage), "SIGKILL");
+    }
+  }
+
+  /** Extends the faults to processes that have started since. A pod's new container is a new start, and is left alone. */
+  async refresh(): Promise<void> {
+    for (const suspension of this.#suspensions.values()) {
+      const { outage } = suspension;
+      if (outage.state === "starved") suspension.processes = await this.#processesOf(outage);
+      else if (outage.scope === "component" && suspension.processes[0]?.pid !== this.#processOf(outage.name)[0]?.pid) {
+        suspension.processes = this.#processOf(outage.name);
+        this.#stop(suspension);
+      }
+    }
+  }
+
+  /** Lets every process run again, so that it can be stopped gracefully, and ignores later tables. */
+  close(): void {
+    this.#isClosed = true;
+    this.#table = noFaults;
+    for (const [key, suspension] of this.#suspensions) this.#resume(key, suspension);
+  }
+
+  #isFirstTime(outage: Outage): boolean {
+    return !this.#done.has(outage) && Boolean(this.#done.add(outage));
+  }
+
+  async #dropPackets(faults: readonly PacketFault[]): Promise<void> {
+    if (faults.length === this.#packets.length && faults.every((fault, i) => fault === this.#packets[i])) return;
+    await (await this.#loadNodeControl()).dropPackets(faults);
+    this.#packets = faults;
+  }
+
+  async #suspend(isDue: (outage: Outage) => boolean): Promise<void> {
+    for (const [key, outage] of suspensionsOf(this.#table)) {
+      if (this.#suspensions.has(key) || !isDue(outage)) continue;
+      const suspension: Suspension = { outage, processes: await this.#processesOf(outage) };
+      this.#suspensions.set(key, suspension);
+      this.#stop(suspension);
+      if (outage.scope === "component" || outage.state !== "paused") continue;
+      // A process may have forked between the search and its signal.
+      suspension.processes = await this.#processesOf(outage);
+      this.#stop(suspension);
+    }
+  }
+
+  #stop(suspension: Suspension): void {
+    const { outage: { scope, name, state, share = 0 }, processes } = suspension;
+    if (scope === "component" && state === "paused") {
+      for (const { pid } of processes) pauseProcess({ directory: this.#directory, name, pid });
+      return;
+    }
+    signalAll(processes, "SIGSTOP");
+    if (state !== "starved") return;
+    const { timers } = this.#deps;
+    suspension.timer = timers.schedule(starvationPeriodMs * (1 - share), () => {
+      signalAll(this.#withoutPaused(processes), "SIGCONT");
+      suspension.timer = timers.schedule(starvationPeriodMs * share, () => this.#stop(suspension));
+    });
+  }
+
+  #resume(key: string, { outage: { scope, name, state }, processes, timer }: Suspension): void {
+    this.#suspensions.delete(key);
+    timer?.cancel();
+    const resumed = this.#withoutPaused(processes);
+    if (scope !== "component" || state !== "paused") signalAll(resumed, "SIGCONT");
+    else for (const { pid } of resumed) resumeProcess({ directory: this.#directory, name, pid });
+  }
+
+  /** Leaves out the processes that another fault keeps paused, such as a paused pod's on a starved node. */
+  #withoutPaused(processes: readonly ProcessId[]): ProcessId[] {
+    const paused = [...this.#suspensions.values()].flatMap((each) =>
+      each.outage.state === "paused" ? each.processes : []
+    );
+    const pids = new Set(paused.map(({ pid }) => pid));
+    return processes.filter(({ pid }) => !pids.has(pid));
+  }
+
+  async #processesOf({ scope, name, node = "" }: Outage): Promise<readonly ProcessId[]> {
+    if (scope === "component") return this.#processOf(name);
+    const control = await this.#loadNodeControl();
+    return await (scope === "node" ? control.containerProcesses(name) : control.containerProcesses(node, name));
+  }
+
+  #processOf(component: string): ProcessId[] {
+    const pid = this.#pool.statuses().find(({ name }) => name === component)?.pid ?? null;
+    const process = pid === null ? null : identifyProcess(pid);
+    return process === null ? [] : [process];
+  }
+}
+
+function suspensionsOf(table: FaultTable): Map<string, Outage> {
+  const all = (["component", "node", "pod"] as const).flatMap((scope) => outagesOf(table, scope, "paused", "starved"));
+  return new Map(all.map((outage) => [`${outage.scope} ${outage.name} ${outage.state} ${outage.share}`, outage]));
+}
+
+function signalAll(processes: readonly ProcessId[], signal: Deno.Signal): void {
+  for (const process of processes) if (isAlive(process)) signalProcess(process.pid, signal);
+}

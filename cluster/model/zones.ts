@@ -1,0 +1,16 @@
+/** The zones of `up --zones N`. Nodes and control planes are dealt to them in turn. */
+import type { ClusterSpec } from "./spec.ts";
+
+export const zoneLabel = "topology.kubernetes.io/zone";
+/** Zones are named by a letter each. */
+export const maxZones = 26;
+
+/** Returns the zone of a worker, a simulated node or a control plane, or undefined. @param index counted from 0 */
+export function zoneAt({ zones }: Pick<ClusterSpec, "zones">, index: number): string | undefined {
+  return zones === undefined || zones === 0 ? undefined : `zone-${String.fromCharCode(97 + index % zones)}`;
+}
+
+export function zoneLabelsAt(spec: Pick<ClusterSpec, "zones">, index: number): Record<string, string> {
+  const zone = zoneAt(spec, index);
+  return zone === undefined ? {} : { [zoneLabel]: zone };
+}

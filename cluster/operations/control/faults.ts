@@ -1,0 +1,134 @@
+/** Injects faults into a running cluster and heals them, through its supervisor. */
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { nodes, pods } from "../../../api/resources.ts";
+import { ApiError, TransportError } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { dataDirectory } from "../../directory/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import {
+  addition,
+  type Fault,
+  type FaultableCluster,
+  type FaultRequest,
+  isHealedBy,
+  planFaults,
+  resolveTargets,
+} from "../../host/faults/mod.ts";
+import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
+import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
+import { notReadyError, signalProcess, usageError } from "../../system/mod.ts";
+import { withLeaders } from "./component_statuses.ts";
+import { requestFaultChange, requireRunning } from "./processes.ts";
+
+export function liveFaultableCluster(spec: ClusterSpec, platform: Platform): FaultableCluster {
+  const listers = () => objectListers(adminClient(spec, platform));
+  return {
+    spec,
+    instances: [...instancesOf(spec), ...spec.allInOne ? processesOf(spec) : []],
+    async states({ withLeases }) {
+      const status = await requireRunning(spec.name, platform);
+      const all = withLeases ? await withLeaders(spec, status, platform) : status.components;
+      const paused = new Set(pausedAmong(spec, all).map(({ name }) => name));
+      return all.map((each) => paused.has(each.name) ? { ...each, state: "paused" } : each);
+    },
+    nodes: (selector) => listers().nodes(selector),
+    pods: (namespace, selectors) => listers().pods(namespace, selectors),
+  };
+}
+
+function pausedAmong(
+  spec: ClusterSpec,
+  all: readonly { name: string; pid: number | null }[],
+): { name: string; pid: number }[] {
+  const directory = dataDirectory(spec.name);
+  return all.flatMap(({ name, pid }) => pid !== null && isPaused({ directory, name, pid }) ? [{ name, pid }] : []);
+}
+
+/** @returns the faults, and the components that do not know of them yet @throws CliError if they cannot be injected */
+export async function injectFaults(
+  request: FaultRequest,
+  owner: string,
+  cluster: FaultableCluster,
+  platform: Platform,
+): Promise<{ readonly faults: readonly Fault[]; readonly silent: readonly string[] }> {
+  const { name } = cluster.spec;
+  const { isOfEarlierRelease } = await requestFaultChange(name, null, platform);
+  const faults = await planFaults(request, owner, cluster);
+  if (isOfEarlierRelease) await injectAsEarlierRelease(faults, cluster);
+  return { faults, silent: (await requestFaultChange(name, addition(faults), platform)).silent };
+}
+
+/** A supervisor of an earlier release knows only the faults of links and full disks, and leaves signals to the command. */
+async function injectAsEarlierRelease(faults: readonly Fault[], cluster: FaultableCluster): Promise<void> {
+  const { name } = cluster.spec;
+  const outages = faults.flatMap(({ outages = [] }) => outages);
+  const isUnknown = ({ forMs, packets = [], clocks = [], disks = [] }: Fault) =>
+    Boolean(forMs) || packets.length + clocks.length > 0 || disks.some(({ full }) => !full);
+  if (
+    faults.some(isUnknown) ||
+    outages.some(({ scope, state }) => scope !== "component" || !["killed", "paused"].includes(state))
+  ) {
+    throw notReadyError(`Cluster "${name}" runs an earlier release, which does not have this fault`, {
+      hint: `deno task cluster upgrade --all --name ${name}`,
+    });
+  }
+  const states = await cluster.states({ withLeases: false });
+  for (const outage of outages) {
+    const pid = states.find((each) => each.name === outage.name)?.pid ?? null;
+    const isHit = pid !== null &&
+      (outage.state === "killed"
+        ? signalProcess(pid, "SIGKILL")
+        : pauseProcess({ directory: dataDirectory(name), name: outage.name, pid }));
+    if (!isHit) throw notReadyError(`${outage.name} is not running`);
+  }
+}
+
+/** Heals the faults of every owner, or only those of a verb or a target. It also resumes what was stopped by other means. */
+export async function healFaults(
+  spec: ClusterSpec,
+  { verb, target }: { readonly verb?: string; readonly target?: string | undefined },
+  platform: Platform,
+) {
+  const cluster = liveFaultableCluster(spec, platform);
+  const before = (await requestFaultChange(spec.name, null, platform)).table.faults;
+  // A pod that is gone can no longer be looked up, but its fault has kept its name.
+  const known = [target, target?.replace(/^pod\//, "pod/default/")].find((name) =>
+    before.some(({ targets }) => targets.includes(name ?? ""))
+  );
+  const names = target === undefined || known !== undefined
+    ? [known]
+    : (await resolveTargets(target, cluster, { namespace: "default", kindMeans: "all" })).map(({ name }) => name);
+  const paused = pausedAmong(spec, (await requireRunning(spec.name, platform)).components);
+  const changes = names.map((
+    name,
+  ) => ({ kind: "heal", owner: null, ...verb && { verb }, ...name && { target: name } } as const));
+  let result = await requestFaultChange(spec.name, null, platform);
+  for (const change of changes) {
+    // An earlier release would heal everything.
+    if (!result.isOfEarlierRelease || verb === undefined) {
+      result = await requestFaultChange(spec.name, change, platform);
+    }
+  }
+  const remaining = result.table.faults;
+  const isStillHit = (name: string) => remaining.some(({ outages = [] }) => outages.some((each) => each.name === name));
+  const resumed = paused.filter(({ name }) => (target === undefined || names.includes(name)) && !isStillHit(name));
+  for (const each of resumed) resumeProcess({ directory: dataDirectory(spec.name), ...each });
+  const faults = before.filter((fault) => changes.some((change) => isHealedBy(change, fault)));
+  return { faults, resumed, remaining, silent: result.silent };
+}
+
+/** Returns the functions by which faults find nodes and pods. */
+export function objectListers(client: RestClient): Pick<FaultableCluster, "nodes" | "pods"> {
+  return {
+    nodes: async (labelSelector) => (await client.list<Node>(nodes, { labelSelector }).catch(explain)).items,
+    pods: async (namespace, selectors) =>
+      (await client.list<Pod>(pods, { namespace, ...selectors }).catch(explain)).items,
+  };
+}
+
+function explain(error: unknown): never {
+  if (error instanceof ApiError && error.code === 400) throw usageError(`Not a label selector: ${error.message}`);
+  if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
+  throw notReadyError(`Pods and labels are looked up in the API, which fails: ${error.message}`);
+}

@@ -1,0 +1,67 @@
+/** The supervisor's means of breaking this machine's nodes and pods. It runs in a rootless cluster's namespaces. */
+import { parseIpv4Range } from "../../../base/ip.ts";
+import type { Platform, ProcessId } from "../../../platform/mod.ts";
+import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import type { PacketFault } from "../../host/faults/mod.ts";
+import { clusterNetworkOf } from "../../host/network/mod.ts";
+import type { NodeControl } from "../../host/supervisor/mod.ts";
+import { type ClusterSpec, hasOwnPodNetwork, probeSourceAddress, runtimeOf, workersOf } from "../../model/mod.ts";
+import { identifyProcess, signalProcess, waitForExit } from "../../system/mod.ts";
+import { readMarkedProcesses, removeLimitsAndMounts } from "./cleanup.ts";
+
+const exitTimeoutMs = 5_000;
+
+export function createNodeControl(currentSpec: () => ClusterSpec, platform: Platform): NodeControl {
+  const directoryOf = (node: string) => `${dataDirectory(currentSpec().name)}/data/kubelet-${node}`;
+  const hasProcesses = (node: string) =>
+    runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
+
+  /** Finds the processes that the kubelet marked with a sandbox's ID, and their descendants. */
+  async function find(node: string, podUid?: string): Promise<{ marked: ProcessId[]; descendants: ProcessId[] }> {
+    if (!hasProcesses(node)) return { marked: [], descendants: [] };
+    const { readPods } = await import("../../../kubelet/runtime/mod.ts");
+    const { sandboxes } = await readPods(platform.disk, directoryOf(node));
+    const chosen = sandboxes.filter((sandbox) => podUid === undefined || sandbox.podUid === podUid);
+    const { parents, marked } = readMarkedProcesses(chosen.map(({ id }) => `SAUROPOD_SANDBOX_ID=${id}\0`));
+    const children = Map.groupBy(parents.keys(), (pid) => parents.get(pid));
+    const all = new Set(marked);
+    for (const pid of all) for (const child of children.get(pid) ?? []) all.add(child);
+    const identify = (pids: ReadonlySet<number>) => [...pids].flatMap((pid) => identifyProcess(pid) ?? []);
+    return { marked: identify(marked), descendants: identify(all.difference(marked)) };
+  }
+
+  return {
+    async containerProcesses(node, podUid) {
+      const { marked, descendants } = await find(node, podUid);
+      // The marked processes of isolated containers are shims and sandboxes, which are not part of the application.
+      return runtimeOf(currentSpec()).managesContainers ? descendants : [...marked, ...descendants];
+    },
+    async powerOff(node) {
+      if (!hasProcesses(node)) return;
+      const { marked, descendants } = await find(node);
+      const all = [...marked, ...descendants];
+      for (const { pid } of all) signalProcess(pid, "SIGKILL");
+      await waitForExit(all, exitTimeoutMs);
+      await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
+    },
+    async dropPackets(faults) {
+      const spec = currentSpec();
+      if (!hasOwnPodNetwork(spec)) return;
+      const network = await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${clusterPaths.network}`, platform);
+      await network?.dropPackets(faults.flatMap(lossOf), probeSourceAddress(spec));
+    },
+  };
+}
+
+const simulatedPods = parseIpv4Range("100.64.0.0/10") ?? { first: 0, last: 0 };
+
+/** Leaves out simulated pods, whose addresses may be in use elsewhere on the host, for example by a VPN. */
+function lossOf({ cut, lossRate, ...ends }: PacketFault) {
+  const isReal = (cidr: string) => {
+    const first = parseIpv4Range(cidr)?.first ?? simulatedPods.first;
+    return first < simulatedPods.first || first > simulatedPods.last;
+  };
+  const [from, to] = [ends.from?.filter(isReal) ?? null, ends.to?.filter(isReal) ?? null];
+  const share = cut ? 1 : lossRate;
+  return share === 0 || from?.length === 0 || to?.length === 0 ? [] : [{ from, to, share }];
+}

@@ -1,0 +1,69 @@
+/** Carries out a table of faults in the simulator, as the supervisor and the components do in a live cluster. */
+import type { Platform, Timer } from "../../platform/mod.ts";
+import type { SimHost, World } from "../../platform/sim/mod.ts";
+import {
+  clockConditionOf,
+  type FaultEnforcer,
+  type FaultTable,
+  namesIn,
+  outagesOf,
+  starvationPeriodMs,
+} from "../host/faults/mod.ts";
+import type { SimSupervisor } from "./supervisor.ts";
+
+export class SimFaultEnforcer implements FaultEnforcer {
+  readonly #world: World;
+  readonly #supervisor: SimSupervisor;
+  readonly #admin: SimHost;
+  readonly #timers: Platform["timers"];
+  readonly #offsets = new Map<SimHost, number>();
+  #stallTimer: Timer | undefined;
+
+  /** @param admin the host of the cluster's clients, which has the faults of the balancer's links */
+  constructor(world: World, supervisor: SimSupervisor, admin: SimHost) {
+    [this.#world, this.#supervisor, this.#admin, this.#timers] = [world, supervisor, admin, admin.platform.timers];
+  }
+
+  async prepare(): Promise<ReadonlySet<string>> {
+    return new Set();
+  }
+
+  async enforce(table: FaultTable): Promise<void> {
+    const processes = this.#supervisor.processesByInstance;
+    const hostOf = (name: string) => name === "balancer" ? this.#admin : processes.get(name)?.host;
+    const { network } = this.#world;
+    network.heal();
+    network.resetLinks();
+    for (const { cut, delayMs, jitterMs, lossRate, ...ends } of table.links) {
+      const [from, to] = [hostOf(ends.from)?.name, hostOf(ends.to)?.name];
+      if (from === undefined || to === undefined) continue;
+      if (cut || lossRate >= 1) network.partitionOneWay([from], [to]);
+      else network.setLink(from, to, { lossRate, ...delayMs + jitterMs > 0 && { delayMs, jitterMs } });
+    }
+    for (const [name, { host }] of processes) {
+      const { offsetMs = 0, drift = 0 } = clockConditionOf(table, name) ?? {};
+      host.jumpWallClock(offsetMs - (this.#offsets.get(host) ?? 0));
+      host.setClockRate(1 + drift);
+      this.#offsets.set(host, offsetMs);
+    }
+    await this.#supervisor.publishFaults(table);
+    for (const name of namesIn(table, "component", "killed")) processes.get(name)?.exit(137);
+    await this.#supervisor.pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
+    this.#stallTimer?.cancel();
+    for (const process of processes.values()) process.stall(0);
+    this.#keepStalling(table);
+  }
+
+  /** A stall cannot be shortened, so a pause is a series of overlapping ones. */
+  #keepStalling(table: FaultTable): void {
+    const outages = [...outagesOf(table, "component", "starved"), ...outagesOf(table, "component", "paused")];
+    for (const { name, state, share = 0 } of outages) {
+      this.#supervisor.processesByInstance.get(name)?.stall(
+        starvationPeriodMs * (state === "paused" ? 1.1 : 1 - share),
+      );
+    }
+    if (outages.length > 0) {
+      this.#stallTimer = this.#timers.schedule(starvationPeriodMs, () => this.#keepStalling(table));
+    }
+  }
+}
