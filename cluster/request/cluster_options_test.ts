@@ -15,7 +15,12 @@ const requestOf = async (options: object) => (await readClusterOptions(options, 
 
 /** Returns a value, as a program would write it, that differs from the option's default. */
 function sampleOf(name: string, { value, choices }: Flag): unknown {
-  const byName: Record<string, unknown> = { schedulerConfig: packing, addons: ["dns"], controllers: ["ttl"] };
+  const byName: Record<string, unknown> = {
+    schedulerConfig: packing,
+    addons: ["dns"],
+    controllers: ["ttl"],
+    timerOverrides: ["podEviction=9s"],
+  };
   const byValue: Record<string, unknown> = {
     "<n>": 5,
     "<port>": 8080,
