@@ -1,6 +1,6 @@
 import { clusterOptions } from "../../cluster/options/mod.ts";
-import { rateMax, repeatMax } from "../../experiments/limits.ts";
-import { scenarios } from "../../experiments/scenarios.ts";
+import { rateMax, repeatMax } from "../../experiments/consistency/limits.ts";
+import { scenarios } from "../../experiments/consistency/scenarios.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { requireWritableFile } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";

@@ -1,11 +1,11 @@
-import { build, type Histogram } from "hdr-histogram-js";
+import { type Percentiles, percentiles } from "../common/statistics.ts";
 import {
   checkLinearizable,
   defaultStepsMax,
   type LinearizabilityResult,
   type RegisterOperation,
-} from "./linearizability/check.ts";
-import { drawHistory, reduceHistory } from "./linearizability/reduce.ts";
+} from "../linearizability/check.ts";
+import { drawHistory, reduceHistory } from "../linearizability/reduce.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import type { LoadRecord } from "./load.ts";
@@ -13,15 +13,6 @@ import type { FaultRecord, MemberLogEvent } from "./notes.ts";
 import type { ProbeRecord } from "./probes.ts";
 import { isAckedWrite, timeToFirstAck } from "./strikes.ts";
 import { checkWatches, type WatchedEvent, type WatchRecord, type WatchVerdict } from "./watchers.ts";
-
-/** Percentiles in milliseconds with three significant digits. They are null if there are no samples. */
-export interface Percentiles {
-  readonly count: number;
-  readonly p50: number | null;
-  readonly p90: number | null;
-  readonly p99: number | null;
-  readonly max: number | null;
-}
 
 /** One fault's timeline, in milliseconds since the fault. Null means the event did not occur during the experiment. */
 export interface RunTimeline {
@@ -95,19 +86,6 @@ export interface Report {
   readonly conclusion: "green" | "red" | "undecided";
   readonly green: boolean;
   readonly runs: readonly RunTimeline[];
-}
-
-/** Creates a histogram of up to ten minutes in microseconds. Timing from the due time avoids coordinated omission. */
-function histogram(): Histogram {
-  return build({ lowestDiscernibleValue: 1, highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
-}
-
-export function percentiles(valuesMs: readonly (number | null)[]): Percentiles {
-  const all = histogram();
-  for (const value of valuesMs) if (value !== null) all.recordValue(Math.max(1, Math.round(value * 1_000)));
-  const count = all.totalCount;
-  const at = (percentile: number) => count === 0 ? null : all.getValueAtPercentile(percentile) / 1_000;
-  return { count, p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
 /** Leaves out operations that were never sent, and reads without a response, which constrain nothing. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { RegisterAction, RegisterOutcome } from "./linearizability/check.ts";
+import type { RegisterAction, RegisterOutcome } from "../linearizability/check.ts";
 import { analyse, type Recording } from "./analysis.ts";
 import type { LoadRecord } from "./load.ts";
 import { reportText } from "./report_text.ts";

@@ -1,8 +1,8 @@
-import { errorMessage } from "../base/errors.ts";
-import type { KubeObject } from "../api/meta.ts";
-import { configMaps } from "../api/resources.ts";
-import { ApiError, TransportError } from "../client/mod.ts";
-import type { RestClient } from "../client/types.ts";
+import { errorMessage } from "../../base/errors.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { configMaps } from "../../api/resources.ts";
+import { ApiError, TransportError } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
 import type { KnownValue, LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
 
 /** A ConfigMap used as a register. Its single value identifies the write that produced it. */

@@ -1,5 +1,6 @@
-import { alignColumns } from "../base/text_table.ts";
-import type { Percentiles, Report } from "./analysis.ts";
+import { alignColumns } from "../../base/text_table.ts";
+import type { Percentiles } from "../common/statistics.ts";
+import type { Report } from "./analysis.ts";
 import { failoverGapLabel, formatMs } from "./report_text.ts";
 
 /** The JSON of one experiment on several subjects. */

@@ -1,16 +1,16 @@
 import type { FaultRecord } from "./notes.ts";
-import { poll } from "../platform/async/mod.ts";
-import type { Platform } from "../platform/mod.ts";
-import { CliError, exitCode } from "../cluster/system/errors.ts";
-import { signalProcess } from "../cluster/system/processes.ts";
-import { type EtcdMember, etcdMembers } from "../store/etcd/test_etcd.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { signalProcess } from "../../cluster/system/processes.ts";
+import { type EtcdMember, etcdMembers } from "../../store/etcd/test_etcd.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "./etcd_registers.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import type { SystemUnderTest } from "./subject.ts";
 import { replayWatch } from "./watchers.ts";
 
-export { etcdVersion } from "../store/etcd/test_etcd.ts";
+export { etcdVersion } from "../../store/etcd/test_etcd.ts";
 
 export interface EtcdTimers {
   readonly heartbeatMs: number;

@@ -1,7 +1,7 @@
 import type { FaultRecord } from "./notes.ts";
-import { poll } from "../platform/async/mod.ts";
-import { atLeast, latest } from "../client/mod.ts";
-import type { Platform } from "../platform/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import { atLeast, latest } from "../../client/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import type { Recording } from "./analysis.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cliPlatform } from "../cluster/host/access/tool_platform.ts";
+import { cliPlatform } from "../../cluster/host/access/tool_platform.ts";
 import { runExperiment } from "./experiment.ts";
 import type { SystemUnderTest } from "./subject.ts";
 import { checkWatches, type WatcherConfig } from "./watchers.ts";

@@ -2,8 +2,8 @@
 export const keyCount = 8;
 /** The maximum number of operations in flight. Further ones are dropped and counted as shed. */
 export const maxInFlight = 2_000;
-/** How often due operations are sent; each is timed from the moment it was due. */
-export const pacePeriodMs = 5;
+/** How long a closed loop pauses after an operation without a response. */
+export const retryPauseMs = 5;
 /** Extra reads per pace period from a possibly deposed leader, which may serve stale data for only milliseconds. */
 export const staleLeaderReads = 2;
 /** The maximum number of operations recorded per experiment, so that the history fits in memory. */

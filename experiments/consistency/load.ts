@@ -1,8 +1,9 @@
-import { must } from "../base/assert.ts";
-import type { RegisterOperation, RegisterOutcome } from "./linearizability/check.ts";
-import { type Prng, prng } from "../base/prng.ts";
-import { atLeast } from "../client/mod.ts";
-import type { Clock, Timers } from "../platform/mod.ts";
+import { must } from "../../base/assert.ts";
+import type { RegisterOperation, RegisterOutcome } from "../linearizability/check.ts";
+import { type Prng, prng } from "../../base/prng.ts";
+import { atLeast } from "../../client/mod.ts";
+import type { Clock, Timers } from "../../platform/mod.ts";
+import { type Pace, startOpenLoop } from "../common/open_loop.ts";
 import * as limits from "./limits.ts";
 import type { KnownValue, LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
 
@@ -19,15 +20,9 @@ export interface LoadRecord {
   readonly untried: boolean;
 }
 
-export interface OpenLoop {
-  readonly perSecond: number;
-  /** The interval at which due operations are sent. Default: {@linkcode limits.pacePeriodMs}. */
-  readonly everyMs?: number;
-}
-
 export interface LoadConfig {
   /** An open loop sends at a fixed rate. Each of `loops` closed loops waits for its response first. */
-  readonly pace: OpenLoop | { readonly loops: number };
+  readonly pace: Pace | { readonly loops: number };
   readonly writesOnly?: boolean;
   readonly seed: number;
   /** Chooses the key of the next operation. @param draw returns a random integer below `bound` */
@@ -62,7 +57,6 @@ export function startLoad(
   const known = new Map<string, KnownValue>();
   const idle: number[] = [];
   const inFlight = new Map<Promise<void>, string>();
-  const startedAt = clock.monotonic();
   let lanes = 0;
   let sent = 0;
   let dropped = 0;
@@ -119,7 +113,7 @@ export function startLoad(
       const { client, key, action } = next();
       if (await performOperation(client, lane, clock.monotonic(), key, action)) continue;
       lane = lanes++;
-      await timers.sleep(limits.pacePeriodMs);
+      await timers.sleep(limits.retryPauseMs);
     }
   }
 
@@ -143,16 +137,14 @@ export function startLoad(
     }
   }
 
-  function keepPace({ perSecond, everyMs = limits.pacePeriodMs }: OpenLoop): void {
-    if (stopped) return;
-    const dueCount = Math.floor((clock.monotonic() - startedAt) * perSecond / 1_000);
-    while (sent < dueCount) send(startedAt + (sent + 1) * 1_000 / perSecond);
+  function askDoubted(): void {
     const doubted = config.doubted?.() ?? null;
     if (doubted !== null) ask(doubted);
-    timers.schedule(everyMs, () => keepPace({ perSecond, everyMs }));
   }
   const loops = "loops" in config.pace ? Array.from({ length: config.pace.loops }, loop) : [];
-  if ("perSecond" in config.pace) keepPace(config.pace);
+  const openLoop = "perSecond" in config.pace
+    ? startOpenLoop(config.pace, { send, afterTick: askDoubted }, deps)
+    : null;
 
   return {
     get shed() {
@@ -171,6 +163,7 @@ export function startLoad(
     },
     async stop() {
       stopped = true;
+      openLoop?.cancel();
       await Promise.all([...inFlight.keys(), ...loops]);
     },
   };

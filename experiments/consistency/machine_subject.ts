@@ -1,9 +1,9 @@
-import { failedError, notReadyError } from "../cluster/system/errors.ts";
-import { clusterPaths } from "../cluster/directory/home.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import type { TimerProfile } from "../cluster/model/timers.ts";
-import { poll } from "../platform/async/mod.ts";
-import type { Platform } from "../platform/mod.ts";
+import { failedError, notReadyError } from "../../cluster/system/errors.ts";
+import { clusterPaths } from "../../cluster/directory/home.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import type { TimerProfile } from "../../cluster/model/timers.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { apiClientsAndWatchers } from "./api_subject.ts";
 import * as limits from "./limits.ts";
 import { apiPort, type Machine, type Network } from "./machines.ts";

@@ -1,18 +1,18 @@
 /** Emulates machines as namespaces on a bridge, each with a home. The caller must be root, in its own network. */
-import { fromUtf8 } from "../base/bytes.ts";
-import type { RestClient } from "../client/types.ts";
-import { failedError, notReadyError } from "../cluster/system/errors.ts";
-import { clusterPaths } from "../cluster/directory/home.ts";
-import { listDirectory } from "../cluster/system/files.ts";
-import { identifyProcess, signalProcess } from "../cluster/system/processes.ts";
-import { readMarkedProcesses } from "../cluster/operations/control/cleanup.ts";
-import { cliPlatform } from "../cluster/host/access/tool_platform.ts";
-import type { MachineRow } from "../cluster/operations/machines/overview.ts";
-import { directClient } from "../cluster/operations/machines/roster_object.ts";
-import { engineFlags } from "../cluster/model/engine_flags.ts";
-import { denoRunCommand, ownProgram } from "../cluster/directory/program.ts";
-import { poll } from "../platform/async/mod.ts";
-import type { TlsIdentity } from "../platform/mod.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
+import type { RestClient } from "../../client/types.ts";
+import { failedError, notReadyError } from "../../cluster/system/errors.ts";
+import { clusterPaths } from "../../cluster/directory/home.ts";
+import { listDirectory } from "../../cluster/system/files.ts";
+import { identifyProcess, signalProcess } from "../../cluster/system/processes.ts";
+import { readMarkedProcesses } from "../../cluster/operations/control/cleanup.ts";
+import { cliPlatform } from "../../cluster/host/access/tool_platform.ts";
+import type { MachineRow } from "../../cluster/operations/machines/overview.ts";
+import { directClient } from "../../cluster/operations/machines/roster_object.ts";
+import { engineFlags } from "../../cluster/model/engine_flags.ts";
+import { denoRunCommand, ownProgram } from "../../cluster/directory/program.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { TlsIdentity } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 
 export const subnet = "192.168.78";

@@ -1,7 +1,7 @@
-import { clusterPaths, dataDirectory } from "../cluster/directory/home.ts";
-import { readTextIfPresent } from "../cluster/system/files.ts";
-import { processesOf } from "../cluster/model/topology.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { clusterPaths, dataDirectory } from "../../cluster/directory/home.ts";
+import { readTextIfPresent } from "../../cluster/system/files.ts";
+import { processesOf } from "../../cluster/model/topology.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import * as limits from "./limits.ts";
 
 export interface MemberLogEvent {

@@ -1,8 +1,8 @@
-import type { KubeObject } from "../api/meta.ts";
-import { nodes, pods, replicaSets } from "../api/resources.ts";
-import { formatTime } from "../api/time.ts";
-import type { RestClient } from "../client/types.ts";
-import type { Clock, Timers } from "../platform/mod.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { nodes, pods, replicaSets } from "../../api/resources.ts";
+import { formatTime } from "../../api/time.ts";
+import type { RestClient } from "../../client/types.ts";
+import type { Clock, Timers } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 
 /** One request to a scheduler or controller manager and its completion, in monotonic milliseconds. */

@@ -1,4 +1,4 @@
-import type { RegisterAction } from "./linearizability/check.ts";
+import type { RegisterAction } from "../linearizability/check.ts";
 
 /** The actions on a live system. Kubernetes's API has no write without a condition. */
 export type LiveRegisterAction = Exclude<RegisterAction, { kind: "write" }>;

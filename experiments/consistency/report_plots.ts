@@ -1,50 +1,12 @@
-import type { RegisterOperation } from "./linearizability/check.ts";
-import { describeOperation } from "./linearizability/reduce.ts";
+import { bottom, latencyAxis, left, line, right, roundTicks, svg, text, width } from "../common/plot.ts";
+import type { RegisterOperation } from "../linearizability/check.ts";
+import { describeOperation } from "../linearizability/reduce.ts";
 import type { Recording, RunTimeline } from "./analysis.ts";
 import * as limits from "./limits.ts";
 import type { LoadRecord } from "./load.ts";
 import { formatMs, timelineEvents } from "./report_text.ts";
 
-/** Renders plots as SVG. Colours come from the page's CSS classes, so they follow its light or dark theme. */
-
-const width = 900;
-const left = 56;
-const right = 14;
-const bottom = 30;
-
-export function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
-}
-
-function svg(height: number, label: string, parts: readonly string[]): string {
-  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeHtml(label)}">${parts.join("")}</svg>`;
-}
-
-function text(x: number, y: number, words: string, anchor: "start" | "middle" | "end" = "middle"): string {
-  return `<text x="${x.toFixed(1)}" y="${y.toFixed(1)}" text-anchor="${anchor}">${escapeHtml(words)}</text>`;
-}
-
-function line(x1: number, y1: number, x2: number, y2: number, kind: string): string {
-  const at = [x1, y1, x2, y2].map((value) => value.toFixed(1));
-  return `<line x1="${at[0]}" y1="${at[1]}" x2="${at[2]}" y2="${at[3]}" class="${kind}"/>`;
-}
-
-/** The latency axis is logarithmic, 0.5 ms to 10 s. */
-const latencyFloorMs = 0.5;
-const latencyCeilingMs = 10_000;
-
-function latencyAxis(height: number): { y: (latencyMs: number) => number; grid: string[] } {
-  const y = (latencyMs: number) => {
-    const clamped = Math.min(Math.max(latencyMs, latencyFloorMs), latencyCeilingMs);
-    const share = Math.log(clamped / latencyFloorMs) / Math.log(latencyCeilingMs / latencyFloorMs);
-    return 10 + (height - bottom - 10) * (1 - share);
-  };
-  const grid = [1, 10, 100, 1_000, 10_000].flatMap((value) => [
-    line(left, y(value), width - right, y(value), "grid"),
-    text(left - 6, y(value) + 4, value >= 1_000 ? `${value / 1_000} s` : `${value} ms`, "end"),
-  ]);
-  return { y, grid };
-}
+/** The plots of the report on a scenario. */
 
 const plotFromMs = -500;
 
@@ -142,9 +104,7 @@ export function distributionPlot(values: readonly number[]): string {
     line(left, y(share), width - right, y(share), "grid"),
     text(left - 6, y(share) + 4, `${share * 100} %`, "end"),
   ]);
-  const ticks = [0, 0.25, 0.5, 0.75, 1].map((part) =>
-    text(x(largest * part), height - 10, `${Math.round(largest * part)} ms`)
-  );
+  const ticks = roundTicks(0, largest / 1.04).map((ms) => text(x(ms), height - 10, `${ms} ms`));
   return svg(height, "distribution", [...shares, ...ticks, `<path d="${path}" class="curve during"/>`]);
 }
 

@@ -1,4 +1,5 @@
-import type { Percentiles, Report, RunTimeline } from "./analysis.ts";
+import type { Percentiles } from "../common/statistics.ts";
+import type { Report, RunTimeline } from "./analysis.ts";
 
 export function medianRun(report: Report): RunTimeline | undefined {
   const sorted = report.runs.toSorted((a, b) => (failoverGapMs(a) ?? Infinity) - (failoverGapMs(b) ?? Infinity));

@@ -1,9 +1,9 @@
-import { fromUtf8, utf8 } from "../base/bytes.ts";
-import type { Platform } from "../platform/mod.ts";
-import { connectStore, type Store, StoreError, type TxnRequest } from "../store/mod.ts";
-import { dataDirectory } from "../cluster/directory/home.ts";
-import { processesOf, storeClientAddresses } from "../cluster/model/topology.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { connectStore, type Store, StoreError, type TxnRequest } from "../../store/mod.ts";
+import { dataDirectory } from "../../cluster/directory/home.ts";
+import { processesOf, storeClientAddresses } from "../../cluster/model/topology.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import { FaultInjector } from "./fault_injector.ts";
 import * as limits from "./limits.ts";
 import type { LiveRegisterAction, OperationResult, Registers } from "./registers.ts";

@@ -1,6 +1,6 @@
 import type { FaultRecord } from "./notes.ts";
-import { prng } from "../base/prng.ts";
-import type { Platform } from "../platform/mod.ts";
+import { prng } from "../../base/prng.ts";
+import type { Platform } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 import { type LoadConfig, type LoadRecord, startLoad } from "./load.ts";
 import type { Scenario } from "./scenarios.ts";

@@ -1,7 +1,7 @@
-import { configMaps } from "../api/resources.ts";
-import { ApiError, atLeast, latest } from "../client/mod.ts";
-import type { RestClient } from "../client/types.ts";
-import type { Clock, Timers } from "../platform/mod.ts";
+import { configMaps } from "../../api/resources.ts";
+import { ApiError, atLeast, latest } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
+import type { Clock, Timers } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { Register } from "./api_registers.ts";
 

@@ -1,4 +1,4 @@
-import { escapeHtml } from "../report_plots.ts";
+import { escapeHtml } from "../common/plot.ts";
 import { type Fault, faultText } from "./faults.ts";
 import type { Failure, RunResult } from "./run.ts";
 import type { Difference } from "./state.ts";

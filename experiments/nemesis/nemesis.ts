@@ -1,6 +1,6 @@
 import type { Prng } from "../../base/prng.ts";
 import type { Platform } from "../../platform/mod.ts";
-import type { FaultInjector, TargetProcess } from "../fault_injector.ts";
+import type { FaultInjector, TargetProcess } from "../consistency/fault_injector.ts";
 import * as limits from "./limits.ts";
 
 export const nemesisKinds = [

@@ -10,9 +10,9 @@ import type { Store } from "../../store/mod.ts";
 import { disarmNoSpaceAlarms } from "../../cluster/operations/reshape/alarms.ts";
 import { residentBytes } from "../../cluster/system/processes.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
-import { FaultInjector } from "../fault_injector.ts";
-import { type Load, type LoadRecord, startLoad } from "../load.ts";
-import { connectMembers, prefixRange, storeRegisters } from "../store_subject.ts";
+import { FaultInjector } from "../consistency/fault_injector.ts";
+import { type Load, type LoadRecord, startLoad } from "../consistency/load.ts";
+import { connectMembers, prefixRange, storeRegisters } from "../consistency/store_subject.ts";
 import * as limits from "./limits.ts";
 import { type Nemesis, type NemesisKind, startNemesis, zeroFaultCounts } from "./nemesis.ts";
 import {

@@ -1,6 +1,6 @@
 import type { Clock, Timers } from "../../platform/mod.ts";
 import type { Store, Watch } from "../../store/mod.ts";
-import { prefixRange } from "../store_subject.ts";
+import { prefixRange } from "../consistency/store_subject.ts";
 import type { WatchChecker } from "./watch_checks.ts";
 
 export interface CheckedWatch {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Report } from "../../experiments/analysis.ts";
+import type { Report } from "../../experiments/consistency/analysis.ts";
 import { TestHome } from "../e2e/harness.ts";
 
 Deno.test("chaos run leader-kill --repeat 2 makes a cluster, kills its leader twice, is green and leaves nothing", async () => {
