@@ -20,6 +20,7 @@ import {
   shiftPodDeadlines,
   type StepInput,
 } from "./core/types.ts";
+import { simulatedStopMs, unlessInvalid } from "./core/simulation.ts";
 import { runHook } from "./handlers.ts";
 import * as limits from "./limits.ts";
 import type { SyncType } from "./metrics.ts";
@@ -426,7 +427,10 @@ export class PodWorker {
     const container = this.#containerSpec(name);
     const hook = container?.lifecycle?.preStop;
     const { handlers } = this.#node.prober;
-    if (container !== undefined && hook !== undefined && handlers !== null) {
+    if (handlers === null) {
+      const stopMs = Math.min(graceSeconds * 1000, unlessInvalid(() => simulatedStopMs(this.#pod, name), 0));
+      if (stopMs > 0) await this.#node.timers.sleep(stopMs, this.#abort.signal);
+    } else if (container !== undefined && hook !== undefined) {
       const podIP = currentSandbox(this.#observed)?.ip ?? "";
       const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, {
         timeoutMs: graceSeconds * 1000,

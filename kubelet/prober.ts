@@ -91,9 +91,11 @@ export class Prober {
 
   #simulate(pod: Readonly<Pod>, containers: readonly ObservedContainer[]): void {
     const { clock, timers } = this.#deps;
-    const afterMs = unlessInvalid(() => simulatedReadyAfterMs(pod), Infinity);
-    const remainingMs = (container: ObservedContainer) => this.#startedAt(container) + afterMs - clock.monotonic();
-    const unready = afterMs === 0 ? [] : containers.filter((each) => each.state === "running" && remainingMs(each) > 0);
+    function afterMs({ name }: ObservedContainer): number {
+      return unlessInvalid(() => simulatedReadyAfterMs(pod, name), Infinity);
+    }
+    const remainingMs = (each: ObservedContainer) => this.#startedAt(each) + afterMs(each) - clock.monotonic();
+    const unready = containers.filter((each) => each.state === "running" && afterMs(each) > 0 && remainingMs(each) > 0);
     this.#unready = unready.map(({ id }) => id);
     this.#readyTimer?.cancel();
     const nextMs = Math.min(...unready.map(remainingMs));

@@ -4,7 +4,7 @@ import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
 import { resolveEnvironment } from "./container_env.ts";
 import { mountsOf } from "./container_mounts.ts";
-import { simulatedExit, simulatedReadyAfterMs } from "./core/simulation.ts";
+import { simulatedExit, simulatedReadyAfterMs, simulatedStopMs } from "./core/simulation.ts";
 import { expand } from "./core/env.ts";
 import { containerIsolation } from "./core/isolation.ts";
 import { runAsNonRootError } from "./core/security.ts";
@@ -89,7 +89,9 @@ async function configOf(
   const { env } = environment;
   try {
     // Validate the readiness annotations here, because the prober that uses them cannot report errors.
-    if (!node.runtime.reachable) simulatedReadyAfterMs(pod);
+    if (!node.runtime.reachable) {
+      for (const check of [simulatedReadyAfterMs, simulatedStopMs]) check(pod, container.name);
+    }
     return {
       name: container.name,
       attempt,

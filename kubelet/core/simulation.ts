@@ -1,9 +1,11 @@
-import type { Pod } from "../../api/gen/types.ts";
+import type { Container, Pod, Probe } from "../../api/gen/types.ts";
+import { allContainers } from "../../api/pods.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
 import { runsToCompletion } from "./containers.ts";
+import { createProbe } from "./probes.ts";
 
 /** The annotations that script a simulated pod (docs/testing.md). Real containers ignore them. */
-type Annotation = "ready-after" | "never-ready" | "exit-code" | "exit-after" | "crash";
+type Annotation = "ready-after" | "never-ready" | "exit-code" | "exit-after" | "crash" | "start-time" | "stop-time";
 
 export interface SimulatedExit {
   readonly code: number;
@@ -38,10 +40,42 @@ function isOn(pod: Readonly<Pod>, name: Annotation): boolean {
     false;
 }
 
+/** Returns the time from a container's start until it serves, if the pod gives one. @throws Error for a bad annotation */
+export function simulatedStartMs(pod: Readonly<Pod>): number | undefined {
+  return duration(pod, "start-time");
+}
+
 /** Returns the delay until a container is ready, or Infinity for never. @throws Error for a bad annotation */
-export function simulatedReadyAfterMs(pod: Readonly<Pod>): number {
-  const afterMs = duration(pod, "ready-after") ?? 0;
-  return isOn(pod, "never-ready") ? Infinity : afterMs;
+export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number {
+  const [afterMs, startMs] = [duration(pod, "ready-after") ?? 0, simulatedStartMs(pod)];
+  if (isOn(pod, "never-ready")) return Infinity;
+  if (startMs === undefined) return afterMs;
+  const { startupProbe, readinessProbe } = containerNamed(pod, name) ?? {};
+  return Math.max(afterMs, passesAtMs(readinessProbe, passesAtMs(startupProbe, 0, startMs), startMs));
+}
+
+function containerNamed({ spec }: Readonly<Pod>, name: string): Container | undefined {
+  return allContainers(spec).find((each) => each.name === name);
+}
+
+/** Returns when a probe that may run from `fromMs` on has passed, for a container that serves from `servingMs` on. */
+function passesAtMs(probe: Probe | undefined, fromMs: number, servingMs: number): number {
+  if (probe === undefined) return fromMs;
+  const { nextAtMs, periodMs, successThreshold } = createProbe("readiness", probe, 0);
+  const firstMs = Math.max(fromMs, nextAtMs);
+  return firstMs + periodMs * (Math.ceil(Math.max(0, servingMs - firstMs) / periodMs) + successThreshold - 1);
+}
+
+/** The assumed duration of a preStop hook that is not a plain sleep. */
+const unknownHookMs = 1_000;
+
+/** Returns the time that a container's preStop hook and shutdown take together. @throws Error for a bad annotation */
+export function simulatedStopMs(pod: Readonly<Pod>, name: string): number {
+  const stopMs = duration(pod, "stop-time");
+  const hook = containerNamed(pod, name)?.lifecycle?.preStop;
+  if (stopMs === undefined || hook === undefined) return stopMs ?? 0;
+  const seconds = hook.sleep?.seconds ?? /\bsleep\s+(\d+(?:\.\d+)?)/.exec(hook.exec?.command?.join(" ") ?? "")?.[1];
+  return stopMs + (seconds === undefined ? unknownHookMs : Number(seconds) * 1_000);
 }
 
 /**
