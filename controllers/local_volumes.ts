@@ -125,3 +125,6 @@ async function tar(processes: Processes, PATH: string, args: readonly string[]):
   }
   throw new Error(`tar ended with ${code}: ${stderrText.trim()}`);
 }
+
+/** Simulated pods mount nothing, so their volumes need no directories. */
+export const simulatedVolumes: LocalVolumes = { make: async (name) => `/simulated/${name}`, remove: async () => {} };

@@ -47,7 +47,7 @@ import {
 } from "./volumes.ts";
 import { ClockSteps } from "../platform/clock_steps.ts";
 
-export { createLocalVolumes, type LocalVolumes } from "./local_volumes.ts";
+export { createLocalVolumes, type LocalVolumes, simulatedVolumes } from "./local_volumes.ts";
 export { connectLocalVolumes, serveLocalVolumes } from "./remote_volumes.ts";
 
 export { detachedJws } from "./bootstrap_tokens.ts";

@@ -7,3 +7,5 @@ export {
   type ProxyFaults,
   startProxy,
 } from "./proxy.ts";
+export { routesOf, serviceOf } from "./core/table.ts";
+export { lowPortOffset } from "./limits.ts";

@@ -8,7 +8,7 @@ import { completionTable } from "./table.ts";
 const expected: readonly (readonly [line: string, offered: readonly string[]])[] = [
   ["cluster sta", ["start", "status"]],
   ["cluster member pro", ["promote"]],
-  ["cluster up --workers 3 --ti", ["--timers"]],
+  ["cluster up --workers 3 --ti", ["--timer-overrides", "--timers"]],
   ["cluster up --timers ", ["fast", "network", "upstream"]],
   ["cluster status --name ", ["alpha", "beta"]],
   ["cluster snapshot status mon", ["monday.snap"]],

@@ -1,8 +1,9 @@
-import { clusterOptions } from "../../cluster/options/mod.ts";
+import { ValueError } from "../../base/values/mod.ts";
+import { clusterOptions, parseChoice } from "../../cluster/options/mod.ts";
 import { rateMax, repeatMax } from "../../experiments/consistency/limits.ts";
 import { scenarios } from "../../experiments/consistency/scenarios.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
-import { requireWritableFile } from "../../cluster/system/mod.ts";
+import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
 import { defineVerb } from "../verb.ts";
 
@@ -11,11 +12,18 @@ function rate(text: string): number {
   return positiveIntegerParser(rateMax)(text.replace(/\s*(rps|\/s)\s*$/i, ""));
 }
 
+const builtIn = [...scenarios, "machine-loss", "nemesis"] as const;
+
+/** The flags that only the built-in scenarios take, with the field of a file that replaces each. */
+const fileFields = { load: "traffic", on: "traffic", timers: "cluster.timers", bug: "", for: "steps" };
+
 export const chaosRun = defineVerb({
   name: "run",
-  summary: "inject faults repeatedly under load, and check what the clients observed",
-  takes: { scenario: { help: "the fault scenario to run", choices: [...scenarios, "machine-loss", "nemesis"] } },
+  summary: "run an experiment: inject faults under load, and report what the clients observed",
+  takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path } },
   flags: {
+    virtual: { help: "run the file in the simulator, on virtual time" },
+    out: { value: "<directory>", help: "write the file's report as HTML, JSON, JUnit and CSV", parse: path },
     name: {
       value: "<name>",
       help: "cluster name; a temporary cluster is created if it does not exist",
@@ -66,11 +74,32 @@ export const chaosRun = defineVerb({
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
     output: outputFlag,
   },
-  examples: ["deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html"],
+  examples: [
+    "deno task cluster chaos run examples/experiments/zone.yaml --virtual --out report",
+    "deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html",
+  ],
   notes:
-    "Exit code 4: an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
-  async run({ scenario, load, for: forMs, ...given }) {
+    "Exit code 4: an expectation or a step failed, an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
+  async run({ scenario: word, load, for: forMs, virtual, out, ...given }, sources) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
+    const scenario = await scenarioOf(word);
+    if (scenario === null) {
+      for (const [flag, field] of Object.entries(fileFields)) {
+        if (sources.get(flag) !== "flag") continue;
+        throw usageError(`--${flag} is for the built-in scenarios${field === "" ? "" : `; a file has ${field}`}`);
+      }
+      if (given.against !== undefined) throw usageError("--against etcd is for leader-kill and pause-leader");
+      const [name, repeat] = [
+        sources.has("name") ? given.name : undefined,
+        sources.has("repeat") ? given.repeat : undefined,
+      ];
+      return (await import("../chaos_experiment.ts")).chaosExperiment(word, { ...given, virtual, out, name, repeat });
+    }
+    if (virtual || out !== undefined) {
+      throw usageError(`--${virtual ? "virtual" : "out"} needs an experiment file`, {
+        hint: "examples/experiments has some",
+      });
+    }
     if (scenario === "nemesis") {
       return (await import("../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
     }
@@ -79,3 +108,14 @@ export const chaosRun = defineVerb({
     return (await import("../chaos_run.ts")).chaosRun({ ...given, on, scenario, rate: load });
   },
 });
+
+/** Returns the built-in scenario of that name, or null for a file. @throws CliError for a misspelt scenario */
+async function scenarioOf(word: string): Promise<typeof builtIn[number] | null> {
+  try {
+    return parseChoice(builtIn, word);
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    if (word === "-" || /[./]/.test(word) || await mayExist(word)) return null;
+    throw usageError(`"${word}" is neither a file nor a scenario. ${error.message}`);
+  }
+}

@@ -1,5 +1,6 @@
 import { startApiServer } from "../../apiserver/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
+import { simulatedVolumes } from "../../controllers/mod.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
@@ -59,7 +60,9 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     const config = apiServerConfig(context, tokenKeys);
     return { component: await startApiServer(config, context.platform, connectToStore(context)) };
   },
-  "controller-manager": (context) => ({ component: startControllerManagerInstance(context, {}) }),
+  "controller-manager": (context) => ({
+    component: startControllerManagerInstance(context, { localVolumes: simulatedVolumes }),
+  }),
   scheduler(context) {
     const { scheduler } = startSchedulerInstance(context, {}, {});
     return { component: scheduler, leads: () => scheduler.isLeader };

@@ -13,6 +13,7 @@ pre{background:var(--panel);padding:1rem;overflow:auto;border-radius:6px}
 svg{width:100%;height:auto;background:var(--panel);border-radius:6px}svg text{font:11px system-ui,sans-serif;fill:var(--soft)}
 .grid{stroke:var(--rule)}.mark{stroke:var(--soft);stroke-dasharray:4 3}.mark.fault{stroke:var(--bad)}
 circle{fill-opacity:.75}circle.read,rect.read{fill:var(--read)}circle.write,rect.write{fill:var(--write)}circle.refused{fill:var(--refused)}circle.unanswered{fill:var(--bad)}
+rect.failed{fill:var(--bad)}rect.succeeded{fill:var(--good);fill-opacity:.35}
 rect.open{fill:var(--panel);stroke:var(--refused);stroke-dasharray:4 3}
 .curve{fill:none;stroke-width:2}.curve.before{stroke:var(--read)}.curve.during{stroke:var(--during)}.curve.after{stroke:var(--write)}
 svg text.before{fill:var(--read)}svg text.during{fill:var(--during)}svg text.after{fill:var(--write)}

@@ -14,9 +14,11 @@ function histogram(): Histogram {
   return build({ lowestDiscernibleValue: 1, highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
 }
 
-export function percentiles(valuesMs: readonly (number | null)[]): Percentiles {
+export function percentiles(valuesMs: Iterable<number | null>): Percentiles {
   const all = histogram();
-  for (const value of valuesMs) if (value !== null) all.recordValue(Math.max(1, Math.round(value * 1_000)));
+  for (const value of valuesMs) {
+    if (value !== null) all.recordValue(Math.max(1, Math.round(Math.min(value, 600_000) * 1_000)));
+  }
   const count = all.totalCount;
   const at = (percentile: number) => count === 0 ? null : all.getValueAtPercentile(percentile) / 1_000;
   return { count, p50: at(50), p90: at(90), p99: at(99), max: at(100) };

@@ -14,7 +14,7 @@ import { type Election, FaultInjector } from "./fault_injector.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import { startProbes } from "./probes.ts";
-import type { SystemUnderTest } from "./subject.ts";
+import type { RegisterUsers, SystemUnderTest } from "./subject.ts";
 import { watchConfigMaps } from "./watchers.ts";
 
 const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
@@ -25,9 +25,7 @@ const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
 /** Returns a subject that tests a cluster through its API, by writing and watching ConfigMaps on all apiservers. */
 export function apiSubject(spec: ClusterSpec, platform: Platform): SystemUnderTest {
   const { clock, timers } = platform;
-  // The host reaches a rootless cluster through one port forward, which leads to the balancer.
-  const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
-  const { users, namespace, admin, close } = apiClientsAndWatchers(urls, adminTls(spec), platform);
+  const { users, namespace, admin, close } = apiClientsAndWatchers(reachableApiUrls(spec), adminTls(spec), platform);
   const faultInjector = new FaultInjector(spec, platform);
   return {
     ...users,
@@ -63,6 +61,17 @@ export function apiClientsAndWatchers(urls: readonly string[], tls: Partial<TlsI
     replay: () => Promise.resolve(null),
   };
   return { users, namespace, admin, close };
+}
+
+/** Like {@linkcode apiClientsAndWatchers}, but `close` also removes the namespace. */
+export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform): RegisterUsers {
+  const { users, namespace, admin, close } = apiClientsAndWatchers(urls, tls, platform);
+  return { ...users, close: () => cleanUp(namespace, admin, platform).finally(close) };
+}
+
+/** The host reaches a rootless cluster through one port forward, which leads to the balancer. */
+export function reachableApiUrls(spec: ClusterSpec): string[] {
+  return apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
 }
 
 function electionOf(scenario: Scenario, client: RestClient): Election | null {

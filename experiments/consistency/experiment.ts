@@ -39,13 +39,12 @@ export async function runExperiment(
     const pace = { perSecond: config.rate };
     const { faults, operations, shed } = await injectFaultsUnderLoad(subject, { ...config, pace }, platform);
     await probes?.stop();
-    const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, watching[0]?.from ?? "");
-    // Only watchers learn the versions of API deletes and of writes with an unknown outcome.
-    const newest = () =>
-      watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
-    const drain = { timeoutMs: limits.drainMs, intervalMs: 20, signal: config.signal };
-    await poll(platform, drain, () => watchers.every((each) => atLeast(each.seen, newest())));
-    const replayed = await subject.replay(watching[0]?.from ?? "", acknowledged);
+    const replayed = await drainWatchers(
+      subject,
+      { watchers, from: watching[0]?.from ?? "", operations },
+      config.signal,
+      platform,
+    );
     return {
       subject: subject.title,
       scenario: config.scenario,
@@ -64,4 +63,20 @@ export async function runExperiment(
     await probes?.stop();
     await subject.close();
   }
+}
+
+/** Waits until the watchers have seen the last write, and then replays the history that began at `from`. */
+export async function drainWatchers(
+  subject: Pick<SystemUnderTest, "replay">,
+  { watchers, from, operations }: { watchers: readonly Watcher[]; from: string; operations: readonly LoadRecord[] },
+  signal: AbortSignal,
+  platform: Platform,
+): Promise<Recording["replayed"]> {
+  const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, from);
+  // Only watchers learn the versions of API deletes and of writes with an unknown outcome.
+  const newest = () =>
+    watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
+  const drain = { timeoutMs: limits.drainMs, intervalMs: 20, signal };
+  await poll(platform, drain, () => watchers.every((each) => atLeast(each.seen, newest())));
+  return await subject.replay(from, acknowledged);
 }

@@ -28,6 +28,8 @@ export interface LoadConfig {
   /** Chooses the key of the next operation. @param draw returns a random integer below `bound` */
   readonly nextKey: (draw: (bound: number) => number) => string;
   readonly onRecord: (record: LoadRecord) => void;
+  /** Called for each operation that is dropped because too many are in flight. */
+  readonly onShed?: (dueAt: number) => void;
   /** Returns a possibly deposed leader that gets extra reads. See {@linkcode limits.staleLeaderReads}. */
   readonly doubted?: () => Registers | null;
 }
@@ -120,7 +122,7 @@ export function startLoad(
   function start(client: Registers, dueAt: number, key: string, action: LiveRegisterAction): void {
     if (inFlight.size >= limits.maxInFlight) {
       dropped++;
-      return;
+      return config.onShed?.(dueAt);
     }
     const lane = idle.pop() ?? lanes++;
     const work = performOperation(client, lane, dueAt, key, action).then((ended) => {

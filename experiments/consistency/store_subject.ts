@@ -7,7 +7,7 @@ import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import { FaultInjector } from "./fault_injector.ts";
 import * as limits from "./limits.ts";
 import type { LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
-import type { SystemUnderTest } from "./subject.ts";
+import type { RegisterUsers, SystemUnderTest } from "./subject.ts";
 import { replayWatch, type WatcherConfig } from "./watchers.ts";
 
 export const storePrefix = "/chaos/";
@@ -27,7 +27,17 @@ export interface StoreConnections {
 export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConnections {
   const before = Deno.cwd();
   Deno.chdir(dataDirectory(spec.name));
-  const addresses = storeClientAddresses(spec);
+  const connections = connectAddresses(storeClientAddresses(spec), platform);
+  return {
+    ...connections,
+    close() {
+      connections.close();
+      Deno.chdir(before);
+    },
+  };
+}
+
+export function connectAddresses(addresses: readonly string[], platform: Platform): StoreConnections {
   const failoverClients = addresses.map((_, i) =>
     connectStore(
       { endpoints: [...addresses.slice(i), ...addresses.slice(0, i)], requestTimeoutMs: limits.requestTimeoutMs },
@@ -42,7 +52,30 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
     pinned: pinnedClients,
     close() {
       for (const store of [...failoverClients, ...pinnedClients]) store.close();
-      Deno.chdir(before);
+    },
+  };
+}
+
+/** Returns clients and watchers that use keys under a new prefix. `close` removes the keys and closes the connections. */
+export function storeUsers(
+  connections: StoreConnections,
+  platform: Platform,
+): RegisterUsers & { readonly prefix: string } {
+  const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
+  return {
+    prefix,
+    clients: connections.free.map((free, i) => storeRegisters(free, connections.pinned, prefix, i)),
+    async watchers() {
+      const from = `${(await firstOf(connections.free).status()).revision}`;
+      return connections.free.map((store) => ({ from, ...watchPrefix(store, prefix) }));
+    },
+    replay: (from, until) =>
+      replayWatch(watchPrefix(firstOf(connections.free), prefix).open, from, until, platform.timers),
+    async close() {
+      const [key, rangeEnd] = prefixRange(prefix);
+      await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
+        .catch(() => {});
+      connections.close();
     },
   };
 }
@@ -51,18 +84,14 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
 export function storeSubject(spec: ClusterSpec, platform: Platform): SystemUnderTest {
   const connections = connectMembers(spec, platform);
   const faultInjector = new FaultInjector(spec, platform);
-  const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
+  const { prefix, ...users } = storeUsers(connections, platform);
   let deposedLeader: Registers | null = null;
   return {
+    ...users,
     title: spec.bug === undefined ? "sauropod store" : `sauropod store with ${spec.bug}`,
     timers: spec.timers,
-    clients: connections.free.map((free, i) => storeRegisters(free, connections.pinned, prefix, i)),
     doubted: () => deposedLeader,
     awaitRecovery: () => faultInjector.awaitRecovery(),
-    async watchers() {
-      const from = `${(await firstOf(connections.free).status()).revision}`;
-      return connections.free.map((store) => ({ from, ...watchPrefix(store, prefix) }));
-    },
     async inject(scenario, draw, signal) {
       const hit = (name: string) => {
         const at = processesOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
@@ -79,14 +108,9 @@ export function storeSubject(spec: ClusterSpec, platform: Platform): SystemUnder
       }
     },
     probes: () => Promise.resolve(null),
-    replay: (from, until) =>
-      replayWatch(watchPrefix(firstOf(connections.free), prefix).open, from, until, platform.timers),
     async close() {
       await faultInjector.healAll();
-      const [key, rangeEnd] = prefixRange(prefix);
-      await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
-        .catch(() => {});
-      connections.close();
+      await users.close();
     },
   };
 }

@@ -27,3 +27,6 @@ export interface SystemUnderTest {
   /** Heals remaining faults and removes the experiment's objects. Never rejects. */
   close(): Promise<void>;
 }
+
+/** The clients and watchers of a system, without its faults. */
+export type RegisterUsers = Pick<SystemUnderTest, "clients" | "watchers" | "replay" | "close">;

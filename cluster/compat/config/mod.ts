@@ -1,6 +1,8 @@
 /** Configuration files: our own, and those of kind, k3d and kwokctl. */
 export { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
-export { controlPlaneRole } from "./node_fields.ts";
+export { ConfigBuilder } from "./draft.ts";
+export { controlPlaneRole, taintOfText } from "./node_fields.ts";
+export { readSauropodConfig } from "./own_format.ts";
 export { configErrorOf, readConfiguration } from "./read.ts";
 export {
   ignoredField,
@@ -13,6 +15,6 @@ export {
   scalarReader,
   text,
 } from "./readers.ts";
-export { ConfigReader, type FieldHandler } from "./reading.ts";
-export { configJsonSchema } from "./schema.ts";
+export { ConfigReader, type FieldHandler, ignoreField } from "./reading.ts";
+export { configJsonSchema, schemaOfField } from "./schema.ts";
 export { effectiveValues, renderConfigView } from "./view.ts";

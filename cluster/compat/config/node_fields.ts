@@ -76,7 +76,7 @@ export function taintOf(draft: ConfigBuilder, tree: DocumentNode): Taint | null 
   return null;
 }
 
-function taintOfText(text: string): Taint {
+export function taintOfText(text: string): Taint {
   const [, key, value, wanted] = /^([^=:]+)(?:=([^:]*))?:(\w+)$/.exec(normalizeToAscii(text)) ?? [];
   const effect = effects.find((each) => each === wanted);
   if (key === undefined || effect === undefined) throw new ValueError("Not a taint such as gpu=true:NoSchedule.");

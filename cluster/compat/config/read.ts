@@ -8,7 +8,6 @@ import { k3dFormats, readK3dConfig } from "./k3d_format.ts";
 import { kindFormat, readKindConfig } from "./kind_format.ts";
 import { kwokFormat, readKwokConfig } from "./kwok_format.ts";
 import { readSauropodConfig, sauropodFormat } from "./own_format.ts";
-import type { ConfigReader } from "./reading.ts";
 
 interface Format {
   readonly apiVersion: string;
@@ -82,7 +81,7 @@ function checkNodeCounts(draft: ConfigBuilder, tree: DocumentNode): void {
 }
 
 /** Builds the error for an invalid file. @param page the documentation page that describes the format */
-export function configErrorOf(file: string, reading: ConfigReader, page: string): CliError {
+export function configErrorOf(file: string, reading: { readonly problems: readonly string[] }, page: string): CliError {
   const problems = [...new Set(reading.problems)];
   const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
   const lines = [...problems.slice(0, maxReportedProblems), ...more];

@@ -2,7 +2,7 @@ import { createInitialObjects } from "./initial_objects.ts";
 import { simulatedBalancerCidr } from "../../../api/simulated.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
-import { type LocalVolumes, startControllerManager } from "../../../controllers/mod.ts";
+import { simulatedVolumes, startControllerManager } from "../../../controllers/mod.ts";
 import type {
   Component,
   HttpClient,
@@ -24,9 +24,6 @@ export interface ControlPlaneOptions {
 }
 
 const simulatedNodes = 3;
-
-/** Simulated pods mount nothing, so their volumes need no directories. */
-const simulatedVolumes: LocalVolumes = { make: async (name) => `/simulated/${name}`, remove: async () => {} };
 
 /** Starts the mode's controllers and, in `full` mode, the scheduler and simulated nodes. */
 export async function startControlPlane(options: ControlPlaneOptions, platform: Platform): Promise<Component> {

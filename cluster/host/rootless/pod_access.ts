@@ -1,6 +1,7 @@
 /**
- * Lets a federation hub's load balancers connect from the host to a rootless cluster's pods. Connections go through a
- * Unix socket in the cluster's directory, using the TCP egress protocol in reverse.
+ * Lets a federation hub's load balancers and the traffic of experiments connect from the host to a rootless cluster's
+ * pods and Services. Connections go through a Unix socket in the cluster's directory, using the TCP egress protocol in
+ * reverse.
  */
 import { isUsableHostAddress, parseCidr, parseIpv4 } from "../../../base/ip.ts";
 import {
@@ -11,7 +12,7 @@ import {
   type Streams,
 } from "../../../platform/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { clusterCidr, type ClusterSpec, isRootless } from "../../model/mod.ts";
+import { clusterCidr, type ClusterSpec, isRootless, serviceCidr } from "../../model/mod.ts";
 import { serveTcpEgress, sockaddrInBytes } from "./tcp_egress.ts";
 
 /** Serves the pod access socket for as long as `component` runs, if the cluster is rootless. */
@@ -21,8 +22,8 @@ export function withPodAccess(
   { disk, network }: Pick<Platform, "disk" | "network">,
 ): Component {
   if (!isRootless(spec)) return component;
-  const range = parseCidr(clusterCidr(spec));
-  const isDenied = (host: string) => range === undefined || !isUsableHostAddress(range, host);
+  const ranges = [clusterCidr(spec), serviceCidr(spec)].flatMap((cidr) => parseCidr(cidr) ?? []);
+  const isDenied = (host: string) => !ranges.some((range) => isUsableHostAddress(range, host));
   // A killed process leaves its socket behind.
   const listener = disk.remove(clusterPaths.podsSocket)
     .then(() => serveTcpEgress(`unix:${clusterPaths.podsSocket}`, isDenied, network));

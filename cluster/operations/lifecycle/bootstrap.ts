@@ -3,6 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
+import type { RestClient } from "../../../client/types.ts";
 import { adminTransport } from "../../host/access/mod.ts";
 import { listDirectory, mayExist, readUserBytes, usageError } from "../../system/mod.ts";
 import { parseManifestText } from "./manifest_text.ts";
@@ -54,17 +55,22 @@ export async function applyBootstrap(
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },
   platform: PlatformWithClient,
 ): Promise<void> {
-  const settings = settingsByNodeName(nodes, spec);
-  if (settings.size > 0) {
-    const { client } = platform;
-    await Promise.all(
-      [...settings].map(([name, { labels, taints }]) =>
-        client.patch<Node & KubeObject>(nodeResource, { name }, "strategic", {
-          metadata: { labels },
-          ...(taints.length === 0 ? {} : { spec: { taints } }),
-        })
-      ),
-    );
-  }
+  await applyNodeSettings(spec, nodes, platform.client);
   if (objects.length > 0) await applyObjects(objects, adminTransport(spec, platform), platform);
+}
+
+/** Gives the nodes the labels and taints of a configuration file. */
+export async function applyNodeSettings(
+  spec: ClusterSpec,
+  nodes: readonly NodeSettings[],
+  client: RestClient,
+): Promise<void> {
+  await Promise.all(
+    [...settingsByNodeName(nodes, spec)].map(([name, { labels, taints }]) =>
+      client.patch<Node & KubeObject>(nodeResource, { name }, "strategic", {
+        metadata: { labels },
+        ...(taints.length === 0 ? {} : { spec: { taints } }),
+      })
+    ),
+  );
 }

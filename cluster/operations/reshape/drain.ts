@@ -2,7 +2,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError, isNotFound, nullIfNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
-import { type ReconfigureContext, waitFor } from "./reshaping.ts";
+import { type ReconfigureContext, waitFor, type Waiting } from "./reshaping.ts";
 
 const listedPodsMax = 5;
 
@@ -11,7 +11,7 @@ const listedPodsMax = 5;
  * @param options.force also deletes pods without a controller, and ignores disruption budgets
  */
 export async function drain(
-  reshaping: ReconfigureContext,
+  reshaping: Pick<ReconfigureContext, "client"> & Waiting,
   names: readonly string[],
   { force }: { readonly force: boolean },
 ): Promise<void> {
@@ -44,7 +44,10 @@ export async function drain(
   }, "the nodes stay cordoned until kubectl uncordon; --wait 5m allows more time, --force ignores disruption budgets");
 }
 
-export async function listPodsOnNodes({ client }: ReconfigureContext, names: readonly string[]): Promise<Pod[]> {
+export async function listPodsOnNodes(
+  { client }: Pick<ReconfigureContext, "client">,
+  names: readonly string[],
+): Promise<Pod[]> {
   const { items } = await client.list<Pod>(
     pods,
     names.length === 1 ? { fieldSelector: `spec.nodeName=${names[0]}` } : {},

@@ -1,6 +1,7 @@
 /** Changes to an existing cluster: its nodes, members and addresses, its recovery and its upgrade. */
 export { changeAddresses } from "./addresses.ts";
 export { disarmNoSpaceAlarms } from "./alarms.ts";
+export { drain } from "./drain.ts";
 export { scaleControlPlanes } from "./control_planes.ts";
 export {
   addMember,

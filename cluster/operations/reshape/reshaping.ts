@@ -21,6 +21,11 @@ export interface ReconfigureContext extends ClusterControl {
   readonly report: (line: string) => void;
 }
 
+export interface Waiting extends Pick<ReconfigureContext, "platform" | "waitMs"> {
+  readonly intervalMs?: number;
+  readonly signal?: AbortSignal;
+}
+
 const pollMs = 100;
 
 /** Runs `change` under the reshape lock. @throws CliError if the cluster is not running */
@@ -85,11 +90,16 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
 
 /** Polls until `missing` returns null. @throws CliError with its last message on timeout */
 export async function waitFor(
-  { platform, waitMs }: ReconfigureContext,
+  { platform, waitMs, ...options }: Waiting,
   missing: () => Promise<string | null>,
   hint = "more time: --wait 120s",
 ): Promise<void> {
   let what: string | null = null;
-  await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => (what = await missing()) === null);
+  const { signal, intervalMs = pollMs } = options;
+  await poll(
+    platform,
+    { timeoutMs: waitMs, intervalMs, ...signal && { signal } },
+    async () => (what = await missing()) === null,
+  );
   if (what !== null) throw notReadyError(what, { hint });
 }

@@ -1,0 +1,59 @@
+/** What a reader must know before taking a report's figures for those of a real cluster. */
+import { readTimer, type TimerName, timersOf } from "../../cluster/model/mod.ts";
+import type { Setup, TimelineEvent } from "../recording/rows.ts";
+import { timerText } from "./causes.ts";
+import type { RunResult } from "./run_result.ts";
+
+export const virtualNote = "Virtual time: the control plane and the kubelets are real code, but no container runs.";
+
+export const modelNote =
+  "Requests to simulated pods are modelled. The model knows Kubernetes's reactions, and not the " +
+  "application's code, its dependencies, image pulls, volume attachment, load balancers or the Ingress controller.";
+
+/** The waits that an event shows a run to have met, with the timer of each. */
+const waits: readonly (readonly [what: string, timer: TimerName, isShownBy: (event: TimelineEvent) => boolean])[] = [
+  ["before a lost node is NotReady", "nodeMonitorGrace", ({ event }) => event === "last heartbeat"],
+  ["before its pods are evicted", "podEviction", ({ cause }) => cause.startsWith("podEviction")],
+  [
+    "before a new scheduler or controller manager leads",
+    "leaseDuration",
+    ({ event, object }) => event === "leader elected" && object.startsWith("lease/kube-system/kube-"),
+  ],
+  [
+    "before the store has a new leader",
+    "storeElection",
+    ({ event, object }) => event === "leader elected" && object.startsWith("store-"),
+  ],
+];
+
+export function notesOf(runs: readonly RunResult[]): string[] {
+  const isModelled = runs.some(({ setup, traffic }) =>
+    (setup.runtime === "simulated" || setup.hollowNodes > 0) && traffic.some(({ history }) => history === undefined)
+  );
+  const byVariant = [...Map.groupBy(runs, ({ variant }) => variant).values()];
+  return [...isModelled ? [modelNote] : [], ...new Set(byVariant.flatMap(upstreamNote))];
+}
+
+/** Says what the defaults of Kubernetes would add to the waits of one variant's runs. */
+function upstreamNote(runs: readonly RunResult[]): string[] {
+  const setup = runs[0]?.setup;
+  const defaults = timersOf("upstream");
+  const differs = (name: string) => setup?.timersMs[name as TimerName] !== readTimer(defaults, name as TimerName);
+  if (setup === undefined || !Object.keys(setup.timersMs).some(differs)) return [];
+  const met = waits.filter(([, timer, isShownBy]) =>
+    differs(timer) && runs.some(({ timeline }) => timeline.some(isShownBy))
+  );
+  const all = met.length > 0 || setup.timerProfile === "upstream" ? met : waits;
+  const parts = all.map(([what, timer]) => additionText(what, timer, setup, readTimer(defaults, timer)));
+  return parts.length === 0 ? [] : [`With Kubernetes's defaults (timers: upstream), expect ${parts.join("; ")}.`];
+}
+
+function additionText(what: string, timer: TimerName, { timersMs, timerProfile }: Setup, defaultMs: number): string {
+  const addedMs = defaultMs - timersMs[timer];
+  // The other profiles do not wait for the timer at all when a leader is killed.
+  const isShortcut = timerProfile !== "upstream" && (timer === "leaseDuration" || timer === "storeElection");
+  const amount = isShortcut
+    ? `up to ${timerText(defaultMs)} more`
+    : `${timerText(Math.abs(addedMs))} ${addedMs < 0 ? "less" : "more"}`;
+  return `${amount} ${what} (${timer} ${timerText(defaultMs)}, not ${timerText(timersMs[timer])})`;
+}

@@ -1,0 +1,132 @@
+/** Reduces the recording of one run to its figures. */
+import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
+import { analyse, type Report } from "../consistency/analysis.ts";
+import type { RequestRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+
+export interface TrafficResult {
+  readonly name: string;
+  readonly requests: number;
+  readonly failed: number;
+  /** The time from the first failed request to the last. */
+  readonly outageMs: number;
+  /** False if requests were still failing when the run ended, so that the outage is only a lower bound. */
+  readonly hasRecovered: boolean;
+  /** The longest time between two successful responses; for the API and the store, between two writes. */
+  readonly gapMs: number;
+  /** The latency of all requests. That of a failed one is the time until it failed. */
+  readonly latencyMs: Percentiles;
+  readonly errors: Readonly<Record<string, number>>;
+  /** The verdict on the history of the API or the store. */
+  readonly history?: Pick<
+    Report,
+    "conclusion" | "acknowledgedWrites" | "lostAcknowledgedWrites" | "watches" | "linearizable"
+  >;
+  /** The requests that succeeded and failed in each `bucketMs` of the run. */
+  readonly buckets: { readonly bucketMs: number; readonly ok: readonly number[]; readonly failed: readonly number[] };
+}
+
+export interface RunResult {
+  readonly run: number;
+  readonly variant: string;
+  readonly seed: number;
+  readonly setup: Setup;
+  readonly durationMs: number;
+  readonly traffic: readonly TrafficResult[];
+  readonly timeline: readonly TimelineEvent[];
+  readonly problems: readonly string[];
+}
+
+const bucketsMax = 150;
+
+export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, recording: RunRecording): RunResult {
+  const { setup, durationMs } = recording;
+  const traffic = recording.traffic.map((each) => trafficResult(each, durationMs));
+  const timeline = [...recording.timeline, ...recording.traffic.flatMap(failureEvents)]
+    .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
+  const problems = [...recording.problems, ...traffic.flatMap(historyProblems)];
+  return { ...identity, setup, durationMs: Math.round(durationMs), traffic, timeline, problems };
+}
+
+function trafficResult(
+  { name, rate, requests, isFailing, history }: TrafficRecording,
+  durationMs: number,
+): TrafficResult {
+  const failures = requests.filter(hasFailed);
+  const bucketMs = 10 ** Math.ceil(Math.log10(Math.max(100, 2_000 / rate, durationMs / bucketsMax / 3)));
+  const counts = (rows: readonly RequestRow[]) => {
+    const buckets = new Array<number>(Math.ceil(durationMs / bucketMs)).fill(0);
+    for (const { dueMs } of rows) {
+      buckets[Math.floor(dueMs / bucketMs)] = (buckets[Math.floor(dueMs / bucketMs)] ?? 0) + 1;
+    }
+    return buckets;
+  };
+  return {
+    name,
+    requests: requests.length,
+    failed: failures.length,
+    outageMs: Math.round((failures.at(-1)?.dueMs ?? 0) - (failures[0]?.dueMs ?? 0)),
+    hasRecovered: !isFailing,
+    gapMs: Math.round(longestGap(requests, durationMs)),
+    latencyMs: supportedOnly(percentiles(requests.map(({ latencyMs }) => latencyMs))),
+    errors: Object.fromEntries(
+      [...Map.groupBy(failures, ({ error }) => error)].map(([error, rows]) => [error, rows.length]),
+    ),
+    ...history && { history: checkHistory(history) },
+    buckets: { bucketMs, ok: counts(requests.filter((row) => !hasFailed(row))), failed: counts(failures) },
+  };
+}
+
+function hasFailed({ error }: RequestRow): boolean {
+  return error !== "";
+}
+
+function longestGap(requests: readonly RequestRow[], durationMs: number): number {
+  const ends = Float64Array.from(
+    requests.filter((row) => !hasFailed(row) && !row.isRead),
+    (row) => row.dueMs + row.latencyMs,
+  ).sort();
+  return [...ends, durationMs].reduce((longest, atMs, i) => Math.max(longest, atMs - (ends[i - 1] ?? 0)), 0);
+}
+
+function failureEvents({ name, requests, isFailing }: TrafficRecording): TimelineEvent[] {
+  const [first, last] = [requests.find(hasFailed), requests.findLast(hasFailed)];
+  if (first === undefined || last === undefined) return [];
+  const causeOf = ({ error, pod }: RequestRow) => pod === "" ? error : `${error} (${pod})`;
+  return [
+    { atMs: first.dueMs, event: "first failure", object: name, cause: causeOf(first) },
+    {
+      atMs: last.dueMs,
+      event: "last failure",
+      object: name,
+      cause: causeOf(last) + (isFailing ? "; the run ended before they did" : ""),
+    },
+  ];
+}
+
+function checkHistory(history: NonNullable<TrafficRecording["history"]>): NonNullable<TrafficResult["history"]> {
+  // The checks need only the history. The other fields serve the timeline of a named scenario.
+  const unused = {
+    subject: "",
+    scenario: "leader-kill",
+    seed: 0,
+    rate: 0,
+    timers: "",
+    faults: [],
+    shed: 0,
+    probes: [],
+  } as const;
+  const { conclusion, acknowledgedWrites, lostAcknowledgedWrites, watches, linearizable } = analyse({
+    ...unused,
+    ...history,
+  });
+  return { conclusion, acknowledgedWrites, lostAcknowledgedWrites, watches, linearizable };
+}
+
+function historyProblems({ name, history }: TrafficResult): string[] {
+  if (history === undefined || history.conclusion === "green") return [];
+  const { lostAcknowledgedWrites: lost, watches: { gaps, duplicates, disorders }, linearizable } = history;
+  return [
+    `${name}: linearizability is ${linearizable.verdict}; ${lost} acknowledged writes are lost; watches missed ${gaps} ` +
+    `events, repeated ${duplicates} and reordered ${disorders}`,
+  ];
+}

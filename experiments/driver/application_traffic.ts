@@ -1,0 +1,144 @@
+/** Traffic to a Service or an Ingress. A request for a real pod is sent, and one for a simulated pod is modelled. */
+import type { Ingress, IngressBackend } from "../../api/gen/types.ts";
+import { prng } from "../../base/prng.ts";
+import { startOpenLoop } from "../common/open_loop.ts";
+import type { ApplicationTraffic } from "../file/types.ts";
+import * as limits from "../limits.ts";
+import { requestErrors } from "../recording/rows.ts";
+import type { Subject } from "../subjects/subject.ts";
+import type { ClusterView } from "./cluster_view.ts";
+import { type Destination, HttpClient } from "./http_client.ts";
+import { RequestLog } from "./request_log.ts";
+import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
+import type { TrafficSource } from "./traffic_source.ts";
+
+/** Modelled requests are decided in batches, because each timer costs the simulator as much as a message. */
+const modelTickMs = 50;
+
+interface RequestRoute {
+  readonly frontend: Frontend;
+  readonly host: string;
+  readonly path: string;
+}
+
+export function startApplicationTraffic(
+  traffic: ApplicationTraffic,
+  { subject, view, model, seed }: { subject: Subject; view: ClusterView; model: ServiceModel; seed: number },
+): TrafficSource {
+  const { platform, dial } = subject;
+  const { namespace, timeoutMs } = traffic;
+  const client = dial && new HttpClient(traffic, dial, platform.timers);
+  const [log, random, inFlight] = [new RequestLog(), prng(seed), new Set<Promise<void>>()];
+  const failure = (error: string): Outcome => ({ latencyMs: 0, pod: "", error });
+  let last: Backend | undefined;
+
+  function choose({ backends, hasAffinity }: Frontend): Backend | undefined {
+    // An open connection outlives its endpoint, but a client's affinity does not.
+    const isKept = traffic.keepAlive || hasAffinity && backends.some(({ ip }) => ip === last?.ip);
+    return last = (isKept ? last : undefined) ??
+      (backends.length === 0 ? undefined : backends[random.int(backends.length)]);
+  }
+
+  function destinationOf({ frontend, host, path }: RequestRoute, backend: Backend | undefined): Destination | string {
+    if (traffic.kind === "ingress") {
+      const address = ingressAddress(view, traffic);
+      return address === undefined
+        ? "the Ingress has no address; addons: [ingress] gives it one"
+        : { address, port: 80, host: host || address, path };
+    }
+    if (frontend.clusterIP !== null) return { address: frontend.clusterIP, port: frontend.port, host, path };
+    return backend === undefined ? requestErrors.noEndpoints : { address: backend.ip, port: backend.port, host, path };
+  }
+
+  function request(): Outcome | Promise<Omit<Outcome, "latencyMs">> {
+    const route = routeOf(traffic, view, model);
+    if (typeof route === "string") return failure(route);
+    const backend = choose(route.frontend);
+    if (client === null || backend !== undefined && subject.isSimulated(backend.ip)) {
+      const outcome = backend
+        ? model.outcome(namespace, backend, timeoutMs, random)
+        : failure(requestErrors.noEndpoints);
+      if (traffic.keepAlive && outcome.error !== "") last = undefined;
+      return outcome;
+    }
+    last = undefined;
+    const destination = destinationOf(route, backend);
+    if (typeof destination === "string") return failure(destination);
+    return inFlight.size < limits.maxInFlight ? client.send(destination) : failure("not sent: too many in flight");
+  }
+
+  function send(dueMs: number): void {
+    const outcome = request();
+    if (!(outcome instanceof Promise)) return log.add({ dueMs, ...outcome });
+    const done = outcome.then((result) => {
+      inFlight.delete(done);
+      log.add({ dueMs, latencyMs: platform.clock.monotonic() - dueMs, ...result });
+    });
+    inFlight.add(done);
+  }
+
+  const loop = startOpenLoop(
+    { perSecond: traffic.rate, ...client === null && { everyMs: modelTickMs } },
+    { send },
+    platform,
+  );
+  return {
+    name: traffic.name,
+    get count() {
+      return log.rows.length;
+    },
+    troubleSince: (atMs) => log.troubleSince(atMs),
+    async stop() {
+      loop.cancel();
+      await Promise.all(inFlight);
+      client?.close();
+    },
+    finish: async () => ({ requests: log.rows }),
+  };
+}
+
+/** Returns the port of the Service that the traffic ends at, or why there is none. */
+function routeOf(traffic: ApplicationTraffic, view: ClusterView, model: ServiceModel): RequestRoute | string {
+  const { namespace, target } = traffic;
+  if (traffic.kind === "service") {
+    const frontend = model.frontend(namespace, target, traffic.port);
+    if (frontend !== undefined) return { frontend, host: traffic.host ?? target, path: traffic.path ?? "/" };
+    return view.services.get(`${namespace}/${target}`) === undefined
+      ? `there is no Service ${target} in namespace ${namespace}`
+      : `Service ${target} has no TCP port ${traffic.port ?? "with a cluster IP"}`;
+  }
+  const ingress = view.ingresses.get(`${namespace}/${target}`);
+  if (ingress === undefined) return `there is no Ingress ${target} in namespace ${namespace}`;
+  const { host, path, backend } = ruleOf(ingress, traffic);
+  const { name = "", port } = backend?.service ?? {};
+  const frontend = model.frontend(namespace, name, port?.name ?? port?.number?.toString());
+  return frontend === undefined ? `Ingress ${target} has no Service for ${host}${path}` : { frontend, host, path };
+}
+
+/** Returns the host and path of the requests, by default those of the first rule, and the backend that they select. */
+function ruleOf(
+  { spec }: Readonly<Ingress>,
+  traffic: ApplicationTraffic,
+): { host: string; path: string; backend: IngressBackend | undefined } {
+  const rules = spec?.rules ?? [];
+  const host = traffic.host ?? rules[0]?.host?.replace("*", "www") ?? "";
+  const name = host.replace(/:\d+$/, "");
+  const ofHost = [name, name.replace(/^[^.]+/, "*"), ""].map((wanted) =>
+    rules.filter((rule) => (rule.host ?? "") === wanted)
+  );
+  const paths = ofHost.find((found) => found.length > 0)?.flatMap(({ http }) => http?.paths ?? []) ?? [];
+  const path = traffic.path ?? paths[0]?.path ?? "/";
+  const plain = path.replace(/\?.*/, "");
+  const [longest] = paths.filter(({ path = "/", pathType }) =>
+    pathType === "Exact" ? plain === path : `${plain}/`.startsWith(path.replace(/\/*$/, "/"))
+  ).toSorted((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0));
+  return { host, path, backend: longest?.backend ?? spec?.defaultBackend };
+}
+
+/** Returns the cluster IP of the controller's Service, to which the Ingress's own address leads. */
+function ingressAddress(view: ClusterView, { namespace, target }: ApplicationTraffic): string | undefined {
+  const ip = view.ingresses.get(`${namespace}/${target}`)?.status?.loadBalancer?.ingress?.[0]?.ip;
+  return view.services.list().find(({ spec, status }) =>
+    ip !== undefined && (spec?.clusterIP === ip || status?.loadBalancer?.ingress?.some((each) => each.ip === ip))
+  )?.spec?.clusterIP;
+}

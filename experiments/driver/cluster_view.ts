@@ -1,0 +1,146 @@
+import type { DaemonSet, Deployment, EndpointSlice, Ingress, Node, Pod, Service } from "../../api/gen/types.ts";
+import { matchesLabelSelector, matchesSelector, selectorFromLabels } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { isMirrorPod, isPodReady, podCondition } from "../../api/pods.ts";
+import * as resources from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
+import { type FaultTable, noFaults, outagesOf } from "../../cluster/host/faults/mod.ts";
+import { zoneLabel } from "../../cluster/model/mod.ts";
+import { serviceOf } from "../../proxy/mod.ts";
+import type { ObjectName } from "../file/types.ts";
+import type { PodRow } from "../recording/rows.ts";
+import type { Subject } from "../subjects/subject.ts";
+
+/** Returns a name such as `pod/web` or `pod/shop/web`, as steps and reports write it. */
+export function objectText(
+  kind: string,
+  { namespace = "default", name }: NonNullable<KubeObject["metadata"]> = {},
+): string {
+  return `${kind}/${namespace === "default" ? "" : `${namespace}/`}${name}`;
+}
+
+/** What a run knows of its cluster: a cache of its objects, and the table of faults. */
+export class ClusterView implements Disposable {
+  readonly nodes: Informer<Node>;
+  readonly pods: Informer<Pod>;
+  readonly services: Informer<Service>;
+  readonly slices: Informer<EndpointSlice>;
+  readonly ingresses: Informer<Ingress>;
+  readonly leases: Informer<LeaseObject>;
+  faults: FaultTable = noFaults;
+  readonly #subject: Subject;
+  readonly #informers = new Map<string, Pick<Informer<KubeObject>, "get" | "list" | "start" | "stop" | "synced">>();
+  /** When each container was first seen running, by its ID, on the wall clock. */
+  readonly #startedAt = new Map<string, number>();
+
+  constructor(subject: Subject) {
+    this.#subject = subject;
+    this.nodes = this.#inform(resources.nodes);
+    this.pods = this.#inform(resources.pods);
+    this.services = this.#inform(resources.services);
+    this.slices = this.#inform<EndpointSlice>(resources.endpointSlices, { service: (slice) => [serviceOf(slice)] });
+    this.ingresses = this.#inform(resources.ingresses);
+    this.leases = this.#inform(resources.leases);
+    for (const info of [resources.deployments, resources.statefulSets, resources.daemonSets, resources.replicaSets]) {
+      this.#inform(info);
+    }
+    this.pods.subscribe({ added: (pod) => this.#noteStarts(pod), updated: (_, pod) => this.#noteStarts(pod) });
+  }
+
+  #inform<T extends KubeObject>(
+    info: resources.ResourceInfo,
+    indexers: Record<string, (object: Readonly<T>) => string[]> = {},
+  ): Informer<T> {
+    const informer = createInformer<T>(this.#subject.client, info, { indexers }, this.#subject.platform);
+    this.#informers.set(info.resource, informer);
+    return informer;
+  }
+
+  async start(): Promise<void> {
+    for (const informer of this.#informers.values()) informer.start();
+    await Promise.all([...this.#informers.values()].map(({ synced }) => synced));
+  }
+
+  [Symbol.dispose](): void {
+    for (const informer of this.#informers.values()) informer.stop();
+  }
+
+  #noteStarts({ status }: Readonly<Pod>): void {
+    for (const { containerID = "", state } of status?.containerStatuses ?? []) {
+      if (state?.running === undefined || this.#startedAt.has(containerID)) continue;
+      // A status has only whole seconds, so a start that happens during the run is timed when it is seen.
+      const reported = this.pods.hasSynced ? undefined : parseTime(state.running.startedAt ?? "");
+      this.#startedAt.set(containerID, reported ?? this.#subject.platform.clock.now());
+    }
+  }
+
+  /** Returns since when a container has been running. A status from before its node lost power does not count. */
+  runningSince(pod: Readonly<Pod>, container: string): number | undefined {
+    const status = pod.status?.containerStatuses?.find(({ name }) => name === container);
+    const since = status?.state?.running && this.#startedAt.get(status.containerID ?? "");
+    return since !== undefined && since > (this.faults.powerLostAtMs[pod.spec?.nodeName ?? ""] ?? -1)
+      ? since
+      : undefined;
+  }
+
+  /** Whether a node is off or paused, whatever its status still says. */
+  isStopped(node: string): boolean {
+    return outagesOf(this.faults, "node", "off", "paused").some(({ name }) => name === node);
+  }
+
+  get({ resource, namespace, name }: ObjectName): Readonly<KubeObject> | undefined {
+    return this.#informers.get(resource)?.get(resource === "nodes" ? name : `${namespace}/${name}`);
+  }
+
+  workloads(): ObjectName[] {
+    return (["deployments", "statefulsets", "daemonsets"] as const).flatMap((resource) =>
+      (this.#informers.get(resource)?.list() ?? []).map(({ metadata: { namespace = "", name = "" } = {} }) => ({
+        resource,
+        namespace,
+        name,
+      }))
+    );
+  }
+
+  /** Returns a pod itself, or the pods that a Service or workload selects, without those that are terminating. */
+  podsOf(name: ObjectName): Readonly<Pod>[] {
+    const object = this.get(name);
+    const selects = ({ metadata }: Readonly<Pod>) => {
+      if (name.resource === "pods") return metadata?.name === name.name;
+      // The casts are safe, because the resource determines the kind.
+      if (name.resource !== "services") {
+        return matchesLabelSelector((object as Deployment | DaemonSet).spec?.selector, metadata?.labels);
+      }
+      const { selector } = (object as Service).spec ?? {};
+      return selector !== undefined && matchesSelector(selectorFromLabels(selector), metadata?.labels);
+    };
+    if (object === undefined || name.resource === "nodes") return [];
+    return this.pods.list().filter((pod) =>
+      pod.metadata?.namespace === name.namespace && pod.metadata.deletionTimestamp === undefined && selects(pod)
+    );
+  }
+
+  zoneOf(node: string): string {
+    return this.nodes.get(node)?.metadata?.labels?.[zoneLabel] ?? "";
+  }
+
+  podRows(): PodRow[] {
+    return this.pods.list().filter((pod) => !isMirrorPod(pod)).map((pod) => {
+      const { namespace = "", name = "", labels = {}, deletionTimestamp } = pod.metadata ?? {};
+      const node = pod.spec?.nodeName ?? "";
+      const unschedulable = node === "" ? podCondition(pod, "PodScheduled")?.message ?? "" : "";
+      const isTerminating = deletionTimestamp !== undefined;
+      return {
+        namespace,
+        name,
+        labels,
+        node,
+        zone: this.zoneOf(node),
+        isReady: isPodReady(pod),
+        isTerminating,
+        unschedulable,
+      };
+    });
+  }
+}

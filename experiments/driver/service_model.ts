@@ -1,0 +1,126 @@
+/** The model of a request to a Service: the proxy's own table chooses the pod, and faults and timing decide the result. */
+import type { Pod, Service } from "../../api/gen/types.ts";
+import type { Prng } from "../../base/prng.ts";
+import { type ConnectionCondition, connectionConditionOf, type FaultTable } from "../../cluster/host/faults/mod.ts";
+import { simulatedStartMs, unlessInvalid } from "../../kubelet/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { routesOf, serviceOf } from "../../proxy/mod.ts";
+import * as limits from "../limits.ts";
+import { requestErrors, type RequestRow } from "../recording/rows.ts";
+import type { ClusterView } from "./cluster_view.ts";
+
+export interface Backend {
+  readonly ip: string;
+  readonly port: number;
+  readonly node: string;
+  readonly pod: string;
+  readonly uid: string;
+}
+
+/** One port of a Service. */
+export interface Frontend {
+  readonly name: string;
+  readonly port: number;
+  /** Null for a headless Service, whose clients connect to the pods. */
+  readonly clusterIP: string | null;
+  readonly hasAffinity: boolean;
+  readonly backends: readonly Backend[];
+}
+
+export type Outcome = Omit<RequestRow, "dueMs">;
+
+/** The latency of a modelled request without faults, and Linux's first timeouts for a lost SYN and lost data. */
+const baseLatencyMs = 1;
+const retransmitsMs = [1_000, 200];
+
+export class ServiceModel {
+  readonly #view: ClusterView;
+  readonly #platform: Platform;
+  /** The ports of each Service that has been asked for, as a proxy knows them. */
+  readonly #frontends = new Map<string, readonly Frontend[]>();
+  #conditions: { readonly table: FaultTable; readonly of: ConnectionCondition } | undefined;
+
+  constructor(view: ClusterView, platform: Platform) {
+    [this.#view, this.#platform] = [view, platform];
+    const follow = <T>(keyOf: (object: T) => string) => {
+      const changed = (object: T) => this.#changed(keyOf(object));
+      return { added: changed, updated: (_: T, object: T) => changed(object), deleted: changed };
+    };
+    view.slices.subscribe(follow(serviceOf));
+    view.services.subscribe(follow(({ metadata }: Readonly<Service>) => `${metadata?.namespace}/${metadata?.name}`));
+  }
+
+  #changed(key: string): void {
+    if (!this.#frontends.has(key)) return;
+    const frontends = this.#read(key);
+    this.#platform.timers.schedule(limits.endpointLagMs, () => this.#frontends.set(key, frontends));
+  }
+
+  #read(key: string): Frontend[] {
+    const [service, slices] = [this.#view.services.get(key), this.#view.slices.byIndex("service", key)];
+    if (service === undefined) return [];
+    const isHeadless = service.spec?.clusterIP === "None";
+    // The DNS records of a headless Service follow its ready endpoints, as the table of any other Service does.
+    const proxied = isHeadless ? { ...service, spec: { ...service.spec, clusterIP: "192.0.2.1" } } : service;
+    const routes = routesOf(proxied, slices, { zones: new Map(), isSimulated: () => false, isGivenOut: () => false });
+    const targets = new Map(
+      slices.flatMap(({ endpoints }) => endpoints ?? []).map((each) => [each.addresses[0], each.targetRef]),
+    );
+    return routes.filter(({ protocol }) => protocol === "TCP").map((
+      { name, port, clusterIP, affinityMs, endpoints },
+    ) => ({
+      name: name.slice(name.lastIndexOf(":") + 1),
+      port,
+      clusterIP: isHeadless ? null : clusterIP,
+      hasAffinity: affinityMs > 0,
+      backends: endpoints.map((each) => ({
+        ...each,
+        pod: targets.get(each.ip)?.name ?? "",
+        uid: targets.get(each.ip)?.uid ?? "",
+      })),
+    }));
+  }
+
+  /** @param port a number or a name; by default the first TCP port */
+  frontend(namespace: string, service: string, port: string | undefined): Frontend | undefined {
+    return this.#frontends.getOrInsertComputed(`${namespace}/${service}`, (key) => this.#read(key))
+      .find((each) => port === undefined || port === each.name || port === `${each.port}`);
+  }
+
+  /** Returns what becomes of a request that is sent to a simulated pod now. */
+  outcome(namespace: string, backend: Backend, timeoutMs: number, random: Prng): Outcome {
+    const { pod: name } = backend;
+    const timedOut = { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
+    const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = this.#condition(backend.ip) ?? {};
+    if (cut || this.#view.isStopped(backend.node)) return timedOut;
+    let latencyMs = baseLatencyMs;
+    // The handshake and the request take a round trip each.
+    for (let waitMs of retransmitsMs) {
+      latencyMs += delayMs + (jitterMs && jitterMs * random.next());
+      for (; lossRate > 0 && latencyMs <= timeoutMs && random.next() < lossRate; waitMs *= 2) latencyMs += waitMs;
+    }
+    if (latencyMs > timeoutMs) return timedOut;
+    const pod = this.#view.pods.get(`${namespace}/${name}`);
+    return {
+      latencyMs,
+      pod: name,
+      error: pod?.metadata?.uid === backend.uid ? this.#refusal(pod, backend) : requestErrors.stopped,
+    };
+  }
+
+  #refusal(pod: Readonly<Pod>, { port }: Backend): string {
+    const containers = pod.spec?.containers ?? [];
+    const container = containers.find(({ ports }) => ports?.some((each) => each.containerPort === port)) ??
+      containers[0];
+    const since = this.#view.runningSince(pod, container?.name ?? "");
+    if (since === undefined) return requestErrors.stopped;
+    const startMs = unlessInvalid(() => simulatedStartMs(pod), 0) ?? 0;
+    return this.#platform.clock.now() < since + startMs ? requestErrors.starting : "";
+  }
+
+  #condition(address: string): ReturnType<ConnectionCondition> {
+    const table = this.#view.faults;
+    if (this.#conditions?.table !== table) this.#conditions = { table, of: connectionConditionOf(table) };
+    return this.#conditions.of(null, address);
+  }
+}

@@ -1,0 +1,314 @@
+/** Carries out the steps of a run, and undoes what they have left. */
+import type { Node, Pod, PodTemplateSpec } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import * as resources from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import {
+  addition,
+  type Fault,
+  impairedComponents,
+  namesIn,
+  planFaults,
+  resolveTargets,
+} from "../../cluster/host/faults/mod.ts";
+import { isReady, type ManifestObject, type Taint, timersOf } from "../../cluster/model/mod.ts";
+import { applyObjects } from "../../cluster/operations/lifecycle/mod.ts";
+import { drain } from "../../cluster/operations/reshape/mod.ts";
+import { parseTarget } from "../../cluster/sim/readiness.ts";
+import { notReadyError } from "../../cluster/system/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import { ofStoreElection, timerText } from "../analysis/causes.ts";
+import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
+import type { ContainerTimes, ObjectName, Step } from "../file/types.ts";
+import { componentsOf, type Subject } from "../subjects/subject.ts";
+import { type ClusterView, objectText } from "./cluster_view.ts";
+import type { Timeline } from "./timeline.ts";
+
+const pollMs = 250;
+/** A status lags behind a fault or a change, so `wait` needs its object to stay ready for this long. */
+const steadyMs = 1_000;
+/** How long the store's leader is watched after a fault of a member, and how often. */
+const election = { timeoutMs: 30_000, intervalMs: 25 };
+
+export interface StepContext {
+  readonly subject: Subject;
+  readonly view: ClusterView;
+  readonly timeline: Timeline;
+  readonly containers: ContainerTimes;
+  readonly signal: AbortSignal;
+}
+
+export class StepRunner {
+  readonly #context: StepContext;
+  readonly #owner: string;
+  readonly #cordoned = new Set<string>();
+  readonly #tainted: { readonly node: string; readonly taint: Taint }[] = [];
+  readonly #watchesEnd = new AbortController();
+  /** The nodes that faults have hit. */
+  readonly hitNodes = new Set<string>();
+  #storeLeader = "";
+
+  constructor(context: StepContext) {
+    this.#context = context;
+    this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
+  }
+
+  /** @throws CliError or ApiError if the step cannot be carried out */
+  async run(step: Step): Promise<void> {
+    const { subject: { client, platform }, timeline, signal } = this.#context;
+    const announce = (detail = "") => timeline.add("step", step.text, detail);
+    switch (step.kind) {
+      case "fault":
+        return await this.#inject(step);
+      case "heal":
+      case "resume":
+        return await this.#heal(step.kind === "resume" ? "pause" : undefined, step.target, "by a step");
+      case "sleep":
+        return await platform.timers.sleep(step.ms, signal);
+      case "wait":
+        return await this.awaitReady([step.object], step.timeoutMs, steadyMs);
+      case "drain": {
+        const names = await this.#nodesOf(step.target);
+        announce(names.join(", "));
+        for (const name of names) {
+          if (!this.#context.view.nodes.get(name)?.spec?.unschedulable) this.#cordoned.add(name);
+        }
+        return await drain({ client, platform, waitMs: step.timeoutMs, intervalMs: 1_000, signal }, names, {
+          force: false,
+        });
+      }
+      case "uncordon":
+        announce();
+        for (const name of await this.#nodesOf(step.target)) await this.#uncordon(name);
+        return;
+      case "taint":
+        announce(`${step.taint.key}:${step.taint.effect}`);
+        for (const node of await this.#nodesOf(step.target)) {
+          await this.#setTaint(node, step.taint, [step.taint]);
+          this.#tainted.push({ node, taint: step.taint });
+        }
+        return;
+      case "apply":
+        announce();
+        return await this.apply(step.objects);
+      case "scale":
+        announce(`to ${step.replicas}`);
+        return await this.#patch(step.object, { spec: { replicas: step.replicas } });
+      case "restart": {
+        announce();
+        const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
+        return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
+      }
+    }
+  }
+
+  async apply(objects: readonly ManifestObject[]): Promise<void> {
+    const { subject, containers } = this.#context;
+    const hasSimulatedPods = subject.dial === null || subject.cluster.spec.hollowNodes > 0;
+    const timed = objects.map((each) =>
+      hasSimulatedPods ? { ...each, object: withTimes(each.object, containers) } : each
+    );
+    await applyObjects(timed, subject.transport, subject.platform);
+  }
+
+  /** @param forMs how long they must stay ready @throws CliError at the timeout */
+  async awaitReady(objects: readonly ObjectName[], timeoutMs: number, forMs = 0): Promise<void> {
+    const { subject: { platform }, signal } = this.#context;
+    let unready = objects[0];
+    let sinceMs = platform.clock.monotonic();
+    const isDone = await poll(platform, { timeoutMs, intervalMs: pollMs, signal }, () => {
+      const found = objects.find((object) => !this.#isReady(object));
+      if (found !== undefined) [unready, sinceMs] = [found, platform.clock.monotonic()];
+      return found === undefined && platform.clock.monotonic() - sinceMs >= forMs;
+    });
+    if (isDone || unready === undefined) return;
+    throw notReadyError(`${nameText(unready)} is not ready after ${timerText(timeoutMs)}${this.#whyUnready(unready)}`);
+  }
+
+  /** Pods on a lost node keep their status for a while, and so does the node, but neither counts as ready. */
+  #isReady(name: ObjectName): boolean {
+    const { subject, view } = this.#context;
+    const object = view.get(name);
+    if (object === undefined || !parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
+    const { instances } = subject.cluster;
+    const impaired = impairedComponents(
+      view.faults,
+      instances.filter(({ kind }) => kind === "apiserver").map(({ name }) => name),
+    );
+    const lost = new Set([
+      ...namesIn(view.faults, "node", "off", "paused", "cut off"),
+      ...instances.flatMap(({ name, kind, worker }) =>
+        kind === "kubelet" && impaired.has(name) ? worker?.node ?? [] : []
+      ),
+    ]);
+    const isRunning = (pod: Readonly<Pod>) =>
+      !lost.has(pod.spec?.nodeName ?? "") && view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") !== undefined;
+    return name.resource === "nodes" ? !lost.has(name.name) : view.podsOf(name).filter(isReady).every(isRunning);
+  }
+
+  #whyUnready(name: ObjectName): string {
+    const { view } = this.#context;
+    if (view.get(name) === undefined) return ": it does not exist";
+    const { metadata, status } = view.podsOf(name).find((pod) => !isReady(pod)) ?? {};
+    const waiting = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
+      .find(({ state }) => state?.waiting)?.state?.waiting;
+    const why = waiting?.message ?? waiting?.reason ?? status?.conditions?.find((each) => each.message)?.message;
+    return why === undefined ? "" : `: ${objectText("pod", metadata)}: ${why}`;
+  }
+
+  async #patch({ resource, namespace, name }: ObjectName, patch: object): Promise<void> {
+    const info = must(resources.resources.find((each) => each.resource === resource), "a built-in resource");
+    await this.#context.subject.client.patch(info, { name, namespace }, "merge", patch);
+  }
+
+  /** Replaces `node-of/` and `zone-of/` by the node or zone that has most of the object's pods. */
+  #placed(targets: string): string {
+    const { view } = this.#context;
+    return targets.replace(hostTarget, (whole, kind: string, reference: string) => {
+      const nodes = view.podsOf(parseObjectReference(reference, "default", placedResources)).flatMap(({ spec }) =>
+        spec?.nodeName ?? []
+      );
+      const places = Map.groupBy(nodes.toSorted(), (node) => kind === "node" ? node : view.zoneOf(node));
+      const [place] = [...places].toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [];
+      if (!place) {
+        throw notReadyError(`${whole} selects nothing: it has no pod ${kind === "node" ? "on a node" : "in a zone"}`);
+      }
+      return kind === "node" ? `node/${place}` : `zone=${place}`;
+    });
+  }
+
+  #resolve(target: string) {
+    return resolveTargets(this.#placed(target), this.#context.subject.cluster, {
+      namespace: "default",
+      kindMeans: "all",
+    });
+  }
+
+  async #nodesOf(target: string): Promise<string[]> {
+    const names = (await this.#resolve(target)).flatMap(({ nodes }) => nodes.map(({ name }) => name));
+    if (names.length === 0) throw notReadyError(`${target} is not a node or a zone`);
+    return names;
+  }
+
+  async #inject({ request }: Step & { kind: "fault" }): Promise<void> {
+    const { subject, view, timeline, signal } = this.#context;
+    const targets = request.targets.map((each) => this.#placed(each));
+    const faults = await planFaults({ ...request, targets }, this.#owner, subject.cluster);
+    const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
+    if (hitsStore) this.#storeLeader = (await this.#storeLeaders())[0] ?? "";
+    signal.throwIfAborted();
+    for (const { targets, lines, outages = [] } of faults) {
+      timeline.add(
+        "fault",
+        targets[0] ?? "",
+        lines.length > 3 ? `${request.verb} ${targets.at(-1)}` : lines.join("; "),
+      );
+      for (const { scope, name } of outages) if (scope === "node") this.hitNodes.add(name);
+    }
+    const { table, silent } = await subject.changeFaults(addition(faults));
+    view.faults = table;
+    if (hitsStore) this.#watchElection().catch(() => {});
+    const unaware = silent.filter((name) => reached.has(name) && !namesIn(table, "component").has(name));
+    if (unaware.length > 0) throw notReadyError(`the fault did not reach ${unaware.join(", ")} in time`);
+    const forMs = request.options.for;
+    if (typeof forMs !== "number") return;
+    await subject.platform.timers.sleep(forMs, signal);
+    await this.#end(faults, `for ${timerText(forMs)}`);
+  }
+
+  async #storeLeaders(): Promise<string[]> {
+    const { cluster } = this.#context.subject;
+    const stores = new Set(cluster.instances.filter(({ kind }) => kind === "store").map(({ name }) => name));
+    const states = await cluster.states({ withLeases: false });
+    return states.filter(({ name, role }) => stores.has(name) && role === "leader").map(({ name }) => name);
+  }
+
+  async #watchElection(): Promise<void> {
+    const { subject: { platform, cluster: { spec } }, timeline } = this.#context;
+    let wasVacant = false;
+    await poll(platform, { ...election, signal: this.#watchesEnd.signal }, async () => {
+      const leaders = await this.#storeLeaders();
+      // A paused or cut-off leader still claims its role.
+      const leader = leaders.find((name) => name !== this.#storeLeader || wasVacant);
+      wasVacant ||= leaders.length === 0;
+      if (leader === undefined) return false;
+      this.#storeLeader = leader;
+      timeline.add("leader elected", leader, ofStoreElection(timersOf(spec.timers, spec.timerOverrides)));
+      return true;
+    });
+  }
+
+  async #heal(verb: string | undefined, target: string | undefined, cause: string): Promise<void> {
+    const own = this.#context.view.faults.faults.filter((each) =>
+      each.owner === this.#owner && (verb ?? each.verb) === each.verb
+    );
+    if (target === undefined) return await this.#end(own, cause);
+    // A role such as `leader` has moved since the fault, so only a name can be healed.
+    const isKnown = own.some(({ targets }) => targets.includes(target));
+    const names = isKnown ? [target] : (await this.#resolve(target)).map(({ name }) => name);
+    const chosen = own.filter(({ targets }) => targets.some((name) => names.includes(name)));
+    if (chosen.length === 0) throw notReadyError(`this run has no such fault of ${names.join(", ")}`);
+    await this.#end(chosen, cause);
+  }
+
+  async #end(faults: readonly Fault[], cause: string): Promise<void> {
+    const { subject, view, timeline } = this.#context;
+    const atMs = subject.platform.clock.monotonic();
+    for (const { verb, targets } of faults) {
+      const target = targets.at(-1) ?? "";
+      view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner, verb, target })).table;
+      timeline.add("healed", targets[0] ?? "", cause, atMs);
+    }
+  }
+
+  async #uncordon(name: string): Promise<void> {
+    await this.#context.subject.client.patch(resources.nodes, { name }, "merge", { spec: { unschedulable: null } });
+    this.#cordoned.delete(name);
+  }
+
+  /** Replaces a node's taints of one key and effect. The controllers change the others meanwhile, so it retries. */
+  async #setTaint(name: string, { key, effect }: Taint, wanted: readonly Taint[]): Promise<void> {
+    const { client } = this.#context.subject;
+    for (let attempt = 1;; attempt++) {
+      const { metadata, spec } = await client.get<Node>(resources.nodes, name);
+      const taints = [...spec?.taints?.filter((each) => each.key !== key || each.effect !== effect) ?? [], ...wanted];
+      const patch = { metadata: { resourceVersion: metadata?.resourceVersion }, spec: { taints } };
+      try {
+        return void await client.patch(resources.nodes, { name }, "merge", patch);
+      } catch (error) {
+        if (attempt === 5) throw error;
+      }
+    }
+  }
+
+  /** Ends the run's faults. */
+  async healAll(): Promise<void> {
+    this.#watchesEnd.abort();
+    const { subject, view } = this.#context;
+    view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner })).table;
+  }
+
+  /** Removes the run's cordons and taints. What it applied, scaled or restarted stays. */
+  async undo(): Promise<void> {
+    for (const name of this.#cordoned) await this.#uncordon(name);
+    for (const { node, taint } of this.#tainted) await this.#setTaint(node, taint, []);
+  }
+}
+
+function nameText(name: ObjectName): string {
+  return objectText(name.resource.slice(0, -1), name);
+}
+
+/** Adds the annotations by which simulated kubelets time the containers of a pod or a workload. Its own ones win. */
+function withTimes(object: KubeObject, { startMs, stopMs }: ContainerTimes): KubeObject {
+  const times = { "sauropod.dev/start-time": `${startMs}ms`, "sauropod.dev/stop-time": `${stopMs}ms` };
+  const timed = <T extends Pick<PodTemplateSpec, "metadata">>(pod: T): T => ({
+    ...pod,
+    metadata: { ...pod.metadata, annotations: { ...times, ...pod.metadata?.annotations } },
+  });
+  if (object.kind === "Pod") return timed(object);
+  const { spec }: KubeObject & { spec?: { template?: PodTemplateSpec } } = object;
+  if (object.apiVersion !== "apps/v1" || spec?.template === undefined) return object;
+  return Object.assign({}, object, { spec: { ...spec, template: timed(spec.template) } });
+}

@@ -1,0 +1,14 @@
+import type { TrafficRecording } from "../recording/rows.ts";
+
+/** One item of `traffic` while it runs. Times are those of the monotonic clock. */
+export interface TrafficSource {
+  readonly name: string;
+  /** The number of requests so far. */
+  readonly count: number;
+  /** Returns why requests have failed since that time, or null if they all succeeded and at least one was sent. */
+  troubleSince(atMs: number): string | null;
+  /** Ends the requests, and waits for those in flight. */
+  stop(): Promise<void>;
+  /** Returns what was recorded. It is called after the faults are healed, so that a history can be completed. */
+  finish(): Promise<Pick<TrafficRecording, "requests" | "history">>;
+}

@@ -1,0 +1,21 @@
+/** The limits and fixed times of experiment files. docs/experiments.md states those that users meet. */
+export const maxRuns = 1_000;
+export const maxTraffic = 20;
+export const maxSteps = 500;
+/** A run ends with a problem when it has sent this many requests, so that its rows fit in memory. */
+export const maxRequests = 1_000_000;
+/** Further requests fail without being sent, so that a client cannot run out of sockets. */
+export const maxInFlight = 2_000;
+
+/** How long the manifests and the traffic may take to become sound before the first step. */
+export const startTimeoutMs = 180_000;
+/** The traffic must succeed for this long before it is recorded, and is then recorded for as long before the first step. */
+export const baselineMs = 1_000;
+/** The default timeout of `wait` and `drain`. It exceeds Kubernetes's six minutes for a lost node. */
+export const stepTimeoutMs = 600_000;
+/** After its last step, a run ends when no request has failed for this long. */
+export const quietMs = 5_000;
+/** How long a run waits for that, beyond the grace period and the eviction of a lost node. */
+export const recoveryMarginMs = 60_000;
+/** How long a modelled proxy takes to follow an EndpointSlice. */
+export const endpointLagMs = 200;

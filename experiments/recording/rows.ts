@@ -1,0 +1,109 @@
+/** What a run leaves behind. Analysis and reports read only this. Times are milliseconds since the run began. */
+import type { TimerName, TimerProfile } from "../../cluster/model/mod.ts";
+import type { Recording as History } from "../consistency/analysis.ts";
+
+/** What ran: our processes, our components on virtual time, or the programs of Kubernetes. */
+export type System = "live" | "virtual" | "kubernetes";
+
+export interface RequestRow {
+  readonly dueMs: number;
+  /** The time until the response or the failure. It counts from `dueMs`, so that a stalled client hides nothing. */
+  readonly latencyMs: number;
+  /** The pod that the request went to or the holder of a Lease, if that is known. */
+  readonly pod: string;
+  /** Empty if the request succeeded. */
+  readonly error: string;
+  /** Whether it is a read of the API or the store, which does not end a gap between writes. */
+  readonly isRead?: true;
+}
+
+/** The errors of requests that the model tells apart. */
+export const requestErrors = {
+  timeout: "timeout",
+  noEndpoints: "no endpoints",
+  refused: "connection refused",
+  starting: "connection refused: the container does not serve yet",
+  stopped: "connection refused: the container has stopped",
+} as const;
+
+export type EventName =
+  | "fault"
+  | "healed"
+  | "step"
+  | "first failure"
+  | "last failure"
+  | "last heartbeat"
+  | "NotReady"
+  | "tainted"
+  | "unready"
+  | "endpoints removed"
+  | "evicted"
+  | "terminating"
+  | "deleted"
+  | "unschedulable"
+  | "scheduled"
+  | "started"
+  | "Ready"
+  | "endpoints added"
+  | "last renewal"
+  | "leader elected";
+
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly event: EventName;
+  /** Such as `node/worker-2` or `pod/shop-1`. The namespace is left out if it is `default`. */
+  readonly object: string;
+  /** The timer, probe or setting that governs the wait for this event, or else what happened. */
+  readonly cause: string;
+}
+
+export interface Setup {
+  readonly system: System;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly hollowNodes: number;
+  readonly zones: number;
+  /** `simulated`, or the container runtime. */
+  readonly runtime: string;
+  readonly kubernetesVersion: string;
+  readonly timerProfile: TimerProfile;
+  readonly timersMs: Readonly<Record<TimerName, number>>;
+  readonly hasSchedulerConfig: boolean;
+  /** The faults of others that the cluster had when the run began. */
+  readonly standingFaults: readonly string[];
+}
+
+export interface TrafficRecording {
+  readonly name: string;
+  readonly rate: number;
+  readonly requests: readonly RequestRow[];
+  /** Whether requests were still failing when the run ended. */
+  readonly isFailing: boolean;
+  /** For traffic to the API or the store, the operations and watch events to be checked. */
+  readonly history?: Pick<History, "operations" | "watches" | "replayed">;
+}
+
+/** A pod as it was at some moment of the run. */
+export interface PodRow {
+  readonly namespace: string;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly node: string;
+  readonly zone: string;
+  readonly isReady: boolean;
+  readonly isTerminating: boolean;
+  /** Why the scheduler finds no node for it, or "". */
+  readonly unschedulable: string;
+}
+
+export interface RunRecording {
+  readonly setup: Setup;
+  readonly durationMs: number;
+  readonly traffic: readonly TrafficRecording[];
+  readonly timeline: readonly TimelineEvent[];
+  /** The pods just before the first fault or drain, and when the traffic ended. */
+  readonly podsBefore: readonly PodRow[];
+  readonly podsAfter: readonly PodRow[];
+  /** Why the run did not do what the file says. With any, it is not green. */
+  readonly problems: readonly string[];
+}

@@ -1,0 +1,72 @@
+/** Writes the files of `--out`. */
+import { systemFailure, usageError } from "../../cluster/system/mod.ts";
+import type { ExperimentReport } from "../analysis/report.ts";
+import type { RunResult } from "../analysis/run_result.ts";
+import { csvLine, junitSuite, type TestCase } from "../common/formats.ts";
+import type { TrafficRecording } from "../recording/rows.ts";
+import { experimentHtml } from "./html.ts";
+import { runTitle, verdictText } from "./tables.ts";
+
+/** Creates a directory and replaces files in it. @throws CliError if that is not possible */
+export async function writeFiles(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+  append = false,
+): Promise<void> {
+  try {
+    await Deno.mkdir(directory, { recursive: true });
+    for (const [name, text] of Object.entries(files)) {
+      await Deno.writeTextFile(`${directory}/${name}`, text, { append });
+    }
+  } catch (cause) {
+    throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/** Begins the CSV files, and empties the reports, so that a killed experiment does not leave an earlier one's verdict. */
+export function beginDirectory(directory: string): Promise<void> {
+  return writeFiles(directory, {
+    "requests.csv": csvLine(["run", "traffic", "due_ms", "latency_ms", "ok", "pod", "error"]),
+    "timeline.csv": csvLine(["run", "at_ms", "event", "object"]),
+    ...{ "report.json": "", "report.html": "", "junit.xml": "" },
+  });
+}
+
+/** Returns a run's rows of `requests.csv`. */
+export function requestLines(run: number, traffic: readonly TrafficRecording[]): string {
+  const rounded = (ms: number) => Math.round(ms * 10) / 10;
+  return traffic.flatMap(({ name, requests }) =>
+    requests.map(({ dueMs, latencyMs, pod, error }) =>
+      csvLine([run, name, rounded(dueMs), rounded(latencyMs), error === "", pod, error])
+    )
+  ).join("");
+}
+
+export function appendRun(directory: string, { run, timeline }: RunResult, requests: string): Promise<void> {
+  const events = timeline.map(({ atMs, event, object }) => csvLine([run, atMs, event, object])).join("");
+  return writeFiles(directory, { "requests.csv": requests, "timeline.csv": events }, true);
+}
+
+export function finishDirectory(directory: string, report: ExperimentReport): Promise<void> {
+  const failureOf = (lines: readonly string[]) =>
+    lines[0] === undefined ? {} : { failure: { message: lines[0], text: lines.join("\n") } };
+  const cases: TestCase[] = [
+    ...report.runs.map((run) => ({
+      classname: "run",
+      name: runTitle(run),
+      seconds: run.durationMs / 1_000,
+      ...failureOf(run.problems),
+    })),
+    ...report.expectations.map((verdict) => ({
+      classname: "expect",
+      name: [verdict.variant, verdict.traffic, verdict.figure].filter((part) => part !== "").join(": "),
+      ...failureOf(verdict.ok ? [] : [verdictText(verdict)]),
+    })),
+    ...report.interrupted ? [{ classname: "run", name: "all runs", ...failureOf(["interrupted"]) }] : [],
+  ];
+  return writeFiles(directory, {
+    "report.json": JSON.stringify(report, null, 2) + "\n",
+    "report.html": experimentHtml(report),
+    "junit.xml": junitSuite(report.file, cases),
+  });
+}

@@ -1,0 +1,38 @@
+import type { RestClient, Transport } from "../../client/mod.ts";
+import type { Fault, FaultableCluster, FaultChange, PublishResult } from "../../cluster/host/faults/mod.ts";
+import type { ByteConnection, Platform } from "../../platform/mod.ts";
+import type { RegisterUsers } from "../consistency/subject.ts";
+import type { System } from "../recording/rows.ts";
+
+export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
+
+/** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
+export interface Subject extends AsyncDisposable {
+  readonly system: System;
+  /** Whether the cluster outlives the run, so that the run must undo its changes. */
+  readonly isShared: boolean;
+  /** Its clock and timers are the run's, live or virtual. */
+  readonly platform: Platform;
+  readonly client: RestClient;
+  readonly transport: Transport;
+  readonly cluster: FaultableCluster;
+  /** Connects to a Service or a real pod from outside the nodes. It is null if all pods are simulated. */
+  readonly dial: Dial | null;
+  /** Whether an address may belong to a simulated pod, and so must never be dialled. */
+  isSimulated(address: string): boolean;
+  /** Resolves when the change is in effect. Null only reads the faults. */
+  changeFaults(change: FaultChange | null): Promise<PublishResult>;
+  /** Returns new clients for traffic to the API or the store. */
+  registers(kind: "api" | "store"): RegisterUsers;
+  /** Runs `work`, and advances virtual time until it has ended. */
+  drive<T>(work: () => Promise<T>): Promise<T>;
+}
+
+/** Returns the components that a fault reaches. */
+export function componentsOf({ links = [], disks = [], clocks = [], outages = [] }: Fault): Set<string> {
+  return new Set([
+    ...links.flatMap(({ from, to }) => [from, to]),
+    ...[...disks, ...clocks].map(({ component }) => component),
+    ...outages.filter(({ scope }) => scope === "component").map(({ name }) => name),
+  ]);
+}
