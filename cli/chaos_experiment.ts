@@ -12,12 +12,12 @@ import { maxRuns } from "../experiments/limits.ts";
 import { experimentHtml } from "../experiments/report/html.ts";
 import { runTitle, timeText } from "../experiments/report/tables.ts";
 import { experimentText, oneLine } from "../experiments/report/text.ts";
-import { type ExperimentOptions, type ExperimentProgress, runReadExperiment } from "../experiments/run_experiment.ts";
+import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/pipeline.ts";
 import { runInterruptible } from "./chaos_run.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { fetchImages } from "./up.ts";
 
-export interface ChaosExperimentOptions extends Pick<ExperimentOptions, "virtual" | "name" | "out"> {
+export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "name" | "out"> {
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -37,7 +37,7 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   const paths = { html: toAbsolutePath(options.report), json: toAbsolutePath(options.json) };
   return await runInterruptible(async (signal) => {
-    const report = await runReadExperiment(
+    const report = await runPipeline(
       { ...read, seed, repeat },
       { virtual, name, out, signal, onProgress },
       fetchImages,

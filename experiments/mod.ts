@@ -1,12 +1,38 @@
-/** Experiments for programs. */
+/** Experiments for programs. A child process runs each, so this file works on Node as well as on Deno. */
+import { spawn } from "node:child_process";
+import process from "node:process";
+import * as shape from "../base/shape.ts";
+import { findDeno } from "../cluster/npm/find_deno.ts";
+import { programFile } from "../platform/program/mod.ts";
 import type { ExperimentReport } from "./analysis/report.ts";
-import type { ExperimentOptions } from "./run_experiment.ts";
 
-export type { ExperimentReport } from "./analysis/report.ts";
-export type { ExperimentOptions, ExperimentProgress } from "./run_experiment.ts";
+export type { ExperimentReport };
+
+/** The flags of `chaos run FILE`. */
+export interface ExperimentOptions {
+  readonly virtual?: boolean;
+  readonly against?: "kubernetes";
+  readonly name?: string;
+  readonly out?: string;
+  readonly seed?: number;
+  readonly repeat?: number;
+  /** Ends the experiment early. It then heals, cleans up and reports what it has. */
+  readonly signal?: AbortSignal;
+}
+
+const optionsShape = shape.object<ExperimentOptions>({}, {
+  virtual: shape.boolean,
+  against: shape.oneOf(["kubernetes"]),
+  name: shape.text,
+  out: shape.text,
+  seed: shape.number,
+  repeat: shape.number,
+  signal: (value, path) => value instanceof AbortSignal ? null : `${path} must be an AbortSignal`,
+});
 
 /**
- * Runs an experiment as `chaos run` does, and resolves with its report, whose `green` is the verdict.
+ * Runs an experiment as `chaos run` does, and resolves with its report, whose `green` is the verdict. It rejects if the
+ * experiment is invalid or its cluster does not start.
  * @param experiment the path of a file, or its fields, in which `apiVersion` and `kind` may be left out
  * @example
  * ```ts
@@ -19,6 +45,38 @@ export async function runExperiment(
   experiment: string | Readonly<Record<string, unknown>>,
   options: ExperimentOptions = {},
 ): Promise<ExperimentReport> {
-  // The pipeline is loaded on first use, because most programs only start clusters.
-  return await (await import("./for_programs.ts")).runForProgram(experiment, options);
+  const problem = optionsShape(options, "", "strict");
+  if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
+  const { signal, virtual, ...values } = options;
+  signal?.throwIfAborted();
+  const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);
+  const isFile = typeof experiment === "string";
+  // A bare word could be the name of a built-in scenario.
+  const file = isFile ? experiment.replace(/^(?!\/)(?=-|[^./]*$)/, "./") : "-";
+  const child = spawn(findDeno(), [
+    ...["run", "--allow-all", "--quiet", "--no-check", `--config=${programFile("deno.json")}`],
+    ...[
+      programFile("cluster/main.ts"),
+      "chaos",
+      "run",
+      file,
+      "--output=json",
+      ...virtual ? ["--virtual"] : [],
+      ...flags,
+    ],
+  ], { env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } });
+  let [output, errors] = ["", ""];
+  child.stdout.setEncoding("utf8").on("data", (text: string) => output += text);
+  child.stderr.setEncoding("utf8").on("data", (text: string) => errors = (errors + text).slice(-8_000));
+  const fields = isFile
+    ? ""
+    : JSON.stringify({ apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment", ...experiment }, null, 2);
+  child.stdin.on("error", () => {}).end(fields);
+  const interrupt = () => void child.kill("SIGINT");
+  signal?.addEventListener("abort", interrupt);
+  await new Promise((resolve, reject) => child.on("close", resolve).on("error", reject))
+    .finally(() => signal?.removeEventListener("abort", interrupt));
+  if (output !== "") return JSON.parse(output);
+  signal?.throwIfAborted();
+  throw new Error(errors.trim());
 }

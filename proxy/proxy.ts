@@ -59,7 +59,7 @@ export interface KernelOptions {
   readonly report: (problem: string) => void;
 }
 
-/** What injected faults mean for a proxy. */
+/** The injected faults that concern a proxy. */
 export interface ProxyFaults {
   /**
    * The proxies of a machine share its Services' addresses and its tables. One that is about to be stopped or cut off

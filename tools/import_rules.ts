@@ -82,7 +82,7 @@ const packages = new Set([
   "tools",
   "examples",
 ]);
-/** These packages may import anything. None may be imported, except that the CLI and mod.ts import `experiments`. */
+/** These packages may import anything. None may be imported, except that the CLI and the libraries import `experiments`. */
 const unrestrictedPackages = new Set(["tests", "bench", "experiments", "tools"]);
 
 /** These files only start the CLI: the program's released path, and the entry point of its bundled verbs. */
@@ -175,7 +175,8 @@ export function violatedImportRule(edge: Edge): string | null {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";
   }
   if (unrestrictedPackages.has(source) || cliEntries.includes(from) && target === "cli") return null;
-  if (source === "cli" && target === "experiments" || source === "mod.ts" && to === "experiments/mod.ts") return null;
+  if (source === "cli" && target === "experiments") return null;
+  if (["mod.ts", "cluster/npm/on_node.ts"].includes(from) && to === "experiments/mod.ts") return null;
   if (unrestrictedPackages.has(target)) return `${target} is imported by no one`;
   if (isTest(to) && !isTest(from)) return "test support is imported only by tests";
   if (isCore(from)) return coreViolation(edge);

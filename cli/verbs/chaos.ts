@@ -2,6 +2,7 @@
 import { faultKinds, type FaultVerb, faultVerbs } from "../../cluster/host/faults/mod.ts";
 import { type Argument, defineClusterVerb, type Verb, type VerbGroup } from "../verb.ts";
 import { chaosRun } from "./chaos_run.ts";
+import { chaosSchema, chaosSurvey } from "./chaos_survey.ts";
 
 const targetsHelp =
   "worker-2, zone=zone-b, pod/NAME, a label selector, control-plane-0, a component (store-1), its kind (store) or leader";
@@ -48,5 +49,5 @@ const chaosHeal = defineClusterVerb({
 export const chaosVerbs: VerbGroup = {
   name: "chaos",
   summary: "inject faults into a cluster",
-  verbs: [...faultVerbs.map(faultVerb), chaosResume, chaosHeal, chaosRun],
+  verbs: [...faultVerbs.map(faultVerb), chaosResume, chaosHeal, chaosRun, chaosSurvey, chaosSchema],
 };

@@ -46,7 +46,7 @@ export function ofEviction(
     const own = spec?.tolerations?.find((toleration) => tolerates(toleration, taint));
     // Admission gives a pod without such a toleration one for the time of podEviction.
     const isDefault = isLostNodeTaint(taint.key) &&
-      own?.tolerationSeconds === Math.ceil(timers.node.podEvictionMs / 1_000);
+      Math.abs((own?.tolerationSeconds ?? Infinity) - timers.node.podEvictionMs / 1_000) < 1;
     if (own !== undefined && !isDefault) {
       return [own.tolerationSeconds ?? Infinity, `its tolerationSeconds ${own.tolerationSeconds} after the taint`];
     }
@@ -109,7 +109,10 @@ export function ofLeaseElection(
   return `${holder}: ${wait}`;
 }
 
-export function ofStoreElection(timers: ClusterTimers): string {
+/** @param waitedMs the time since the fault */
+export function ofStoreElection(timers: ClusterTimers, waitedMs: number): string {
+  // Split votes take a few timeouts at most.
+  if (waitedMs > 2_000 + 8 * readTimer(timers, "storeElection")) return "once a majority of the members could vote";
   const shortcut = timers.store.ignoresClosedConnections ? "" : ", or at once if the leader's connections close";
   return `${timer(timers, "storeElection")} after the leader's last heartbeat, randomised${shortcut}`;
 }

@@ -1,4 +1,4 @@
-/** What a reader must know before taking a report's figures for those of a real cluster. */
+/** The caveats that a reader needs before taking a report's figures for those of a real cluster. */
 import { readTimer, type TimerName, timersOf } from "../../cluster/model/mod.ts";
 import type { Setup, TimelineEvent } from "../recording/rows.ts";
 import { timerText } from "./causes.ts";

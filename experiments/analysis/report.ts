@@ -13,7 +13,7 @@ import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";
 import type { RunResult, TrafficResult } from "./run_result.ts";
 
-/** What was run, and where. */
+/** The record of what was run, and where. */
 export interface Provenance {
   readonly file: string;
   readonly source: string;
@@ -45,7 +45,7 @@ export interface VariantSummary {
   readonly traffic: readonly TrafficSummary[];
 }
 
-/** By how much a variant's figures exceed those of the first variant. Runs with the same seed are paired. */
+/** The amounts by which a variant's figures exceed those of the first variant. Runs with the same seed are paired. */
 export interface Comparison {
   readonly variant: string;
   readonly baseline: string;
@@ -55,7 +55,7 @@ export interface Comparison {
   readonly failedShare: Difference;
 }
 
-export interface Verdict {
+export interface ExpectationResult {
   readonly variant: string;
   readonly traffic: string;
   readonly figure: keyof Expectations;
@@ -71,7 +71,7 @@ export interface ExperimentReport extends Provenance {
   readonly notes: readonly string[];
   readonly variants: readonly VariantSummary[];
   readonly comparisons: readonly Comparison[];
-  readonly expectations: readonly Verdict[];
+  readonly expectations: readonly ExpectationResult[];
   readonly runs: readonly RunResult[];
 }
 
@@ -155,7 +155,7 @@ function comparisonsOf(baseline: Group, group: Group, runs: readonly RunResult[]
   });
 }
 
-function verdictsOf(group: Group, runs: readonly RunResult[]): Verdict[] {
+function verdictsOf(group: Group, runs: readonly RunResult[]): ExpectationResult[] {
   const limits = Object.entries(group.variant.expect) as [keyof Expectations, number][];
   return group.variant.traffic.flatMap(({ name }) => {
     const results = [...resultsOf(group, name, runs).values()];

@@ -20,7 +20,7 @@ export function objectText(
   return `${kind}/${namespace === "default" ? "" : `${namespace}/`}${name}`;
 }
 
-/** What a run knows of its cluster: a cache of its objects, and the table of faults. */
+/** A run's view of its cluster: a cache of its objects, and the table of faults. */
 export class ClusterView implements Disposable {
   readonly nodes: Informer<Node>;
   readonly pods: Informer<Pod>;
@@ -117,7 +117,8 @@ export class ClusterView implements Disposable {
     };
     if (object === undefined || name.resource === "nodes") return [];
     return this.pods.list().filter((pod) =>
-      pod.metadata?.namespace === name.namespace && pod.metadata.deletionTimestamp === undefined && selects(pod)
+      pod.metadata?.namespace === name.namespace &&
+      (name.resource === "pods" || pod.metadata.deletionTimestamp === undefined) && selects(pod)
     );
   }
 

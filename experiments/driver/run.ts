@@ -127,11 +127,19 @@ class Run {
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
     if (trouble !== null) throw notReadyError(`${trouble}, before the first step`);
-    // Heartbeats follow the wall clock. The seed chooses the fault's place between two of them, so that a live run and a
-    // virtual one agree, and consecutive seeds cover the period evenly.
+    // The seed chooses the first step's place between two heartbeats of its node, so that a live run and a virtual one
+    // agree, and consecutive seeds cover the period evenly.
     const periodMs = this.#timers.node.heartbeatMs;
-    const phaseMs = periodMs * ((this.#options.seed * 0.618_034) % 1);
-    await platform.timers.sleep((phaseMs - platform.clock.now() % periodMs + periodMs) % periodMs, this.#signal);
+    const node = await this.#steps.firstNodeOf(this.#variant.steps[0]);
+    const beatAtMs = await poll(platform, {
+      timeoutMs: node === undefined ? 0 : periodMs,
+      intervalMs: pollMs,
+      signal: this.#signal,
+    }, () => this.#timeline.heartbeatOf(node ?? ""));
+    const dueMs = (beatAtMs ?? 0) + periodMs * ((this.#options.seed * 0.618_034) % 1);
+    if (beatAtMs !== undefined) {
+      await platform.timers.sleep(((dueMs - this.#nowMs) % periodMs + periodMs) % periodMs, this.#signal);
+    }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
     this.#timeline.onEvent = (event) => this.#options.onEvent?.({ ...event, atMs: event.atMs - this.#originMs });

@@ -190,6 +190,13 @@ export class StepRunner {
     return names;
   }
 
+  /** Returns a node that a fault will hit, if there is one. The step itself reports a target that selects nothing. */
+  async firstNodeOf(step: Step | undefined): Promise<string | undefined> {
+    if (step?.kind !== "fault") return undefined;
+    const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
+    return (await this.#nodesOf(side).catch(() => []))[0];
+  }
+
   async #inject({ request }: Step & { kind: "fault" }): Promise<void> {
     const { subject, view, timeline, signal } = this.#context;
     const targets = request.targets.map((each) => this.#placed(each));
@@ -226,6 +233,7 @@ export class StepRunner {
 
   async #watchElection(): Promise<void> {
     const { subject: { platform, cluster: { spec } }, timeline } = this.#context;
+    const startedAtMs = platform.clock.monotonic();
     let wasVacant = false;
     await poll(platform, { ...election, signal: this.#watchesEnd.signal }, async () => {
       const leaders = await this.#storeLeaders();
@@ -234,7 +242,11 @@ export class StepRunner {
       wasVacant ||= leaders.length === 0;
       if (leader === undefined) return false;
       this.#storeLeader = leader;
-      timeline.add("leader elected", leader, ofStoreElection(timersOf(spec.timers, spec.timerOverrides)));
+      timeline.add(
+        "leader elected",
+        leader,
+        ofStoreElection(timersOf(spec.timers, spec.timerOverrides), platform.clock.monotonic() - startedAtMs),
+      );
       return true;
     });
   }

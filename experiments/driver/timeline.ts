@@ -49,6 +49,11 @@ export class Timeline {
     this.onEvent({ atMs, event, object, cause });
   }
 
+  /** Returns when a node's last heartbeat was seen. */
+  heartbeatOf(node: string): number | undefined {
+    return this.#renewals.get(`${nodeLeases}/${node}`)?.atMs;
+  }
+
   #nodeChanged(old: Readonly<Node>, node: Readonly<Node>): void {
     const object = objectText("node", node.metadata);
     if (isReady(old) && !isReady(node)) {
@@ -135,6 +140,8 @@ export class Timeline {
   #leaseChanged(old: Readonly<LeaseObject>, { metadata = {}, spec = {} }: Readonly<LeaseObject>): void {
     const [key, holder] = [`${metadata.namespace}/${metadata.name}`, spec.holderIdentity ?? ""];
     if (holder === "" || spec.renewTime === old.spec?.renewTime) return;
+    // A node's Lease from the first list was renewed at some earlier time.
+    if (metadata.namespace === nodeLeases && old.spec === undefined) return;
     const last = this.#renewals.get(key);
     this.#renewals.set(key, { atMs: this.#clock.monotonic(), holder });
     const isElection = metadata.namespace !== nodeLeases &&

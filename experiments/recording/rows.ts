@@ -1,8 +1,8 @@
-/** What a run leaves behind. Analysis and reports read only this. Times are milliseconds since the run began. */
+/** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
 import type { TimerName, TimerProfile } from "../../cluster/model/mod.ts";
 import type { Recording as History } from "../consistency/analysis.ts";
 
-/** What ran: our processes, our components on virtual time, or the programs of Kubernetes. */
+/** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
 export type System = "live" | "virtual" | "kubernetes";
 
 export interface RequestRow {

@@ -1,6 +1,6 @@
 /** The tables and sentences that the text and the HTML report share. The first row of a table is its head. */
 import { timerText } from "../analysis/causes.ts";
-import type { Comparison, ExperimentReport, VariantSummary, Verdict } from "../analysis/report.ts";
+import type { Comparison, ExpectationResult, ExperimentReport, VariantSummary } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { readTimer, timerNames, timersOf } from "../../cluster/model/mod.ts";
 import type { Difference } from "../common/statistics.ts";
@@ -86,7 +86,7 @@ export function comparisonTable(comparisons: readonly Comparison[]): Table {
   ];
 }
 
-export function verdictText({ variant, traffic, figure, limit, worst, ok }: Verdict): string {
+export function verdictText({ variant, traffic, figure, limit, worst, ok }: ExpectationResult): string {
   const format = figure === "failed" ? shareText : timeText;
   const found = worst === null ? "was not measured" : ok || worst > limit ? `is ${format(worst)}` : "had not ended";
   return `${variant === "" ? "" : `${variant}: `}${traffic}: ${figure} ${found}; the limit is ${format(limit)}`;

@@ -16,7 +16,7 @@ export function tableText(
   isRightAligned: (column: number) => boolean = () => false,
 ): string {
   return alignColumns(
-    [head.map((cell) => cell.replace(/^\w+$/, (word) => word.toUpperCase())), ...rows].map((row) => row.map(oneLine)),
+    [head.map((cell) => cell.includes("=") ? cell : cell.toUpperCase()), ...rows].map((row) => row.map(oneLine)),
     { gap: "  ", isRightAligned },
   ).join("\n");
 }

@@ -11,7 +11,7 @@ export interface Subject extends AsyncDisposable {
   readonly system: System;
   /** Whether the cluster outlives the run, so that the run must undo its changes. */
   readonly isShared: boolean;
-  /** Its clock and timers are the run's, live or virtual. */
+  /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   readonly client: RestClient;
   readonly transport: Transport;

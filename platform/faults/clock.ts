@@ -17,7 +17,7 @@ export class ClockFaults {
   readonly #real: Clock;
   #condition = correct;
   #changedAtMs = 0;
-  /** What drift had added to the monotonic clock when the condition last changed. It is kept, so that time never jumps. */
+  /** The drift that the monotonic clock had gained when the condition last changed. It is kept, so that time never jumps. */
   #gainedMs = 0;
   /** The part of the gain that has been corrected in the wall clock. */
   #correctedMs = 0;

@@ -25,7 +25,7 @@ async function followPage(page: string): Promise<void> {
   const ran = await run("bash", ["-c", script], { env: { ...test.env, PATH }, timeoutMs: 300_000 });
   succeeded(ran);
   const outputs = ran.stdout.split(separator);
-  assert.ok(steps.length > 15);
+  assert.ok(steps.length >= 5);
   for (const [i, { command, shown }] of steps.entries()) {
     for (const line of shown) {
       const pattern = new RegExp(line.split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
@@ -35,7 +35,7 @@ async function followPage(page: string): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  for (const page of ["docs/how-it-works.md", "docs/federation-tutorial.md"]) {
+  for (const page of ["docs/how-it-works.md", "docs/federation-tutorial.md", "docs/failover-tutorial.md"]) {
     Deno.test(`the commands of ${page} print what it shows`, () => followPage(page));
   }
 });

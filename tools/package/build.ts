@@ -29,7 +29,8 @@ const libraries = [
 ] as const;
 
 /** These files are started by their path. */
-const programs = /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+)\.ts$/;
+const programs =
+  /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+|experiments\/driver\/virtual_thread)\.ts$/;
 
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);

@@ -1,4 +1,4 @@
-/** What a table of faults means for one component, node or connection. */
+/** Reads from a table of faults the condition of one component, node or connection. */
 import { parseIpv4, parseIpv4Range } from "../../../base/ip.ts";
 import { type ClockCondition, combineConditions, type LinkCondition } from "../../../platform/faults/mod.ts";
 import type { FaultTable, Outage, PacketFault } from "./table.ts";

@@ -28,7 +28,7 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly verb: string;
   /** The components, nodes, zones or pods that it was aimed at. */
   readonly targets: readonly string[];
-  /** What `status` and `events` say about it. */
+  /** The description that `status` and `events` print. */
   readonly lines: readonly string[];
   /** How long it lasts, by default until it is healed. With 0, it acts once and does not stay in the table. */
   readonly forMs?: number;
@@ -51,7 +51,7 @@ export interface Outage {
   readonly name: string;
   /** The node of a pod. */
   readonly node?: string;
-  /** What is `killed` is restarted as usual, and what is `down` or `off` is not. Only a simulated node is `cut off`. */
+  /** A `killed` process is restarted as usual, unlike one that is `down` or `off`. Only a simulated node is `cut off`. */
   readonly state: typeof outageStates[number];
   /** The share of the time in which a `starved` process runs. */
   readonly share?: number;

@@ -34,7 +34,7 @@ export interface FaultableCluster {
 export interface TargetNode {
   readonly name: string;
   readonly podCidr: string;
-  /** Its kubelet and proxy. One of the nodes of `--hollow-nodes` has none of its own. */
+  /** The node's kubelet and proxy. One of the nodes of `--hollow-nodes` has none of its own. */
   readonly instances: readonly Instance[];
   readonly isSimulated: boolean;
 }

@@ -14,7 +14,7 @@ import { identifyProcess, isAlive, signalProcess } from "../../system/mod.ts";
 import type { InstancePool } from "./pool.ts";
 import { pauseProcess, resumeProcess } from "./process_state.ts";
 
-/** What the faults of nodes and pods need of the machine. */
+/** The operations on the machine that the faults of nodes and pods need. */
 export interface NodeControl {
   /** Returns the processes in the containers of a node, or of one pod on it. */
   containerProcesses(node: string, podUid?: string): Promise<ProcessId[]>;
@@ -64,7 +64,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     for (const outage of outagesOf(table, "component", "killed")) {
       if (this.#isFirstTime(outage)) signalAll(this.#processOf(outage.name), "SIGKILL");
     }
-    // Whoever measures a failover starts the clock now, so only what must wait for the broadcast does.
+    // A failover is timed from now, so only the faults that need the broadcast wait for it.
     await this.#suspend(({ scope, name }) => scope === "component" && kinds.get(name) !== "proxy");
     const remaining = new Set(packetFaultsOf(table));
     await this.#dropPackets(this.#packets.filter((fault) => remaining.has(fault)));

@@ -1,10 +1,12 @@
 /** Runs simulations, several at once in worker threads if that is worth their start-up. */
+import { pathToFileURL } from "node:url";
+import { programFile } from "../../platform/program/mod.ts";
 import { CliError, type ExitCode } from "../../cluster/system/mod.ts";
 import { must } from "../../base/assert.ts";
-import { driveRun, type RunOptions } from "../driver/run.ts";
+import { driveRun, type RunOptions } from "./run.ts";
 import type { Variant } from "../file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
-import { virtualSubject } from "./virtual.ts";
+import { virtualSubject } from "../subjects/virtual.ts";
 
 export type VirtualResponse =
   | { readonly recording: RunRecording }
@@ -25,7 +27,7 @@ export function threadsFor(runs: number): number {
 
 /** A worker thread that runs one simulation at a time. */
 export class VirtualThread implements Disposable {
-  readonly #worker = new Worker(new URL("./virtual_thread.ts", import.meta.url), { type: "module" });
+  readonly #worker = new Worker(pathToFileURL(programFile("experiments/driver/virtual_thread.ts")), { type: "module" });
 
   /** An abort ends the thread, and rejects. */
   async run(variant: Variant, { seed, signal }: RunOptions): Promise<RunRecording> {

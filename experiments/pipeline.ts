@@ -18,9 +18,9 @@ import { appendRun, beginDirectory, finishDirectory, requestLines } from "./repo
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
 import type { Subject } from "./subjects/subject.ts";
 import { virtualProblems } from "./subjects/virtual.ts";
-import { runAllVirtually } from "./subjects/virtual_runs.ts";
+import { runAllVirtually } from "./driver/virtual_runs.ts";
 
-export interface ExperimentOptions {
+export interface PipelineOptions {
   /** Runs in the simulator. */
   readonly virtual?: boolean | undefined;
   /** The cluster to use if the file describes none, or else the name of the one that is created. */
@@ -44,9 +44,9 @@ export type ExperimentProgress =
   | { readonly kind: "finished"; readonly runs: number; readonly result: RunResult };
 
 /** @param fetchImages loads or pulls the images that a cluster names @throws CliError before any step, for bad input */
-export async function runReadExperiment(
+export async function runPipeline(
   given: Experiment,
-  options: ExperimentOptions,
+  options: PipelineOptions,
   fetchImages: (images: readonly ImageSource[]) => Promise<void>,
 ): Promise<ExperimentReport> {
   const { signal = new AbortController().signal, onProgress = () => {} } = options;
@@ -105,7 +105,7 @@ export async function runReadExperiment(
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */
 async function chooseExisting(
   { file, variants }: Experiment,
-  { virtual, name }: ExperimentOptions,
+  { virtual, name }: PipelineOptions,
 ): Promise<ClusterSpec | null> {
   const isDescribed = variants.some(({ cluster }) => cluster !== null);
   if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");

@@ -1,0 +1,102 @@
+/** The survey's report as text and as files. */
+import { modelNote, virtualNote } from "../analysis/notes.ts";
+import { junitSuite } from "../common/formats.ts";
+import { htmlPage, htmlTable } from "../common/page.ts";
+import { escapeHtml } from "../common/plot.ts";
+import { counted, setupText, type Table, timeText } from "../report/tables.ts";
+import { oneLine, tableText } from "../report/text.ts";
+import type { Finding, Outage, SurveyReport } from "./survey.ts";
+
+const outagesShown = 12;
+
+function outageTable(outages: readonly Outage[]): Table {
+  return [
+    ["loss", "traffic", "gap", "outage", "failed", "cause"],
+    ...outages.map(({ loss, traffic, gapMs, outageMs, failed, hasRecovered, causes }) => {
+      const time = (ms: number) => (hasRecovered ? "" : "over ") + timeText(ms);
+      return [loss, traffic, gapMs < 1_000 ? "-" : time(gapMs), time(outageMs), `${failed}`, causes.join(", ") || "-"];
+    }),
+  ];
+}
+
+function headOf({ files, losses, seed, setup }: SurveyReport): string[] {
+  return [
+    virtualNote,
+    `${files.join(", ")}: ${losses} losses with seed ${seed}`,
+    ...setup === null ? [] : [setupText(setup)],
+  ];
+}
+
+function notesOf({ unmeasured, outages }: SurveyReport): string[] {
+  return [
+    ...outages.some(({ causes }) => causes.length === 0)
+      ? [
+        "An outage without a cause is Kubernetes's own: a lost pod gets its share of the requests until its node is NotReady.",
+      ]
+      : [],
+    ...unmeasured.length > 0
+      ? [`No Service selects ${unmeasured.join(", ")}, so no outage was measured for them.`]
+      : [],
+    modelNote,
+  ];
+}
+
+function findingLines(
+  { object, file, cause, explanation, remedy, losses, experiment }: Finding,
+  out: string,
+): string[] {
+  const more = losses.length > 1 ? ` and ${losses.length - 1} more` : "";
+  return [
+    `${object} (${file}): ${cause}`,
+    `${explanation} ${remedy}`,
+    `Seen in the ${losses[0]}${more}. To repeat it live: deno task cluster chaos run ${out}/${experiment.name}`,
+  ].map(oneLine);
+}
+
+function conclusionOf({ findings, interrupted }: SurveyReport): string {
+  const found = findings.length === 0 ? "No weakness found" : `${counted(findings.length, "finding")}`;
+  return found + (interrupted ? " before the survey was interrupted." : ".");
+}
+
+export function surveyText(report: SurveyReport, out: string): string {
+  const { outages, findings } = report;
+  const more = outages.length > outagesShown ? `\nand ${outages.length - outagesShown} more` : "";
+  return [
+    headOf(report).map(oneLine).join("\n"),
+    outages.length === 0 ? "No request failed." : tableText(outageTable(outages.slice(0, outagesShown))) + more,
+    notesOf(report).map(oneLine).join("\n"),
+    ...findings.map((finding, i) => `${i + 1}. ${findingLines(finding, out).join("\n   ")}`),
+    conclusionOf(report),
+  ].join("\n\n");
+}
+
+/** Returns the files of the reports by name. */
+export function surveyFiles(report: SurveyReport, out: string): Record<string, string> {
+  const paragraph = (text: string) => `<p>${escapeHtml(text)}</p>`;
+  const html = [
+    ...headOf(report).map(paragraph),
+    `<h1 class="${report.green ? "good" : "bad"}">${conclusionOf(report)}</h1>`,
+    ...report.findings.flatMap((finding) => {
+      const [title = "", ...lines] = findingLines(finding, out);
+      return [`<h2>${escapeHtml(title)}</h2>`, ...lines.map(paragraph)];
+    }),
+    "<h2>Outages</h2>",
+    htmlTable(outageTable(report.outages), "words"),
+    ...notesOf(report).map(paragraph),
+  ];
+  const cases = report.findings.map((finding) => ({
+    classname: finding.object,
+    name: finding.cause,
+    failure: { message: finding.explanation, text: findingLines(finding, out).join("\n") },
+  }));
+  const whole = {
+    classname: "survey",
+    name: "every loss was tried",
+    ...report.interrupted && { failure: { message: "interrupted", text: "" } },
+  };
+  return {
+    "report.json": JSON.stringify(report, null, 2) + "\n",
+    "report.html": htmlPage("Survey", html.join("\n")),
+    "junit.xml": junitSuite("survey", [whole, ...cases]),
+  };
+}

@@ -1,0 +1,205 @@
+/** Tries every single loss on an application in virtual time, ranks the outages and names their causes. */
+import { relative, resolve } from "node:path";
+import { stringify } from "yaml";
+import { must } from "../../base/assert.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
+import { readManifests } from "../../cluster/operations/lifecycle/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { resultOf, type TrafficResult } from "../analysis/run_result.ts";
+import { runAllVirtually } from "../driver/virtual_runs.ts";
+import { experimentFormat } from "../file/fields.ts";
+import { readExperiment } from "../file/read.ts";
+import * as limits from "../limits.ts";
+import { groupsOf } from "../plan/runs.ts";
+import type { Setup } from "../recording/rows.ts";
+import { requireSound } from "../pipeline.ts";
+import { diagnose, type Weakness } from "./diagnose.ts";
+import { type Application, applicationOf, type Loss, lossesOf, lossSteps, type Topology } from "./losses.ts";
+
+export interface SurveyOptions extends Topology {
+  /** Files and directories of manifests. */
+  readonly paths: readonly string[];
+  readonly timers: string;
+  readonly seed: number;
+  /** The directory that the findings' files will be in, to which their paths are relative. */
+  readonly out: string;
+  readonly signal: AbortSignal;
+  readonly onProgress: (done: number, all: number) => void;
+}
+
+export interface Outage extends Pick<TrafficResult, "requests" | "failed" | "outageMs" | "gapMs" | "hasRecovered"> {
+  readonly loss: string;
+  readonly traffic: string;
+  /** The causes in the manifests. Without any, only the requests to a lost pod failed, until its node was NotReady. */
+  readonly causes: readonly string[];
+}
+
+export interface Finding extends Omit<Weakness, "workload"> {
+  /** The losses that show it, with the worst single one first. */
+  readonly losses: readonly string[];
+  /** The outage of that first loss, or null if it has no traffic. */
+  readonly outage: Outage | null;
+  /** The experiment that repeats it, and the name of its file. */
+  readonly experiment: { readonly name: string; readonly text: string };
+}
+
+export interface SurveyReport {
+  readonly clock: "virtual";
+  readonly files: readonly string[];
+  readonly version: string;
+  readonly seed: number;
+  readonly setup: Setup | null;
+  readonly losses: number;
+  readonly interrupted: boolean;
+  /** Whether every loss was tried, and none showed a weakness. */
+  readonly green: boolean;
+  readonly findings: readonly Finding[];
+  /** Every loss in which a request failed, for each Service, with the worst first. */
+  readonly outages: readonly Outage[];
+  /** The workloads that no Service with a TCP port selects, and whose outages are therefore not measured. */
+  readonly unmeasured: readonly string[];
+}
+
+interface Trial {
+  readonly loss: Loss;
+  readonly weaknesses: readonly Weakness[];
+  readonly outages: readonly Outage[];
+}
+
+/** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
+export async function survey(options: SurveyOptions): Promise<SurveyReport> {
+  const { paths, seed, signal } = options;
+  const application = applicationOf(await readManifests(paths.map((path) => ({ path }))));
+  const { services, workloads } = application;
+  if (services.length === 0 || services.length > limits.maxTraffic) {
+    throw usageError(
+      `A survey needs 1 to ${limits.maxTraffic} Services that select a workload's pods; ${
+        paths.join(", ")
+      } has ${services.length}`,
+    );
+  }
+  const losses = lossesOf(options, application);
+  const fields = {
+    ...baseFields(options, "."),
+    traffic: services.map(({ traffic }) => traffic),
+    vary: { steps: losses.map(({ steps }) => steps) },
+  };
+  const experiment = await readExperiment(JSON.stringify(fields), "the survey");
+  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
+  const trials: Trial[] = [];
+  let setup: Setup | null = null;
+  // All losses share a seed, and so meet the same placement of the pods.
+  const jobs = experiment.variants.map((variant, i) => ({
+    variant,
+    seed,
+    loss: must(losses[i], "a variant for each loss"),
+  }));
+  await runAllVirtually(jobs, signal, ({ loss }, recording) => {
+    if (signal.aborted) return;
+    if (recording.durationMs === 0) {
+      throw usageError(`The application does not start: ${recording.problems[0]?.replace(/^[^:]*: /, "")}`);
+    }
+    const weaknesses = diagnose(application, loss, recording);
+    const outages = resultOf({ run: 0, variant: "", seed }, recording).traffic.map(
+      ({ name, requests, failed, outageMs, gapMs, hasRecovered }) => {
+        const causes = [...new Set(weaknesses.filter(({ traffic }) => traffic === name).map(({ cause }) => cause))];
+        return { loss: loss.name, traffic: name, requests, failed, outageMs, gapMs, hasRecovered, causes };
+      },
+    );
+    setup = recording.setup;
+    options.onProgress(trials.push({ loss, weaknesses, outages }), losses.length);
+  });
+  // Threads finish in any order, and the report must not depend on it.
+  trials.sort((a, b) => losses.indexOf(a.loss) - losses.indexOf(b.loss));
+  const findings = findingsOf(trials, application, options);
+  return {
+    ...{
+      clock: "virtual",
+      files: paths,
+      version: ownVersion(),
+      seed,
+      setup,
+      losses: trials.length,
+      interrupted: signal.aborted,
+    } as const,
+    green: findings.length === 0 && !signal.aborted,
+    findings,
+    outages: trials.flatMap(({ outages }) => outages).filter(({ failed }) => failed > 0).sort(worseFirst),
+    unmeasured: workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map((
+      { name },
+    ) => name),
+  };
+}
+
+function baseFields({ controlPlanes, workers, zones, timers, paths }: SurveyOptions, directory: string) {
+  const manifests = paths.map((path) => relative(resolve(directory), resolve(path)) || ".");
+  return { ...experimentFormat, cluster: { controlPlanes, workers, zones, timers, manifests } };
+}
+
+/** Whole seconds without any response count first, and then the number of failed requests. */
+function worseFirst(a: Outage | null, b: Outage | null): number {
+  const downS = (outage: Outage | null) => Math.floor((outage?.gapMs ?? 0) / 1_000);
+  return downS(b) - downS(a) || (b?.failed ?? 0) - (a?.failed ?? 0);
+}
+
+function findingsOf(trials: readonly Trial[], application: Application, options: SurveyOptions): Finding[] {
+  const all = trials.flatMap(({ loss, weaknesses, outages }) =>
+    weaknesses.map((weakness) => ({
+      loss,
+      weakness,
+      outage: outages.find(({ traffic }) => traffic === weakness.traffic) ?? null,
+    }))
+  );
+  // A loss in a rollout that leaves no pod only repeats a simpler finding, if there is one.
+  const simpler: readonly string[] = [
+    "single replica",
+    "replicas on one node",
+    "replicas in one zone",
+    "rollout stops all replicas",
+  ];
+  const explained = new Set(
+    all.filter(({ weakness }) => simpler.includes(weakness.cause)).map(({ weakness }) => weakness.object),
+  );
+  const distinct = all.filter(({ weakness }) =>
+    weakness.cause !== "no replica left" || !explained.has(weakness.object)
+  );
+  const complexity = ({ kind, isInRollout }: Loss) =>
+    kind === "rollout" ? 0 : (isInRollout ? 2 : 0) + (kind === "zone" ? 1 : 0);
+  return [...Map.groupBy(distinct, ({ weakness }) => `${weakness.object} ${weakness.cause}`).values()].map((cases) => {
+    const sorted = cases.toSorted((a, b) => complexity(a.loss) - complexity(b.loss) || worseFirst(a.outage, b.outage));
+    const { loss, weakness: { workload, ...weakness }, outage } = must(sorted[0], "a group has a member");
+    const name = `${weakness.object} ${weakness.cause}`.toLowerCase().replace(/[^a-z\d.]+/g, "-") + ".yaml";
+    const text = repeatingFile({ ...weakness, workload }, loss, application, options);
+    return {
+      ...weakness,
+      losses: [...new Set(sorted.map((each) => each.loss.name))],
+      outage,
+      experiment: { name, text },
+    };
+  }).sort((a, b) => worseFirst(a.outage, b.outage));
+}
+
+/** Returns the file that repeats a loss. A live cluster places its pods anew, so the target follows the workload. */
+function repeatingFile(
+  weakness: Weakness,
+  loss: Loss,
+  { services, workloads }: Application,
+  options: SurveyOptions,
+): string {
+  const follows = weakness.workload !== "" && loss.kind !== "control plane";
+  const target = follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${weakness.workload}` : loss.place;
+  const isPartial = weakness.cause === "no readiness probe" || weakness.cause === "no preStop";
+  const fields = {
+    ...baseFields(options, options.out),
+    traffic: services.filter(({ name }) => name === weakness.traffic).map(({ traffic }) => ({
+      ...traffic,
+      rate: "100rps",
+    })),
+    steps: lossSteps(loss, target, workloads.filter(({ name }) => name === weakness.workload)),
+    seed: options.seed,
+    ...weakness.traffic !== "" &&
+      { expect: isPartial && loss.kind !== "node" && loss.kind !== "zone" ? { failed: "0%" } : { gap: "1500ms" } },
+  };
+  return `# ${weakness.object}: ${weakness.cause}. This file fails until that is mended.\n`.replace(/\n(?!$)/g, " ") +
+    stringify(fields);
+}

@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { stringify } from "yaml";
+import type { ExperimentReport } from "../../experiments/analysis/report.ts";
+import { experimentFormat } from "../../experiments/file/fields.ts";
+import { readExperiment } from "../../experiments/file/read.ts";
+import { runPipeline } from "../../experiments/pipeline.ts";
+import { survey } from "../../experiments/survey/survey.ts";
+
+const examples = new URL("../../examples/", import.meta.url).pathname;
+const small = { controlPlanes: 1, workers: 3, manifests: ["hello.yaml"] };
+
+async function run(fields: object): Promise<ExperimentReport> {
+  const experiment = await readExperiment(stringify({ ...experimentFormat, ...fields }), `${examples}a.yaml`);
+  return await runPipeline(experiment, { virtual: true }, () => Promise.reject(new Error("no image is needed")));
+}
+
+function secondsAfterFault({ runs: [run] }: ExperimentReport, name: string): number {
+  const at = (wanted: string) => run?.timeline.find(({ event }) => event === wanted)?.atMs ?? NaN;
+  return (at(name) - at("fault")) / 1_000;
+}
+
+Deno.test("a lost node's pods fail until it is NotReady, and wait lasts until they are replaced", async () => {
+  const fields = {
+    cluster: { ...small, timers: { profile: "upstream", podEviction: "30s" } },
+    traffic: [{ service: "hello" }],
+    steps: [{ kill: "node-of/deploy/hello" }, { wait: "deploy/hello" }],
+  };
+  const report = await run(fields);
+  const [notReady = 0, lastFailure = 0, evicted = 0, ready = 0] = ["NotReady", "last failure", "evicted", "Ready"]
+    .map((name) => secondsAfterFault(report, name));
+  assert.ok(notReady >= 40 && notReady <= 60, `${notReady}`);
+  assert.ok(Math.abs(lastFailure - notReady) < 1 && Math.abs(evicted - notReady - 30) < 6 && ready > evicted);
+  assert.match(report.runs[0]?.timeline.find(({ event }) => event === "evicted")?.cause ?? "", /podEviction 30s/);
+  assert.equal(report.green, true);
+  assert.deepEqual((await run(fields)).runs, report.runs);
+});
+
+Deno.test("a pod that is cut off fails until the fault ends, and a step that cannot finish is red", async () => {
+  const report = await run({
+    cluster: small,
+    traffic: [{ service: "hello" }],
+    steps: [{ partition: "app=hello", for: "3s" }, { kill: "worker-1" }, { wait: "node/worker-1", timeout: "2s" }],
+  });
+  assert.ok(Math.abs((report.runs[0]?.traffic[0]?.gapMs ?? 0) - 3_000) < 200);
+  assert.match(report.runs[0]?.problems.join() ?? "", /wait node\/worker-1: node\/worker-1 is not ready after 2s/);
+  assert.equal(report.green, false);
+});
+
+Deno.test("with upstream timers, a killed scheduler's Lease must expire, and a killed store leader's timeout pass", async () => {
+  const { runs: [result], green } = await run({
+    cluster: { workers: 1, timers: "upstream" },
+    traffic: [{ lease: "kube-scheduler", namespace: "kube-system" }, { api: "10rps", timeout: "5s" }],
+    steps: [{ kill: "leader", for: "5s" }, { kill: "scheduler", leader: true, for: "20s" }],
+  });
+  const [lease, api] = result?.traffic ?? [];
+  assert.ok(lease && lease.outageMs > 13_000 && lease.outageMs < 20_000, `${lease?.outageMs}`);
+  assert.ok(api && api.gapMs > 900 && api.gapMs < 4_000, `${api?.gapMs}`);
+  assert.deepEqual([api.history?.conclusion, green], ["green", true]);
+  assert.equal(result?.timeline.filter(({ event }) => event === "leader elected").length, 2);
+});
+
+/** Returns the findings of a survey on a small cluster, as `object: cause`. */
+async function findingsIn(path: string): Promise<string[]> {
+  const { findings } = await survey({
+    ...{ paths: [path], controlPlanes: 1, workers: 4, zones: 2, timers: "fast", seed: 1, out: examples },
+    signal: new AbortController().signal,
+    onProgress: () => {},
+  });
+  for (const { experiment } of findings) await readExperiment(experiment.text, examples + experiment.name);
+  return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
+}
+
+Deno.test("the survey names each planted weakness, and none of the sound workload beside them", async () => {
+  assert.deepEqual(await findingsIn(new URL("testdata/weak_application.yaml", import.meta.url).pathname), [
+    "deployment/no-hook: no preStop",
+    "deployment/no-probe: no readiness probe",
+    "deployment/one-node: replicas on one node",
+    "deployment/one-zone: replicas in one zone",
+    "poddisruptionbudget/strict: budget blocks",
+    "statefulset/volume: single replica",
+    "statefulset/volume: volume blocks",
+  ]);
+});
