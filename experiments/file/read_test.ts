@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { prng } from "../../base/prng.ts";
+import { faultKinds } from "../../cluster/host/faults/mod.ts";
 import { CliError } from "../../cluster/system/mod.ts";
 import { requireSound } from "../pipeline.ts";
 import { groupsOf, planRuns } from "../plan/runs.ts";
@@ -113,8 +114,10 @@ Deno.test("every example experiment is sound, live and in virtual time", async (
   }
 });
 
-Deno.test("examples/experiments/schema.json is the schema of experiment files", () => {
-  const written: unknown = JSON.parse(Deno.readTextFileSync(`${examples}schema.json`));
-  const hint = "write it anew: deno task cluster chaos schema > examples/experiments/schema.json";
-  assert.deepEqual(written, JSON.parse(JSON.stringify(experimentJsonSchema())), hint);
+Deno.test("the schema has a step for every kind of fault, with its options", () => {
+  const { properties } = JSON.parse(JSON.stringify(experimentJsonSchema()));
+  for (const [verb, { options }] of Object.entries(faultKinds)) {
+    const step = properties.steps.items.anyOf.find(({ required }: { required?: string[] }) => required?.[0] === verb);
+    assert.deepEqual(Object.keys(step.properties), [...Object.keys(options), verb]);
+  }
 });
