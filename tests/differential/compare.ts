@@ -1,5 +1,5 @@
 import { stringifyWithBigints } from "../../api/codec/json.ts";
-import { asRecord, getPath, isRecord } from "../../api/json_value.ts";
+import { asRecord, getPath, isRecord, sortKeys } from "../../api/json_value.ts";
 import type { Category } from "./categories.ts";
 import type { ApiResponse } from "./servers.ts";
 
@@ -96,6 +96,11 @@ export function compareValues(theirs: unknown, ours: unknown, path = ""): Differ
   if (path.endsWith("managedFields") && Array.isArray(theirs) && Array.isArray(ours)) {
     return compareValues(byManager(theirs), byManager(ours), path);
   }
+  if (/^status\.(nonR|r)esourceRules$/.test(path) && Array.isArray(theirs) && Array.isArray(ours)) {
+    // The rules of a SelfSubjectRulesReview come in the order of a Go map.
+    const [their, our] = [theirs, ours].map((rules) => rules.map((rule) => JSON.stringify(sortKeys(rule))).sort());
+    return compareValues(their, our, `${path}.sorted`);
+  }
   if (isRecord(theirs) && isRecord(ours)) {
     return [...new Set([...Object.keys(theirs), ...Object.keys(ours)])]
       .flatMap((key) => compareValues(theirs[key], ours[key], path === "" ? key : `${path}.${key}`));
@@ -103,17 +108,18 @@ export function compareValues(theirs: unknown, ours: unknown, path = ""): Differ
   if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
     return theirs.flatMap((item, i) => compareValues(item, ours[i], `${path}[${i}]`));
   }
-  const [their, our] = [theirs, ours].map((value) =>
+  const [their = "", our = ""] = [theirs, ours].map((value) =>
     value === undefined ? "absent" : mask(stringifyWithBigints(value))
   );
   if (their === our || (isAssigned(path, theirs) && isAssigned(path, ours))) return [];
-  const short = (text = "") => text.length > 300 ? `${text.slice(0, 300)}...` : text;
-  return [{ category: valueCategory(path, theirs, ours), detail: `${path}: ${both(short(their), short(our))}` }];
+  return [{ category: valueCategory(path, theirs, ours), detail: `${path}: ${both(their, our)}` }];
 }
 
 /** Values that each server picks for itself. In a dry run, kube-apiserver makes up node ports just above the range. */
 function isAssigned(path: string, value: unknown): boolean {
-  if (/(^|\.)(resourceVersion|continue)$/.test(path)) return typeof value === "string" && value !== "";
+  if (/(^|\.)(resourceVersion|continue|columnDefinitions\[\d+\]\.description)$/.test(path)) {
+    return typeof value === "string" && value !== "";
+  }
   if (/clusterIP(s\[\d\])?$/.test(path)) return typeof value === "string" && value.startsWith("10.96.");
   return /[nN]odePort$/.test(path) && typeof value === "number" && value >= 30_000 && value < 33_000;
 }

@@ -18,6 +18,11 @@ export const deviations: readonly KnownDifference[] = [
   {
     cases: /^garbage: a namespace waits for a pod/,
     detail: /^Namespace\/.*(ContentRemoved|All content successfully removed|conditions\[0\].status: "False")/,
+    normalize: (text) =>
+      text.replace(/^Namespace\/\S*conditions\[0\]\.\w+: /, "").replace(
+        /^"(False|True|ContentRemoved|SomeResourcesRemain|All content successfully removed)"$|^"Some resources are remaining: (\w+\. has 1 resource instances(, )?)+"$/,
+        "",
+      ),
     reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
   },
   ...objectDeviations,

@@ -1,32 +1,10 @@
 import type { Category } from "./categories.ts";
+import { haveSameChanges, haveSameValues, withoutDiffs, withoutValues } from "./go_values.ts";
 import type { KnownDifference } from "./known_difference.ts";
 
 /** A gap in the emulation of an earlier version. It may not cover a request that only one side accepts. */
 interface EmulationGap extends KnownDifference {
   readonly categories: readonly Exclude<Category, "panic" | "accepted" | "refused">[];
-}
-
-/** Replaces each value that an error shows, whether it is JSON or in Go's syntax. */
-function withoutValues(side: string): string {
-  // A Status without causes is compared by its message, which is then quoted.
-  const text = side.replace(/^message: /, "").replaceAll(String.raw`value: \"null\"`, "value: null");
-  const token = /"(?:[^"\\]|\\.)*"|[^]/y;
-  const head = /(Invalid|Unsupported|Duplicate) value: |Not found: /g;
-  let result = "";
-  for (let at = 0; at < text.length;) {
-    head.lastIndex = at;
-    if (!head.test(text)) return result + text.slice(at);
-    const start = head.lastIndex;
-    let depth = 0;
-    for (token.lastIndex = start; token.lastIndex < text.length;) {
-      if (depth === 0 && /^[:;] /.test(text.slice(token.lastIndex, token.lastIndex + 2))) break;
-      const next = token.exec(text)?.[0] ?? "";
-      depth += Number("{[(".includes(next)) - Number("}])".includes(next));
-    }
-    result += `${text.slice(at, start)}VALUE`;
-    at = token.lastIndex;
-  }
-  return result;
 }
 
 /** Where Sauropod keeps to later releases when it emulates an earlier one, in the order of docs/differences.md. */
@@ -35,7 +13,8 @@ export const earlierDeviations: readonly EmulationGap[] = [
     kubernetesVersion: "1.33",
     categories: ["message"],
     detail: /\n/,
-    normalize: (text) => text.replace(/\n(@@ |\s\s(&?core\.|\w+\{))[^]*?\n(?=; |$)/g, "\nDIFF"),
+    normalize: withoutDiffs,
+    hasSameContent: haveSameChanges,
     reason: "The diff of an immutable spec is a unified diff of JSON, not go-cmp's.",
   },
   {
@@ -43,6 +22,7 @@ export const earlierDeviations: readonly EmulationGap[] = [
     categories: ["message"],
     detail: /value: |Not found: /,
     normalize: withoutValues,
+    hasSameContent: haveSameValues,
     reason: "Some values in messages, such as structs with pointers, are not printed in Go's syntax.",
   },
   {

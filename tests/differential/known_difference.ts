@@ -1,7 +1,10 @@
 import type { Category } from "./categories.ts";
 import type { UpstreamVersion } from "../long/upstream.ts";
 
-/** Excuses the differences that match all of its conditions. */
+/**
+ * Names a kind of difference. One that matches all of its conditions is excused only if `normalize` makes both sides the
+ * same, or if its text is recorded under this entry (`recorded.ts`).
+ */
 export interface KnownDifference {
   /** Tested against `group: name`. */
   readonly cases?: RegExp;
@@ -9,7 +12,9 @@ export interface KnownDifference {
   readonly kubernetesVersion?: UpstreamVersion;
   readonly categories?: readonly Category[];
   readonly detail: RegExp;
-  /** If given, this removes the known part from both sides' texts, and only what is then the same is excused. */
+  /** Removes the known part from a side's text. A difference that remains cannot be recorded either. */
   readonly normalize?: (text: string) => string;
+  /** Compares the content of the parts that `normalize` removes. If it is false, the difference has to be recorded. */
+  readonly hasSameContent?: (theirs: string, ours: string) => boolean;
   readonly reason: string;
 }

@@ -3,6 +3,8 @@ import { resolve } from "node:path";
 import { Argument, Command, Option } from "commander";
 import { defaultUpstreamVersion, upstreamMissing, type UpstreamVersion, upstreamVersions } from "../long/upstream.ts";
 import { corpusSuite } from "./corpus.ts";
+import { record } from "./excuses.ts";
+import { recorded, writeRecorded } from "./recorded.ts";
 import { listing, table, unexplained } from "./report.ts";
 import { runSuites, suites } from "./run.ts";
 import { laterGates } from "./target.ts";
@@ -18,9 +20,17 @@ const command = new Command("differential")
   .option("--only <pattern>", "the cases whose `group: name` matches this regular expression", "")
   .option("--slice", "the share of the cases that test:long runs", false)
   .option("--cache", "reuse kube-apiserver's responses from earlier runs with --cache", false)
+  .option("--record", "add the texts of the differences that deviations.ts names to recorded.json", false)
   .parse(Deno.args, { from: "user" });
 const { only, slice, cache, kubernetesVersion, ...flags } = command.opts<
-  { only: string; slice: boolean; cache: boolean; kubernetesVersion: UpstreamVersion; laterGates: boolean }
+  {
+    only: string;
+    slice: boolean;
+    cache: boolean;
+    kubernetesVersion: UpstreamVersion;
+    laterGates: boolean;
+    record: boolean;
+  }
 >();
 if (flags.laterGates && kubernetesVersion !== "1.34") command.error("--later-gates needs --kubernetes-version 1.34.");
 const target = { kubernetesVersion, featureGates: flags.laterGates ? laterGates : [] };
@@ -36,6 +46,10 @@ const names = isCorpus || first === undefined ? Object.keys(available) : command
 for (const name of names) if (!Object.hasOwn(available, name)) command.error(`There is no suite "${name}".`);
 let [cases, failed] = [0, 0];
 for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache, target }, available)) {
+  if (flags.record) {
+    record(results, recorded, kubernetesVersion);
+    writeRecorded(recorded);
+  }
   const failures = unexplained(results, target);
   console.log([`## ${name}`, ...listing(failures), "", table(results), ""].join("\n"));
   cases += results.length;

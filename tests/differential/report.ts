@@ -1,31 +1,17 @@
 import { categories } from "./categories.ts";
-import { separator } from "./compare.ts";
-import { deviations } from "./deviations.ts";
-import type { KnownDifference } from "./known_difference.ts";
+import { isExcused } from "./excuses.ts";
+import { recorded } from "./recorded.ts";
 import type { Result } from "./suite.ts";
 import type { Target } from "./target.ts";
 
-function without(known: readonly KnownDifference[], result: Result): Result {
-  const differences = result.differences.filter(({ category, detail }) => {
-    const entries = known.filter((entry) =>
-      (entry.categories?.includes(category) ?? true) && entry.detail.test(detail) &&
-      (entry.cases?.test(`${result.group}: ${result.name}`) ?? true)
-    );
-    if (entries.some(({ normalize }) => normalize === undefined)) return false;
-    const [theirs, ours] = detail.split(separator).map((side) =>
-      entries.reduce((text, { normalize }) => normalize?.(text) ?? text, side).split("; ").sort().join()
-    );
-    return entries.length === 0 || theirs !== ours;
-  });
-  return { ...result, differences };
-}
+const detailLengthMax = 2_000;
 
 /** The cases with a difference that no listed deviation explains. */
 export function unexplained(results: readonly Result[], target?: Target): Result[] {
-  const known = deviations.filter(({ kubernetesVersion: version }) =>
-    version === undefined || version === target?.kubernetesVersion
-  );
-  return results.map((result) => without(known, result)).filter(({ differences }) => differences.length > 0);
+  return results.map(({ differences, ...result }) => ({
+    ...result,
+    differences: differences.filter((each) => !isExcused({ ...result, ...each }, recorded, target?.kubernetesVersion)),
+  })).filter(({ differences }) => differences.length > 0);
 }
 
 /** A Markdown table with a row for each group. */
@@ -54,7 +40,7 @@ export function listing(results: readonly Result[]): string[] {
   const shape = (detail: string) => detail.replace(/value: ("(?:[^"\\]|\\.)*"|-?\d+)|\d+/g, "");
   return [...Map.groupBy(all, ({ category, detail }) => `${category} ${shape(detail)}`).values()].flatMap((alike) =>
     alike.slice(0, 1).map(({ result: { group, name }, category, detail }) =>
-      `${category} x${alike.length} ${group}: ${name}\n    ${detail}`
+      `${category} x${alike.length} ${group}: ${name}\n    ${detail.slice(0, detailLengthMax)}`
     )
   );
 }

@@ -4,7 +4,6 @@ export const definitionDeviations: readonly KnownDifference[] = [
   {
     categories: ["message"],
     detail: /Syntax error/,
-    normalize: (text) => text.replace(/ERROR: <input>:[^]*?(?=; (spec|webhooks)\b|$)/g, "SYNTAX"),
     reason: "Only the first CEL syntax error is reported, and most in the words of another parser.",
   },
   {

@@ -53,7 +53,6 @@ export const objectDeviations: readonly KnownDifference[] = [
     cases: /^(\w*AccessReview|ResourceClaim: \S+ status|ConfigMap: .*ownerReferences)/,
     categories: ["message"],
     detail: /value: [[{]/,
-    normalize: (text) => text.replace(/(?<=value: )[[{].*?[\]}](?=: [^"]|; [a-z]|$)/g, "STRUCTURE"),
     reason: "A review's attributes, a device's ID and owner references are printed in another form or order.",
   },
   {
@@ -88,11 +87,6 @@ export const objectDeviations: readonly KnownDifference[] = [
     detail: /spec\.template\.spec\.volumes\[/,
     normalize: (text) => text.replace(/volumes\[\d+\]/g, "volumes[]"),
     reason: "The volumes of claim templates are numbered in their order, not in that of a Go map.",
-  },
-  {
-    cases: /^SelfSubjectRulesReview/,
-    detail: /^status\.(nonR|r)esourceRules\[/,
-    reason: "Rules come in the order of their bindings' names, not in that of a Go map.",
   },
   {
     cases: /^ValidatingAdmissionPolicyBinding/,

@@ -3,10 +3,6 @@ import type { KnownDifference } from "../known_difference.ts";
 /** The known differences of the suite `requests`, in the order of docs/differences.md. */
 export const requestDeviations: readonly KnownDifference[] = [
   {
-    detail: /^columnDefinitions\[\d+\]\.description: /,
-    reason: "Table columns do not have upstream's descriptions.",
-  },
-  {
     cases: /^writes: POST .*application\/yaml ---/,
     detail: /^201 <there \| here> 400 .*more than one document/,
     reason: "A YAML body of several documents: 400.",
