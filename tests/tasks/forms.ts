@@ -46,8 +46,9 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:broken": { args: ["--only", "none"], prints: /There is no fault "none".*healthy/s, exitCodes: [2] },
   // Each of its tests takes minutes, so they are only loaded. tests/long/machines_test.ts uses the same machines.
   "soak:machines": { ...onlyLoaded, needsRoot: true },
+  // Two words always select a row, because every pair is in one.
   "soak:pairs": {
-    args: ["--limit", "1", " root ", "all-in-one", "encryption-provider-config"],
+    args: ["--limit", "1", " root ", "all-in-one"],
     prints: passed,
     needsRoot: true,
     programs: ["nft", "curl"],
