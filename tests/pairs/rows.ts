@@ -45,6 +45,7 @@ const chosenValues: { readonly [Name in keyof typeof clusterOptions]?: readonly 
   runtime: ["container", "process", "hollow"],
   proxyMode: ["userspace", "nft"],
   cloud: [undefined, "demo"],
+  timerOverrides: [undefined, "podEviction=10m"],
   podCidr: [undefined, "10.244.0.0/16"],
   serviceCidr: [undefined, "10.96.0.0/16"],
   tlsSan: [undefined, "api.example.test"],
