@@ -64,11 +64,11 @@ function scalarsIn(text: string): Set<string> {
   return scalars.difference(new Set(["", "0", "false", "null"]));
 }
 
-/** Go prints a pointer as its address, so only then may our values have more in them. */
+/** Returns whether both sides show the same scalars. They do not where Go prints a pointer as its address. */
 export function haveSameValues(theirs: string, ours: string): boolean {
   const [their = "", our = ""] = [theirs, ours].map((side) => splitValues(side).values.join(" "));
   const [expected, actual] = [scalarsIn(their), scalarsIn(our)];
-  return expected.isSubsetOf(actual) && (their.includes("(POINTER)") || actual.isSubsetOf(expected));
+  return expected.isSubsetOf(actual) && actual.isSubsetOf(expected);
 }
 
 const diff = /\n(@@ |\s\s(&?core\.|\w+\{))[^]*?\n(?=; |$)/g;
