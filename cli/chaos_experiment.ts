@@ -17,7 +17,7 @@ import { runInterruptible } from "./chaos_run.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { fetchImages } from "./up.ts";
 
-export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "name" | "out"> {
+export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "against" | "name" | "out"> {
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -33,13 +33,13 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
     ? decodeUserText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFile(path);
   const read = await readExperiment(source, file);
-  const { seed = read.seed, repeat = read.repeat, virtual, name, out } = options;
+  const { seed = read.seed, repeat = read.repeat, virtual, against, name, out } = options;
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   const paths = { html: toAbsolutePath(options.report), json: toAbsolutePath(options.json) };
   return await runInterruptible(async (signal) => {
     const report = await runPipeline(
       { ...read, seed, repeat },
-      { virtual, name, out, signal, onProgress },
+      { virtual, against, name, out, signal, onProgress },
       fetchImages,
     );
     const json = JSON.stringify(report, null, 2);

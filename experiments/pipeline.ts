@@ -15,6 +15,7 @@ import { expectedCluster, problemsOf } from "./plan/check.ts";
 import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
+import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
 import type { Subject } from "./subjects/subject.ts";
 import { virtualProblems } from "./subjects/virtual.ts";
@@ -23,6 +24,8 @@ import { runAllVirtually } from "./driver/virtual_runs.ts";
 export interface PipelineOptions {
   /** Runs in the simulator. */
   readonly virtual?: boolean | undefined;
+  /** Also runs each variant on the control plane of Kubernetes. */
+  readonly against?: "kubernetes" | undefined;
   /** The cluster to use if the file describes none, or else the name of the one that is created. */
   readonly name?: string | undefined;
   /** The directory for the report's files. */
@@ -59,7 +62,11 @@ export async function runPipeline(
     ),
   );
   const experiment = { ...given, variants };
-  const groups = groupsOf(experiment, [options.virtual ? "virtual" : "live"]);
+  const groups = groupsOf(experiment, [
+    options.virtual ? "virtual" : "live",
+    ...options.against ? [options.against] : [],
+  ]);
+  if (options.against !== undefined) await requireKubernetesPrograms();
   await requireSound(experiment, groups.filter(({ variant }) => variant.cluster !== null));
   const planned = planRuns(groups, experiment);
   const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
@@ -80,8 +87,14 @@ export async function runPipeline(
   for (const each of planned.filter(({ group }) => group.system !== "virtual")) {
     if (signal.aborted) break;
     const { run, seed, group: { name: variant, variant: description, system } } = each;
-    await fetchImages(description.cluster?.images ?? []);
-    await using subject = await liveSubjectOf(description, existing, options.name);
+    if (system === "live") await fetchImages(description.cluster?.images ?? []);
+    await using subject = system === "kubernetes" && description.cluster !== null
+      ? await kubernetesSubject(
+        expectedCluster(description.cluster.request, system),
+        description.cluster,
+        cliPlatform(),
+      )
+      : await liveSubjectOf(description, existing, options.name);
     // Only the running cluster shows which runtime and proxy it has.
     const problems = await problemsOf(description, subject.cluster, system);
     if (problems.length > 0) throw experimentError(experiment.file, problems);
@@ -105,10 +118,11 @@ export async function runPipeline(
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */
 async function chooseExisting(
   { file, variants }: Experiment,
-  { virtual, name }: PipelineOptions,
+  { virtual, against, name }: PipelineOptions,
 ): Promise<ClusterSpec | null> {
   const isDescribed = variants.some(({ cluster }) => cluster !== null);
   if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");
+  if (against !== undefined && !isDescribed) throw usageError(`--against ${against} needs a cluster in ${file}`);
   if (virtual) return null;
   requireUnix("A live experiment");
   if (isDescribed && name === undefined) return null;
@@ -125,7 +139,8 @@ export async function requireSound({ file }: Pick<Experiment, "file">, groups: r
   for (const { variant, system } of groups) {
     if (variant.cluster === null) continue;
     const { line, request } = variant.cluster;
-    const own = system === "live" ? [] : virtualProblems(variant.cluster).map((why) => `line ${line}: cluster: ${why}`);
+    const unfit = { live: () => [], virtual: virtualProblems, kubernetes: kubernetesProblems }[system](variant.cluster);
+    const own = unfit.map((why) => `line ${line}: cluster: ${why}`);
     problems.push(...own.length > 0 ? own : await problemsOf(variant, expectedCluster(request, system), system));
   }
   if (problems.length > 0) throw experimentError(file, problems);

@@ -60,8 +60,8 @@ export const chaosRun = defineVerb({
     },
     against: {
       value: "<whom>",
-      help: "also run the experiment on a three-member etcd, and compare",
-      choices: ["etcd"],
+      help: "also run a scenario on etcd, or a file on Kubernetes's control plane, and compare",
+      choices: ["etcd", "kubernetes"],
     },
     for: {
       value: "<duration>",
@@ -80,7 +80,7 @@ export const chaosRun = defineVerb({
   ],
   notes:
     "Exit code 4: an expectation or a step failed, an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
-  async run({ scenario: word, load, for: forMs, virtual, out, ...given }, sources) {
+  async run({ scenario: word, load, for: forMs, virtual, out, against, ...given }, sources) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
     const scenario = await scenarioOf(word);
     if (scenario === null) {
@@ -88,24 +88,34 @@ export const chaosRun = defineVerb({
         if (sources.get(flag) !== "flag") continue;
         throw usageError(`--${flag} is for the built-in scenarios${field === "" ? "" : `; a file has ${field}`}`);
       }
-      if (given.against !== undefined) throw usageError("--against etcd is for leader-kill and pause-leader");
+      if (against === "etcd") throw usageError("--against etcd is for leader-kill and pause-leader");
       const [name, repeat] = [
         sources.has("name") ? given.name : undefined,
         sources.has("repeat") ? given.repeat : undefined,
       ];
-      return (await import("../chaos_experiment.ts")).chaosExperiment(word, { ...given, virtual, out, name, repeat });
-    }
-    if (virtual || out !== undefined) {
-      throw usageError(`--${virtual ? "virtual" : "out"} needs an experiment file`, {
-        hint: "examples/experiments has some",
+      return (await import("../chaos_experiment.ts")).chaosExperiment(word, {
+        ...given,
+        against,
+        virtual,
+        out,
+        name,
+        repeat,
       });
+    }
+    if (virtual || out !== undefined || against === "kubernetes") {
+      throw usageError(
+        `--${virtual ? "virtual" : out === undefined ? "against kubernetes" : "out"} needs an experiment file`,
+        {
+          hint: "examples/experiments has some",
+        },
+      );
     }
     if (scenario === "nemesis") {
       return (await import("../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
     }
-    const isStoreOnly = given.bug !== undefined || given.against !== undefined || scenario === "power-loss";
+    const isStoreOnly = given.bug !== undefined || against !== undefined || scenario === "power-loss";
     const on = given.on ?? (isStoreOnly ? "store" : "api");
-    return (await import("../chaos_run.ts")).chaosRun({ ...given, on, scenario, rate: load });
+    return (await import("../chaos_run.ts")).chaosRun({ ...given, against, on, scenario, rate: load });
   },
 });
 

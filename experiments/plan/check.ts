@@ -9,7 +9,8 @@ import { CliError, usageError } from "../../cluster/system/mod.ts";
 import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
 import type { Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
-import { isVirtualComponent } from "../subjects/virtual.ts";
+import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { withSimulatedPods } from "../subjects/virtual.ts";
 
 /** Returns the cluster that a request will most likely become. It has no objects. */
 export function expectedCluster(request: UpRequest, system: System): Pick<FaultableCluster, "spec" | "instances"> {
@@ -19,9 +20,10 @@ export function expectedCluster(request: UpRequest, system: System): Pick<Faulta
     ...{ version: 1, name: "experiment", clusterId: "experiment", slice: 64, port: apiServerPort } as const,
     ...{ controlPlanes, workers, hollowNodes, timers, proxyMode: "nft" } as const,
     ...allInOne && { allInOne },
-    runtime: system !== "live" ? "hollow" : runtime === "auto" ? "container" : runtime,
+    runtime: system !== "live" || runtime === "auto" ? "container" : runtime,
   };
-  return { spec, instances: instancesOf(spec).filter((each) => system === "live" || isVirtualComponent(each)) };
+  if (system === "live") return { spec, instances: instancesOf(spec) };
+  return withSimulatedPods({ ...spec, podCidr: "100.64.0.0/16" });
 }
 
 /** Returns a line for each problem. What depends on the cluster's objects is left to the run. */
@@ -47,13 +49,13 @@ export async function problemsOf(
       problems.push(`line ${line}: ${what}: ${error.message}${hint}`);
     }
   }
-  for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec));
+  for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec, system));
   for (const step of variant.steps) await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
   return problems;
 }
 
-function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec): void {
-  if (traffic.kind === "store" && (spec.store !== undefined || spec.allInOne)) {
+function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, system: System): void {
+  if (traffic.kind === "store" && (spec.store !== undefined || spec.allInOne || system === "kubernetes")) {
     throw usageError("this cluster's store has no members that a client could reach; use api");
   }
   if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
@@ -71,6 +73,7 @@ async function checkStep(step: Step, variant: Variant, cluster: FaultableCluster
     if (resource === "nodes") await resolveTargets(`node/${name}`, cluster, { namespace, kindMeans: "all" });
     else if (resource !== "pods" && resource !== "replicasets") requireObject(variant, resource, namespace, name);
   }
+  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request);
   if (
     placed.length > 0 || targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec))
   ) return;

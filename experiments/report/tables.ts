@@ -26,6 +26,7 @@ export function setupText(
 ): string {
   const changed = timerNames.filter((name) => timersMs[name] !== readTimer(timersOf(timerProfile), name));
   return [
+    ...rest.system === "kubernetes" ? [`Kubernetes ${rest.kubernetesVersion}`] : [],
     counted(controlPlanes, "control plane"),
     `${counted(workers, "worker")} (${runtime})`,
     ...hollowNodes > 0 ? [counted(hollowNodes, "simulated node")] : [],

@@ -6,7 +6,7 @@ import { dialPod } from "../../cluster/host/rootless/mod.ts";
 import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../cluster/model/mod.ts";
 import { liveFaultableCluster, requestFaultChange } from "../../cluster/operations/control/mod.ts";
 import { createCluster, removeCluster } from "../../cluster/operations/lifecycle/mod.ts";
-import { notReadyError } from "../../cluster/system/mod.ts";
+import { type Command, notReadyError } from "../../cluster/system/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../proxy/mod.ts";
 import { apiUsers, reachableApiUrls } from "../consistency/api_subject.ts";
@@ -82,9 +82,12 @@ export async function temporarySubject(
   return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
 }
 
-/** Starts a shell in its own session that runs `down` when its input ends without a line, as it does if we are killed. */
 function removeAtExit(name: string): AsyncDisposable {
-  const { program, args } = denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name);
+  return runIfKilled(denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name));
+}
+
+/** Starts a shell in its own session that runs the command if its input ends without a line, as when we are killed. */
+export function runIfKilled({ program, args }: Command): AsyncDisposable {
   const child = new Deno.Command("/bin/sh", {
     args: ["-c", 'read -r _ || exec "$@"', "sh", program, ...args],
     stdin: "piped",

@@ -4,7 +4,7 @@ import { defaultStorageClass } from "../../api/volume_binding.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { createFaultPublisher, type FaultableCluster } from "../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../cluster/host/store/mod.ts";
-import { apiServerUrls, instancesOf, storeClientAddresses } from "../../cluster/model/mod.ts";
+import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../cluster/model/mod.ts";
 import { objectListers } from "../../cluster/operations/control/mod.ts";
 import { applyNodeSettings, type UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
 import { formatCpus, formatMemory, resolveVersionSettings, storedOptions } from "../../cluster/options/mod.ts";
@@ -23,7 +23,17 @@ import type { Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [...simulatedOptions, "nodes", "nodeCpus", "nodeMemory"];
-const liveFields = ["name", "wait", "runtime", "proxyMode", "port", "ports", "images", "addons", "registry"];
+export const liveFields: readonly string[] = [
+  "name",
+  "wait",
+  "runtime",
+  "proxyMode",
+  "port",
+  "ports",
+  "images",
+  "addons",
+  "registry",
+];
 
 /** Returns why the simulator cannot stand for this cluster. */
 export function virtualProblems({ request, given }: ClusterDescription): string[] {
@@ -43,14 +53,22 @@ export function virtualProblems({ request, given }: ClusterDescription): string[
   ];
 }
 
-/** Whether the simulator runs a kind of component. The links of the balancer are those of the run's own clients. */
-export function isVirtualComponent({ kind }: { readonly kind: string }): boolean {
-  return kind in simComponentStarters || kind === "balancer";
+/**
+ * Returns the cluster as faults see it: with the addresses of a pod network, but simulated pods, and only the components
+ * that the simulator runs. The links of the balancer are those of the run's own clients.
+ */
+export function withSimulatedPods(spec: ClusterSpec): Pick<FaultableCluster, "spec" | "instances"> {
+  const instances = instancesOf(spec).filter(({ kind }) => kind in simComponentStarters || kind === "balancer");
+  return { spec: { ...spec, runtime: "hollow" }, instances };
+}
+
+export function simulatedCapacity({ nodeCpus = 16_000, nodeMemory = 2 ** 36 }: UpRequest): Record<string, string> {
+  return { cpu: `${formatCpus(nodeCpus)}`, memory: formatMemory(nodeMemory), pods: "110" };
 }
 
 export async function virtualSubject(request: UpRequest, steps: readonly Step[], seed: number): Promise<Subject> {
   const world = createWorld({ seed });
-  const { controlPlanes, workers, timers, schedulerProfiles, nodeCpus, nodeMemory, nodes = [] } = request;
+  const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
   const fleet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
@@ -59,7 +77,7 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     workers,
     timers,
     storeOptions: parseStoreFlags(request),
-    capacity: { cpu: `${formatCpus(nodeCpus ?? 16_000)}`, memory: formatMemory(nodeMemory ?? 2 ** 36), pods: "110" },
+    capacity: simulatedCapacity(request),
     hasFaultyDisks: steps.some((step) => step.kind === "fault" && step.request.verb.includes("disk")),
   });
   const driver = new SimulationDriver(world);
@@ -79,8 +97,7 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     encode: () => new Uint8Array(),
   });
   const cluster: FaultableCluster = {
-    spec,
-    instances: instancesOf(spec).filter(isVirtualComponent),
+    ...withSimulatedPods(spec),
     states: async () =>
       supervisor.pool.statuses().map((status) => ({
         ...status,

@@ -88,12 +88,17 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
   await requireSound(experiment, groupsOf(experiment, ["virtual"]));
   const trials: Trial[] = [];
   let setup: Setup | null = null;
-  // All losses share a seed, and so meet the same placement of the pods.
-  const jobs = experiment.variants.map((variant, i) => ({
-    variant,
-    seed,
-    loss: must(losses[i], "a variant for each loss"),
-  }));
+  const jobs = experiment.variants.map((variant, i) => {
+    const [loss, cluster] = [must(losses[i], "a variant for each loss"), must(variant.cluster, "a cluster")];
+    // Further control planes triple the cost of a run, and matter only if one is lost.
+    const controlPlanes = loss.kind === "zone" || loss.kind === "control plane" ? options.controlPlanes : 1;
+    // The losses of one kind share a seed and a cluster, and so meet the same placement of the pods.
+    return {
+      loss,
+      seed,
+      variant: { ...variant, cluster: { ...cluster, request: { ...cluster.request, controlPlanes } } },
+    };
+  });
   await runAllVirtually(jobs, signal, ({ loss }, recording) => {
     if (signal.aborted) return;
     if (recording.durationMs === 0) {
@@ -106,7 +111,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
         return { loss: loss.name, traffic: name, requests, failed, outageMs, gapMs, hasRecovered, causes };
       },
     );
-    setup = recording.setup;
+    setup = { ...recording.setup, controlPlanes: options.controlPlanes };
     options.onProgress(trials.push({ loss, weaknesses, outages }), losses.length);
   });
   // Threads finish in any order, and the report must not depend on it.

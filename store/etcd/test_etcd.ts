@@ -18,6 +18,7 @@ export interface EtcdMember {
   readonly name: string;
   /** The member's client URL, `http://127.0.0.1:port`. */
   readonly url: string;
+  readonly args: readonly string[];
   /** Starts the member's process. After it exits, calling this again restarts it with the same data. */
   spawn(): Deno.ChildProcess;
 }
@@ -27,22 +28,20 @@ export function etcdMembers(count: number, directory: string, flags: readonly st
   const urls = freePorts(count * 2).map((port) => `http://127.0.0.1:${port}`);
   const peers = urls.slice(count);
   const cluster = peers.map((peer, i) => `etcd-${i}=${peer}`).join(",");
-  return urls.slice(0, count).map((url, i) => ({
-    name: `etcd-${i}`,
-    url,
-    spawn: () =>
-      spawnEtcd([
-        `--name=etcd-${i}`,
-        `--data-dir=${directory}/etcd-${i}`,
-        `--listen-client-urls=${url}`,
-        `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${peers[i]}`,
-        `--initial-advertise-peer-urls=${peers[i]}`,
-        `--initial-cluster=${cluster}`,
-        "--initial-cluster-state=new",
-        ...flags,
-      ]),
-  }));
+  return urls.slice(0, count).map((url, i) => {
+    const args = [
+      `--name=etcd-${i}`,
+      `--data-dir=${directory}/etcd-${i}`,
+      `--listen-client-urls=${url}`,
+      `--advertise-client-urls=${url}`,
+      `--listen-peer-urls=${peers[i]}`,
+      `--initial-advertise-peer-urls=${peers[i]}`,
+      `--initial-cluster=${cluster}`,
+      "--initial-cluster-state=new",
+      ...flags,
+    ];
+    return { name: `etcd-${i}`, url, args, spawn: () => spawnEtcd(args) };
+  });
 }
 
 function spawnEtcd(args: readonly string[]): Deno.ChildProcess {

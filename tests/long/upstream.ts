@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import { createAuthority, createSigningKey } from "../../cluster/host/authority/mod.ts";
+import { apiServerFlags, Program, writeIdentities } from "../../experiments/subjects/kubernetes_programs.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
@@ -65,12 +65,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   const spawn = (program: string, args: string[]) =>
     new Program(upstreamProgram(program, options.kubernetesVersion), [...args, ...gates], directory);
   const apiServer = spawn("kube-apiserver", [
-    `--etcd-servers=${etcd.endpoints.map((each) => each.replace("tcp:", "http://")).join()}`,
-    ...[`--secure-port=${port}`, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1"],
-    ...["--endpoint-reconciler-type=none", "--service-cluster-ip-range=127.255.0.0/16"],
-    ...["--tls-cert-file=server.crt", "--tls-private-key-file=server.key", "--client-ca-file=ca.crt"],
-    ...["--service-account-key-file=sa.pub", "--service-account-signing-key-file=sa.key"],
-    ...["--service-account-issuer=https://kubernetes.default.svc", "--authorization-mode=Node,RBAC"],
+    ...apiServerFlags(port, etcd.endpoints.map((each) => each.replace("tcp:", "http://"))),
     ...options.apiServerFlags ?? [],
   ]);
   stack.use(apiServer);
@@ -113,64 +108,4 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-test" });
   const dispose = () => running.disposeAsync();
   return { kubeconfig, client, pids, startScheduler, startControllerManager, [Symbol.asyncDispose]: dispose };
-}
-
-class Program implements AsyncDisposable {
-  hasEnded = false;
-  lastWords = "";
-  readonly #process: Deno.ChildProcess;
-  readonly #ended: Promise<void>;
-
-  constructor(program: string, args: string[], cwd: string) {
-    this.#process = new Deno.Command(program, { args, cwd, stdin: "null", stdout: "null", stderr: "piped" }).spawn();
-    this.#ended = this.#listen();
-  }
-
-  get pid(): number {
-    return this.#process.pid;
-  }
-
-  async #listen(): Promise<void> {
-    for await (const text of this.#process.stderr.pipeThrough(new TextDecoderStream())) {
-      this.lastWords = (this.lastWords + text).slice(-2_000);
-    }
-    this.hasEnded = true;
-    await this.#process.status;
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    if (!this.hasEnded) this.#process.kill("SIGKILL");
-    return this.#ended;
-  }
-}
-
-/** @returns the kubeconfig's path; certificates and keys are beside it */
-export async function writeIdentities(directory: string, port: number): Promise<string> {
-  const authority = await createAuthority("upstream");
-  const server = await authority.issue({ commonName: "kube-apiserver", names: ["127.0.0.1"], usage: "server" });
-  const admin = await authority.issue({ commonName: "admin", organizations: ["system:masters"], usage: "client" });
-  const { privateKey, publicKey } = await createSigningKey();
-  const name = "upstream";
-  const kubeconfig = JSON.stringify({
-    apiVersion: "v1",
-    kind: "Config",
-    "current-context": name,
-    contexts: [{ name, context: { cluster: name, user: name } }],
-    clusters: [{
-      name,
-      cluster: { server: `https://127.0.0.1:${port}`, "certificate-authority-data": btoa(authority.cert) },
-    }],
-    users: [{ name, user: { "client-certificate-data": btoa(admin.cert), "client-key-data": btoa(admin.key) } }],
-  });
-  const files = {
-    "ca.crt": authority.cert,
-    "ca.key": authority.key,
-    "server.crt": server.cert,
-    "server.key": server.key,
-    "sa.key": privateKey,
-    "sa.pub": publicKey,
-    kubeconfig,
-  };
-  for (const [file, text] of Object.entries(files)) await Deno.writeTextFile(`${directory}/${file}`, text);
-  return `${directory}/kubeconfig`;
 }
