@@ -14,6 +14,7 @@ import {
   stopRecordedProcesses,
   withNodeLeasesRenewed,
 } from "../control/mod.ts";
+import type { FaultTable } from "../../host/faults/mod.ts";
 import { type ComponentStatus, writeHandover } from "../../host/supervisor/mod.ts";
 import { clusterPaths, dataDirectory, installProgram, requireWritable } from "../../directory/mod.ts";
 import { lockRestarts } from "../machines/mod.ts";
@@ -84,11 +85,20 @@ export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" |
   );
 }
 
+/**
+ * A new supervisor knows no faults, so nothing would remove their nftables rules or resume their stopped containers.
+ * Only a paused component is harmless, because `heal` finds it without the table.
+ */
+export function blocksUpgrade({ faults }: Pick<FaultTable, "faults">): boolean {
+  return faults.some(({ verb, outages = [] }) =>
+    verb !== "pause" || outages.some(({ scope }) => scope !== "component")
+  );
+}
+
 /** Runs the checks and downloads that can fail without affecting the cluster. */
 async function prepare({ spec, platform }: ReconfigureContext): Promise<void> {
   const { name } = spec;
-  const { table } = await requestFaultChange(name, null, platform);
-  if (table.links.length + table.disks.length > 0) {
+  if (blocksUpgrade((await requestFaultChange(name, null, platform)).table)) {
     throw failedError(`Parts of cluster "${name}" have injected faults, so restarting components is unsafe`, {
       hint: `deno task cluster chaos heal --name ${name}`,
     });

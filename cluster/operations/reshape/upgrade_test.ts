@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { inUpgradeOrder } from "./upgrade.ts";
+import type { Outage } from "../../host/faults/mod.ts";
+import { blocksUpgrade, inUpgradeOrder } from "./upgrade.ts";
 
 Deno.test("inUpgradeOrder() takes what is broken, then members, also one added late, servers before clients, leaders last", () => {
   const listed = ["store-0 leader", "store-1", "apiserver-0", "apiserver-1 broken", "scheduler-0", "store-3"];
@@ -11,4 +12,15 @@ Deno.test("inUpgradeOrder() takes what is broken, then members, also one added l
     inUpgradeOrder(components).map(({ name }) => name).join(" "),
     "apiserver-1 store-1 store-3 store-0 apiserver-0 scheduler-0",
   );
+});
+
+Deno.test("every injected fault but the pause of a component blocks an upgrade", () => {
+  const blocks = (verb: string, ...outages: Outage[]) =>
+    blocksUpgrade({ faults: [{ owner: "user", verb, targets: [], lines: [], outages }] });
+  assert.ok(blocks("kill", { scope: "node", name: "worker-1", state: "off" }));
+  assert.ok(blocks("pause", { scope: "pod", name: "uid", state: "paused" }));
+  assert.ok(blocks("starve", { scope: "component", name: "store-0", state: "starved" }));
+  assert.ok(blocks("partition"));
+  assert.ok(!blocks("pause", { scope: "component", name: "store-0", state: "paused" }));
+  assert.ok(!blocksUpgrade({ faults: [] }));
 });
