@@ -13,6 +13,12 @@ const web: Pod = {
   status: { phase: "Running", podIP: "10.64.1.7" },
 };
 
+const nodesBySelector: Readonly<Record<string, readonly string[]>> = {
+  "disk=ssd": ["worker-3"],
+  "topology.kubernetes.io/zone=zone-b": ["worker-2", "second-machine"],
+  "topology.kubernetes.io/zone=zone-c": ["worker-3"],
+};
+
 /** In this cluster store-2 leads, apiserver-0 is paused, and the selector `app=web` matches one pod. */
 function clusterOf(fields: Partial<ClusterSpec> = {}): FaultableCluster {
   const spec: ClusterSpec = {
@@ -32,7 +38,7 @@ function clusterOf(fields: Partial<ClusterSpec> = {}): FaultableCluster {
         role: name === "store-2" ? "leader" : "",
         state: name === "apiserver-0" ? "paused" : "ready",
       })),
-    nodes: async (selector) => selector === "disk=ssd" ? [{ metadata: { name: "worker-3" } }] : [],
+    nodes: async (selector) => (nodesBySelector[selector] ?? []).map((name) => ({ metadata: { name } })),
     pods: async (_, { labelSelector, fieldSelector }) =>
       labelSelector === "app=web" || fieldSelector === "metadata.name=web" ? [web] : [],
   };
@@ -94,6 +100,12 @@ Deno.test("a zone holds every third worker, simulated node and control plane", a
     ...["worker-2", "worker-5", "hollow-2"],
   ]);
   await refused(/Nothing is in zone "zone-d"/, exitCode.usage, "kill zone=zone-d", {}, { zones: 3 });
+});
+
+Deno.test("a zone with a node on another machine is refused, and not killed in part", async () => {
+  const fields = { zones: 3, listen: "192.0.2.1" };
+  await refused(/second-machine does not run on this machine/, exitCode.usage, "kill zone=zone-b", {}, fields);
+  assert.ok((await outages("kill zone=zone-c", {}, fields)).includes("worker-3 off"));
 });
 
 Deno.test("a pod is named or selected, and is cut off from the API by the addresses that pods dial", async () => {

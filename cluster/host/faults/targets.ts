@@ -6,6 +6,7 @@ import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
 import {
   type ClusterSpec,
   components,
+  hasOtherMachines,
   hollowPodCidr,
   type Instance,
   runtimeOf,
@@ -96,10 +97,15 @@ function zoneOf(item: string): string | undefined {
 }
 
 /** Whether only a running cluster can tell what the list selects. */
-export function dependsOnObjects(text: string, { zones }: Pick<ClusterSpec, "zones">): boolean {
+export function dependsOnObjects(text: string, spec: ClusterSpec): boolean {
   return itemsOf(text).some((item) =>
-    zoneOf(item) === undefined ? isSelector(item) || /^(pods?|po)\//.test(item) : zones === undefined
+    zoneOf(item) === undefined ? isSelector(item) || /^(pods?|po)\//.test(item) : !knowsZones(spec)
   );
+}
+
+/** Whether the spec tells all nodes of a zone. It does not list those of other machines. */
+function knowsZones(spec: ClusterSpec): boolean {
+  return spec.zones !== undefined && !hasOtherMachines(spec);
 }
 
 async function resolveItem(item: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target[]> {
@@ -147,7 +153,7 @@ async function zoneTarget(zone: string, cluster: FaultableCluster): Promise<Targ
     kind === "kubelet" && worker !== null ? [worker] : []
   );
   const hollow = Array.from({ length: spec.hollowNodes }, (_, i) => ({ node: `hollow-${i + 1}`, number: i + 1 }));
-  const names = spec.zones === undefined
+  const names = !knowsZones(spec)
     ? (await cluster.nodes(`${zoneLabel}=${zone}`)).map(({ metadata }) => metadata?.name ?? "")
     : [...workers, ...hollow].filter(({ number }) => zoneAt(spec, number - 1) === zone).map(({ node }) => node);
   if (names.length + instances.length === 0) {
