@@ -59,7 +59,7 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
   const faults = createFaultFeed(name, faultPlatform);
   await faults.publish(decodeTable(tryRead(clusterPaths.faults)));
-  listenForFaults(name, faults, platform);
+  listenForFaults(name, faults, faultPlatform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };

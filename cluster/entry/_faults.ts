@@ -34,8 +34,10 @@ export function createFaultFeed(name: string, { links, disk, clock }: FaultTarge
 export function listenForFaults(
   name: string,
   feed: FaultFeed,
-  deps: Pick<Platform, "clock" | "network" | "timers" | "log">,
+  { platform, clock }: { readonly platform: Pick<Platform, "network" | "log">; readonly clock: ClockFaults },
 ): void {
+  // With a slow clock the heartbeats would be late, and the watchdog would restart the component.
+  const deps = { ...platform, ...clock.real };
   const scheduleRedial = () => void deps.timers.schedule(redialMs, () => void dial());
 
   async function dial(): Promise<void> {

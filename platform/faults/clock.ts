@@ -14,7 +14,8 @@ const correct: ClockCondition = { offsetMs: 0, drift: 0 };
 export class ClockFaults {
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly #real: Clock;
+  /** The clock and the timers without the fault. */
+  readonly real: { readonly clock: Clock; readonly timers: Timers };
   #condition = correct;
   #changedAtMs = 0;
   /** The drift that the monotonic clock had gained when the condition last changed. It is kept, so that time never jumps. */
@@ -22,8 +23,8 @@ export class ClockFaults {
   /** The part of the gain that has been corrected in the wall clock. */
   #correctedMs = 0;
 
-  constructor(real: { readonly clock: Clock; readonly timers: Timers }) {
-    this.#real = real.clock;
+  constructor(real: ClockFaults["real"]) {
+    this.real = { clock: real.clock, timers: real.timers };
     this.clock = {
       now: () => real.clock.now() + Math.round(this.#condition.offsetMs + this.#gainMs() - this.#correctedMs),
       monotonic: () => real.clock.monotonic() + this.#gainMs(),
@@ -35,13 +36,13 @@ export class ClockFaults {
 
   set(condition: ClockCondition | null): void {
     this.#gainedMs = this.#gainMs();
-    this.#changedAtMs = this.#real.monotonic();
+    this.#changedAtMs = this.real.clock.monotonic();
     this.#condition = condition ?? correct;
     if (condition === null) this.#correctedMs = this.#gainedMs;
   }
 
   #gainMs(): Millis {
     const { drift } = this.#condition;
-    return drift === 0 ? this.#gainedMs : this.#gainedMs + (this.#real.monotonic() - this.#changedAtMs) * drift;
+    return drift === 0 ? this.#gainedMs : this.#gainedMs + (this.real.clock.monotonic() - this.#changedAtMs) * drift;
   }
 }

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { ClockFaults } from "../../platform/faults/mod.ts";
+import { createWorld } from "../../platform/sim/mod.ts";
+import { clusterPaths } from "../directory/home.ts";
+import { FaultFeed } from "../host/faults/feed.ts";
+import { heartbeatMs } from "../host/supervisor/watchdog.ts";
+import { parseObjectOrEmpty } from "../system/json.ts";
+import { listenForFaults } from "./_faults.ts";
+
+Deno.test("a component with a slow clock sends the supervisor its heartbeats on time", async () => {
+  const world = createWorld({ seed: 1 });
+  const real = world.host("machine").platform;
+  let heartbeats = 0;
+  await world.complete(real.network.frames.listen(`unix:${clusterPaths.control}`, {}, (connection) => {
+    connection.onFrame = (frame) => void (heartbeats += Number(parseObjectOrEmpty(frame).op === "heartbeat"));
+  }));
+  const clock = new ClockFaults(real);
+  clock.set({ offsetMs: 0, drift: -0.95 });
+  const platform = { ...real, clock: clock.clock, timers: clock.timers };
+  listenForFaults("store-0", new FaultFeed(), { platform, clock });
+  await world.run(10 * heartbeatMs);
+  assert.ok(heartbeats >= 10, `${heartbeats} heartbeats`);
+});
