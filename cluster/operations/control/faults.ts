@@ -17,7 +17,7 @@ import {
 } from "../../host/faults/mod.ts";
 import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
 import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
-import { notReadyError, signalProcess, usageError } from "../../system/mod.ts";
+import { type CliError, notReadyError, signalProcess, usageError } from "../../system/mod.ts";
 import { withLeaders } from "./component_statuses.ts";
 import { requestFaultChange, requireRunning } from "./processes.ts";
 
@@ -69,9 +69,7 @@ async function injectAsEarlierRelease(faults: readonly Fault[], cluster: Faultab
     faults.some(isUnknown) ||
     outages.some(({ scope, state }) => scope !== "component" || !["killed", "paused"].includes(state))
   ) {
-    throw notReadyError(`Cluster "${name}" runs an earlier release, which does not have this fault`, {
-      hint: `deno task cluster upgrade --all --name ${name}`,
-    });
+    throw earlierReleaseError(name, "does not have this fault");
   }
   const states = await cluster.states({ withLeases: false });
   for (const outage of outages) {
@@ -82,6 +80,12 @@ async function injectAsEarlierRelease(faults: readonly Fault[], cluster: Faultab
         : pauseProcess({ directory: dataDirectory(name), name: outage.name, pid }));
     if (!isHit) throw notReadyError(`${outage.name} is not running`);
   }
+}
+
+function earlierReleaseError(name: string, lack: string): CliError {
+  return notReadyError(`Cluster "${name}" runs an earlier release, which ${lack}`, {
+    hint: `deno task cluster upgrade --all --name ${name}`,
+  });
 }
 
 /** Heals the faults of every owner, or only those of a verb or a target. It also resumes what was stopped by other means. */
@@ -104,6 +108,9 @@ export async function healFaults(
     name,
   ) => ({ kind: "heal", owner: null, ...verb && { verb }, ...name && { target: name } } as const));
   let result = await requestFaultChange(spec.name, null, platform);
+  if (result.isOfEarlierRelease && verb === undefined && target !== undefined) {
+    throw earlierReleaseError(spec.name, "can only heal all faults at once");
+  }
   for (const change of changes) {
     // An earlier release would heal everything.
     if (!result.isOfEarlierRelease || verb === undefined) {
