@@ -106,7 +106,7 @@ export const chaosRun = defineVerb({
       throw usageError(
         `--${virtual ? "virtual" : out === undefined ? "against kubernetes" : "out"} needs an experiment file`,
         {
-          hint: "examples/experiments has some",
+          hint: "examples/experiments/scenarios has the scenarios as files",
         },
       );
     }

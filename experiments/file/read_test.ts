@@ -106,9 +106,10 @@ Deno.test("a randomly damaged experiment is either read or refused with a messag
 });
 
 Deno.test("every example experiment is sound, live and in virtual time", async () => {
-  const texts = [...Deno.readDirSync(examples)].map(({ name }) => Deno.readTextFileSync(examples + name))
-    .filter((text) => text.includes(header));
-  assert.ok(texts.length >= 5);
+  const texts = [examples, `${examples}scenarios/`].flatMap((at) =>
+    [...Deno.readDirSync(at)].filter(({ isFile }) => isFile).map(({ name }) => Deno.readTextFileSync(at + name))
+  ).filter((text) => text.includes(header));
+  assert.ok(texts.length >= 13);
   for (const text of texts) {
     for (const system of ["live", "virtual"] as const) await checked(text.replace(header, ""), system);
   }

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import type { ExperimentReport } from "../../experiments/mod.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { eventuallyEquals } from "../../proxy/testing/world.ts";
-import { run, TestHome } from "../e2e/harness.ts";
+import { root, run, TestHome } from "../e2e/harness.ts";
 
 /** Two clusters side by side, one of each proxy mode and called so, asked by the machine's own curl, dig, etcd and nft. */
 
@@ -108,6 +109,26 @@ async function answers(address: string, count: number): Promise<string[]> {
   const flags = ["-s", "--noproxy", "*", "-m", "5", "-H", "accept: application/json", "-H", "connection: close"];
   const { stdout } = await run("curl", [...flags, `http://${address}/?[1-${count}]`]);
   return [...stdout.matchAll(/"pod":"([^"]+)"/g)].map(([, name = ""]) => name);
+}
+
+/** One proxy serves the machine, so one of the two faults hits the worker that has it. Neither is healed before its run ends. */
+async function loseWorkers(test: TestHome, { mode, ok }: Awaited<ReturnType<typeof upCluster>>): Promise<void> {
+  await ok("delete", "statefulsets,netpol", "--all");
+  await ok("apply", "-f", `${root}examples/hello.yaml`);
+  await ok("rollout", "status", "deployment/hello", "--timeout=55s");
+  const stdin = JSON.stringify({
+    apiVersion: "sauropod.dev/v1alpha1",
+    kind: "Experiment",
+    traffic: [{ service: "hello", rate: 20 }],
+    steps: [{ sleep: "1s" }, { wait: "deployment/hello", timeout: "1m" }],
+    vary: { "steps.0": [{ partition: "worker-1" }, { kill: "worker-2" }] },
+    expect: { outage: "1m" },
+  });
+  const ran = await test.cluster(["chaos", "run", "-", "--name", mode, "-o", "json"], { stdin, timeoutMs: 240_000 });
+  assert.equal(ran.code, 0, ran.stdout + ran.stderr);
+  const { runs }: ExperimentReport = JSON.parse(ran.stdout);
+  assert.deepEqual(runs.map(({ traffic }) => (traffic[0]?.failed ?? 0) > 0), [true, true]);
+  assert.doesNotMatch(await test.runs("nft", "list", "tables"), /faults/);
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
@@ -218,10 +239,22 @@ asRootInOwnNetwork(import.meta.url, () => {
         await nft.inPod("client-0", script) === "OK\nkey\nvalue\nkey\nvalue");
     });
 
+    await step(
+      "with nftables, a Service recovers while either worker is cut off or dead",
+      "nft",
+      () => loseWorkers(test, nft),
+    );
+
     await step("down takes one cluster's tables away, and the other goes on", "nft curl", async () => {
       assert.equal((await test.cluster(["down", "--name", "nft"])).code, 0);
       assert.match(await test.runs("nft", "list", "tables"), /^(table ip sauropod-\d+(-policies)?\n){2}$/);
       assert.equal(await userspace.inPod("client-0", "curl -s http://web-1/healthz"), "ok");
     });
+
+    await step(
+      "in user space, a Service recovers while either worker is cut off or dead",
+      "nft",
+      () => loseWorkers(test, userspace),
+    );
   });
 });

@@ -35,6 +35,12 @@ Deno.test("a lost node's pods fail until it is NotReady, and wait lasts until th
   assert.deepEqual((await run(fields)).runs, report.runs);
 });
 
+Deno.test("with upstream timers, the only node is NotReady after one grace period", async () => {
+  const cluster = { controlPlanes: 1, workers: 1, timers: "upstream" };
+  const report = await run({ cluster, steps: [{ pause: "worker-1", for: "1m" }] });
+  assert.ok(secondsAfterFault(report, "NotReady") < 56);
+});
+
 Deno.test("a pod that is cut off fails until the fault ends, and a step that cannot finish is red", async () => {
   const report = await run({
     cluster: small,
