@@ -7,8 +7,8 @@ export const maxRequests = 1_000_000;
 /** Further requests fail without being sent, so that a client cannot run out of sockets. */
 export const maxInFlight = 2_000;
 
-/** How long the manifests and the traffic may take to become sound before the first step. */
-export const startTimeoutMs = 180_000;
+/** How long the workloads may take to become ready before the first step. Virtual time allows three times as long. */
+export const startTimeoutMs = 300_000;
 /** The traffic must succeed for this long before it is recorded, and is then recorded for as long before the first step. */
 export const baselineMs = 1_000;
 /** The default timeout of `wait` and `drain`. It exceeds Kubernetes's six minutes for a lost node. */

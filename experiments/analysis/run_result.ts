@@ -44,6 +44,10 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
   const timeline = [...recording.timeline, ...recording.traffic.flatMap(failureEvents)]
     .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
   const problems = [...recording.problems, ...traffic.flatMap(historyProblems)];
+  const hasReaction = timeline.some(({ event }) => !["fault", "step", "healed"].includes(event));
+  if (problems.length === 0 && traffic.length === 0 && !hasReaction) {
+    problems.push("nothing was measured: there is no traffic, and the run ended before the cluster reacted");
+  }
   return { ...identity, setup, durationMs: Math.round(durationMs), traffic, timeline, problems };
 }
 

@@ -1,5 +1,6 @@
 /** Traffic to a Service or an Ingress. A request for a real pod is sent, and one for a simulated pod is modelled. */
-import type { Ingress, IngressBackend } from "../../api/gen/types.ts";
+import type { Ingress, IngressBackend, Service } from "../../api/gen/types.ts";
+import { hollowNodeLabel } from "../../api/simulated.ts";
 import { prng } from "../../base/prng.ts";
 import { startOpenLoop } from "../common/open_loop.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
@@ -32,6 +33,11 @@ export function startApplicationTraffic(
   const failure = (error: string): Outcome => ({ latencyMs: 0, pod: "", error });
   let last: Backend | undefined;
 
+  /** A pod with hostNetwork has the address of its node, which is outside the range of simulated pods. */
+  function isSimulated({ ip, node }: Backend): boolean {
+    return subject.isSimulated(ip) || view.nodes.get(node)?.metadata?.labels?.[hollowNodeLabel] !== undefined;
+  }
+
   function choose({ backends, hasAffinity }: Frontend): Backend | undefined {
     // An open connection outlives its endpoint, but a client's affinity does not.
     const isKept = traffic.keepAlive || hasAffinity && backends.some(({ ip }) => ip === last?.ip);
@@ -41,7 +47,7 @@ export function startApplicationTraffic(
 
   function destinationOf({ frontend, host, path }: RequestRoute, backend: Backend | undefined): Destination | string {
     if (traffic.kind === "ingress") {
-      const address = ingressAddress(view, traffic);
+      const address = controllerOf(view, traffic)?.spec?.clusterIP;
       return address === undefined
         ? "the Ingress has no address; addons: [ingress] gives it one"
         : { address, port: 80, host: host || address, path };
@@ -50,14 +56,25 @@ export function startApplicationTraffic(
     return backend === undefined ? requestErrors.noEndpoints : { address: backend.ip, port: backend.port, host, path };
   }
 
+  function modelled(podNamespace: string, backend: Backend | undefined): Outcome {
+    return backend ? model.outcome(podNamespace, backend, timeoutMs, random) : failure(requestErrors.noEndpoints);
+  }
+
+  /** A modelled request to an Ingress must pass its controller's pod, if the cluster has one. */
+  function controllerFailure(): Outcome | undefined {
+    const { namespace = "", name } = (traffic.kind === "ingress" ? controllerOf(view, traffic)?.metadata : undefined) ??
+      {};
+    const backends = name === undefined ? undefined : model.frontend(namespace, name, "80")?.backends;
+    const outcome = backends && modelled(namespace, backends[random.int(Math.max(1, backends.length))]);
+    return outcome?.error ? outcome : undefined;
+  }
+
   function request(): Outcome | Promise<Omit<Outcome, "latencyMs">> {
     const route = routeOf(traffic, view, model);
     if (typeof route === "string") return failure(route);
     const backend = choose(route.frontend);
-    if (client === null || backend !== undefined && subject.isSimulated(backend.ip)) {
-      const outcome = backend
-        ? model.outcome(namespace, backend, timeoutMs, random)
-        : failure(requestErrors.noEndpoints);
+    if (client === null || backend !== undefined && isSimulated(backend)) {
+      const outcome = controllerFailure() ?? modelled(namespace, backend);
       if (traffic.keepAlive && outcome.error !== "") last = undefined;
       return outcome;
     }
@@ -135,10 +152,12 @@ function ruleOf(
   return { host, path, backend: longest?.backend ?? spec?.defaultBackend };
 }
 
-/** Returns the cluster IP of the controller's Service, to which the Ingress's own address leads. */
-function ingressAddress(view: ClusterView, { namespace, target }: ApplicationTraffic): string | undefined {
+/** Returns the controller's Service, to which the Ingress's own address leads. */
+function controllerOf(view: ClusterView, { namespace, target }: ApplicationTraffic): Readonly<Service> | undefined {
   const ip = view.ingresses.get(`${namespace}/${target}`)?.status?.loadBalancer?.ingress?.[0]?.ip;
-  return view.services.list().find(({ spec, status }) =>
-    ip !== undefined && (spec?.clusterIP === ip || status?.loadBalancer?.ingress?.some((each) => each.ip === ip))
-  )?.spec?.clusterIP;
+  return ip === undefined
+    ? undefined
+    : view.services.list().find(({ spec, status }) =>
+      spec?.clusterIP === ip || status?.loadBalancer?.ingress?.some((each) => each.ip === ip)
+    );
 }

@@ -1,4 +1,13 @@
-import type { DaemonSet, Deployment, EndpointSlice, Ingress, Node, Pod, Service } from "../../api/gen/types.ts";
+import type {
+  ContainerStatus,
+  DaemonSet,
+  Deployment,
+  EndpointSlice,
+  Ingress,
+  Node,
+  Pod,
+  Service,
+} from "../../api/gen/types.ts";
 import { matchesLabelSelector, matchesSelector, selectorFromLabels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isMirrorPod, isPodReady, podCondition } from "../../api/pods.ts";
@@ -66,8 +75,8 @@ export class ClusterView implements Disposable {
     for (const informer of this.#informers.values()) informer.stop();
   }
 
-  #noteStarts({ status }: Readonly<Pod>): void {
-    for (const { containerID = "", state } of status?.containerStatuses ?? []) {
+  #noteStarts(pod: Readonly<Pod>): void {
+    for (const { containerID = "", state } of statusesOf(pod)) {
       if (state?.running === undefined || this.#startedAt.has(containerID)) continue;
       // A status has only whole seconds, so a start that happens during the run is timed when it is seen.
       const reported = this.pods.hasSynced ? undefined : parseTime(state.running.startedAt ?? "");
@@ -77,7 +86,7 @@ export class ClusterView implements Disposable {
 
   /** Returns since when a container has been running. A status from before its node lost power does not count. */
   runningSince(pod: Readonly<Pod>, container: string): number | undefined {
-    const status = pod.status?.containerStatuses?.find(({ name }) => name === container);
+    const status = statusesOf(pod).find(({ name }) => name === container);
     const since = status?.state?.running && this.#startedAt.get(status.containerID ?? "");
     return since !== undefined && since > (this.faults.powerLostAtMs[pod.spec?.nodeName ?? ""] ?? -1)
       ? since
@@ -144,4 +153,8 @@ export class ClusterView implements Disposable {
       };
     });
   }
+}
+
+function statusesOf({ status }: Readonly<Pod>): ContainerStatus[] {
+  return [...status?.containerStatuses ?? [], ...status?.initContainerStatuses ?? []];
 }

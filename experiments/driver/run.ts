@@ -119,7 +119,10 @@ class Run {
 
   async #begin(): Promise<void> {
     const { platform } = this.#subject;
-    await this.#steps.awaitReady(this.#workloads(), limits.startTimeoutMs + this.#variant.containers.startMs);
+    await this.#steps.awaitReady(
+      this.#workloads(),
+      (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
+    );
     const model = new ServiceModel(this.#view, platform);
     for (const [i, each] of this.#variant.traffic.entries()) {
       this.#sources.push(await this.#startTraffic(each, model, i));

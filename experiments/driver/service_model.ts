@@ -1,5 +1,6 @@
 /** The model of a request to a Service: the proxy's own table chooses the pod, and faults and timing decide the result. */
 import type { Pod, Service } from "../../api/gen/types.ts";
+import { allContainers } from "../../api/pods.ts";
 import type { Prng } from "../../base/prng.ts";
 import { type ConnectionCondition, connectionConditionOf, type FaultTable } from "../../cluster/host/faults/mod.ts";
 import { simulatedStartMs, unlessInvalid } from "../../kubelet/mod.ts";
@@ -109,10 +110,10 @@ export class ServiceModel {
   }
 
   #refusal(pod: Readonly<Pod>, { port }: Backend): string {
-    const containers = pod.spec?.containers ?? [];
-    const container = containers.find(({ ports }) => ports?.some((each) => each.containerPort === port)) ??
-      containers[0];
-    const since = this.#view.runningSince(pod, container?.name ?? "");
+    const declaring = allContainers(pod.spec).filter(({ ports }) => ports?.some((each) => each.containerPort === port));
+    // If no container declares the port, any of them may serve it.
+    const [since] = (declaring.length > 0 ? declaring : pod.spec?.containers ?? [])
+      .flatMap(({ name }) => this.#view.runningSince(pod, name) ?? []);
     if (since === undefined) return requestErrors.stopped;
     const startMs = unlessInvalid(() => simulatedStartMs(pod), 0) ?? 0;
     return this.#platform.clock.now() < since + startMs ? requestErrors.starting : "";

@@ -1,13 +1,14 @@
 /** Carries out the steps of a run, and undoes what they have left. */
-import type { Node, Pod, PodTemplateSpec } from "../../api/gen/types.ts";
-import type { KubeObject } from "../../api/meta.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import {
   addition,
   type Fault,
   impairedComponents,
+  isHealedBy,
   namesIn,
+  noFaults,
   planFaults,
   resolveTargets,
 } from "../../cluster/host/faults/mod.ts";
@@ -22,6 +23,7 @@ import { hostTarget, parseObjectReference, placedResources } from "../file/steps
 import type { ContainerTimes, ObjectName, Step } from "../file/types.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
+import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import type { Timeline } from "./timeline.ts";
 
 const pollMs = 250;
@@ -42,7 +44,7 @@ export class StepRunner {
   readonly #context: StepContext;
   readonly #owner: string;
   readonly #cordoned = new Set<string>();
-  readonly #tainted: { readonly node: string; readonly taint: Taint }[] = [];
+  readonly #tainted: { readonly node: string; readonly taint: Taint; readonly before: readonly Taint[] }[] = [];
   readonly #watchesEnd = new AbortController();
   /** The nodes that faults have hit. */
   readonly hitNodes = new Set<string>();
@@ -84,8 +86,11 @@ export class StepRunner {
       case "taint":
         announce(`${step.taint.key}:${step.taint.effect}`);
         for (const node of await this.#nodesOf(step.target)) {
-          await this.#setTaint(node, step.taint, [step.taint]);
-          this.#tainted.push({ node, taint: step.taint });
+          this.#tainted.unshift({
+            node,
+            taint: step.taint,
+            before: await this.#setTaint(node, step.taint, [step.taint]),
+          });
         }
         return;
       case "apply":
@@ -108,7 +113,13 @@ export class StepRunner {
     const timed = objects.map((each) =>
       hasSimulatedPods ? { ...each, object: withTimes(each.object, containers) } : each
     );
-    await applyObjects(timed, subject.transport, subject.platform);
+    if (objects.length === 0) return;
+    const { items: namespaces } = await subject.client.list(resources.namespaces);
+    await applyObjects(
+      withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name))),
+      subject.transport,
+      subject.platform,
+    );
   }
 
   /** @param forMs how long they must stay ready @throws CliError at the timeout */
@@ -131,10 +142,13 @@ export class StepRunner {
     const object = view.get(name);
     if (object === undefined || !parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
     const { instances } = subject.cluster;
+    // A slow or lossy node is still there.
+    const cuts = { ...noFaults, links: view.faults.links.filter(({ cut, lossRate }) => cut || lossRate >= 1) };
     const impaired = impairedComponents(
-      view.faults,
+      cuts,
       instances.filter(({ kind }) => kind === "apiserver").map(({ name }) => name),
-    );
+    )
+      .union(namesIn(view.faults, "component", "down", "off", "paused"));
     const lost = new Set([
       ...namesIn(view.faults, "node", "off", "paused", "cut off"),
       ...instances.flatMap(({ name, kind, worker }) =>
@@ -267,10 +281,13 @@ export class StepRunner {
   async #end(faults: readonly Fault[], cause: string): Promise<void> {
     const { subject, view, timeline } = this.#context;
     const atMs = subject.platform.clock.monotonic();
-    for (const { verb, targets } of faults) {
-      const target = targets.at(-1) ?? "";
-      view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner, verb, target })).table;
-      timeline.add("healed", targets[0] ?? "", cause, atMs);
+    for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
+      const change = { kind: "heal", owner: this.#owner, verb } as const;
+      // A selector may stand for thousands of faults, which one change can end.
+      const isAll = some.length === view.faults.faults.filter((each) => isHealedBy(change, each)).length;
+      const changes = isAll ? [change] : some.map(({ targets }) => ({ ...change, target: targets.at(-1) ?? "" }));
+      for (const each of changes) view.faults = (await subject.changeFaults(each)).table;
+      for (const { targets } of some) timeline.add("healed", targets[0] ?? "", cause, atMs);
     }
   }
 
@@ -279,15 +296,21 @@ export class StepRunner {
     this.#cordoned.delete(name);
   }
 
-  /** Replaces a node's taints of one key and effect. The controllers change the others meanwhile, so it retries. */
-  async #setTaint(name: string, { key, effect }: Taint, wanted: readonly Taint[]): Promise<void> {
+  /** Replaces a node's taints of one key and effect. The controllers change the others meanwhile, so it retries. @returns those that it had */
+  async #setTaint(name: string, { key, effect }: Taint, wanted: readonly Taint[]): Promise<Taint[]> {
     const { client } = this.#context.subject;
     for (let attempt = 1;; attempt++) {
       const { metadata, spec } = await client.get<Node>(resources.nodes, name);
-      const taints = [...spec?.taints?.filter((each) => each.key !== key || each.effect !== effect) ?? [], ...wanted];
+      // The cast is safe, because the API validates the effect.
+      const { same = [], others = [] } = Object.groupBy(
+        (spec?.taints ?? []) as Taint[],
+        (each) => each.key === key && each.effect === effect ? "same" : "others",
+      );
+      const taints = [...others, ...wanted];
       const patch = { metadata: { resourceVersion: metadata?.resourceVersion }, spec: { taints } };
       try {
-        return void await client.patch(resources.nodes, { name }, "merge", patch);
+        await client.patch(resources.nodes, { name }, "merge", patch);
+        return same;
       } catch (error) {
         if (attempt === 5) throw error;
       }
@@ -304,23 +327,10 @@ export class StepRunner {
   /** Removes the run's cordons and taints. What it applied, scaled or restarted stays. */
   async undo(): Promise<void> {
     for (const name of this.#cordoned) await this.#uncordon(name);
-    for (const { node, taint } of this.#tainted) await this.#setTaint(node, taint, []);
+    for (const { node, taint, before } of this.#tainted) await this.#setTaint(node, taint, before);
   }
 }
 
 function nameText(name: ObjectName): string {
   return objectText(name.resource.slice(0, -1), name);
-}
-
-/** Adds the annotations by which simulated kubelets time the containers of a pod or a workload. Its own ones win. */
-function withTimes(object: KubeObject, { startMs, stopMs }: ContainerTimes): KubeObject {
-  const times = { "sauropod.dev/start-time": `${startMs}ms`, "sauropod.dev/stop-time": `${stopMs}ms` };
-  const timed = <T extends Pick<PodTemplateSpec, "metadata">>(pod: T): T => ({
-    ...pod,
-    metadata: { ...pod.metadata, annotations: { ...times, ...pod.metadata?.annotations } },
-  });
-  if (object.kind === "Pod") return timed(object);
-  const { spec }: KubeObject & { spec?: { template?: PodTemplateSpec } } = object;
-  if (object.apiVersion !== "apps/v1" || spec?.template === undefined) return object;
-  return Object.assign({}, object, { spec: { ...spec, template: timed(spec.template) } });
 }

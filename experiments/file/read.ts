@@ -130,7 +130,10 @@ class FileReader {
 
   async #withObjects(step: Step): Promise<Step> {
     if (step.kind !== "apply") return step;
-    return { ...step, objects: await this.#at(step.line, "apply", () => this.#readManifests([step])) ?? [] };
+    return {
+      ...step,
+      objects: await this.#at(step.line, "apply", () => this.#readManifests([{ path: step.path }])) ?? [],
+    };
   }
 
   #readManifests(sources: Parameters<typeof readManifests>[0]): ReturnType<typeof readManifests> {

@@ -21,7 +21,9 @@ export function expandVary(reader: ConfigReader, tree: DocumentNode): VariedDocu
     if (!["cluster", "traffic", "steps", "containers", "expect"].includes(keys[0] ?? "")) {
       reader.refuse(list, "must begin with cluster, traffic, steps, containers or expect");
     } else if (values.length === 0) reader.refuse(list, "needs a list of values");
-    else if (documents.length * values.length > limits.maxRuns) {
+    else if (new Set(values.map(flowText)).size < values.length) {
+      reader.refuse(list, "has a value twice; repeat runs one again");
+    } else if (documents.length * values.length > limits.maxRuns) {
       reader.refuse(list, `too many combinations: the limit is ${limits.maxRuns}`);
     } else {
       documents = documents.flatMap(({ name, tree }) =>

@@ -74,7 +74,7 @@ export function kubernetesProblems({ given, request }: ClusterDescription): stri
 export function requireKubernetesFault({ verb, targets, options }: FaultRequest): void {
   const names = targets.join(",");
   const isIsolation = verb === "partition" && targets.length === 1 && !options.oneWay &&
-    !/\||(^|,)\s*(leader|store|apiserver|scheduler|controller-manager|control-plane|zone)/.test(names);
+    !/\||(^|,)\s*(leader|store|apiserver|scheduler|controller-manager|control-plane)|zone\s*=/.test(names);
   if ((verb === "kill" || verb === "pause" || isIsolation) && !/(^|,)\s*(kubelet|balancer)/.test(names)) return;
   throw usageError(
     "--against kubernetes has kill and pause of nodes, pods and the control plane, and partition of nodes or pods from all others",

@@ -4,7 +4,7 @@ import { matchesLabelSelector } from "../../api/labels.ts";
 import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../recording/rows.ts";
 import {
   type Application,
-  drainTimeout,
+  drainTimeoutOf,
   type Loss,
   namespaceOf,
   type SurveyedService,
@@ -39,18 +39,19 @@ export interface Weakness {
 export function diagnose(application: Application, loss: Loss, run: RunRecording): Weakness[] {
   const ofServices = application.services.flatMap((service) => {
     const traffic = run.traffic.find(({ name }) => name === service.name);
-    return traffic === undefined
-      ? []
-      : service.workloads.flatMap((workload) =>
-        [...refusals(workload, traffic, run), ...totalOutage({ application, loss, run, service, workload, traffic })]
-          .map((each) => ({
-            object: workload.name,
-            file: workload.file,
-            workload: workload.name,
-            traffic: service.name,
-            ...each,
-          }))
-      );
+    return traffic === undefined ? [] : service.workloads.flatMap((workload) =>
+      [
+        ...refusals(workload, service, traffic, run),
+        ...totalOutage({ application, loss, run, service, workload, traffic }),
+      ]
+        .map((each) => ({
+          object: workload.name,
+          file: workload.file,
+          workload: workload.name,
+          traffic: service.name,
+          ...each,
+        }))
+    );
   });
   return [...ofServices, ...stuckStep(application, loss, run)];
 }
@@ -62,9 +63,19 @@ function podsOf({ namespace, object }: Workload, pods: readonly PodRow[]): PodRo
 }
 
 /** Explains requests that reached a pod of the workload before it served, or after it had stopped. */
-function refusals(workload: Workload, { requests }: TrafficRecording, run: RunRecording): Diagnosis[] {
-  const prefix = `${workload.object.metadata?.name}-`;
-  const errors = new Set(requests.filter(({ pod }) => pod.startsWith(prefix)).map(({ error }) => error));
+function refusals(
+  workload: Workload,
+  service: SurveyedService,
+  { requests }: TrafficRecording,
+  run: RunRecording,
+): Diagnosis[] {
+  // A pod's name begins with that of its workload, and `web-canary-1` does not belong to `web`.
+  const prefixes = service.workloads.map(({ object }) => `${object.metadata?.name}-`).toSorted((a, b) =>
+    b.length - a.length
+  );
+  const isOwn = (pod: string) =>
+    prefixes.find((prefix) => pod.startsWith(prefix)) === `${workload.object.metadata?.name}-`;
+  const errors = new Set(requests.filter(({ error, pod }) => error !== "" && isOwn(pod)).map(({ error }) => error));
   const containers = workload.template.spec?.containers ?? [];
   const hasHook = containers.some(({ lifecycle }) => lifecycle?.preStop !== undefined);
   const wasTerminated = run.timeline.some(({ event }) => event === "terminating" || event === "evicted");
@@ -76,7 +87,9 @@ function refusals(workload: Workload, { requests }: TrafficRecording, run: RunRe
       remedy: "Give the container a readinessProbe.",
     });
   }
-  if (errors.has(requestErrors.stopped) && wasTerminated) {
+  // The last pod keeps its endpoint until it has stopped, which no hook can change.
+  const wasLast = hasHook && requests.some(({ error }) => error === requestErrors.noEndpoints);
+  if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast) {
     found.push({
       cause: "no preStop",
       explanation: "A terminating pod stops before the proxies have removed its endpoint.",
@@ -195,7 +208,7 @@ function blockingVolume({ application, loss, run, workload }: Evidence): Diagnos
 function stuckStep({ objects, workloads, services }: Application, loss: Loss, run: RunRecording): Weakness[] {
   const [problem] = run.problems;
   // In a rollout, a sound budget may hold up a drain for as long as the rollout takes.
-  if (problem === undefined || loss.isInRollout && loss.kind !== "rollout") return [];
+  if (problem === undefined || loss.isInRollout && problem.includes("have not left")) return [];
   const remaining = run.podsAfter.filter(({ node, isTerminating }) => node === loss.place && !isTerminating);
   const trafficOf = (workload: Workload) => services.find((each) => each.workloads.includes(workload))?.name ?? "";
   const blocking = objects.filter(({ object }) => loss.kind === "drain" && object.kind === "PodDisruptionBudget")
@@ -210,7 +223,9 @@ function stuckStep({ objects, workloads, services }: Application, loss: Loss, ru
         cause: "budget blocks" as const,
         object: `poddisruptionbudget/${object.metadata?.name}`,
         file,
-        explanation: `Its ${limit} still keeps a pod of ${workload.name} on a draining node after ${drainTimeout}.`,
+        explanation: `Its ${limit} still keeps a pod of ${workload.name} on a draining node after ${
+          drainTimeoutOf(workloads)
+        }.`,
         remedy: "Let the budget allow one disruption, or add a replica that can run elsewhere.",
         traffic: trafficOf(workload),
         workload: workload.name,
@@ -225,7 +240,9 @@ function stuckStep({ objects, workloads, services }: Application, loss: Loss, ru
     explanation: `The ${loss.kind} does not finish: ${problem.replace(/^line \d+: [^:]*: /, "")}`,
     remedy: loss.kind === "rollout"
       ? "Leave room for a surge pod, or set maxSurge to 0 and maxUnavailable to 1."
-      : "Give each pod a controller.",
+      : problem.includes("No controller")
+      ? "Give each pod a controller."
+      : "Its experiment's timeline shows where it stops.",
     traffic: workload === undefined ? "" : trafficOf(workload),
     workload: workload?.name ?? "",
   }];

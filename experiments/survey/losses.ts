@@ -47,8 +47,17 @@ export interface Topology {
 }
 
 const requestsPerSecond = 20;
-/** A drain that takes longer is blocked. It exceeds twice the default grace period of a pod. */
-export const drainTimeout = "2m";
+
+/** Returns the time after which a drain counts as blocked: twice what the slowest pod needs to stop and to start. */
+export function drainTimeoutOf(workloads: readonly Workload[]): string {
+  const seconds = workloads.map(({ template: { spec } }) => {
+    const probes =
+      spec?.containers.flatMap(({ startupProbe, readinessProbe }) => [startupProbe ?? {}, readinessProbe ?? {}]) ?? [];
+    const delays = probes.map(({ initialDelaySeconds = 0, periodSeconds = 10 }) => initialDelaySeconds + periodSeconds);
+    return (spec?.terminationGracePeriodSeconds ?? 30) + Math.max(0, ...delays);
+  });
+  return `${Math.min(3_600, 2 * Math.max(45, ...seconds))}s`;
+}
 
 export function applicationOf(objects: readonly ManifestObject[]): Application {
   const workloads = objects.flatMap(({ object, file }): Workload[] => {
@@ -101,9 +110,10 @@ export function lossSteps(
   target: string,
   workloads: readonly Workload[],
 ): Fields[] {
-  const restarts = workloads.map(({ name }) => ({ restart: name }));
-  if (kind === "rollout") return [...restarts, ...workloads.map(({ name }) => ({ wait: name }))];
-  const loss = kind === "drain" ? { drain: target, timeout: drainTimeout } : { kill: target };
+  const rolling = workloads.filter(hasRollout);
+  const restarts = rolling.map(({ name }) => ({ restart: name }));
+  if (kind === "rollout") return [...restarts, ...rolling.map(({ name }) => ({ wait: name, timeout: "30m" }))];
+  const loss = kind === "drain" ? { drain: target, timeout: drainTimeoutOf(workloads) } : { kill: target };
   // After a second and a half the first new pods have started, and the last old ones have not left.
   return isInRollout ? [...restarts, { sleep: "1500ms" }, loss, { sleep: "30s" }] : [loss];
 }
@@ -117,19 +127,29 @@ export function lossesOf({ controlPlanes, workers, zones }: Topology, { workload
     ["control plane", numbered(controlPlanes, (i) => `control-plane-${i}`)],
     ["drain", nodes],
   ] as const;
-  // A workload that is updated by hand has no rollout.
-  const rolling = workloads.filter(({ object }) => (object as StatefulSet).spec?.updateStrategy?.type !== "OnDelete");
   const rollout = { name: "rollout", kind: "rollout", place: "", isInRollout: true } as const;
   return [
-    { ...rollout, steps: lossSteps(rollout, "", rolling) },
+    { ...rollout, steps: lossSteps(rollout, "", workloads) },
     ...[false, true].flatMap((isInRollout) =>
       places.flatMap(([kind, names]) =>
         names.map((place) => ({
           name: `${kind === "drain" ? "drain" : "loss"} of ${place}${isInRollout ? " in a rollout" : ""}`,
           ...{ kind, place, isInRollout },
-          steps: lossSteps({ kind, isInRollout }, kind === "zone" ? `zone=${place}` : place, rolling),
+          steps: lossSteps({ kind, isInRollout }, kind === "zone" ? `zone=${place}` : place, workloads),
         }))
       )
     ),
-  ].filter(({ isInRollout }) => !isInRollout || rolling.length > 0);
+  ].filter(({ isInRollout }) => !isInRollout || workloads.some(hasRollout));
+}
+
+/** A workload that is paused, partitioned or updated by hand does not finish a rollout by itself. */
+function hasRollout({ object }: Workload): boolean {
+  const { type, rollingUpdate } = (object as StatefulSet).spec?.updateStrategy ?? {};
+  return type !== "OnDelete" && !rollingUpdate?.partition && (object as Deployment).spec?.paused !== true;
+}
+
+/** Whether a loss takes a majority of the control planes, so that nothing reacts to it. */
+export function losesQuorum({ kind, place }: Loss, { controlPlanes, zones }: Topology): boolean {
+  const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);
+  return 2 * (kind === "control plane" ? 1 : inZone.length) >= controlPlanes;
 }

@@ -27,7 +27,7 @@ function headOf({ files, losses, seed, setup }: SurveyReport): string[] {
   ];
 }
 
-function notesOf({ unmeasured, outages }: SurveyReport): string[] {
+function notesOf({ unmeasured, skippedKinds, outages }: SurveyReport): string[] {
   return [
     ...outages.some(({ causes }) => causes.length === 0)
       ? [
@@ -35,8 +35,13 @@ function notesOf({ unmeasured, outages }: SurveyReport): string[] {
       ]
       : [],
     ...unmeasured.length > 0
-      ? [`No Service selects ${unmeasured.join(", ")}, so no outage was measured for them.`]
+      ? [
+        `Not measured, since traffic needs a Service with a TCP port and a Deployment, StatefulSet or DaemonSet: ${
+          unmeasured.join(", ")
+        }.`,
+      ]
       : [],
+    ...skippedKinds.length > 0 ? [`Left out, since no operator runs: ${skippedKinds.join(", ")}.`] : [],
     modelNote,
   ];
 }

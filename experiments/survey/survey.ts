@@ -6,6 +6,7 @@ import { ownVersion } from "../../cluster/directory/mod.ts";
 import { readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { resultOf, type TrafficResult } from "../analysis/run_result.ts";
+import { objectText } from "../driver/cluster_view.ts";
 import { runAllVirtually } from "../driver/virtual_runs.ts";
 import { experimentFormat } from "../file/fields.ts";
 import { readExperiment } from "../file/read.ts";
@@ -14,13 +15,24 @@ import { groupsOf } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { requireSound } from "../pipeline.ts";
 import { diagnose, type Weakness } from "./diagnose.ts";
-import { type Application, applicationOf, type Loss, lossesOf, lossSteps, type Topology } from "./losses.ts";
+import { adaptManifests } from "./manifests.ts";
+import {
+  type Application,
+  applicationOf,
+  losesQuorum,
+  type Loss,
+  lossesOf,
+  lossSteps,
+  type Topology,
+} from "./losses.ts";
 
 export interface SurveyOptions extends Topology {
   /** Files and directories of manifests. */
   readonly paths: readonly string[];
   readonly timers: string;
   readonly seed: number;
+  /** The names of the losses to try. By default all are. */
+  readonly only?: readonly string[] | undefined;
   /** The directory that the findings' files will be in, to which their paths are relative. */
   readonly out: string;
   readonly signal: AbortSignal;
@@ -56,8 +68,10 @@ export interface SurveyReport {
   readonly findings: readonly Finding[];
   /** Every loss in which a request failed, for each Service, with the worst first. */
   readonly outages: readonly Outage[];
-  /** The workloads that no Service with a TCP port selects, and whose outages are therefore not measured. */
+  /** The workloads and Services that got no traffic, which needs a Service with a TCP port that selects a workload. */
   readonly unmeasured: readonly string[];
+  /** The kinds of objects that were not applied, because they need an operator. */
+  readonly skippedKinds: readonly string[];
 }
 
 interface Trial {
@@ -69,7 +83,8 @@ interface Trial {
 /** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
 export async function survey(options: SurveyOptions): Promise<SurveyReport> {
   const { paths, seed, signal } = options;
-  const application = applicationOf(await readManifests(paths.map((path) => ({ path }))));
+  const { objects, skippedKinds } = adaptManifests(await readManifests(paths.map((path) => ({ path }))));
+  const application = applicationOf(objects);
   const { services, workloads } = application;
   if (services.length === 0 || services.length > limits.maxTraffic) {
     throw usageError(
@@ -78,7 +93,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
       } has ${services.length}`,
     );
   }
-  const losses = lossesOf(options, application);
+  const losses = lossesOf(options, application).filter(({ name }) => options.only?.includes(name) ?? true);
   const fields = {
     ...baseFields(options, "."),
     traffic: services.map(({ traffic }) => traffic),
@@ -96,7 +111,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
     return {
       loss,
       seed,
-      variant: { ...variant, cluster: { ...cluster, request: { ...cluster.request, controlPlanes } } },
+      variant: { ...variant, cluster: { ...cluster, objects, request: { ...cluster.request, controlPlanes } } },
     };
   });
   await runAllVirtually(jobs, signal, ({ loss }, recording) => {
@@ -108,7 +123,8 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
     const outages = resultOf({ run: 0, variant: "", seed }, recording).traffic.map(
       ({ name, requests, failed, outageMs, gapMs, hasRecovered }) => {
         const causes = [...new Set(weaknesses.filter(({ traffic }) => traffic === name).map(({ cause }) => cause))];
-        return { loss: loss.name, traffic: name, requests, failed, outageMs, gapMs, hasRecovered, causes };
+        const reasons = losesQuorum(loss, options) ? [...causes, "the control plane is lost too"] : causes;
+        return { loss: loss.name, traffic: name, requests, failed, outageMs, gapMs, hasRecovered, causes: reasons };
       },
     );
     setup = { ...recording.setup, controlPlanes: options.controlPlanes };
@@ -130,9 +146,16 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
     green: findings.length === 0 && !signal.aborted,
     findings,
     outages: trials.flatMap(({ outages }) => outages).filter(({ failed }) => failed > 0).sort(worseFirst),
-    unmeasured: workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map((
-      { name },
-    ) => name),
+    unmeasured: [
+      ...workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map(({ name }) =>
+        name
+      ),
+      ...objects.filter(({ object }) => object.kind === "Service").map(({ object }) =>
+        objectText("service", object.metadata)
+      )
+        .filter((name) => !services.some((service) => service.name === name)),
+    ],
+    skippedKinds,
   };
 }
 

@@ -45,7 +45,13 @@ Deno.test("a pod that is cut off fails until the fault ends, and a step that can
   const report = await run({
     cluster: small,
     traffic: [{ service: "hello" }],
-    steps: [{ partition: "app=hello", for: "3s" }, { kill: "worker-1" }, { wait: "node/worker-1", timeout: "2s" }],
+    steps: [
+      { delay: "worker-2", by: "10ms" },
+      { wait: "deploy/hello", timeout: "5s" },
+      { partition: "app=hello", for: "3s" },
+      { kill: "worker-1" },
+      { wait: "node/worker-1", timeout: "2s" },
+    ],
   });
   assert.ok(Math.abs((report.runs[0]?.traffic[0]?.gapMs ?? 0) - 3_000) < 200);
   assert.match(report.runs[0]?.problems.join() ?? "", /wait node\/worker-1: node\/worker-1 is not ready after 2s/);
@@ -69,6 +75,7 @@ Deno.test("with upstream timers, a killed scheduler's Lease must expire, and a k
 async function findingsIn(path: string): Promise<string[]> {
   const { findings } = await survey({
     ...{ paths: [path], controlPlanes: 1, workers: 4, zones: 2, timers: "fast", seed: 1, out: examples },
+    only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2"],
     signal: new AbortController().signal,
     onProgress: () => {},
   });

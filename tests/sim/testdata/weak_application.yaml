@@ -1,9 +1,8 @@
 # Each workload but the first has one weakness, which its name gives.
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: sound }
+metadata: { name: sound, namespace: other }
 spec:
-  replicas: 4
   selector: { matchLabels: { app: sound } }
   template:
     metadata: { labels: { app: sound } }
@@ -21,8 +20,8 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: sound }
-spec: { selector: { app: sound }, ports: [{ port: 8080 }] }
+metadata: { name: sound, namespace: other }
+spec: { publishNotReadyAddresses: true, selector: { app: sound }, ports: [{ port: 8080 }] }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -122,10 +121,11 @@ spec:
   selector: { matchLabels: { app: volume } }
   volumeClaimTemplates:
     - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+      spec: { storageClassName: fast, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
   template:
     metadata: { labels: { app: volume } }
     spec:
+      nodeSelector: { kubernetes.io/hostname: worker-1 }
       containers:
         - name: server
           image: sauropod.dev/echo:1
@@ -166,3 +166,12 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: strict }
 spec: { maxUnavailable: 0, selector: { matchLabels: { app: strict } } }
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: { name: sound, namespace: other }
+spec: { minReplicas: 4, maxReplicas: 8, scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: sound } }
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: { name: sound, namespace: other }
