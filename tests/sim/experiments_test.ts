@@ -75,7 +75,7 @@ Deno.test("with upstream timers, a killed scheduler's Lease must expire, and a k
 async function findingsIn(path: string): Promise<string[]> {
   const { findings } = await survey({
     ...{ paths: [path], controlPlanes: 1, workers: 4, zones: 2, timers: "fast", seed: 1, out: examples },
-    only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2"],
+    only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2", "drain of worker-4"],
     signal: new AbortController().signal,
     onProgress: () => {},
   });
