@@ -37,7 +37,7 @@ export async function runProbe(
   timeoutMs: number,
   deps: HandlerDeps,
 ): Promise<HandlerResult> {
-  return await withTimeout({ timeoutMs }, deps.timers, async (signal) => {
+  return await withTimeout(timeoutMs, deps.timers, async (signal) => {
     if (probe.httpGet !== undefined) {
       const response = await sendGet(
         probe.httpGet,
@@ -73,14 +73,14 @@ export async function runProbe(
   });
 }
 
-/** Runs a lifecycle hook with a timeout or abort signal. Any HTTP response counts as success. Never rejects. */
+/** Runs a lifecycle hook until `signal` aborts. Any HTTP response counts as success. Never rejects. */
 export async function runHook(
   hook: Readonly<LifecycleHandler>,
   target: HandlerTarget,
-  until: { readonly timeoutMs: number } | { readonly signal: AbortSignal },
+  { signal }: { readonly signal: AbortSignal },
   deps: HandlerDeps,
 ): Promise<HandlerResult> {
-  return await withTimeout(until, deps.timers, async (signal) => {
+  return await settled(signal, async () => {
     if (hook.sleep !== undefined) await deps.timers.sleep(hook.sleep.seconds * 1000, signal);
     else if (hook.httpGet !== undefined) {
       await (await sendGet(hook.httpGet, target, `kube-lifecycle/${deps.features.version}`, deps.callHttps, signal))
@@ -92,19 +92,17 @@ export async function runHook(
 }
 
 async function withTimeout(
-  until: { readonly timeoutMs: number } | { readonly signal: AbortSignal },
+  timeoutMs: number,
   timers: Timers,
   work: (signal: AbortSignal) => Promise<HandlerResult>,
 ): Promise<HandlerResult> {
-  if ("signal" in until) return await settled(work, until.signal);
-  const { timeoutMs } = until;
   using deadline = abortAfter(timers, timeoutMs, () => new Error(`it took more than ${timeoutMs / 1000} s`));
-  return await settled(work, deadline.signal);
+  return await settled(deadline.signal, work);
 }
 
 async function settled(
-  work: (signal: AbortSignal) => Promise<HandlerResult>,
   signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<HandlerResult>,
 ): Promise<HandlerResult> {
   try {
     return await work(signal);

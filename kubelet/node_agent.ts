@@ -395,7 +395,7 @@ export class NodeAgent {
     }
   }
 
-  #admitted(): Readonly<PodObject>[] {
-    return this.#validWorkers().map(({ pod }) => pod).filter((pod) => !isPodTerminal(pod));
+  #admitted(): Readonly<Pod>[] {
+    return this.#validWorkers().flatMap(({ admitted }) => admitted ?? []);
   }
 }

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../api/meta.ts";
-import type { Container, Pod, PodStatus } from "../api/gen/types.ts";
+import type { Pod, PodStatus } from "../api/gen/types.ts";
 import { allContainers, isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { nextDelayMs } from "../base/backoff.ts";
@@ -20,11 +20,10 @@ import {
   shiftPodDeadlines,
   type StepInput,
 } from "./core/types.ts";
-import { simulatedStopMs, unlessInvalid } from "./core/simulation.ts";
-import { runHook } from "./handlers.ts";
 import * as limits from "./limits.ts";
 import type { SyncType } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
+import { PreStopHooks, type StopRequest } from "./pre_stop.ts";
 import { Prober } from "./prober.ts";
 import { removePod } from "./remove_pod.ts";
 import { resizeContainers } from "./resize.ts";
@@ -51,11 +50,13 @@ export class PodWorker {
   /** The total of the clock steps that have already been applied to `#state`. */
   #steppedMs: number;
   readonly #prober: Prober;
+  readonly #preStop: PreStopHooks;
   /** The newest version of the pod, from the informer or from the response to our own write. */
   #pod: Readonly<PodObject>;
   /** The UID of the API object, which is the mirror pod for a static pod, or null if there is none. */
   #apiUid: string | null;
   #isDeleted = false;
+  #isRejected = false;
   #stepping = false;
   #needsAnotherStep = false;
   #stopped = false;
@@ -85,6 +86,7 @@ export class PodWorker {
     this.#state = createPodWorkerState(node.clock.now());
     this.#terminationMessages = new TerminationMessages(node);
     this.#status = new StatusWriter(node, this);
+    this.#preStop = new PreStopHooks(node, (name, ...event) => this.#recordEvent(name, ...event));
     const isNew = (pod.status?.phase ?? "Pending") === "Pending";
     this.#startingSince = isNew ? node.clock.monotonic() : null;
     this.#prober = new Prober(node.prober, () => this.poke(), (container, kind, output) => {
@@ -108,8 +110,19 @@ export class PodWorker {
     return this.#observed;
   }
 
+  /**
+   * The pod with the resources that it holds on the node, or null if it holds none. They are free as soon as the API
+   * says so, since the scheduler then gives them to another pod.
+   */
+  get admitted(): Readonly<Pod> | null {
+    if (this.#isRejected || isPodTerminal(this.#pod) || (this.#isDeleted && !isStaticPod(this.#pod))) return null;
+    if (this.#state.resize.pending === null) return this.#pod;
+    return withAllocatedResources(this.#pod, this.#state);
+  }
+
   /** Rejects the pod at admission, which makes it Failed. */
   reject(reason: string, message: string): void {
+    this.#isRejected = true;
     this.#state.failure = { reason, message: `Pod was rejected: ${message}` };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", reason, message);
   }
@@ -175,7 +188,14 @@ export class PodWorker {
     this.#retry?.cancel();
     this.#status.stop();
     this.#prober.stop();
+    this.#preStop.keepOnly([]);
+    // A postStart hook that ends with the kubelet must not count as failed, which would kill its container.
+    this.#abortStarts("the kubelet is stopping");
     this.#abort.abort(new Error("the kubelet is stopping"));
+  }
+
+  #abortStarts(why: string): void {
+    for (const { abort } of this.#starting.values()) abort.abort(new Error(why));
   }
 
   #end(): void {
@@ -241,6 +261,8 @@ export class PodWorker {
     const started = containers.filter(({ name }) => !this.#starting.has(name));
     this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
     const { status, effects, wakeAtMs } = step(this.#input(), this.#state);
+    this.#preStop.keepOnly(containers.filter(({ state }) => state === "running"));
+    if (this.#state.terminatingSinceMs >= 0) this.#abortStarts("the pod is terminating");
     if (status !== null) {
       this.#recordStartDuration(status);
       this.#status.report(status, status.phase === "Pending" && this.#state.inFlight.size > 0);
@@ -343,10 +365,6 @@ export class PodWorker {
     this.#node.events.event(reference, type, reason, message);
   }
 
-  #containerSpec(name: string): Container | undefined {
-    return allContainers(this.#pod.spec).find((each) => each.name === name);
-  }
-
   async #runSandbox(attempt: number): Promise<void> {
     try {
       const failure = await runPodSandbox(this.#node, withAllocatedResources(this.#pod, this.#state), attempt);
@@ -368,6 +386,7 @@ export class PodWorker {
       if (container === undefined) return;
       const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal };
       const result = await this.#node.starts.run(() => startContainer(this.#node, request));
+      if (!result.ok && this.#state.terminatingSinceMs >= 0) return;
       const init = (pod.spec?.initContainers ?? []).includes(container);
       const code = result.ok ? null : result.failure?.reason ?? "RunContainerError";
       this.#node.metrics.containerStart(init ? "init_container" : "container", code);
@@ -405,6 +424,7 @@ export class PodWorker {
     const deadline = clock.monotonic() + graceSeconds * 1000;
     try {
       if (message !== null) await this.#runPreStop({ ...effect, message });
+      if (this.#stopped) return;
       // Allow the minimum grace after SIGTERM, even if the preStop hook used up the whole period.
       await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
     } catch (error) {
@@ -418,25 +438,10 @@ export class PodWorker {
     this.#state.prepared.set(effect.id, true);
   }
 
-  /** Records the Killing Event, aborts a start in progress and runs the preStop hook. */
-  async #runPreStop(
-    { id, name, graceSeconds, message }: { id: string; name: string; graceSeconds: number; message: string },
-  ): Promise<void> {
-    this.#recordEvent(name, "Normal", "Killing", message);
-    this.#starting.get(name)?.abort.abort(new Error("the container is being stopped"));
-    const container = this.#containerSpec(name);
-    const hook = container?.lifecycle?.preStop;
-    const { handlers } = this.#node.prober;
-    if (handlers === null) {
-      const stopMs = Math.min(graceSeconds * 1000, unlessInvalid(() => simulatedStopMs(this.#pod, name), 0));
-      if (stopMs > 0) await this.#node.timers.sleep(stopMs, this.#abort.signal);
-    } else if (container !== undefined && hook !== undefined) {
-      const podIP = currentSandbox(this.#observed)?.ip ?? "";
-      const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, {
-        timeoutMs: graceSeconds * 1000,
-      }, handlers);
-      if (!outcome.ok) this.#recordEvent(name, "Warning", "FailedPreStopHook", "PreStopHook failed");
-    }
+  /** Aborts a start in progress and runs the preStop hook. */
+  #runPreStop(stop: StopRequest): Promise<void> {
+    this.#starting.get(stop.name)?.abort.abort(new Error("the container is being stopped"));
+    return this.#preStop.run(this.#pod, currentSandbox(this.#observed)?.ip ?? "", stop);
   }
 
   async #finish(deleteObject: boolean): Promise<void> {

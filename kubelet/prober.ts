@@ -10,6 +10,7 @@ import {
   type ProbeKind,
   type ProbeState,
   recordProbeResult,
+  reportedResults,
   shouldEmitFailureEvent,
 } from "./core/probes.ts";
 import { ProbeCounts } from "./core/probe_metrics.ts";
@@ -33,6 +34,8 @@ interface ProbedContainer {
   readonly timers: Set<Timer>;
   /** The readiness probe, if it is due and waits for the startup probe to pass. */
   held?: ProbeState;
+  /** Whether the results in the pod's status have been taken over. */
+  isRecovered?: boolean;
 }
 
 /** Schedules and runs one pod's probes. `core/probes.ts` interprets their results. */
@@ -86,6 +89,20 @@ export class Prober {
       const probed: ProbedContainer = { container, spec, probes, timers: new Set() };
       this.#probed.set(id, probed);
       for (const probe of probes) this.#scheduleProbe(probed, probe);
+    }
+    for (const probed of this.#probed.values()) if (!probed.isRecovered) this.#recover(pod, probed);
+  }
+
+  /** Takes over what an earlier kubelet reported (KEP-4781). A static pod's status arrives late, with its mirror pod. */
+  #recover(pod: Readonly<Pod>, probed: ProbedContainer): void {
+    const reported = reportedResults(pod, probed.container.id);
+    if (reported === null) return;
+    probed.isRecovered = true;
+    for (const probe of probed.probes) {
+      if (probe.kind === "readiness" && reported.ready && probe.lastOutcome !== false) probe.result = true;
+      if (probe.kind !== "startup" || !reported.started || probe.done) continue;
+      probe.result = probe.done = true;
+      if (probed.held !== undefined) this.#scheduleProbe(probed, probed.held);
     }
   }
 
@@ -151,7 +168,7 @@ export class Prober {
       return this.#scheduleProbe(probed, probe);
     }
     const outcome = await semaphore.run(() => this.#execute(probed, probe));
-    if (this.#stopped || this.#probed.get(probed.container.id) !== probed) return;
+    if (this.#stopped || probe.done || this.#probed.get(probed.container.id) !== probed) return;
     const retryMs = outcome.ok
       ? null
       : earlyRetryDelayMs(probe, this.#isQuiet, clock.monotonic() - this.#startedAt(probed.container));

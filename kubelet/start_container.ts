@@ -46,6 +46,8 @@ export async function startContainer(node: NodeContext, request: StartRequest): 
     recordEvent("Warning", "Failed", `Error: ${config}`);
     return { ok: false, failure: { kind: "config", reason: "CreateContainerConfigError", message: config } };
   }
+  // The pod may have been deleted while its image was pulled.
+  if (request.signal.aborted) return { ok: false, failure: null };
   return await createAndStart(node, request, config, recordEvent);
 }
 

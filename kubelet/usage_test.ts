@@ -9,6 +9,7 @@ import { createUsageReporter, type UsageReporter } from "./usage.ts";
 
 const pod: Pod = { metadata: { name: "web", namespace: "shop", uid: "u" }, spec: { containers: [{ name: "c" }] } };
 const container: ObservedContainer = {
+  sandboxId: "s",
   id: "c1",
   name: "c",
   attempt: 0,

@@ -63,6 +63,12 @@ export function runsToCompletion(pod: Readonly<Pod>, name: string): boolean {
   return controllerOf(pod.metadata)?.kind === "Job";
 }
 
+/** Returns the observed pod without the instances of earlier sandboxes, whose initialization no longer counts. */
+export function inCurrentSandbox(observed: ObservedPod): ObservedPod {
+  const id = currentSandbox(observed)?.id;
+  return { ...observed, containers: observed.containers.filter(({ sandboxId }) => sandboxId === id) };
+}
+
 /** Returns whether initialization is over, which is the case once any regular container has been created. */
 export function isPastInit(spec: Readonly<PodSpec>, observed: ObservedPod): boolean {
   const names = new Set((spec.containers ?? []).map((container) => container.name));

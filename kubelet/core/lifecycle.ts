@@ -1,12 +1,27 @@
 import type { Container, PodSpec } from "../../api/gen/types.ts";
-import { isSidecar } from "../../api/pods.ts";
+import { isSidecar, isStaticPod } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
 import { nextBackoff, retryAt } from "./backoff.ts";
-import { currentSandbox, formatPodRef, isPastInit, latestInstance, shouldRestart } from "./containers.ts";
-import { planResize } from "./resize.ts";
+import {
+  currentSandbox,
+  formatPodRef,
+  inCurrentSandbox,
+  isPastInit,
+  latestInstance,
+  shouldRestart,
+} from "./containers.ts";
+import { planResize, recoverAllocated } from "./resize.ts";
 import { trackRestartAll, withoutSuperseded } from "./restart_all.ts";
 import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
-import type { Effect, ObservedContainer, PodWorkerState, StartFailure, StepInput, StepResult } from "./types.ts";
+import type {
+  Effect,
+  ObservedContainer,
+  ObservedPod,
+  PodWorkerState,
+  StartFailure,
+  StepInput,
+  StepResult,
+} from "./types.ts";
 
 const defaultGraceSeconds = 30;
 /** Every container gets this long between SIGTERM and SIGKILL, even when the pod is deleted by force. */
@@ -36,6 +51,7 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   };
   checkDeadline(stepState);
   forgetDeadKills(stepState);
+  recoverAllocated(input.pod, memory);
   const phase = input.pod.status?.phase;
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
   const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
@@ -47,7 +63,7 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   } else if (memory.isRestartingAll) {
     for (const each of outdated) kill(stepState, each, minimumGraceSeconds, null);
   } else if (isComplete(stepState)) {
-    // All regular containers have finished, so stop the sidecars.
+    // Nothing is left to run, so stop the sidecars.
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endContainers(stepState);
   } else {
@@ -86,30 +102,32 @@ function forgetDeadKills(draft: StepState): void {
     const container = draft.input.observed.containers.find((each) => each.id === id);
     if (container === undefined || container.state === "exited") draft.memory.kills.delete(id);
   }
-  const { prepared } = draft.memory;
-  for (const id of prepared.keys()) {
-    if (!draft.input.observed.containers.some((each) => each.id === id)) prepared.delete(id);
+  for (const byId of [draft.memory.prepared, draft.memory.resize.outdated]) {
+    for (const id of byId.keys()) {
+      if (!draft.input.observed.containers.some((each) => each.id === id)) byId.delete(id);
+    }
   }
 }
 
-/** Returns whether all regular containers have exited and will not restart. */
-function isComplete({ input, spec, memory }: StepState): boolean {
-  return spec.containers.length > 0 && spec.containers.every((container) => {
+/** Returns whether all regular containers have exited and will not restart, or an init container has failed for good. */
+function isComplete(draft: StepState): boolean {
+  const { input, spec, memory } = draft;
+  const finalExitCode = (container: Container) => {
     const latest = latestInstance(withoutSuperseded(input.observed, memory), container.name);
-    return latest?.state === "exited" && !shouldRestart(spec, container, latest.exitCode);
-  });
+    return latest?.state === "exited" && !needsStart(draft, container) ? latest.exitCode : undefined;
+  };
+  return (spec.initContainers ?? []).some((each) => (finalExitCode(each) ?? 0) !== 0) ||
+    (spec.containers.length > 0 && spec.containers.every((each) => finalExitCode(each) !== undefined));
 }
 
-/** Returns the seconds between SIGTERM and SIGKILL for a terminating pod's containers. */
-function gracePeriodOf(draft: StepState): number {
-  const { input, memory, spec } = draft;
-  if (memory.failure !== null && input.pod.metadata?.deletionTimestamp === undefined) {
-    const specGraceSeconds = spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-    return Math.max(minimumGraceSeconds, memory.failure.graceSeconds ?? specGraceSeconds);
-  }
-  const grace = input.pod.metadata?.deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ??
-    defaultGraceSeconds;
-  return Math.max(minimumGraceSeconds, grace);
+/** Returns the seconds between SIGTERM and SIGKILL for the pod's containers. */
+function gracePeriodOf({ input, memory, spec }: StepState): number {
+  // A pod that left the API while it runs was deleted by force, and its successor may be starting already.
+  if (input.gone && !isStaticPod(input.pod)) return minimumGraceSeconds;
+  const asked = [input.pod.metadata?.deletionGracePeriodSeconds, memory.failure?.graceSeconds]
+    .filter((seconds) => seconds !== undefined);
+  const seconds = asked.length > 0 ? Math.min(...asked) : spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
+  return Math.max(minimumGraceSeconds, seconds);
 }
 
 function kill(draft: StepState, container: ObservedContainer, graceSeconds: number, message: string | null): void {
@@ -142,12 +160,11 @@ function endContainers(draft: StepState): boolean {
   const order = (spec.initContainers ?? []).filter(isSidecar).map((each) => each.name);
   const live = input.observed.containers.filter((each) => each.state === "running");
   const regularContainers = live.filter((each) => !order.includes(each.name));
-  const graceSeconds = gracePeriodOf(draft);
-  for (const each of regularContainers) kill(draft, each, graceSeconds, `Stopping container ${each.name}`);
+  const graceEndMs = memory.graceEndMs = Math.min(memory.graceEndMs, input.now + gracePeriodOf(draft) * 1000);
+  const remainingSeconds = Math.max(minimumGraceSeconds, Math.ceil((graceEndMs - input.now) / 1000));
+  for (const each of regularContainers) kill(draft, each, remainingSeconds, `Stopping container ${each.name}`);
   const sidecars = live.filter((each) => order.includes(each.name))
     .toSorted((a, b) => order.indexOf(b.name) - order.indexOf(a.name));
-  const graceEndMs = memory.terminatingSinceMs + graceSeconds * 1000;
-  const remainingSeconds = Math.max(minimumGraceSeconds, Math.ceil((graceEndMs - input.now) / 1000));
   if (sidecars.length > 0) wakeAt(draft, graceEndMs);
   for (const { id, name } of sidecars) {
     if (memory.prepared.has(id)) continue;
@@ -187,11 +204,21 @@ function removeOldContainers(draft: StepState): void {
 
 function runPod(draft: StepState): void {
   const { input, memory } = draft;
+  const sandbox = currentSandbox(input.observed);
+  // Containers that outlived their sandbox stop before the pod starts over in a new one.
+  const stranded = input.observed.containers.filter((each) =>
+    each.state === "running" && each.sandboxId !== sandbox?.id
+  );
+  for (const each of stranded) kill(draft, each, gracePeriodOf(draft), null);
+  if (stranded.length > 0) return;
   killUnhealthy(draft);
   draft.effects.push(...planResize(input, memory, (timeMs) => wakeAt(draft, timeMs)));
+  for (const each of input.observed.containers) {
+    if (each.state !== "running" || !memory.resize.outdated.has(each.id)) continue;
+    kill(draft, each, gracePeriodOf(draft), `Container ${each.name} resize requires restart`);
+  }
   const container = containerToStart(draft);
   if (container === undefined) return;
-  const sandbox = currentSandbox(input.observed);
   if (sandbox === undefined) {
     if (memory.inFlight.has("sandbox")) return;
     const failure = memory.startFailures.get("");
@@ -230,7 +257,7 @@ function containerToStart(draft: StepState): Container | undefined {
   const ephemeralContainers = (spec.ephemeralContainers ?? []).filter(({ name }) =>
     latestInstance(input.observed, name) === undefined
   );
-  const isInitialized = isPastInit(spec, withoutSuperseded(input.observed, memory));
+  const isInitialized = isPastInit(spec, currentRound(draft));
   if (isInitialized || ephemeralContainers.length > 0) {
     const sidecars = isInitialized
       ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && needsStart(draft, each))
@@ -248,18 +275,24 @@ function containerToStart(draft: StepState): Container | undefined {
 /** Returns whether a container has not been created yet, or has exited and should restart. */
 function needsStart({ input, spec, memory }: StepState, container: Readonly<Container>): boolean {
   const latest = latestInstance(withoutSuperseded(input.observed, memory), container.name);
-  return latest === undefined || (latest.state === "exited" && shouldRestart(spec, container, latest.exitCode));
+  if (latest?.state !== "exited") return latest === undefined;
+  return memory.resize.outdated.has(latest.id) || shouldRestart(spec, container, latest.exitCode);
+}
+
+/** Returns the instances that count towards initialization, which starts over in a new sandbox or a restart of all. */
+function currentRound({ input, memory }: StepState): ObservedPod {
+  return inCurrentSandbox(withoutSuperseded(input.observed, memory));
 }
 
 /** Returns the first init container that is not done yet, or null if initialization is complete. */
 function nextToInitialize(draft: StepState): { readonly container: Container; readonly start: boolean } | null {
-  const { input, spec, memory } = draft;
+  const { input, spec } = draft;
   for (const container of spec.initContainers ?? []) {
-    const latest = latestInstance(withoutSuperseded(input.observed, memory), container.name);
+    const latest = latestInstance(currentRound(draft), container.name);
     const isDone = isSidecar(container)
       ? latest?.state === "running" && input.probes.started.get(latest.id) !== false
       : latest?.state === "exited" && latest.exitCode === 0;
-    if (!isDone) return { container, start: needsStart(draft, container) };
+    if (!isDone) return { container, start: latest === undefined || needsStart(draft, container) };
   }
   return null;
 }
@@ -273,7 +306,7 @@ function mayStart(draft: StepState, container: Readonly<Container>, latest: Obse
     wakeAt(draft, failure.retryAtMs);
     return false;
   }
-  if (latest === undefined) return true;
+  if (latest === undefined || memory.resize.outdated.has(latest.id)) return true;
   const retryMs = crashRetryAt(input, memory, latest);
   if (retryMs > input.now) {
     reportOnce(

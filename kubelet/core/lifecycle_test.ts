@@ -28,6 +28,7 @@ function podOf(spec: Partial<NonNullable<Pod["spec"]>> = {}, more: Partial<Pod> 
 function container(over: Partial<ObservedContainer> = {}): ObservedContainer {
   return {
     id: `id-${over.name ?? "c"}-${over.attempt ?? 0}`,
+    sandboxId: "s",
     name: "c",
     attempt: 0,
     state: "running",

@@ -1,4 +1,5 @@
-import type { Probe } from "../../api/gen/types.ts";
+import { findCondition } from "../../api/conditions.ts";
+import type { Pod, Probe } from "../../api/gen/types.ts";
 
 export type ProbeKind = "startup" | "liveness" | "readiness";
 
@@ -37,6 +38,18 @@ export function createProbe(kind: ProbeKind, spec: Readonly<Probe>, startedAtMs:
     result: kind === "liveness",
     done: false,
   };
+}
+
+/** Returns the probe results that a pod's status shows for a running instance, or null if it does not show it. */
+export function reportedResults(pod: Readonly<Pod>, id: string): { started: boolean; ready: boolean } | null {
+  const status = [...pod.status?.initContainerStatuses ?? [], ...pod.status?.containerStatuses ?? []]
+    .find(({ containerID, state }) => state?.running !== undefined && containerID?.endsWith(`://${id}`));
+  if (status === undefined) return null;
+  // The node controller turns only Ready to False when a node is lost. The readiness from before that is too old.
+  const ready = findCondition(pod, "Ready");
+  const wasLost = ready?.status === "False" && ready.reason !== "ReadinessGatesNotReady" &&
+    findCondition(pod, "ContainersReady")?.status === "True";
+  return { started: status.started === true, ready: status.ready && !wasLost };
 }
 
 /** Records one run's outcome. @returns whether `result` changed, or a startup or liveness probe finished */

@@ -2,8 +2,16 @@ import type { Container, ContainerStatus, Node, Pod, PodCondition, ResourceRequi
 import { isSidecar, podRequests } from "../../api/pods.ts";
 import { compareQuantities, integerValue, milliValue, parseQuantity } from "../../api/quantity.ts";
 import { admit } from "./admission.ts";
-import { latestInstance } from "./containers.ts";
-import type { Effect, PodWorkerState, ResizedContainer, ResizeRejection, StepInput } from "./types.ts";
+import { currentSandbox, latestInstance } from "./containers.ts";
+import type {
+  Effect,
+  ObservedContainer,
+  ObservedPod,
+  PodWorkerState,
+  ResizedContainer,
+  ResizeRejection,
+  StepInput,
+} from "./types.ts";
 
 const resizable = ["cpu", "memory"] as const;
 
@@ -27,21 +35,24 @@ export function checkResize(
   return rejection?.reason.startsWith("OutOf") ? { reason: "Deferred", message: rejection.message } : null;
 }
 
+/** Fills in the allocated resources of containers that this kubelet sees for the first time. */
+export function recoverAllocated(pod: Readonly<Pod>, { allocated }: PodWorkerState): void {
+  for (const container of resizableContainers(pod)) {
+    if (!allocated.has(container.name)) allocated.set(container.name, currentResources(pod, container));
+  }
+}
+
 /**
- * Returns the effects that resize running containers to their spec (KEP-1287), restarting those whose `resizePolicy`
- * requires it. @param wakeAt schedules the next check
+ * Returns the effects that resize running containers to their spec (KEP-1287), and marks those as outdated whose
+ * `resizePolicy` requires a restart. @param wakeAt schedules the next check
  */
 export function planResize(input: StepInput, memory: PodWorkerState, wakeAt: (timeMs: number) => void): Effect[] {
   const { resize } = memory;
   const wanted = resizableContainers(input.pod);
-  for (const container of wanted) {
-    if (!memory.allocated.has(container.name)) {
-      memory.allocated.set(container.name, currentResources(input.pod, container));
-    }
-  }
   if (memory.inFlight.has("resize")) return [];
   const changed = wanted.filter(({ name, resources }) => differing(memory.allocated.get(name), resources).length > 0);
-  if (changed.length === 0) {
+  if (currentSandbox(input.observed) === undefined) resize.isSandboxOutdated = false;
+  if (changed.length === 0 && !resize.isSandboxOutdated) {
     resize.pending = resize.error = null;
     return [];
   }
@@ -49,14 +60,13 @@ export function planResize(input: StepInput, memory: PodWorkerState, wakeAt: (ti
     wakeAt(resize.retryAtMs);
     return [];
   }
-  resize.pending = input.refuseResize();
+  resize.pending = changed.length === 0 ? null : input.refuseResize();
   if (resize.pending !== null) {
     resize.error = null; // The error belonged to a superseded resize.
     resize.retryAtMs = input.now + input.timings.configRetryMs;
     wakeAt(resize.retryAtMs);
     return [];
   }
-  const effects: Effect[] = [];
   const inPlace: ResizedContainer[] = [];
   for (const container of changed) {
     const { name, resources = {}, resizePolicy = [] } = container;
@@ -65,21 +75,22 @@ export function planResize(input: StepInput, memory: PodWorkerState, wakeAt: (ti
     const restarts = resizePolicy.some((each) =>
       each.restartPolicy === "RestartContainer" && names.includes(each.resourceName)
     );
-    if (latest?.state === "running" && !restarts) {
+    if (latest?.state === "running" && !restarts && !resize.outdated.has(latest.id)) {
       inPlace.push({ id: latest.id, name, resources });
       continue;
     }
+    if (latest?.state === "running" && !resize.outdated.has(latest.id)) {
+      resize.outdated.set(latest.id, memory.allocated.get(name) ?? {});
+    }
     memory.allocated.set(name, resources);
-    if (latest?.state !== "running") continue;
-    const graceSeconds = input.pod.spec?.terminationGracePeriodSeconds ?? 30;
-    const message = `Container ${name} resize requires restart`;
-    effects.push({ kind: "killContainer", id: latest.id, name, graceSeconds, message });
+    memory.crashBackoff.delete(name);
+    resize.isSandboxOutdated = currentSandbox(input.observed) !== undefined;
   }
-  if (inPlace.length > 0) {
-    memory.inFlight.add("resize");
-    effects.push({ kind: "resize", containers: inPlace });
-  }
-  return effects;
+  // The sandbox's limits may shrink, so they wait for the instances that still run under the old ones.
+  const isStopping = input.observed.containers.some(({ id, state }) => state === "running" && resize.outdated.has(id));
+  if (inPlace.length === 0 && (isStopping || !resize.isSandboxOutdated)) return [];
+  memory.inFlight.add("resize");
+  return [{ kind: "resize", containers: inPlace }];
 }
 
 /** Records the result of a resize effect. @param error null on success */
@@ -92,7 +103,10 @@ export function recordResizeResult(
   memory.inFlight.delete("resize");
   memory.resize.error = error;
   if (error !== null) memory.resize.retryAtMs = input.now + input.timings.configRetryMs;
-  else for (const { name, resources } of containers) memory.allocated.set(name, resources);
+  else {
+    memory.resize.isSandboxOutdated = false;
+    for (const { name, resources } of containers) memory.allocated.set(name, resources);
+  }
 }
 
 function resizableContainers(pod: Readonly<Pod>): Container[] {
@@ -133,12 +147,13 @@ export function withAllocatedResources(pod: Readonly<Pod>, memory: PodWorkerStat
 
 export function resourceStatus(
   memory: PodWorkerState,
-  name: string,
+  { id, name }: ObservedContainer,
 ): Pick<ContainerStatus, "resources" | "allocatedResources"> {
-  const { requests, limits } = memory.allocated.get(name) ?? {};
+  const allocated = memory.allocated.get(name) ?? {};
+  const { requests, limits } = memory.resize.outdated.get(id) ?? allocated;
   if (requests === undefined && limits === undefined) return {};
   return {
-    ...(requests === undefined ? {} : { allocatedResources: { ...requests } }),
+    ...(allocated.requests === undefined ? {} : { allocatedResources: { ...allocated.requests } }),
     resources: {
       ...(limits === undefined ? {} : { limits: { ...limits } }),
       ...(requests === undefined ? {} : { requests: { ...requests } }),
@@ -146,12 +161,17 @@ export function resourceStatus(
   };
 }
 
-export function resizeConditions({ resize, inFlight }: PodWorkerState): Pick<PodCondition, "type" | "status">[] {
+export function resizeConditions(
+  observed: ObservedPod,
+  { resize, inFlight, terminatingSinceMs }: PodWorkerState,
+): Pick<PodCondition, "type" | "status">[] {
+  const awaitsRestart = terminatingSinceMs < 0 &&
+    observed.containers.some((each) => resize.outdated.has(each.id) && latestInstance(observed, each.name) === each);
   const conditions: (Pick<PodCondition, "type" | "status"> & { reason?: string; message?: string })[] = [];
   if (resize.pending !== null) conditions.push({ type: "PodResizePending", status: "True", ...resize.pending });
   if (resize.error !== null) {
     conditions.push({ type: "PodResizeInProgress", status: "True", reason: "Error", message: resize.error });
-  } else if (inFlight.has("resize")) conditions.push({ type: "PodResizeInProgress", status: "True" });
+  } else if (inFlight.has("resize") || awaitsRestart) conditions.push({ type: "PodResizeInProgress", status: "True" });
   return conditions;
 }
 

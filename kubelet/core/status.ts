@@ -18,6 +18,7 @@ import { formatGoDuration, retryAt } from "./backoff.ts";
 import {
   currentSandbox,
   formatPodRef,
+  inCurrentSandbox,
   isPastInit,
   latestInstance,
   previousInstance,
@@ -103,6 +104,28 @@ interface ContainerRole {
   readonly ending: boolean;
 }
 
+/** Returns whether a container without an instance could have been started. Others stay waiting when the pod ends. */
+function wasDue({ pod, observed }: StepInput, { name }: Readonly<Container>, { kind }: ContainerRole): boolean {
+  const spec = pod.spec ?? { containers: [] };
+  const init = spec.initContainers ?? [];
+  const last = init.at(-1);
+  if (last === undefined || name === init[0]?.name || isPastInit(spec, observed)) return true;
+  const latest = latestInstance(observed, last.name);
+  return kind !== "init" && !isSidecar(last) && latest?.state === "exited" && latest.exitCode === 0;
+}
+
+/** Returns whether an exited instance is from a lost sandbox, and its successor waits for initialization in a new one. */
+function awaitsInit(
+  { pod, observed }: StepInput,
+  spec: Readonly<Container>,
+  role: ContainerRole,
+  latest: ObservedContainer,
+): boolean {
+  if (role.kind === "ephemeral" || latest.sandboxId === currentSandbox(observed)?.id) return false;
+  if (!pod.spec?.initContainers?.length || isPastInit(pod.spec, inCurrentSandbox(observed))) return false;
+  return (role.kind === "init" && latest.exitCode === 0) || shouldRestart(pod.spec, spec, latest.exitCode);
+}
+
 function containerStatus(
   input: StepInput,
   memory: PodWorkerState,
@@ -122,7 +145,7 @@ function containerStatus(
     lastState: {},
   };
   if (latest === undefined) {
-    status.state = role.ending
+    status.state = role.ending && wasDue(input, spec, role)
       ? {
         terminated: {
           exitCode: 137,
@@ -133,7 +156,7 @@ function containerStatus(
       : waitingState(input, memory, spec);
     return status;
   }
-  if (role.kind !== "ephemeral" && !isInit) Object.assign(status, resourceStatus(memory, spec.name));
+  if (role.kind !== "ephemeral" && !isInit) Object.assign(status, resourceStatus(memory, latest));
   status.containerID = `${input.node.runtimeName}://${latest.id}`;
   const previous = previousInstance(input.observed, latest);
   if (previous !== undefined && previous.state === "exited") status.lastState = terminatedState(input, previous);
@@ -152,6 +175,9 @@ function containerStatus(
     status.state = memory.startFailures.has(spec.name)
       ? waitingState(input, memory, spec)
       : waiting("RestartingAllContainers", "The container is removed because RestartAllContainers in place");
+  } else if (!role.ending && (memory.resize.outdated.has(latest.id) || awaitsInit(input, spec, role, latest))) {
+    status.lastState = terminatedState(input, latest);
+    status.state = waitingState(input, memory, spec);
   } else {
     status.state = terminatedState(input, latest);
     if (isInit) status.ready = latest.exitCode === 0;
@@ -215,7 +241,7 @@ export function phaseOf(
   });
   if (failedInit > 0) return "Failed";
   if (pendingInit > 0 && !initialized && !ending) return "Pending";
-  if (waitingCount > 0) return "Pending";
+  if (waitingCount > 0) return ending ? "Failed" : "Pending";
   if (running > 0) return "Running";
   if (stopped === 0) return "Pending";
   if (ending) return stopped === succeeded ? "Succeeded" : "Failed";
@@ -332,16 +358,14 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   const sandbox = currentSandbox(observed);
   const ip = sandbox?.ip ?? pod.status?.podIP ?? "";
   // Report Failed only once nothing runs, because other components assume that a failed pod holds no resources.
-  const failure = isNothingRunning ? memory.failure : null;
-  // A terminal phase never changes, whatever is observed afterwards.
-  const phase = failure !== null
-    ? "Failed"
-    : terminal
-    ? pod.status?.phase
-    : phaseOf(spec, init, containers, ending, isInitialized);
+  const failure = isNothingRunning && pod.status?.phase !== "Succeeded" ? memory.failure : null;
+  let phase = failure !== null ? "Failed" : phaseOf(spec, init, containers, ending, isInitialized);
+  if (!isNothingRunning && (phase === "Failed" || phase === "Succeeded")) phase = isInitialized ? "Running" : "Pending";
+  // A phase never goes back, whatever is observed afterwards.
+  if (terminal || (phase === "Pending" && pod.status?.phase === "Running")) phase = pod.status?.phase ?? phase;
   const generation = observedGenerationOf(input);
   const status: PodStatus = {
-    phase: phase ?? "Pending",
+    phase,
     ...(generation === undefined ? {} : { observedGeneration: generation }),
     ...(failure === null ? preservedReason(pod) : { reason: failure.reason, message: failure.message }),
     hostIP: input.node.hostIP,
@@ -361,7 +385,7 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
     podReady(pod, ready),
     ready,
     { type: "PodScheduled", status: "True" },
-    ...resizeConditions(memory),
+    ...resizeConditions(observed, memory),
     ...(hasRestartAllRule(spec) ? [allRestarting(status, memory)] : []),
     ...(failure?.disruption === undefined ? [] : [disrupted(failure.disruption)]),
   ]);

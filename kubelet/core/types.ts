@@ -14,6 +14,7 @@ export interface ObservedSandbox {
 
 export interface ObservedContainer {
   readonly id: string;
+  readonly sandboxId: string;
   /** The container's name in the pod's spec. */
   readonly name: string;
   /** The instance number, starting at 0. It is reported as `restartCount`. */
@@ -92,6 +93,8 @@ export interface PodWorkerState {
   readonly conditions: Map<string, Pick<PodCondition, "status" | "lastTransitionTime">>;
   /** When the kubelet first saw that the pod must terminate, or -1 until then. */
   terminatingSinceMs: number;
+  /** When the grace period of a terminating pod ends. It only ever moves earlier. */
+  graceEndMs: number;
   /** The IDs of instances superseded by RestartAllContainers. Null until computed, or if no rule uses it. */
   superseded: ReadonlySet<string> | null;
   /** Whether a RestartAllContainers is still waiting for superseded instances to stop. */
@@ -103,6 +106,10 @@ export interface PodWorkerState {
     /** The error of the last attempt, or null if that succeeded. */
     error: string | null;
     retryAtMs: number;
+    /** The instances that a resize restarts, by ID, with the resources that they were started with. */
+    readonly outdated: Map<string, ResourceRequirements>;
+    /** Whether the sandbox's limits have yet to follow a resize that was not done in place. */
+    isSandboxOutdated: boolean;
   };
 }
 
@@ -192,10 +199,11 @@ export function createPodWorkerState(nowMs: number): PodWorkerState {
     startTimeMs: nowMs,
     conditions: new Map(),
     terminatingSinceMs: -1,
+    graceEndMs: Infinity,
     superseded: null,
     isRestartingAll: false,
     allocated: new Map(),
-    resize: { pending: null, error: null, retryAtMs: 0 },
+    resize: { pending: null, error: null, retryAtMs: 0, outdated: new Map(), isSandboxOutdated: false },
   };
 }
 
@@ -212,5 +220,6 @@ export function shiftPodDeadlines(memory: PodWorkerState, byMs: number): void {
     memory.startFailures.set(name, { ...failure, atMs: failure.atMs + byMs, retryAtMs: failure.retryAtMs + byMs });
   }
   if (memory.terminatingSinceMs >= 0) memory.terminatingSinceMs += byMs;
+  memory.graceEndMs += byMs;
   memory.resize.retryAtMs += byMs;
 }

@@ -1,5 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
-import type { Pod } from "../../api/gen/types.ts";
+import type { ContainerStatus, Pod } from "../../api/gen/types.ts";
 import { parseTime } from "../../api/time.ts";
 import type { Mutable } from "../../base/objects.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";
@@ -91,27 +91,37 @@ export class HollowRuntime implements ContainerRuntime {
     const ip = pod.spec?.hostNetwork === true ? this.#config.nodeAddress : this.#addresses.take(status.podIP);
     if (ip === null) return;
     const startedAtMs = parseTime(status.startTime ?? "") ?? this.#deps.clock.now();
-    const sandbox = this.#addSandbox({ podUid: uid, namespace, name, attempt: 0 }, ip, startedAtMs);
-    for (const each of [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]) {
-      const { running, terminated } = each.state ?? {};
-      if (running === undefined && terminated === undefined) continue;
-      const startedAt = parseTime(running?.startedAt ?? terminated?.startedAt ?? "") ?? startedAtMs;
-      this.#addContainer({
-        id: (each.containerID ?? "").replace(/^[a-z]+:\/\//, "") || newId(this.#deps.random),
-        sandboxId: sandbox.id,
-        podUid: uid,
-        name: each.name,
-        attempt: each.restartCount,
-        state: running !== undefined ? "running" : "exited",
-        createdAtMs: startedAt,
-        startedAtMs: startedAt,
-        finishedAtMs: parseTime(terminated?.finishedAt ?? "") ?? 0,
-        exitCode: terminated?.exitCode ?? 0,
-        reason: terminated?.reason ?? "",
-        message: terminated?.message ?? "",
-        image: each.image,
-        imageId: each.imageID,
-      }, unlessInvalid(() => simulatedExit(pod, each.name), undefined));
+    const statuses = [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []];
+    // A running pod whose containers wait for initialization has lost a sandbox, to which their last instances belong.
+    const isFromLostSandbox = ({ state }: ContainerStatus) => state?.waiting?.reason === "PodInitializing";
+    const identity = { podUid: uid, namespace, name };
+    const lost = statuses.some(isFromLostSandbox)
+      ? this.#addSandbox({ ...identity, attempt: 0 }, ip, startedAtMs, "notReady")
+      : undefined;
+    const sandbox = this.#addSandbox({ ...identity, attempt: lost === undefined ? 0 : 1 }, ip, startedAtMs);
+    for (const each of statuses) {
+      const states = [each.state, each.lastState].filter((state) => state?.running ?? state?.terminated);
+      const exit = unlessInvalid(() => simulatedExit(pod, each.name), undefined);
+      for (const [age, { running, terminated } = {}] of states.slice(0, each.restartCount + 1).entries()) {
+        const startedAt = parseTime(running?.startedAt ?? terminated?.startedAt ?? "") ?? startedAtMs;
+        const id = age === 0 ? each.containerID : terminated?.containerID;
+        this.#addContainer({
+          id: (id ?? "").replace(/^[a-z]+:\/\//, "") || newId(this.#deps.random),
+          sandboxId: (isFromLostSandbox(each) ? lost ?? sandbox : sandbox).id,
+          podUid: uid,
+          name: each.name,
+          attempt: each.restartCount - age,
+          state: running !== undefined ? "running" : "exited",
+          createdAtMs: startedAt,
+          startedAtMs: startedAt,
+          finishedAtMs: parseTime(terminated?.finishedAt ?? "") ?? 0,
+          exitCode: terminated?.exitCode ?? 0,
+          reason: terminated?.reason ?? "",
+          message: terminated?.message ?? "",
+          image: each.image,
+          imageId: each.imageID,
+        }, exit);
+      }
     }
     const restored = this.#containersOf(uid);
     const lostAtMs = this.#config.powerLostAtMs?.() ?? -Infinity;
@@ -287,6 +297,7 @@ export class HollowRuntime implements ContainerRuntime {
     of: Pick<SandboxConfig, "podUid" | "namespace" | "name" | "attempt">,
     ip: string,
     createdAtMs: number,
+    state: Sandbox["state"] = "ready",
   ): Sandbox {
     const { podUid, namespace, name, attempt } = of;
     const sandbox: Sandbox = {
@@ -295,7 +306,7 @@ export class HollowRuntime implements ContainerRuntime {
       namespace,
       name,
       attempt,
-      state: "ready",
+      state,
       createdAtMs,
       ip,
     };

@@ -67,7 +67,6 @@ export interface ContainerConfig {
 }
 
 export interface RuntimeContainer extends ObservedContainer {
-  readonly sandboxId: string;
   readonly podUid: string;
 }
 

@@ -96,6 +96,14 @@ export async function removeRuntimeState(
   for (const directory of new Set([dataDirectory(spec.name), ...startedIn])) {
     await removeLimitsAndMounts(spec, { directory }, platform);
   }
+  for (const { node } of workersOf(spec)) await endProcessSandboxes(spec, node, platform);
+}
+
+/** Makes a node's pods of plain processes start over in new sandboxes, as other runtimes' do once theirs have ended. */
+export async function endProcessSandboxes(spec: ClusterSpec, node: string, { disk }: Platform): Promise<void> {
+  if (runtimeOf(spec).images !== "built-in") return;
+  const { markSandboxesLost } = await import("../../../kubelet/runtime/mod.ts");
+  await markSandboxesLost(disk, `${dataDirectory(spec.name)}/data/kubelet-${node}`);
 }
 
 /** Removes the cgroups, mounts, bridge, files and identity of former workers. Idempotent. */

@@ -7,7 +7,7 @@ import { clusterNetworkOf } from "../../host/network/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
 import { type ClusterSpec, hasOwnPodNetwork, probeSourceAddress, runtimeOf, workersOf } from "../../model/mod.ts";
 import { identifyProcess, signalProcess, waitForExit } from "../../system/mod.ts";
-import { readMarkedProcesses, removeLimitsAndMounts } from "./cleanup.ts";
+import { endProcessSandboxes, readMarkedProcesses, removeLimitsAndMounts } from "./cleanup.ts";
 
 const exitTimeoutMs = 5_000;
 
@@ -43,6 +43,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       for (const { pid } of all) signalProcess(pid, "SIGKILL");
       await waitForExit(all, exitTimeoutMs);
       await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
+      await endProcessSandboxes(currentSpec(), node, platform);
     },
     async dropPackets(faults) {
       const spec = currentSpec();

@@ -108,3 +108,14 @@ export async function readPods(disk: Disk, root: string): Promise<StoredPods> {
   }
   return found;
 }
+
+/**
+ * Records that a node's pods were ended while it had no kubelet. The next one cannot tell that from the sandboxes of
+ * plain processes, which have no process of their own.
+ */
+export async function markSandboxesLost(disk: Disk, root: string): Promise<void> {
+  for (const sandbox of (await readPods(disk, root)).sandboxes) {
+    if (sandbox.state !== "ready" || sandbox.holder !== undefined) continue;
+    await saveSandbox(disk, root, { ...sandbox, state: "notReady" });
+  }
+}

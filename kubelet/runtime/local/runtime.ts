@@ -285,7 +285,8 @@ export class LocalRuntime implements ContainerRuntime {
   async stopContainer(id: string, graceMs: number): Promise<void> {
     const live = this.#containers.get(id);
     if (live === undefined || live.container.state !== "running") return;
-    await live.handle?.askToEnd();
+    // Many programs take a second SIGTERM as an order to skip their shutdown.
+    if (!live.isAwaited) await live.handle?.askToEnd();
     const { timers, log } = this.#deps;
     const kill = () => {
       live.handle?.signal("SIGKILL").catch((error) => {

@@ -4,6 +4,7 @@ import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import { containerConfig, registerRuntimeContractTests, sandboxConfig } from "../contract.ts";
 import { RuntimeError } from "../types.ts";
+import { markSandboxesLost } from "../local/records.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import { createProcessRuntime } from "./driver.ts";
 
@@ -196,6 +197,16 @@ Deno.test("the process runtime: start() adopts containers that outlived their ku
   await second.stop();
   await Deno.remove(directory, { recursive: true });
 });
+
+Deno.test("the process runtime adopts no sandbox that markSandboxesLost() has marked", () =>
+  withRuntime(async (runtime, directory) => {
+    await runtime.runPodSandbox(sandboxConfig());
+    await markSandboxesLost(createDenoPlatform({ component: "test" }).disk, directory);
+    const next = make(directory);
+    await next.start();
+    assert.deepEqual((await next.listPodSandboxes()).map(({ state }) => state), ["notReady"]);
+    await next.stop();
+  }));
 
 Deno.test("the process runtime: removePodSandbox() also ends a process that left its container's group", () =>
   withRuntime(async (runtime) => {

@@ -1,0 +1,186 @@
+import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
+import { findCondition } from "../api/conditions.ts";
+import { podOf, TestNode } from "./testing.ts";
+
+const initContainers = [
+  { name: "first", image: "i" },
+  {
+    name: "sidecar",
+    image: "i",
+    restartPolicy: "Always",
+    startupProbe: { tcpSocket: { port: 1 }, periodSeconds: 1, failureThreshold: 99 },
+  },
+  { name: "last", image: "i" },
+];
+
+function recordStarts(node: TestNode): string[] {
+  const starts: string[] = [];
+  node.runtime.onStart = ({ name, attempt }) => starts.push(`${name}/${attempt}`);
+  return starts;
+}
+
+function eventCount({ calls }: TestNode, reason: string): number {
+  return calls.filter((call) => call.includes(" events ") && call.includes(`"reason":"${reason}"`)).length;
+}
+
+for (const isRestored of [false, true]) {
+  const how = isRestored ? "restored from its status half-way" : "whose kubelet restarts half-way";
+  Deno.test(`a pod that lost its sandbox, ${how}, runs its init containers again in order`, async () => {
+    using node = new TestNode();
+    node.put(podOf("p", { initContainers }));
+    await node.pass(5_000);
+    const starts = recordStarts(node);
+    node.accepts = () => false;
+    node.restartKubelet(() => node.runtime.losePower());
+    await node.pass(5_000);
+    const { phase, containerStatuses: [app] = [] } = node.pods.get("p")?.status ?? {};
+    deepEqual([phase, app?.state?.waiting?.reason, app?.lastState?.terminated?.exitCode], [
+      "Running",
+      "PodInitializing",
+      137,
+    ]);
+    node.restartKubelet(() => isRestored && node.forgetContainers());
+    await node.pass(5_000);
+    deepEqual(starts, ["first/1", "sidecar/1"]);
+    node.accepts = () => true;
+    await node.pass(5_000);
+    deepEqual(starts, ["first/1", "sidecar/1", "last/1", "c/1"]);
+  });
+}
+
+Deno.test("a pod that must not restart fails with its sandbox, and runs no init container again", async () => {
+  using node = new TestNode();
+  node.put(podOf("p", { initContainers, restartPolicy: "Never" }));
+  await node.pass(5_000);
+  const starts = recordStarts(node);
+  node.restartKubelet(() => node.runtime.losePower());
+  await node.pass(5_000);
+  deepEqual([node.pods.get("p")?.status?.phase, starts], ["Failed", []]);
+});
+
+Deno.test("a simulated container in back-off keeps its restart count when it is restored", async () => {
+  using node = new TestNode();
+  node.put(podOf("p"));
+  for (let kills = 0; kills < 2; kills++) {
+    await node.pass(100);
+    node.runtime.killContainers("p");
+  }
+  await node.pass(100);
+  const starts = recordStarts(node);
+  node.restartKubelet(() => node.forgetContainers());
+  await node.pass(100);
+  deepEqual(starts, ["c/2"]);
+});
+
+for (const [during, seconds] of [["nothing", 0], ["a preStop hook", 500], ["the wait for SIGKILL", 1]] as const) {
+  for (const graceSeconds of [0, 5]) {
+    Deno.test(`a deletion with a grace of ${graceSeconds} s during ${during} stops all containers in time`, async () => {
+      using node = new TestNode();
+      const container = { image: "stubborn", lifecycle: { preStop: { sleep: { seconds } } } };
+      node.put(podOf("p", {
+        terminationGracePeriodSeconds: 600,
+        initContainers: [{ ...container, name: "sidecar", restartPolicy: "Always" }],
+        containers: [{ ...container, name: "c" }],
+      }));
+      await node.pass(1_000);
+      if (seconds > 0) node.delete("p", 600);
+      await node.pass(20_000);
+      node.delete("p", graceSeconds);
+      await node.pass(Math.max(2, graceSeconds) * 1000 - 100);
+      deepEqual(await node.running("p"), ["c", "sidecar"]);
+      await node.pass(2_200);
+      deepEqual([await node.running("p"), node.agent.hasPod("p"), eventCount(node, "Killing")], [[], false, 2]);
+    });
+  }
+}
+
+Deno.test("a pod that is deleted while its image is pulled starts no container", async () => {
+  using node = new TestNode();
+  const starts = recordStarts(node);
+  node.runtime.imageStatus = () => node.platform.timers.sleep(5_000).then(() => ({ id: "i", sizeBytes: 0 }));
+  node.put(podOf("p"));
+  await node.pass(1_000);
+  node.delete("p", 0);
+  await node.pass(30_000);
+  deepEqual([starts, node.agent.hasPod("p")], [[], false]);
+});
+
+function requesting(cpu: string, more: object = {}): object {
+  return { containers: [{ name: "c", image: "stubborn", resources: { requests: { cpu } }, ...more }] };
+}
+
+Deno.test("admission counts no pod that has left the API or was rejected, and no resize that was refused", async () => {
+  using node = new TestNode();
+  node.put(podOf("victim", requesting("2")));
+  node.put(podOf("resized", requesting("1")));
+  await node.pass(1_000);
+  node.put(podOf("resized", requesting("9"), { status: node.pods.get("resized")?.status }));
+  await node.pass(1_000);
+  node.delete("victim", 0);
+  node.put(podOf("large", requesting("4")));
+  node.put(podOf("preemptor", requesting("3")));
+  await node.pass(1_000);
+  deepEqual([node.pods.get("large")?.status?.reason, node.pods.get("preemptor")?.status?.phase], [
+    "OutOfcpu",
+    "Running",
+  ]);
+});
+
+Deno.test("a restarted kubelet repeats no startup probe, and keeps a pod ready until its probe fails", async () => {
+  using node = new TestNode();
+  const probe = (port: number) => ({ tcpSocket: { port }, periodSeconds: 5 });
+  node.put(
+    podOf("p", requesting("1", { startupProbe: probe(1), readinessProbe: { ...probe(2), successThreshold: 2 } })),
+  );
+  await node.pass(20_000);
+  equal(findCondition(node.pods.get("p") ?? {}, "Ready")?.status, "True");
+  let writes = 0;
+  node.onStatus = () => writes++;
+  node.accepts = (port) => port === 2;
+  node.restartKubelet();
+  await node.pass(60_000);
+  equal(writes, 0);
+  node.accepts = () => false;
+  await node.pass(20_000);
+  equal(findCondition(node.pods.get("p") ?? {}, "Ready")?.status, "False");
+});
+
+Deno.test("a resize that needs a restart is in progress until the new instance runs", async () => {
+  using node = new TestNode();
+  const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
+  node.put(podOf("p", requesting("1", { resizePolicy })));
+  await node.pass(1_000);
+  const seen = new Set<string>();
+  node.onStatus = (pod) => {
+    const { restartCount, resources, state } = pod.status?.containerStatuses?.[0] ?? {};
+    ok(state?.waiting?.reason !== "CrashLoopBackOff");
+    if (state?.running) {
+      seen.add(`${restartCount} ${resources?.requests?.cpu} ${findCondition(pod, "PodResizeInProgress")?.status}`);
+    }
+  };
+  node.put(podOf("p", requesting("2", { resizePolicy }), { status: node.pods.get("p")?.status }));
+  await node.pass(10_000);
+  node.restartKubelet();
+  await node.pass(60_000);
+  deepEqual([...seen], ["0 1 True", "1 2 undefined"]);
+  equal(eventCount(node, "ResizeCompleted"), 1, "the sandbox's limits follow");
+});
+
+Deno.test("a failed init container fails its pod once the sidecars have stopped, and the others stay waiting", async () => {
+  using node = new TestNode();
+  const initContainers = [
+    { name: "sidecar", image: "stubborn", restartPolicy: "Always" },
+    { name: "fails", image: "i" },
+    { name: "later", image: "i" },
+  ];
+  const create = node.runtime.createContainer.bind(node.runtime);
+  node.runtime.createContainer = (id, config) =>
+    create(id, config.name === "fails" ? { ...config, simulatedExit: { code: 3 } } : config);
+  node.put(podOf("p", { initContainers, restartPolicy: "Never" }));
+  await node.pass(10_000);
+  equal(node.pods.get("p")?.status?.phase, "Pending");
+  await node.pass(30_000);
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = node.pods.get("p")?.status ?? {};
+  const reasons = [initContainerStatuses[2], containerStatuses[0]].map((each) => each?.state?.waiting?.reason);
+  deepEqual([phase, ...reasons], ["Failed", "PodInitializing", "PodInitializing"]);
+});

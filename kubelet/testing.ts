@@ -1,0 +1,179 @@
+/** A node agent in the simulator, with a minimal API, for tests of what pods go through. */
+import type { PodCondition, PodStatus } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { ApiError, failure } from "../api/status.ts";
+import { formatTime } from "../api/time.ts";
+import { defaultFeatures } from "../api/versions/mod.ts";
+import type { RestClient } from "../client/mod.ts";
+import type { Platform } from "../platform/mod.ts";
+import { createWorld } from "../platform/sim/mod.ts";
+import type { HandlerDeps } from "./handlers.ts";
+import { podHandlers, timingsOf } from "./kubelet.ts";
+import { kubeletMetrics } from "./metrics.ts";
+import { NodeAgent, type NodeAgentConfig, type PodObject } from "./node_agent.ts";
+import { HollowRuntime } from "./runtime/hollow.ts";
+import type { RuntimeContainer } from "./runtime/types.ts";
+import { createSimulatedVolumes } from "./volumes/simulated.ts";
+
+export function podOf(name: string, spec: object = {}, more: object = {}): PodObject {
+  const metadata = { name, namespace: "n", uid: name, resourceVersion: "1" };
+  return { metadata, spec: { nodeName: "node", containers: [{ name: "c", image: "i" }], ...spec }, ...more };
+}
+
+/** A hollow runtime that reports its starts, and whose containers of the image `stubborn` ignore SIGTERM. */
+class TestRuntime extends HollowRuntime {
+  onStart: (container: RuntimeContainer, others: readonly RuntimeContainer[]) => void = () => {};
+  readonly #platform: Platform;
+
+  constructor(platform: Platform) {
+    super({ podCidr: "10.0.0.0/24", nodeAddress: "10.1.0.1", startDelayMs: 0 }, platform);
+    this.#platform = platform;
+  }
+
+  override async startContainer(id: string): Promise<void> {
+    const all = await this.listContainers();
+    const own = all.find((each) => each.id === id);
+    if (own !== undefined) this.onStart(own, all.filter((each) => each !== own && each.podUid === own.podUid));
+    await super.startContainer(id);
+  }
+
+  override async stopContainer(id: string, graceMs: number): Promise<void> {
+    const own = (await this.listContainers()).find((each) => each.id === id);
+    if (own?.image === "stubborn") await this.#platform.timers.sleep(graceMs);
+    await super.stopContainer(id, graceMs);
+  }
+}
+
+const capacity = { cpu: "4", memory: "4Gi", pods: "110" };
+const config: NodeAgentConfig = {
+  features: defaultFeatures,
+  node: {
+    name: "node",
+    address: "10.1.0.1",
+    port: 1,
+    labels: {},
+    capacity,
+    allocatable: capacity,
+    podCidr: "",
+    info: {} as NodeAgentConfig["node"]["info"],
+  },
+  statusManager: { heartbeatMs: 10_000, leaseDurationMs: 40_000 },
+  timings: timingsOf({ heartbeatMs: 10_000, monitorGraceMs: 50_000 }),
+  clusterDomain: "cluster.local",
+  seccompDirectory: "",
+  eviction: null,
+};
+
+export class TestNode {
+  readonly #world = createWorld({ seed: 1 });
+  readonly platform = this.#world.host("node").platform;
+  readonly #metrics = kubeletMetrics(this.platform.metrics, () => []);
+  runtime = new TestRuntime(this.platform);
+  /** The API's pods, by name. */
+  readonly pods = new Map<string, PodObject>();
+  /** Every API call, as text. */
+  readonly calls: string[] = [];
+  /** Decides the outcome of a TCP probe. */
+  accepts: (port: number) => boolean = () => true;
+  onStatus: (pod: PodObject, before: PodObject) => void = () => {};
+  agent = this.#createAgent();
+  readonly #informer = podHandlers(() => this.agent);
+
+  pass(ms: number): Promise<void> {
+    return this.#world.complete(this.platform.timers.sleep(ms), 86_400_000);
+  }
+
+  /** Stores a pod and tells the agent. */
+  put(pod: PodObject): void {
+    this.pods.set(pod.metadata?.name ?? "", pod);
+    this.#informer.added(pod);
+  }
+
+  /** Deletes a pod. With a grace of 0 it leaves the API at once, and the agent sees no deletion fields. */
+  delete(name: string, graceSeconds: number): void {
+    const pod = this.pods.get(name);
+    if (pod === undefined || graceSeconds >= (pod.metadata?.deletionGracePeriodSeconds ?? Infinity)) return;
+    if (graceSeconds === 0) {
+      this.pods.delete(name);
+      return this.#informer.deleted(pod);
+    }
+    const deletionTimestamp = formatTime(this.platform.clock.now() + graceSeconds * 1000);
+    this.put({ ...pod, metadata: { ...pod.metadata, deletionTimestamp, deletionGracePeriodSeconds: graceSeconds } });
+  }
+
+  /** Replaces the agent. @param meanwhile what happens while there is none */
+  restartKubelet(meanwhile: () => void = () => {}): void {
+    this.agent.stop();
+    meanwhile();
+    this.agent = this.#createAgent();
+    for (const pod of this.pods.values()) this.#informer.added(pod);
+    void this.agent.removeLeftovers();
+  }
+
+  /** Replaces the runtime by an empty one, as the restart of a process with simulated nodes does. */
+  forgetContainers(): void {
+    void this.runtime.stop();
+    this.runtime = Object.assign(new TestRuntime(this.platform), { onStart: this.runtime.onStart });
+  }
+
+  async running(name: string): Promise<string[]> {
+    const all = await this.runtime.listContainers(name);
+    return all.filter(({ state }) => state === "running").map((each) => each.name).sort();
+  }
+
+  [Symbol.dispose](): void {
+    this.agent.stop();
+  }
+
+  #createAgent(): NodeAgent {
+    const { platform, runtime } = this;
+    const record = (verb: string) => async ({ resource }: { resource: string }, ...rest: unknown[]) => {
+      this.calls.push(`${verb} ${resource} ${JSON.stringify(rest)}`);
+      if (resource !== "pods") return rest[0] as KubeObject;
+      if (verb === "delete") return this.delete(rest[0] as string, 0);
+      const [{ name }, , { status }] = rest as [{ name: string }, string, { status: PodStatus }];
+      return this.#patchStatus(name, status);
+    };
+    // The agent uses no other verb, and TCP probes and sleep hooks no other handler.
+    const client = {
+      create: record("create"),
+      patch: record("patch"),
+      delete: record("delete"),
+    } as unknown as RestClient;
+    const dial = async (address: string) => {
+      if (!this.accepts(Number(address.split(":").at(-1)))) throw new Error("connection refused");
+      return { close() {} };
+    };
+    return new NodeAgent(config, {
+      ...platform,
+      client,
+      metrics: this.#metrics,
+      runtime,
+      handlers: { timers: platform.timers, streams: { dial } } as unknown as HandlerDeps,
+      volumes: createSimulatedVolumes(client),
+      files: null,
+      observe: () => Promise.resolve(new Map()),
+      space: null,
+      services: () => [],
+    });
+  }
+
+  #patchStatus(name: string, patch: PodStatus): PodObject {
+    const before = this.pods.get(name);
+    if (before === undefined) throw new ApiError(failure("NotFound", `no pod ${name}`));
+    const byType = new Map<string, PodCondition>();
+    for (const each of [...before.status?.conditions ?? [], ...patch.conditions ?? []]) {
+      if ("$patch" in each) byType.delete(each.type);
+      else byType.set(each.type, each);
+    }
+    const podIPs = (patch.podIPs ?? before.status?.podIPs)?.filter((each) => !("$patch" in each));
+    const merged = { ...before.status, ...patch, podIPs, conditions: [...byType.values()] };
+    const pod = {
+      ...before,
+      status: JSON.parse(JSON.stringify(merged, (_, value) => value ?? undefined)) as PodStatus,
+    };
+    this.pods.set(name, pod);
+    this.onStatus(pod, before);
+    return pod;
+  }
+}
