@@ -23,6 +23,8 @@ export interface BalancerConfig {
   /** Returns the current backends after every health check. If omitted, the backends never change. */
   readonly currentBackends?: () => BalancerConfig["backends"];
   readonly ca: string;
+  /** How long a client waits while no apiserver accepts it. */
+  readonly holdMs?: number;
   readonly timers: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
 }
 
@@ -51,6 +53,10 @@ const silentTimeouts = 2;
 export const idleProbeSlowdown = 10;
 /** How long the first clients after an idle period wait for the slower probes, so that load is spread evenly. */
 const wakeMs = 50;
+/** The default of `holdMs` covers an apiserver's restart, and is below the 10 s that Go allows a TLS handshake. */
+const defaultHoldMs = 5_000;
+/** The pause before all backends are dialled again for a client that is held. */
+const redialMs = 200;
 /** Connections beyond this limit are closed or wait in the kernel's accept queue. */
 const sessionsMax = 4_096;
 /** A userspace splice moves 1.8 GB/s with a buffer of this size (docs/adr). Allocated per direction while in use. */
@@ -80,6 +86,8 @@ export function startBalancer(
   let wakePromise = Promise.resolve();
   let lastClientAt = clock.monotonic();
   let next = 0;
+  /** The clients that have no backend yet. */
+  let waiting = 0;
 
   async function withHealthTimeout<T>(body: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const controller = new AbortController();
@@ -104,15 +112,31 @@ export function startBalancer(
       .flatMap(([, equal]) => equal.map((_, i) => equal[(roundRobinIndex + i) % equal.length] as Backend));
   }
 
+  /** Yields the backends to dial for one client, round after round until its time is up. */
+  async function* backendsToTry(isOutside: boolean): AsyncGenerator<Backend, void> {
+    // Another machine's balancer has somewhere else to go if there are several control-plane machines.
+    const isHeld = !isOutside || !backends.some(({ isRemote }) => isRemote);
+    const deadline = clock.monotonic() + (isHeld ? config.holdMs ?? defaultHoldMs : 0);
+    while (!shutdown.signal.aborted) {
+      // The last round begins after the deadline, because a stall of this process makes a dial time out too.
+      const isLast = clock.monotonic() >= deadline;
+      yield* candidates(isOutside);
+      if (isLast) return;
+      await timers.sleep(redialMs, shutdown.signal).catch(() => {});
+    }
+  }
+
   async function accept(client: ByteConnection, isOutside: boolean): Promise<void> {
     lastClientAt = clock.monotonic();
     if (idleBackends.size > 0) wakePromise = wake();
     await wakePromise;
     if (shutdown.signal.aborted) return client.close();
-    const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
+    const open = backends.reduce((sum, each) => sum + each.sessions.size, waiting);
     if (open >= sessionsMax) return client.close();
-    const untried = candidates(isOutside);
+    const untried = backendsToTry(isOutside);
+    waiting++;
     const first = await dialFirst(untried);
+    waiting--;
     if (first === null) return client.close();
     let { backend } = first;
     const session: Session = { client, server: new FailoverConnection(first.server, dialNext) };
@@ -152,9 +176,12 @@ export function startBalancer(
       backends.every(({ sessions, isRemote }) => sessions.size === 0 && !isRemote);
   }
 
-  /** Removes and dials backends from the list until one accepts the connection. */
-  async function dialFirst(untried: Backend[]): Promise<{ backend: Backend; server: ByteConnection } | null> {
-    for (let backend = untried.shift(); backend !== undefined; backend = untried.shift()) {
+  /** Dials the next backends until one accepts the connection. */
+  async function dialFirst(
+    untried: AsyncIterator<Backend, void>,
+  ): Promise<{ backend: Backend; server: ByteConnection } | null> {
+    for (let turn = await untried.next(); !turn.done; turn = await untried.next()) {
+      const backend = turn.value;
       const { address } = backend;
       try {
         return { backend, server: await withHealthTimeout((signal) => network.streams.dial(address, { signal })) };

@@ -107,6 +107,7 @@ Deno.test("startBalancer() passes TLS through, spreads connections, and survives
     listen: [`tcp:127.0.0.1:${balancerPort}`],
     backends: backends.map(({ url }) => ({ url, address: `tcp:127.0.0.1:${port(url)}` })),
     ca: authority.cert,
+    holdMs: 50,
     timers,
   }, platform);
   await balancer.ready;
@@ -152,6 +153,7 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
     listen: [`tcp:127.0.0.1:${port}`],
     backends: [...gone, { address: serving.address, url: serving.listener.url }],
     ca: authority.cert,
+    holdMs: 0,
     timers: { healthPeriodMs: 60_000, healthTimeoutMs: 10_000 },
   }, platform);
   await balancer.ready;
@@ -172,6 +174,40 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
   } finally {
     await balancer.stop();
     for (const { listener } of [serving, ...gone]) await listener.close();
+  }
+});
+
+Deno.test("startBalancer() holds a client while its only backend cannot be dialled, even past a long stall", async () => {
+  const platform = createDenoPlatform({ component: "test", logSink: () => {} });
+  const authority = await createAuthority("test-ca");
+  const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
+  const { listener, address } = await watchedBackend(platform, { ...server, ca: authority.cert });
+  let [dials, now] = [0, 0];
+  const { streams } = platform.network;
+  const dial: typeof streams.dial = (...call) => {
+    if (++dials > 2) return streams.dial(...call);
+    if (dials === 2) now += 60_000;
+    return Promise.reject(new Error("the dial timed out"));
+  };
+  const port = pickPort();
+  const balancer = startBalancer({
+    listen: [`tcp:127.0.0.1:${port}`],
+    backends: [{ address, url: listener.url }],
+    ca: authority.cert,
+    timers,
+  }, {
+    ...platform,
+    clock: { ...platform.clock, monotonic: () => now },
+    network: { ...platform.network, streams: { ...streams, dial } },
+  });
+  await balancer.ready;
+  const http = platform.network.http.client({ tls: { ca: authority.cert }, http2: false });
+  try {
+    assert.equal(await (await http.fetch(`https://127.0.0.1:${port}/readyz`)).text(), "ok");
+  } finally {
+    http.close();
+    await balancer.stop();
+    await listener.close();
   }
 });
 
