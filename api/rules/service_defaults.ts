@@ -119,7 +119,10 @@ export function hasManualEndpoints(spec: ServiceSpec): boolean {
 
 /** When the type changes, clears the fields that only the old type uses, unless the update also changed them. */
 export function dropTypeDependentFields(spec: ServiceSpec, old: ServiceSpec): void {
-  if (needsClusterIp(old) && !needsClusterIp(spec) && spec.clusterIP === old.clusterIP) {
+  // A client that predates dual-stack Services empties `clusterIP`, and sends the newer fields back as it read them.
+  const isEmptied = unset(spec.clusterIP) &&
+    (spec.clusterIPs === undefined || equalJson(spec.clusterIPs, old.clusterIPs));
+  if (needsClusterIp(old) && !needsClusterIp(spec) && (isEmptied || spec.clusterIP === old.clusterIP)) {
     delete spec.clusterIP;
     delete spec.clusterIPs;
     delete spec.ipFamilies;

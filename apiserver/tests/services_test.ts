@@ -115,6 +115,13 @@ Deno.test("ExternalName gives the address back, ClusterIP takes a new one", asyn
   assert.equal(back.code, 200);
   assert.match(back.body.spec.clusterIP, /^10\.96\.0\./);
   assert.notEqual(back.body.spec.clusterIP, address);
+  const spec = { type: "ExternalName", externalName: "example.com", clusterIP: "" };
+  const emptied = await server.patch(`${services}/s`, { spec });
+  assert.deepEqual([emptied.code, emptied.body.spec?.clusterIPs, emptied.body.spec?.ipFamilies], [
+    200,
+    undefined,
+    undefined,
+  ]);
 });
 
 Deno.test("a refused or dry-run create takes no address", async () => {
