@@ -382,7 +382,11 @@ Deno.test("a page of another site can neither write nor open a WebSocket with th
   assert.equal((await post({ origin: "https://test", host: "test" })).code, 201);
   assert.equal((await post({ "sec-fetch-site": "same-origin", origin: "http://localhost:8001" })).code, 201);
   const socket = { upgrade: "websocket", origin: "https://evil.test" };
-  assert.equal((await server.get(`${pods}/p/exec?command=ls`, { headers: socket })).code, 403);
+  const exec = async (more: Record<string, string>) =>
+    (await server.get(`${pods}/p/exec?command=ls`, { headers: { ...socket, ...more } })).code;
+  assert.equal(await exec({ "user-agent": "Mozilla/5.0" }), 403);
+  assert.equal(await exec({ "sec-fetch-site": "cross-site" }), 403);
+  assert.equal(await exec({ origin: "http://localhost" }), 404, "a library's handshake gets as far as the missing pod");
   assert.equal((await server.get(configMaps, { headers: { origin: "https://evil.test" } })).code, 200);
 });
 
