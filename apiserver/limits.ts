@@ -155,6 +155,8 @@ export const limits = {
   definitionRetryMs: 1000,
   /** The maximum number of validation errors reported for one custom resource. */
   schemaErrors: 100,
+  /** How much of a proxied HTML page is buffered to rewrite its links. */
+  proxiedPageBytes: 4 << 20,
 
   depth: 64,
 } as const;

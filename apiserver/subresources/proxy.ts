@@ -7,7 +7,8 @@ import { reserveLongRunningSlot } from "../long_running.ts";
 import type { LongRunningDeps } from "../long_running.ts";
 import type { ServiceLookup } from "../service_address.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { findBackend } from "./proxy_backend.ts";
+import { type Backend, findBackend } from "./proxy_backend.ts";
+import { linkRewriter, type ProxyLocation, rewriteUrl } from "./proxy_links.ts";
 import { canProxyUpgrade, proxyUpgrade } from "./upgrade.ts";
 
 /** Headers that are not forwarded, such as hop-by-hop headers (RFC 9110 7.6.1) and credentials. */
@@ -45,7 +46,8 @@ export async function handleProxy(
       redirect: "manual",
       ...(exchange.body.length === 0 ? {} : { body: exchange.body }),
     });
-    return relayResponse(backendResponse, prefix, slot.release);
+    const location = { prefix, backendHost: new URL(url).host, host: headers.get("host") ?? exchange.url.host };
+    return relayResponse(backendResponse, backend, location, slot.release);
   } catch (error) {
     slot.release();
     if (error instanceof ApiError) throw error;
@@ -71,16 +73,17 @@ function requestHeaders({ request, context, url }: Exchange, prefix: string): He
   return headers;
 }
 
-function relayResponse(answer: Response, prefix: string, ended: () => void): Response {
+function relayResponse(answer: Response, backend: Backend, proxy: ProxyLocation, ended: () => void): Response {
   const headers = new Headers();
   for (const [name, value] of answer.headers) if (!strippedHeaders.has(name)) headers.append(name, value);
-  // fetch() has already decompressed the body.
-  headers.delete("content-encoding");
+  if (!backend.keepsEncoding) headers.delete("content-encoding");
   const location = headers.get("location");
-  if (location !== null && location.startsWith("/")) headers.set("location", prefix + location);
+  if (location !== null) headers.set("location", rewriteUrl(location, proxy));
   const empty = answer.body === null || answer.status === 204 || answer.status === 304;
   if (empty) ended();
-  const body = answer.body === null || empty ? null : onStreamEnd(answer.body, ended);
+  const isPage = /^text\/html\s*(;|$)/i.test(headers.get("content-type") ?? "") && !headers.has("content-encoding");
+  const content = empty ? null : isPage ? answer.body?.pipeThrough(linkRewriter(proxy)) : answer.body;
+  const body = content ? onStreamEnd(content, ended) : null;
   if (answer.status < 200 || answer.status > 599) throw internalServerError(`the backend answered ${answer.status}`);
   return new Response(body, { status: answer.status, headers });
 }

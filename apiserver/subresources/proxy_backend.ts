@@ -15,7 +15,9 @@ import { findKubelet, kubeletClient } from "./kubelet.ts";
 export interface Backend {
   /** The base URL, such as `http://127.0.1.4:8080`. */
   readonly base: string;
-  readonly client: HttpClient;
+  readonly client: Pick<HttpClient, "fetch" | "upgrade">;
+  /** Whether bodies arrive as they were sent. The standard `fetch` decompresses them. */
+  readonly keepsEncoding?: boolean;
 }
 
 /** A parsed `[scheme:]name[:port]` path segment. */
@@ -50,7 +52,27 @@ export async function findBackend(
   const at = request.info === pods
     ? await podAddress(registry, request.namespace, target)
     : await serviceAddress(registry, request.namespace, target);
-  return { base: `${target.scheme}://${at}`, client: deps.backends };
+  const base = `${target.scheme}://${at}`;
+  if (target.scheme === "http") return { base, client: deps.backends };
+  return { base, client: unverifiedClient(deps), keepsEncoding: true };
+}
+
+/** A pod's address is in no certificate, so it is not verified, as in Kubernetes. No credentials are sent to it. */
+function unverifiedClient({ callHttps, upgradeHttps }: ServerDeps): Backend["client"] {
+  if (callHttps === undefined) throw unavailable("this apiserver has no HTTPS connection to pods");
+  const callOf = (url: string, { method = "GET", headers, signal }: RequestInit) => ({
+    url,
+    method,
+    headers: [...new Headers(headers)],
+    signal: signal ?? new AbortController().signal,
+    insecure: true,
+  });
+  return {
+    async fetch(url, init = {}) {
+      return await callHttps({ ...callOf(url, init), body: init.body ? await new Response(init.body).bytes() : null });
+    },
+    ...upgradeHttps && { upgrade: (url, options) => upgradeHttps(callOf(url, options)) },
+  };
 }
 
 function unavailable(message: string): ApiError {

@@ -10,7 +10,7 @@ import { kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 import { bridgeWebSocketToSpdy, type StreamType } from "./translate.ts";
 
 /** Returns whether both the incoming connection and the backend client support raw upgrades. */
-export function canProxyUpgrade(exchange: Exchange, client: HttpClient): boolean {
+export function canProxyUpgrade(exchange: Exchange, client: Pick<HttpClient, "upgrade">): boolean {
   return exchange.context.upgradeBytes !== undefined && client.upgrade !== undefined;
 }
 
@@ -40,7 +40,7 @@ function pickHeaders(headers: Headers, names: readonly string[]): Headers {
 export async function proxyUpgrade(
   registry: LongRunningDeps,
   exchange: Exchange,
-  client: HttpClient,
+  client: Pick<HttpClient, "upgrade">,
   url: string,
   { more = new Headers(), translate }: { readonly more?: Headers; readonly translate?: readonly StreamType[] } = {},
 ): Promise<Response> {
@@ -79,7 +79,7 @@ export async function proxyUpgrade(
 
 async function requestUpgrade(
   registry: LongRunningDeps,
-  client: HttpClient,
+  client: Pick<HttpClient, "upgrade">,
   url: string,
   method: string,
   headers: Headers,

@@ -47,6 +47,7 @@ import { checkGates } from "../../api/feature_gates.ts";
 import { parseAccept } from "../../apiserver/negotiate.ts";
 import { decodeProtobuf } from "../../apiserver/protobuf/decode.ts";
 import { encodeProtobuf } from "../../apiserver/protobuf/encode.ts";
+import { rewriteHtml } from "../../apiserver/subresources/proxy_links.ts";
 import { decodeContinue, encodeContinue } from "../../apiserver/registry/continue_token.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { parseImage } from "../../base/image_name.ts";
@@ -314,6 +315,14 @@ const texts: readonly Target[] = [
     "Accept header",
     textOf(["application/json", "*/*", ";", ",", "q=", "0.5", "as=Table", "v=v1", "g=", " "]),
     (input) => void parseAccept(input),
+  ),
+  target(
+    "a proxied page gains only prefixes",
+    textOf(["<a ", "<script ", "</script>", "<!--", "-->", "href", "src", "=", '"', "'", "/", ">", " "]),
+    (page) => {
+      const prefix = "/\u{10ffff}proxy";
+      equal(rewriteHtml(page, { prefix, backendHost: "pod", host: "api" }).replaceAll(prefix, ""), page);
+    },
   ),
   target(
     "continue token reads back",
