@@ -57,7 +57,7 @@ async function startWorld() {
   };
 }
 
-Deno.test("dashboard: nothing without a session, and no session without a key or a user's token", async () => {
+Deno.test("dashboard: every request needs a session, and a session needs a key or a user's token", async () => {
   await using world = await startWorld();
   const { ask, key } = world;
   for (const route of ["GET /k8s/api", "GET /plane", "POST /faults", "GET /stream?path=/", "GET /exec?path=/"]) {
@@ -70,7 +70,7 @@ Deno.test("dashboard: nothing without a session, and no session without a key or
   assert.deepEqual(codes, [401, 401, 401, 400, 200, 401]);
 });
 
-Deno.test("dashboard: the API gets the session's credentials alone, and other origins get nothing", async () => {
+Deno.test("dashboard: the API gets only the session's credentials, and other origins get nothing", async () => {
   await using world = await startWorld();
   const id = await world.signIn("ann");
   const forged = { authorization: "Bearer owner", "impersonate-user": "owner" };
@@ -103,7 +103,7 @@ Deno.test("dashboard: signing out ends a session's streams; idle and surplus ses
   assert.equal(await codeOf(bob), 401);
 });
 
-Deno.test("dashboard: while the API is down its last word allows looking and healing, never breaking", async () => {
+Deno.test("dashboard: while the API is down, cached permissions allow viewing and healing but not injecting faults", async () => {
   await using world = await startWorld();
   const id = await world.signIn("ann");
   async function lookKillHeal(change: Partial<typeof world.state>): Promise<number[]> {

@@ -64,7 +64,7 @@ async function startUpstream() {
   return { asked, socket };
 }
 
-Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a changed Corefile at once", async () => {
+Deno.test("startDns() answers over UDP and TCP, caches upstream answers, and reloads a changed Corefile immediately", async () => {
   const upstream = await startUpstream();
   const corefile = Promise.withResolvers<string>();
   const newService = Promise.withResolvers<string>();

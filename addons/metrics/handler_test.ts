@@ -76,7 +76,7 @@ Deno.test("a pod has metrics once each of its containers was read twice in one r
   assert.deepEqual((await get(usage)).items, []);
 });
 
-Deno.test("custom metrics are sums of gauges and rates of counters, also over a counter's new start", async () => {
+Deno.test("custom metrics are sums of gauges and rates of counters, also across a counter reset", async () => {
   const { hear, get } = server();
   const value = async (metric: string) => {
     const { items, code } = await get(`custom.metrics.k8s.io/v1beta2/namespaces/shop/pods/%2A/${metric}`);
@@ -92,7 +92,7 @@ Deno.test("custom metrics are sums of gauges and rates of counters, also over a 
   ]);
 });
 
-Deno.test("createHandler() believes X-Remote-User of the front proxy alone, and refuses wrong questions", async () => {
+Deno.test("createHandler() trusts X-Remote-User only from the front proxy, and rejects invalid queries", async () => {
   const { get } = server();
   for (const by of [{}, { peer: proxy }, { proxyPeer: { ...proxy, commonName: "other" } }]) {
     assert.equal((await get(usage, by)).code, 403);
@@ -126,7 +126,7 @@ Deno.test("a pod's history is found in its namespace, and not among the nodes'",
   assert.equal((await get("metrics.k8s.io/v1beta1/nodes/shop%2Fweb/history")).code, 404);
 });
 
-Deno.test("Heapster's model API lists names and gives series, to those who may read metrics", async () => {
+Deno.test("Heapster's model API lists names and returns series, only to users who may read metrics", async () => {
   const { hear, get } = server();
   for (const second of [1, 2]) hear(container("metrics", second / 4), second * 1000);
   const model = "../api/v1/model/namespaces/shop";

@@ -3,7 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { prng } from "../../../base/prng.ts";
 import { type HeatMapCell, isEmpty, NodeUsageTracker } from "./census.ts";
 
-Deno.test("Census: its news add up to a count from scratch, whatever comes, moves, ends and is listed anew", () => {
+Deno.test("NodeUsageTracker's incremental updates equal a full recount after any additions, moves, removals and relists", () => {
   const random = prng(7);
   const census = new NodeUsageTracker();
   const told = new Map<string, HeatMapCell>();

@@ -5,7 +5,7 @@ import { rejectionReason } from "./guard.ts";
 import { appendToLogTail, stripAnsi } from "./log_tail.ts";
 import { rolloutHistory } from "./rollout.ts";
 
-Deno.test("threeWayMerge() keeps both sides' changes and removals, and names what clashes", () => {
+Deno.test("threeWayMerge() keeps both sides' changes and removals, and reports conflicts", () => {
   const { value, clashes } = threeWayMerge({
     base: { spec: { a: 1, b: 1, c: 1, d: 1, list: [1] } },
     mine: { spec: { a: 2, b: 1, d: 1, list: [2] }, labels: { mine: "" } },
@@ -21,7 +21,7 @@ Deno.test("conditionalUpdateBody() puts back the status and the version that wit
   assert.deepEqual(conditionalUpdateBody(withoutServerFields(current), current), current);
 });
 
-Deno.test("rejectionReason() lets in the page itself, and no other name, port or sandbox", () => {
+Deno.test("rejectionReason() allows the dashboard's own origin, and no other host, port or sandbox", () => {
   const passes = (host: string, origin: string | null, isLocal = true) =>
     rejectionReason({ host, origin }, isLocal) === null;
   assert.ok(passes("127.0.0.1:8801", null) && passes("localhost:9", "http://localhost:9"));

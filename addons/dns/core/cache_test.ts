@@ -17,7 +17,7 @@ function answer(name: string, more: Partial<Message> = {}): Message {
   return { ...buildQuery(1, ask(name), null), isResponse: true, answers, ...more };
 }
 
-Deno.test("AnswerCache keeps answers for their time, and shows how much of it is left", () => {
+Deno.test("AnswerCache keeps DNS answers for their TTL, and serves the remaining TTL", () => {
   const cache = new AnswerCache(settings, { maxBytes: 1000 });
   cache.put(ask("a.org"), answer("a.org"), { ...at(0), bytes: 50 });
   assert.equal(cache.get(ask("A.org"), at(20))?.answers[0]?.ttlSeconds, 280);
@@ -28,7 +28,7 @@ Deno.test("AnswerCache keeps answers for their time, and shows how much of it is
   assert.equal(cache.get(ask("a.local"), at(1)), null);
 });
 
-Deno.test("AnswerCache keeps a missing name as long as its zone's SOA allows, and not without one", () => {
+Deno.test("AnswerCache caches NXDOMAIN as long as the zone's SOA allows, and not without an SOA", () => {
   const cache = new AnswerCache(settings, { maxBytes: 1000 });
   const missing = { rcode: rcodes.nameError, answers: [] };
   cache.put(ask("a.org"), answer("a.org", { ...missing, authorities: [soaRecord(["org"], 1, 8)] }), {
@@ -41,7 +41,7 @@ Deno.test("AnswerCache keeps a missing name as long as its zone's SOA allows, an
   assert.equal(cache.get(ask("b.org"), at(1)), null);
 });
 
-Deno.test("AnswerCache drops what was asked for longest ago, by count and by bytes", () => {
+Deno.test("AnswerCache evicts the least recently used answers, by count and by bytes", () => {
   const cache = new AnswerCache(settings, { maxBytes: 100 });
   for (const name of ["a.org", "b.org"]) cache.put(ask(name), answer(name), { ...at(0), bytes: 40 });
   cache.get(ask("a.org"), at(1));

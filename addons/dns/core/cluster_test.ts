@@ -101,7 +101,7 @@ Deno.test("answerClusterQuery() gives a headless Service its ready endpoints, ea
   assert.equal(ask("empty.shop.svc"), "no such name");
 });
 
-Deno.test("answerClusterQuery() tells names without such records from names that are not there", () => {
+Deno.test("answerClusterQuery() distinguishes NODATA from NXDOMAIN", () => {
   for (const name of ["svc", "shop.svc", "shop.pod", "dns", "_tcp.web.shop.svc"]) assert.deepEqual(ask(name), [], name);
   assert.deepEqual(ask("web.shop.svc", "TXT"), []);
   for (const name of ["nothing", "other.svc", "gone.shop.svc", "a.b.c.web.shop.svc", "web.shop.other"]) {
@@ -109,7 +109,7 @@ Deno.test("answerClusterQuery() tells names without such records from names that
   }
 });
 
-Deno.test("answerClusterQuery() gives aliases, pods and the version of the specification", () => {
+Deno.test("answerClusterQuery() serves CNAME aliases, pod records and the DNS schema version", () => {
   assert.deepEqual(ask("far.shop.svc"), ["far.shop.svc.cluster.local. 5 IN CNAME www.example.org."]);
   assert.deepEqual(ask("10-9-8-7.shop.pod"), ["A 10.9.8.7"]);
   assert.equal(ask("10-9-8-7.shop.pod", "A", { pods: "verified" }), "no such name");
@@ -130,7 +130,7 @@ Deno.test("answerReverseQuery() names the Service or the endpoint at an address"
   assert.equal(whose("192.0.2.1"), "no such name");
 });
 
-Deno.test("answerClusterQuery() serves imports in a clusterset zone, and calls endpoints by host and cluster", () => {
+Deno.test("answerClusterQuery() serves ServiceImports in the clusterset zone, and names endpoints by host and cluster", () => {
   const askSet = (text: string, type = "A") => ask(text, type, { isClusterSet: true });
   assert.deepEqual(askSet("web.shop.svc"), ["A 10.0.0.30"]);
   assert.deepEqual(askSet("_http._tcp.web.shop.svc", "SRV"), ["SRV 0 100 80 web.shop.svc.cluster.local."]);

@@ -19,7 +19,7 @@ Deno.test("settingsFromCorefile() reads the usual Corefile, and stub domains bes
   assert.deepEqual(stub?.forwards[0]?.to[1], { kind: "server", host: "192.0.2.2", port: 5353 });
 });
 
-Deno.test("settingsFromCorefile() names what it cannot serve, and its line", () => {
+Deno.test("settingsFromCorefile() reports unsupported directives with their line", () => {
   const refusals: readonly (readonly [string, RegExp])[] = [
     [block("errors\nautopath @kubernetes"), /^Corefile line 3: "autopath" is not served here; what is: errors, /],
     [block("forward . tls://192.0.2.1"), /line 2: "tls:\/\/192\.0\.2\.1" is no server/],
@@ -40,7 +40,7 @@ Deno.test("settingsFromCorefile() names what it cannot serve, and its line", () 
   }
 });
 
-Deno.test("rewriteName() follows exact, suffix and regex rules, the first that fits", () => {
+Deno.test("rewriteName() applies the first matching exact, suffix or regex rule", () => {
   const { blocks } = settingsFromCorefile(block([
     "rewrite name exact shop.example.org web.shop.svc.cluster.local",
     "rewrite name suffix .internal .svc.cluster.local answer auto",

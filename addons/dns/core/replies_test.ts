@@ -6,7 +6,7 @@ const query = Uint8Array.of(1, 2, 7);
 const reply = { bytes: Uint8Array.of(1, 2, 9), note: null };
 const own = { isAuthoritative: true, answers: [] };
 
-Deno.test("Replies repeats a reply with the new id, until anything changes", () => {
+Deno.test("ReplyCache reuses a DNS reply with the new query id, until anything changes", () => {
   const replies = new ReplyCache<null>();
   replies.put(query, 0, own, reply);
   assert.deepEqual(replies.get(Uint8Array.of(3, 4, 7), 0)?.bytes, Uint8Array.of(3, 4, 9));
@@ -16,7 +16,7 @@ Deno.test("Replies repeats a reply with the new id, until anything changes", () 
   assert.equal(replies.get(query, 1), undefined, "made before the change");
 });
 
-Deno.test("Replies keeps nothing that others said, or that has an order", () => {
+Deno.test("ReplyCache does not cache non-authoritative replies, or those whose record order matters", () => {
   const [alias, pointer] = [cnameRecord(["a"], ["b"], 5), pointerRecord(["a"], ["b"], 5)];
   for (const other of [{ isAuthoritative: false }, { answers: [alias] }, { answers: [pointer, pointer] }]) {
     const replies = new ReplyCache<null>();

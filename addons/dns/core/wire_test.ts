@@ -40,11 +40,11 @@ const message: fc.Arbitrary<Message> = fc.record({
   edns: fc.option(fc.record({ udpBytes: fc.nat(0xffff), version: fc.nat(255), dnssecOk: fc.boolean() }, plain)),
 }, plain);
 
-Deno.test("decodeMessage() reads what encodeMessage() wrote, names of any bytes among it", () => {
+Deno.test("decodeMessage() round-trips what encodeMessage() wrote, including names of arbitrary bytes", () => {
   fc.assert(fc.property(message, (each) => assert.deepEqual(decodeMessage(encodeMessage(each)), each)), { seed: 53 });
 });
 
-Deno.test("encodeMessage() keeps to the longest datagram, and says when answers are missing", () => {
+Deno.test("encodeMessage() stays within the datagram size limit, and marks a truncated response", () => {
   fc.assert(
     fc.property(message, fc.integer({ min: 0, max: 400 }), (each, more) => {
       const least = encodeMessage({ ...each, answers: [], authorities: [], additionals: [] }).length;
@@ -59,14 +59,14 @@ Deno.test("encodeMessage() keeps to the longest datagram, and says when answers 
   );
 });
 
-Deno.test("encodeMessage() writes a name once", () => {
+Deno.test("encodeMessage() compresses repeated names", () => {
   const owner = "web.default.svc.cluster.local".split(".");
   const answers = ["10.0.0.1", "10.0.0.2"].map((address) => addressRecord(owner, address, 5) as ResourceRecord);
   const question = { name: owner, type: recordTypes.A, class: 1 };
   assert.equal(encodeMessage({ ...buildQuery(1, question, null), answers }).length, 12 + 31 + 4 + 2 * 16);
 });
 
-Deno.test("decodeMessage() refuses names that go round, and records that are only promised", () => {
+Deno.test("decodeMessage() rejects compression pointer loops, and record counts beyond the data", () => {
   const header = (answers: number) => [0, 1, 0, 0, 0, 1, answers >> 8, answers & 255, 0, 0, 0, 0];
   const refuse = (bytes: number[]) => assert.throws(() => decodeMessage(Uint8Array.from(bytes)), MessageError);
   refuse([...header(0), 0xc0, 12, 0, 1, 0, 1]);

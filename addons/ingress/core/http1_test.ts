@@ -5,7 +5,7 @@ import { HttpError } from "./message.ts";
 
 const request = (lines: string) => readRequest(`POST / HTTP/1.1\r\nHost: a\r\n${lines}\r\n\r\n`);
 
-Deno.test("readRequest() and parseChunkSize() refuse what two servers could read in two ways", () => {
+Deno.test("readRequest() and parseChunkSize() reject ambiguous input that allows request smuggling", () => {
   const twoWays = [
     "Content-Length: 1\r\nTransfer-Encoding: chunked",
     "Content-Length: 1\r\nContent-Length: 2",
@@ -33,7 +33,7 @@ Deno.test("readRequest() drops what Connection names but never the length, and p
   assert.deepEqual([authority, target], ["b", "/?c"]);
 });
 
-Deno.test("heads are read as they were written", () => {
+Deno.test("HTTP/1 request and response headers round-trip through formatting and parsing", () => {
   const fields = fc.array(fc.tuple(fc.stringMatching(/^x[a-z_-]*$/), fc.string().map((it) => it.trim())));
   fc.assert(
     fc.property(fields, fc.option(fc.nat()), fc.webPath(), (fields, length, path) => {

@@ -31,7 +31,7 @@ Deno.test("planIngresses() prefers a host to its wildcard of one label, and that
   });
 });
 
-Deno.test("a RuleTable finds what a search of all rules finds: exact, then the longest prefix, then the oldest", () => {
+Deno.test("RuleTable agrees with a linear search of all rules: exact match, then longest prefix, then oldest", () => {
   const segments = fc.array(fc.constantFrom("a", "b", "ab"), { maxLength: 3 });
   const rules = fc.array(fc.record({ parts: segments, isExact: fc.boolean() }), { maxLength: 9 });
   fc.assert(
@@ -60,7 +60,7 @@ Deno.test("normalizePath() resolves dots as a URL does", () => {
   );
 });
 
-Deno.test("decide() lets no spelling of a path lead out of its prefix", () => {
+Deno.test("Ingress routing lets no spelling of a path escape its prefix", () => {
   const files = ingress("files", { path: "/files(.*)", annotations: { "rewrite-target": "/public/$1" } });
   expect(planOf([ingress("open", { path: "/open" }), files]), {
     "/open/%2e%2e/closed": "404",
@@ -73,7 +73,7 @@ Deno.test("decide() lets no spelling of a path lead out of its prefix", () => {
   });
 });
 
-Deno.test("planIngresses() carries out the annotations that it knows", () => {
+Deno.test("planIngresses() applies the annotations that it supports", () => {
   const plan = planOf([
     ingress("api", { path: "/api(/|$)(.*)", annotations: { "rewrite-target": "/$2", "app-root": "/api" } }),
     ingress("old", { path: "/old", annotations: { "permanent-redirect": "https://new.test/ä" } }),
@@ -96,7 +96,7 @@ Deno.test("planIngresses() carries out the annotations that it knows", () => {
   assert.deepEqual(warned(plan), []);
 });
 
-Deno.test("planIngresses() warns of each wrong Ingress, closes what it cannot guard, and serves the others", () => {
+Deno.test("planIngresses() warns about each invalid Ingress, returns 503 where it cannot enforce auth, and serves the others", () => {
   const plan = planOf([
     ingress("a"),
     ingress("b"),
@@ -126,7 +126,7 @@ Deno.test("planIngresses() warns of each wrong Ingress, closes what it cannot gu
   ]);
 });
 
-Deno.test("planIngresses() shows a certificate only for hosts that it names, and tells of one that has ended", () => {
+Deno.test("planIngresses() serves a certificate only for the hosts that it names, and reports an expired one", () => {
   const plan = planOf([ingress("a", { spec: { tls: [{ hosts: ["a.test", "b.a.test"], secretName: "own" }] } })], {
     certificate: (key) => ({ cert: key, key, names: ["*.test"], notAfter: -1 }),
   });
@@ -136,7 +136,7 @@ Deno.test("planIngresses() shows a certificate only for hosts that it names, and
   assert.deepEqual(warned(plan), ["a CertificateExpired", "a InvalidCertificateRef"]);
 });
 
-Deno.test("endpointsOf() takes pods that end only when none is ready, and never simulated ones", () => {
+Deno.test("endpointsOf() uses terminating pods only when none is ready, and never simulated ones", () => {
   const of = (...endpoints: { addresses: string[] }[]) =>
     endpointsOf([{ addressType: "IPv4", ports: [{ port: 1 }], endpoints }], "", (it) => !isSimulatedAddress(it));
   const ending = { addresses: ["10.0.0.1"], conditions: { ready: false, serving: true, terminating: true } };

@@ -118,7 +118,7 @@ for (const protocol of ["HTTP", "HTTPS", "GRPC", "GRPCS"]) {
   });
 }
 
-Deno.test("HttpProxy repeats any request that reached nobody, and of those that were lost only idempotent ones", async () => {
+Deno.test("HttpProxy retries any request that reached no backend, and a lost request only if it is idempotent", async () => {
   const gone = await answering("");
   await using good = await answering("HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n");
   await using mute = await answering("");
@@ -148,7 +148,7 @@ Deno.test("HttpProxy answers pipelined requests in order over one connection to 
   assert.match(await front.say(request("GET")), /503 the backend has no ready endpoints/);
 });
 
-Deno.test("HttpProxy passes trailers on, and makes no broken answer look whole", async () => {
+Deno.test("HttpProxy forwards trailers, and never presents a truncated response as complete", async () => {
   const chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n";
   const cases = [
     [`${chunked}0\r\nSum: 1\r\n\r\n`, /\r\n1\r\na\r\n0\r\nsum: 1\r\n\r\n$/],
@@ -179,7 +179,7 @@ Deno.test("HttpProxy refuses what is malformed or too large, and gives up on a s
   for (const [text, status] of cases) assert.equal((await front.say(text)).slice(9, 12), status, text.slice(0, 99));
 });
 
-Deno.test("HttpProxy asks for an expected body, and leaves the backend when the client has left", async () => {
+Deno.test("HttpProxy handles Expect: 100-continue, and disconnects from the backend when the client disconnects", async () => {
   const [arrived, left] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
   await using backend = await serveBytes((it) =>
     heard(it, "body").then(arrived.resolve).then(() => heard(it)).then(left.resolve)

@@ -32,7 +32,7 @@ function world(transport: Transport, protocol = protocols.elasticsearch) {
   };
 }
 
-Deno.test("every line of two runs is stored once and in order, under seeded kills, cut answers and lost acknowledgements", async () => {
+Deno.test("every log line of two container runs is stored once and in order, under seeded kills, truncated responses and lost acks", async () => {
   const lines = Array.from({ length: 60 }, (_, n) => ({ atMs: 1e12 + (n >> 2) * 400, text: `line ${n >> 1}` }));
   const status: ContainerStatus = {
     name: "c",
@@ -93,7 +93,7 @@ Deno.test("a line whose fields a mapping refuses is stored as its text", async (
   }
 });
 
-Deno.test("one sender's numbers and chunk ids cost no other sender a record", async () => {
+Deno.test("one log sender's field types and chunk ids do not make another sender lose a record", async () => {
   await using test = await testStore();
   const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
   for (const [id, message] of [["a", 5], ["b", "text"], ["a", 6], ["a", 6], ["/".repeat(256), 7]] as const) {
@@ -103,7 +103,7 @@ Deno.test("one sender's numbers and chunk ids cost no other sender a record", as
   assert.equal((await test.ask("GET /_count")).count, 4);
 });
 
-Deno.test("while the output is away nothing is acknowledged, and reading waits once the queue is full", async () => {
+Deno.test("while the log output is down nothing is acknowledged, and reading pauses once the queue is full", async () => {
   const { shipper, life } = world(async () => new Response("", { status: 429 }));
   const many = entriesOf(...Array(Math.ceil(1.5 * limits.queueLengthMax / 60_000)).fill("x".repeat(60_000)));
   const shipping = shipper.ship(many, () => assert.fail("acknowledged"));
@@ -112,7 +112,7 @@ Deno.test("while the output is away nothing is acknowledged, and reading waits o
   await shipper.idle();
 });
 
-Deno.test("Loki gets equal lines of one time a nanosecond apart, in halves when it finds them too large", async () => {
+Deno.test("equal log lines with one timestamp reach Loki a nanosecond apart, and a batch that is too large is split in half", async () => {
   const pushed: unknown[] = [];
   const { shipper } = world(async (path, init) => {
     const [stream] = JSON.parse(bodyOf(init)).streams;

@@ -11,7 +11,7 @@ function read(text: string, step = Infinity) {
   return [...entries, ...log.end()];
 }
 
-Deno.test("a line has its own id, the same wherever the answer is cut or begins", () => {
+Deno.test("a log line has a unique id that does not depend on where the response starts or is split", () => {
   const long = "🦕".repeat(lineLengthMax);
   const later = `${at(2)}same\n${at(2)}same\r\nno time\n${at(3)}${long}\n${at(4)}last`;
   const all = read(`${at(1)}same\n${later}`);
@@ -20,7 +20,7 @@ Deno.test("a line has its own id, the same wherever the answer is cut or begins"
   for (const step of [997, lineLengthMax]) assert.deepEqual(read(later, step), all.slice(1));
 });
 
-Deno.test("the level is read from JSON, logfmt, klog and plain words, and not from prose", () => {
+Deno.test("the log level is read from JSON, logfmt, klog and plain words, and not from prose", () => {
   const levels = {
     '{"level":"WARNING","msg":"ERROR"}': "warn",
     '{"level":50}': "error",

@@ -5,7 +5,7 @@ import { concatBytes } from "../../../base/bytes.ts";
 import { entriesOf } from "./forward.ts";
 import { decodeValues, encodeReply, ValueSplitter } from "./msgpack.ts";
 
-Deno.test("what the reference library encodes is read the same, however the stream is cut", () => {
+Deno.test("the msgpack reader decodes the reference library's output, however the stream is split", () => {
   const sized = fc.constantFrom(20, 300).chain((n) =>
     fc.constantFrom<unknown>("é".repeat(n), Array(n).fill(-n), { ...Array(n).fill(n) })
   );
@@ -26,7 +26,7 @@ Deno.test("what the reference library encodes is read the same, however the stre
   assert.deepEqual(decode(encodeReply(reply)), reply);
 });
 
-Deno.test("a length that cannot be held is refused before its bytes come", () => {
+Deno.test("the msgpack reader rejects an oversized length before its bytes arrive", () => {
   for (const first of [0xc6, 0xdb, 0xdd, 0xdf]) {
     assert.throws(() => new ValueSplitter().push(Uint8Array.of(first, 9, 0, 0, 0)), /may have/);
   }

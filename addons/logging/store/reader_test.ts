@@ -6,7 +6,7 @@ import { compileQuery } from "../core/query.ts";
 import { bulkOf, sampleDocuments, sampleQueries, testStore } from "../testing.ts";
 import type { Line } from "../types.ts";
 
-Deno.test("a search by the index finds what a test of every line finds, for seeded queries, orders and sizes", async () => {
+Deno.test("an indexed log search agrees with a scan of every line, for seeded queries, orders and sizes", async () => {
   await using test = await testStore({ maxBytes: 1024 ** 2 });
   const documents = sampleDocuments(700);
   await test.ask("POST /a/_bulk", bulkOf(documents));
@@ -50,7 +50,7 @@ Deno.test("a search by the index finds what a test of every line finds, for seed
   }
 });
 
-Deno.test("who may read one namespace sees nothing of another, by any route", async () => {
+Deno.test("a user who may read one namespace's logs sees none of another's, through any endpoint", async () => {
   await using test = await testStore();
   await test.ask(
     "POST /a/_bulk",
@@ -70,7 +70,7 @@ Deno.test("who may read one namespace sees nothing of another, by any route", as
   assert.match((await test.ask("PUT /b", asText)).error.reason, /cannot be changed/);
 });
 
-Deno.test("a request that cannot be answered rightly is refused with its reason", async () => {
+Deno.test("the log store rejects a request that it cannot answer correctly, with the reason", async () => {
   await using test = await testStore();
   await test.ask("POST /a/_bulk", bulkOf(sampleDocuments(20)));
   const q = (query: string) => ({ query: { query_string: { query } } });

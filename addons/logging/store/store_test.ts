@@ -7,7 +7,7 @@ import { bulkOf, sampleDocuments, testStore } from "../testing.ts";
 const hourMs = 3_600_000;
 const ends = { size: 0, aggs: { n: { stats: { field: "n" } } } };
 
-Deno.test("a bulk's bad documents spoil only their own items, and an id is taken once, also after a restart", async () => {
+Deno.test("invalid documents in a bulk request fail only their own items, and an id is stored once, also after a restart", async () => {
   await using test = await testStore({ maxBytes: 512 * 1024 });
   const write = async (...lines: string[]) =>
     (await test.ask("POST /a/_bulk", `${lines.join("\n")}\n`)).items.flatMap(Object.values).map((
@@ -29,7 +29,7 @@ Deno.test("a bulk's bad documents spoil only their own items, and an id is taken
   await assert.rejects(testStore({ directory: test.directory }), /another log store has it/);
 });
 
-Deno.test("at its size limit the store removes the oldest lines, and says so", async () => {
+Deno.test("at its size limit the log store removes the oldest lines, and reports it", async () => {
   await using test = await testStore({ maxBytes: 400_000 });
   await test.ask("POST /a/_bulk", bulkOf(sampleDocuments(1_200)));
   const { min, max, count } = (await test.ask("POST /_search", ends)).aggregations.n;
@@ -43,7 +43,7 @@ Deno.test("at its size limit the store removes the oldest lines, and says so", a
   assert.ok(sizes.reduce((a, b) => a + b) <= 400_000);
 });
 
-Deno.test("on a full disk the oldest lines give way; when none are left, senders are told to come again", async () => {
+Deno.test("on a full disk the log store drops the oldest lines, and asks senders to retry when none are left", async () => {
   let failures = 0;
   await using test = await testStore({}, {
     openDatabase(path) {
@@ -65,7 +65,7 @@ Deno.test("on a full disk the oldest lines give way; when none are left, senders
   assert.equal((await test.ask("POST /i2/_doc", { n: 4 })).result, "created");
 });
 
-Deno.test("lines go after the retention or their template's policy, and an index that a write made goes with them", async () => {
+Deno.test("log lines expire by the retention or their template's policy, and an auto-created index is removed with them", async () => {
   await using test = await testStore({ retentionMs: 10 * hourMs });
   await test.ask("PUT /_ilm/policy/short", {
     policy: { phases: { delete: { min_age: "1h", actions: { delete: {} } } } },
@@ -93,7 +93,7 @@ Deno.test("lines go after the retention or their template's policy, and an index
   assert.equal((await test.ask("POST /kept/_doc", {}))._seq_no, 3, "who follows the log counts on");
 });
 
-Deno.test("a damaged file costs its own lines, and a flood of fields leaves room for the message", async () => {
+Deno.test("a damaged log file loses only its own lines, and a flood of fields does not crowd out the message", async () => {
   await using test = await testStore();
   await test.ask("POST /a/_doc", {});
   await test.ask("POST /b/_doc", Object.fromEntries(Array.from({ length: 2 * fieldsMax }, (_, n) => [`f${n}`, "x"])));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { guardUsageFunction, simulatedAmountAt, simulateMeters, usageAnnotationError } from "./simulated.ts";
 
-Deno.test("simulatedAmountAt() repeats its steps, and takes nothing else", () => {
+Deno.test("simulatedAmountAt() cycles through its steps, and rejects invalid text", () => {
   assert.deepEqual(
     [0, 59, 60, 149, 150].map((seconds) => simulatedAmountAt("2 for 1m, 100m for 1m30s", seconds * 1000)),
     [
@@ -40,7 +40,7 @@ Deno.test("simulateMeters() shares a load among the pods of one owner, and sums 
   assert.equal(usageAnnotationError(pod("one", "1")), undefined);
 });
 
-Deno.test("a usage function goes before annotations, and its mistakes cost only their pods' metrics", () => {
+Deno.test("a usage function overrides annotations, and its errors affect only the metrics of its pods", () => {
   const pods = ["said", "left", "negative", "thrown"].map((name) => ({
     metadata: { name, namespace: "a", annotations: { "sauropod.dev/usage-cpu": "1" } },
     spec: { nodeName: "n", containers: [{ name: "c" }] },

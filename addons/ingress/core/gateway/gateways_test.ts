@@ -51,7 +51,7 @@ function planned(listeners: Listener[], httpRoutes: Route[], grants: ReferenceGr
   };
 }
 
-Deno.test("planGateways() says in the specification's words what is wrong with each route, and serves the rest", () => {
+Deno.test("planGateways() reports each invalid route with the Gateway API's reasons, and serves the valid ones", () => {
   const twoLines = {
     type: "RequestHeaderModifier",
     requestHeaderModifier: { set: [{ name: "a", value: "b\r\nc: d" }] },
@@ -106,7 +106,7 @@ Deno.test("planGateways() serves a Gateway's valid listeners beside those that a
   assert.equal(outcome(site, "/a"), "a /a");
 });
 
-Deno.test("decide() goes by headers before query, by weight, and by one listener alone", () => {
+Deno.test("Gateway routing ranks header matches before query matches, honours weights, and uses only one listener", () => {
   const test = [{ type: "Exact", name: "V", value: "a b" }];
   const path = { replacePrefixMatch: "/" };
   const { site } = planned([listener("all"), listener("own", { hostname: "own.test" })], [
@@ -133,7 +133,7 @@ Deno.test("decide() goes by headers before query, by weight, and by one listener
   assert.equal(outcome(site, "a.test/moved/x?y"), "301 http://a.test:81/x?y");
 });
 
-Deno.test("a status that is right is left as it is, with what other controllers wrote", () => {
+Deno.test("a correct Gateway API status is not rewritten, and other controllers' entries are kept", () => {
   const { status } = planned([listener("http")], [route("a")]);
   for (const name of ["class", "gateway", "a"]) assert.deepEqual(status(name, status(name), 60_000), status(name));
   const theirs = { controllerName: "example.org/other" };
@@ -142,7 +142,7 @@ Deno.test("a status that is right is left as it is, with what other controllers 
   assert.deepEqual(status("a", { parents: [...ours, theirs] }), { parents: [...ours, theirs] });
 });
 
-Deno.test("GatewayServices gives no two Gateways one port of the pods, and mends it where two have", () => {
+Deno.test("GatewayServices never assigns two Gateways the same pod port, and repairs an existing clash", () => {
   const sourceOf = (name: string) => ({ apiVersion: "", kind: "", ...named(name).metadata });
   const spec = { ports: [{ port: 80, targetPort: 11_000 }] };
   const services = new GatewayServices(["0", "1"].map((it) => ({ ...named(`gateway-${it}-${it}`), spec })));
