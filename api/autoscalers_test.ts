@@ -144,7 +144,7 @@ Deno.test("behavior, conditions and measured metrics go through autoscaling/v1 a
   deepEqual(back.spec.behavior?.scaleUp, whole.spec.behavior?.scaleUp);
 });
 
-Deno.test("an autoscaler of autoscaling/v1 without a target aims at 80 %, whatever nonsense its annotations hold", () => {
+Deno.test("an autoscaling/v1 HPA without a target defaults to 80 % CPU, even with invalid annotations", () => {
   for (
     const nonsense of [
       undefined,

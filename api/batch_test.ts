@@ -9,7 +9,7 @@ import {
   maxBatchRequests,
 } from "./batch.ts";
 
-Deno.test("a batch comes back as it was, bodies with line ends and empty ones among them", () => {
+Deno.test("a request batch round-trips through its encoding, including empty bodies and bodies with newlines", () => {
   const requests = ["", "{}", 'one\ntwo\n{"length":3}\n', "ü"].map((text, i) => ({
     method: "POST",
     path: `/api/v1/namespaces/n/pods/p${i}/binding?dryRun=All`,
@@ -23,7 +23,7 @@ Deno.test("a batch comes back as it was, bodies with line ends and empty ones am
   assert.deepEqual(decodeBatchRequests(new Uint8Array(0)), []);
 });
 
-Deno.test("decodeBatchRequests() refuses what breaks the format or the bound", () => {
+Deno.test("decodeBatchRequests() rejects malformed and oversized batches", () => {
   const refused = [
     "{}",
     "x\n",

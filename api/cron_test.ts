@@ -15,7 +15,7 @@ function nexts(schedule: string, after: string, count: number, zone?: string): s
   return found;
 }
 
-Deno.test("parseSchedule() goes on with lists, ranges, steps and names", () => {
+Deno.test("parseSchedule() computes the next time for lists, ranges, steps and names", () => {
   const cases: readonly [schedule: string, after: string, next: string][] = [
     ["* * * * *", "2026-01-01T00:00:00Z", "2026-01-01T00:01"],
     ["* * * * *", "2026-01-01T00:00:59Z", "2026-01-01T00:01"],
@@ -36,7 +36,7 @@ Deno.test("parseSchedule() goes on with lists, ranges, steps and names", () => {
   for (const [schedule, after, next] of cases) assert.deepEqual(nexts(schedule, after, 1), [next], schedule);
 });
 
-Deno.test("parseSchedule() refuses what robfig/cron refuses; a day that never comes has no next", () => {
+Deno.test("parseSchedule() rejects what robfig/cron rejects, and an impossible date has no next time", () => {
   const bad = [
     "",
     "* * * *",
@@ -56,7 +56,7 @@ Deno.test("parseSchedule() refuses what robfig/cron refuses; a day that never co
   assert.deepEqual(nexts("0 0 30 2 *", "2026-01-01T00:00:00Z", 1), []);
 });
 
-Deno.test("parseSchedule() goes by the wall clock of the time zone: none in a skipped hour, two in a repeated one", () => {
+Deno.test("parseSchedule() follows the time zone's wall clock: no run in a skipped hour, two in a repeated one", () => {
   const zone = "America/New_York";
   assert.deepEqual(nexts("0 9 * * *", "2026-01-01T00:00:00Z", 1, zone), ["2026-01-01T14:00"]);
   assert.deepEqual(nexts("30 2 * * *", "2026-03-07T12:00:00Z", 1, zone), ["2026-03-09T06:30"]);
@@ -97,7 +97,7 @@ Deno.test("parseSchedule() agrees with a search minute by minute, across a chang
   }
 });
 
-Deno.test("isTimeZone() and formatZonedTime()", () => {
+Deno.test("isTimeZone() accepts only IANA zone names, and formatZonedTime() writes the zone's offset", () => {
   assert.deepEqual(["Europe/Paris", "UTC", "Mars/Base", "+02:00", ""].map(isTimeZone), [
     true,
     true,

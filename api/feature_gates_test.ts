@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { checkGates } from "./feature_gates.ts";
 import { featuresOf } from "./versions/mod.ts";
 
-Deno.test("checkGates() takes a gate at its default and switches an implemented one, without a word", () => {
+Deno.test("checkGates() accepts, without a warning, a gate at its default and a switch of an implemented one", () => {
   const terms = [
     "SidecarContainers",
     "CBORServingAndStorage=false",

@@ -33,7 +33,7 @@ function reversed(value: unknown): unknown {
   return isRecord(value) ? objectOf(Object.entries(value).reverse().map(([key, it]) => [key, reversed(it)])) : value;
 }
 
-Deno.test("equalJson() agrees with the comparison of sorted texts, whatever the fields are called", () => {
+Deno.test("equalJson() agrees with comparing key-sorted JSON text, for any field names", () => {
   fc.assert(
     fc.property(value, value, (a, b) => {
       equal(equalJson(a, b), canonical(a) === canonical(b));

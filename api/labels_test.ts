@@ -27,7 +27,7 @@ Deno.test("parseSelector() reads every form that upstream reads", () => {
   for (const [text, want] of cases) equal(formatSelector(parseSelector(text)), want, text);
 });
 
-Deno.test("parseSelector() refuses the rest in upstream's words", () => {
+Deno.test("parseSelector() rejects invalid selectors with upstream's messages", () => {
   const cases: [string, string | RegExp][] = [
     ["a,,b", "found ',', expected: identifier after ','"],
     ["a=b,", "found '', expected: identifier after ','"],

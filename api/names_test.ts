@@ -2,7 +2,7 @@ import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/
 import { formatMicroTime, formatTime, parseTime, parseTimeExact } from "./time.ts";
 import * as names from "./names.ts";
 
-Deno.test("dns1123LabelProblems() and its kin accept and refuse as upstream does", () => {
+Deno.test("dns1123LabelProblems() and the related name validators accept and reject as upstream does", () => {
   deepEqual(names.dns1123LabelProblems("my-name"), []);
   deepEqual(names.dns1123LabelProblems("a.b"), ["must not contain dots"]);
   deepEqual(names.dns1123LabelProblems("A"), [

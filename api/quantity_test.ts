@@ -47,7 +47,7 @@ Deno.test("canonicalQuantity() writes what upstream stores", () => {
   for (const [text, want] of Object.entries(cases)) equal(canonicalQuantity(text), want, text);
 });
 
-Deno.test("parseQuantity() refuses what is no quantity, in upstream's words", () => {
+Deno.test("parseQuantity() rejects invalid quantities with upstream's messages", () => {
   for (const text of ["", "1.2.3", "abc", " 1", "1 ", "1Mi ", "0x10", "1,5", "٣"]) {
     throws(() => parseQuantity(text), { name: "QuantityError", message: /^quantities must match the regular/ }, text);
   }
@@ -66,7 +66,7 @@ Deno.test("milliValue() and integerValue() round away from zero", () => {
   equal(bigintValue(parseQuantity("4Ei")), 2n ** 62n);
 });
 
-Deno.test("quantities agree with a bigint fraction twin over random texts: value, order, sum, round trip", () => {
+Deno.test("quantities agree with a bigint fraction reference on random strings: value, order, sum, round trip", () => {
   const random = prng(11);
   const powers: Record<string, bigint> = { n: 1n, u: 1_000n, m: 1_000_000n, "": nano };
   for (const [i, name] of ["k", "M", "G", "T", "P", "E"].entries()) powers[name] = nano * 1000n ** BigInt(i + 1);

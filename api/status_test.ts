@@ -12,7 +12,7 @@ import * as status from "./status.ts";
 const pods = { group: "", resource: "pods" };
 const deployments = { group: "apps", resource: "deployments" };
 
-Deno.test("ApiError constructors speak upstream's exact words", () => {
+Deno.test("ApiError constructors produce upstream's exact messages", () => {
   equal(status.notFound(pods, "x").message, 'pods "x" not found');
   equal(status.notFound(deployments, "x").message, 'deployments.apps "x" not found');
   equal(status.alreadyExists(pods, "x").message, 'pods "x" already exists');
@@ -56,7 +56,7 @@ Deno.test("invalid() carries one cause a field and joins several in brackets, ea
   deepEqual([many.status.details?.kind, many.status.details?.group], ["Deployment", "apps"]);
 });
 
-Deno.test("errorFromBody() restores what was sent and survives what is no Status", () => {
+Deno.test("errorFromBody() restores a Status as an error, and tolerates a body that is not a Status", () => {
   const sent = status.notFound(pods, "x");
   deepEqual(status.errorFromBody(404, JSON.parse(JSON.stringify(sent.status))).status, sent.status);
   equal(status.errorFromBody(502, "bad gateway").code, 502);

@@ -8,7 +8,7 @@ const text = fc.string({ unit: "binary" });
 const body = fc.uint8Array();
 const plain = { noNullPrototype: true };
 
-Deno.test("writes and replies survive encoding, whatever their texts and bodies hold", () => {
+Deno.test("write stream requests and replies round-trip through their encoding, with any text and body", () => {
   const write = fc.record({
     method: text,
     path: text,
@@ -24,7 +24,7 @@ Deno.test("writes and replies survive encoding, whatever their texts and bodies 
   fc.assert(fc.property(reply, (it) => deepEqual(decodeReply(encodeReply(it)), it)), { seed: 1 });
 });
 
-Deno.test("a malformed frame is refused", () => {
+Deno.test("a malformed write stream frame is rejected", () => {
   for (const frame of ["", "[1,200]", "{}\n", "[]\n", '[1,200,"",1,[]]\n', '["POST","/",1,""]\n']) {
     throws(() => decodeWrite(utf8(frame)), BatchError, frame);
     throws(() => decodeReply(utf8(frame)), BatchError, frame);

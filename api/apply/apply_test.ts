@@ -91,7 +91,7 @@ Deno.test("managersAfterUpdate() of a create writes what kubectl create leaves b
   });
 });
 
-Deno.test("initialManagedFields() is managersAfterUpdate() of nothing, on objects of every kind", () => {
+Deno.test("initialManagedFields() equals managersAfterUpdate() from an empty object, for every kind", () => {
   const random = prng(5);
   for (let i = 0; i < 300; i++) {
     const info = resources[i % resources.length] as (typeof resources)[number];
@@ -106,7 +106,7 @@ Deno.test("initialManagedFields() is managersAfterUpdate() of nothing, on object
   }
 });
 
-Deno.test("managersAfterUpdate() moves a changed field to who changed it and forgets a removed one", () => {
+Deno.test("managersAfterUpdate() transfers a changed field to the updating manager, and drops a removed one", () => {
   const first = web({ replicas: 1, paused: true });
   const managers = managersAfterUpdate([], writer("a"), { spec: {} }, first, deployment);
   const next = managersAfterUpdate(managers, writer("b"), first, web({ replicas: 2 }), deployment);
@@ -134,7 +134,7 @@ Deno.test("applyConfig() merges, removes what the applier no longer names, and k
   });
 });
 
-Deno.test("applyConfig() refuses to change another's field, in upstream's words, unless forced", () => {
+Deno.test("applyConfig() rejects a change to another manager's field with upstream's message, unless forced", () => {
   const live = web({ replicas: 1 });
   const managers = managersAfterUpdate([], writer("kubectl-create"), {}, live, deployment);
   const refused = apply(managers, live, web({ replicas: 3 }));
@@ -167,7 +167,7 @@ Deno.test("conflictReport() lists several conflicts by manager", () => {
   );
 });
 
-Deno.test("applyConfig() shares a field on which all agree", () => {
+Deno.test("applyConfig() shares ownership of a field when managers set the same value", () => {
   const live = web({ replicas: 1 });
   const managers = managersAfterUpdate([], writer("a"), {}, live, deployment);
   const shared = apply(managers, live, web({ replicas: 1 }));
@@ -178,7 +178,7 @@ Deno.test("applyConfig() shares a field on which all agree", () => {
   assert.deepEqual(left.kind === "applied" && left.object, live);
 });
 
-Deno.test("managedFields survive their encoding; garbage is no managedFields", () => {
+Deno.test("managedFields round-trip through their encoding, and invalid data decodes to none", () => {
   const managers = managersAfterUpdate([], writer("a"), {}, web({ replicas: 1 }), deployment);
   assert.deepEqual(decodeManagers(encodeManagers(managers)), managers);
   assert.equal(decodeManagers([{ manager: "a", operation: "Nope", apiVersion: "v1", fieldsType: "FieldsV1" }]), null);
@@ -200,7 +200,7 @@ Deno.test("encodeManagers() keeps ten updating managers and merges the oldest in
   assert.ok(names.includes("m13") && !names.includes("m0"));
 });
 
-Deno.test("applying the same twice changes nothing; what is applied is there, and nothing of others is lost", () => {
+Deno.test("server-side apply is idempotent, sets every applied field, and keeps other managers' fields", () => {
   const random = prng(11);
   const names = ["a", "b", "c", "d"];
   const draw = () => {

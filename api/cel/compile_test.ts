@@ -40,7 +40,7 @@ Deno.test("compile() infers types through loops, optionals and empty literals", 
   }
 });
 
-Deno.test("compile() reports mistakes in cel-go's words, at its positions", () => {
+Deno.test("compile() reports CEL errors with cel-go's messages and positions", () => {
   assert.equal(
     compiled("self.siez > 0").issues,
     "ERROR: <input>:1:5: undefined field 'siez'\n | self.siez > 0\n | ....^",

@@ -83,7 +83,7 @@ Deno.test("evaluate() gives what cel-go gives", () => {
   for (const [text, wanted] of cases) assert.deepEqual(structuredClone(toJson(run(text))), wanted, text);
 });
 
-Deno.test("evaluate() holds true what kube-apiserver 1.34 does, of bytes, times, conversions and optional items", () => {
+Deno.test("evaluate() agrees with kube-apiserver 1.34 on bytes, times, conversions and optional items", () => {
   const rules = [
     "size(b'ñ') == 2",
     "b'ñ\\xff\\303😀' == bytes('ñ') + b'\\377\\xc3' + bytes('😀')",
@@ -112,7 +112,7 @@ Deno.test("evaluate() holds true what kube-apiserver 1.34 does, of bytes, times,
   assert.throws(() => run("'abc'.substring(2, 1)"), /invalid substring range. start: 2, end: 1/);
 });
 
-Deno.test("evaluate() tells the ? of an item from that of an index, a condition or a text", () => {
+Deno.test("evaluate() distinguishes the ? of an optional item from that of an index, a conditional or a string", () => {
   assert.deepEqual(toJson(run("[?self.list[?0], ?[1][?5], ?self.?no, true ? [2] : [], '[?', 3 in [?self.?n]]")), [
     3,
     [2],
@@ -123,7 +123,7 @@ Deno.test("evaluate() tells the ? of an item from that of an index, a condition 
   assert.deepEqual(structuredClone(toJson(message)), { a: 3 });
 });
 
-Deno.test("evaluate() fails in cel-go's words", () => {
+Deno.test("evaluate() fails with cel-go's error messages", () => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["self.missing", /^no such key: missing$/],
     ["self.list[7]", /^index out of bounds: 7$/],
@@ -143,7 +143,7 @@ Deno.test("evaluate() fails in cel-go's words", () => {
   }
 });
 
-Deno.test("Budget: work that multiplies is stopped, patterns and texts are linear", () => {
+Deno.test("CostBudget stops CEL expressions whose work multiplies, and regex and string operations are linear", () => {
   const nested = "[0,1,2,3,4,5,6,7,8,9]";
   const loops =
     `${nested}.all(a, ${nested}.all(b, ${nested}.all(c, ${nested}.all(d, ${nested}.all(e, a+b+c+d+e >= 0)))))`;

@@ -24,7 +24,7 @@ function refused(text: string, message: string | RegExp, type = pod, media: stri
   });
 }
 
-Deno.test("decode() leaves what Go's decoder would leave: no nulls, no empty maps, canonical quantities and times", () => {
+Deno.test("decode() normalizes like Go's decoder: no nulls, no empty maps, canonical quantities and times", () => {
   const { object } = read(JSON.stringify({
     metadata: { name: "x", creationTimestamp: null, labels: {}, annotations: { a: null }, finalizers: [] },
     spec: {
@@ -63,7 +63,7 @@ Deno.test("decode() reports unknown and repeated fields by path: error with Stri
   deepEqual(read(text, deployment, "Ignore").warnings, []);
 });
 
-Deno.test("decode() refuses wrong types in Go's words", () => {
+Deno.test("decode() rejects wrong types with Go's error messages", () => {
   const head = 'Deployment in version "v1" cannot be handled as a Deployment: ';
   const cases: [string, string][] = [
     [

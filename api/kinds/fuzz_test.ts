@@ -60,7 +60,7 @@ function drawStruct(random: Prng, type: string, depth: number): Record<string, u
   return object;
 }
 
-Deno.test("rules never throw for anything that decodes: 80 random objects of each kind, with random updates", () => {
+Deno.test("defaulting and validation never throw for a decodable object: 80 random objects of each kind, with random updates", () => {
   const random = prng(99);
   const context = { now: 0, allowLoopbackEndpoints: false, features: featuresOf() };
   let refused = 0;

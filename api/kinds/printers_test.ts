@@ -19,7 +19,7 @@ function row(resource: string, object: Record<string, unknown>): Record<string, 
   return Object.fromEntries(columns.map(({ name }, i) => [name, values[i]]));
 }
 
-Deno.test("the printer of each kind has as many cells as columns for every kind, and none is undefined", () => {
+Deno.test("every kind's Table printer has one defined cell per column", () => {
   for (const { info } of kinds) {
     const { columns, cells } = kindOf(info).printer;
     const values = cells({ metadata: { name: "x", creationTimestamp: created }, ...kindOf(info).example }, now);
@@ -34,7 +34,7 @@ Deno.test("the printer of each kind has as many cells as columns for every kind,
   }
 });
 
-Deno.test("the printer of each kind prints what bounds workloads as kubectl get does", () => {
+Deno.test("Table printers show the kinds that limit workloads as kubectl get does", () => {
   const budget = { spec: { minAvailable: "50%" }, status: { disruptionsAllowed: 1 } };
   assert.deepEqual(row("poddisruptionbudgets", budget), {
     Name: "x",
@@ -68,7 +68,7 @@ Deno.test("the printer of each kind prints what bounds workloads as kubectl get 
   assert.deepEqual([Reference, Targets, MinPods, MaxPods], ["Deployment/web", "cpu: 30%/80%", "<unset>", 3]);
 });
 
-Deno.test("the printer of each kind prints how far Jobs and CronJobs are", () => {
+Deno.test("Table printers show the progress of Jobs and CronJobs", () => {
   const job = (spec: unknown, status: unknown) => {
     const { Status, Completions, Duration } = row("jobs", { spec, status });
     return [Status, Completions, Duration];
@@ -86,7 +86,7 @@ Deno.test("the printer of each kind prints how far Jobs and CronJobs are", () =>
   assert.equal(rest["Last Schedule"], "60s");
 });
 
-Deno.test("the printer of each kind prints volumes, claims and classes", () => {
+Deno.test("Table printers show PVs, PVCs and StorageClasses", () => {
   const claim = row("persistentvolumeclaims", {
     spec: { volumeName: "v", storageClassName: "fast", volumeMode: "Filesystem" },
     status: { phase: "Bound", capacity: { storage: "1Gi" }, accessModes: ["ReadWriteMany", "ReadWriteOnce"] },
@@ -99,7 +99,7 @@ Deno.test("the printer of each kind prints volumes, claims and classes", () => {
   assert.deepEqual(Object.values(fast), ["x (default)", "p", "Delete", "Immediate", false, "60m"]);
 });
 
-Deno.test("the printer of each kind prints networking, access and flow control", () => {
+Deno.test("Table printers show networking, access control and flow control kinds", () => {
   const rules = ["a", "b", "c", "d"].map((host) => ({ host }));
   const ingress = row("ingresses", {
     spec: { ingressClassName: "n", rules, tls: [{}] },

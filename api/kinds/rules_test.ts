@@ -123,7 +123,7 @@ Deno.test("imageTag() reads the tag that decides the pull policy", () => {
   for (const [image, tag] of Object.entries(cases)) equal(imageTag(image), tag, image);
 });
 
-Deno.test("wrong pods are refused in upstream's words", () => {
+Deno.test("invalid pods are rejected with upstream's messages", () => {
   const cases: [Json, string[]][] = [
     [{ containers: [] }, ["spec.containers: Required value"]],
     [{ containers: [{ name: "c" }] }, ["spec.containers[0].image: Required value"]],
@@ -200,13 +200,13 @@ Deno.test("wrong pods are refused in upstream's words", () => {
   for (const [spec, want] of cases) deepEqual(refusals(resources.pods, pod(spec)), want, JSON.stringify(spec));
 });
 
-Deno.test("a resource named like a property of every object is refused beside pod-level resources", () => {
+Deno.test("a resource named like an Object.prototype property is rejected in a pod with pod-level resources", () => {
   const containers = [box({ resources: { limits: { constructor: "1" } } })];
   const errors = refusals(resources.pods, pod({ containers, resources: { limits: { cpu: "1" } } }));
   equal(errors.some((error) => error.includes("must be a standard resource for containers")), true);
 });
 
-Deno.test("a pod's spec changes in images, deadline and added tolerations only", () => {
+Deno.test("a pod update may change only images, the deadline and added tolerations", () => {
   const old = made(resources.pods, pod({ containers: [box()], tolerations: [{ key: "a", operator: "Exists" }] }));
   const [image, none] = updated(resources.pods, old, (next) => {
     (next.spec as { containers: Json[] }).containers[0] = {
@@ -260,7 +260,7 @@ Deno.test("a pod's status update keeps its spec, and a finished container does n
   ]);
 });
 
-Deno.test("metadata is checked in upstream's words", () => {
+Deno.test("object metadata is validated with upstream's messages", () => {
   const name = "a lowercase RFC 1123 subdomain must consist of";
   const [wrong] = refusals(resources.configMaps, { metadata: { name: "A" } });
   ok(wrong?.startsWith(`metadata.name: Invalid value: "A": ${name}`), String(wrong));
@@ -349,7 +349,7 @@ Deno.test("deployments get upstream's defaults and refuse what upstream refuses"
   );
 });
 
-Deno.test("several faults are told in the order in which upstream finds them", () => {
+Deno.test("several validation errors are reported in upstream's order", () => {
   const fields = (info: resources.ResourceInfo, object: Json) =>
     kindOf(info).rules.validate(made(info, object), context).map(({ field }) => field);
   deepEqual(
@@ -422,7 +422,7 @@ Deno.test("several faults are told in the order in which upstream finds them", (
   );
 });
 
-Deno.test("statefulSets drop what is behind a gate, and check the names that their pods get", () => {
+Deno.test("StatefulSets drop fields behind a disabled gate, and validate the names that their pods get", () => {
   const labels = { app: "web" };
   const set = (spec: Record<string, unknown>, name = "web") => ({
     metadata: { name },
@@ -462,7 +462,7 @@ Deno.test("statefulSets drop what is behind a gate, and check the names that the
   );
 });
 
-Deno.test("daemonSets count their templates in an annotation, whatever a client writes there", () => {
+Deno.test("DaemonSets track their template generation in an annotation, whatever a client writes there", () => {
   const annotation = "deprecated.daemonset.template.generation";
   const labels = { a: "b" };
   const template = { metadata: { labels }, spec: { containers: [box()] } };
@@ -522,7 +522,7 @@ Deno.test("services get upstream's defaults, keep their address and refuse what 
   equal((named as { spec: Json }).spec.clusterIP, undefined);
 });
 
-Deno.test("ConfigMaps and Secrets check keys, size, seal and type", () => {
+Deno.test("ConfigMaps and Secrets are validated for keys, size, immutability and type", () => {
   const metadata = { name: "c" };
   const [key] = refusals(resources.configMaps, { metadata, data: { "a b": "x" } });
   ok(key?.startsWith('data[a b]: Invalid value: "a b": a valid config key must consist of'), String(key));
@@ -608,7 +608,7 @@ Deno.test("setDefaults() is idempotent and its result validates again on update"
   }
 });
 
-Deno.test("every resource that clients know by name is one that the server has, in the same order", () => {
+Deno.test("the client's named resources match the server's served resources, in the same order", () => {
   const known = kinds.map(({ info }) => info).filter((info) => resources.resources.includes(info));
   deepEqual(known, resources.resources);
 });

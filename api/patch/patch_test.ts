@@ -39,7 +39,7 @@ Deno.test("applyJsonPatch() does the operations of RFC 6902 and leaves its input
   equal(JSON.stringify(proto), '{"d":{"__proto__":{"x":1}}}');
 });
 
-Deno.test("applyJsonPatch() says what does not apply and bounds operations and copies", () => {
+Deno.test("applyJsonPatch() reports an operation that does not apply, and limits operations and copies", () => {
   fails(() => applyJsonPatch({}, [{ op: "remove", path: "/a" }]), "inapplicable", /remove operation does not apply/);
   fails(
     () => applyJsonPatch({}, [{ op: "add", path: "/a/b", value: 1 }]),
@@ -91,7 +91,7 @@ function randomObject(random: Prng, depth = 0): Record<string, unknown> {
   return object;
 }
 
-Deno.test("createMergePatch() makes the patch that applyMergePatch() turns one object into the other with", () => {
+Deno.test("createMergePatch() produces a patch with which applyMergePatch() turns the first object into the second", () => {
   const random = prng(17);
   for (let round = 0; round < 500; round++) {
     const from = randomObject(random);
@@ -247,7 +247,7 @@ Deno.test("applyStrategicMergePatch() refuses items without their merge key and 
   fails(() => applyStrategicMergePatch(live, [], deployment), "malformed", /cannot unmarshal array/);
 });
 
-Deno.test("applyStrategicMergePatch() equals a dumb twin over random lists: every item once, patched, others kept", () => {
+Deno.test("applyStrategicMergePatch() agrees with a naive reference on random lists: every item once, patched, others kept", () => {
   const random = prng(23);
   const draw = (with2: boolean) =>
     ["a", "b", "c", "d", "e"].filter(() => random.int(2) === 0).sort(() => random.int(3) - 1)

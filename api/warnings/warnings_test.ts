@@ -21,7 +21,7 @@ function warningsOf(info: ResourceInfo, object: KubeObject & Record<string, unkn
 
 const container = { name: "a", image: "i" };
 
-Deno.test("a pod is warned of in upstream's words: labels, variables, ports, fractions and times", () => {
+Deno.test("pods get upstream's warnings for labels, variables, ports, fractions and times", () => {
   const spec = {
     nodeSelector: { "beta.kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" },
     terminationGracePeriodSeconds: -1,
@@ -54,7 +54,7 @@ Deno.test("a pod is warned of in upstream's words: labels, variables, ports, fra
   assert.deepEqual(warningsOf(pods, { spec }, {}), [], "nobody is told at an update");
 });
 
-Deno.test("ports of all containers that clash are named with the one they clash with", () => {
+Deno.test("a warning names each pair of clashing container ports in a pod", () => {
   const ports = [
     { containerPort: 80, name: "web" },
     { containerPort: 80, name: "web" },
@@ -74,7 +74,7 @@ Deno.test("ports of all containers that clash are named with the one they clash 
   ]);
 });
 
-Deno.test("files of one volume that hide each other are named, and volumes that do nothing any more", () => {
+Deno.test("warnings name the files of a volume that shadow each other, and obsolete volume types", () => {
   const volumes = [
     { name: "c", configMap: { name: "m", items: [{ key: "a", path: "x" }, { key: "b", path: "x/y" }] } },
     {
@@ -97,7 +97,7 @@ Deno.test("files of one volume that hide each other are named, and volumes that 
   ]);
 });
 
-Deno.test("what pods are made from is warned of where it stands, and again only when it changes", () => {
+Deno.test("a pod template gets warnings at its own field path, and again only when it changes", () => {
   const template = { spec: { containers: [container], nodeSelector: { "node-role.kubernetes.io/master": "" } } };
   const label = (path: string) => [
     `${path}.spec.nodeSelector[node-role.kubernetes.io/master]: use "node-role.kubernetes.io/control-plane" instead`,
@@ -118,7 +118,7 @@ Deno.test("what pods are made from is warned of where it stands, and again only 
   ]);
 });
 
-Deno.test("other kinds have their own: classes by annotation, reclaim policies, what a Service ignores, TLS without PEM", () => {
+Deno.test("warnings cover class annotations, deprecated reclaim policies, ignored Service fields and TLS Secrets without PEM", () => {
   const old = { name: "w", annotations: { "volume.beta.kubernetes.io/storage-class": "fast" } };
   const said =
     'metadata.annotations[volume.beta.kubernetes.io/storage-class]: deprecated since v1.8; use "storageClassName" attribute instead';
