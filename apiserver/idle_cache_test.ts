@@ -7,7 +7,7 @@ function counted(cache: IdleEvictingCache): { ask: () => { made: number }; made:
   return { ask: cache.lazily(() => ({ made: ++count })).get, made: () => count };
 }
 
-Deno.test("IdleEvictingCache makes a value once while it is asked for, and again after nobody has asked for twice its time", async () => {
+Deno.test("IdleEvictingCache computes a value once while it is in use, and again after twice the idle time without a read", async () => {
   const time = new VirtualTime();
   const cache = new IdleEvictingCache(time, { idleMs: 100, max: 8 });
   const { ask, made } = counted(cache);
@@ -23,7 +23,7 @@ Deno.test("IdleEvictingCache makes a value once while it is asked for, and again
   assert.equal(cache.size, 0);
 });
 
-Deno.test("IdleEvictingCache keeps no more than its bound: what nobody has asked for lately goes first", async () => {
+Deno.test("IdleEvictingCache stays within its size limit by evicting entries that were not read recently", async () => {
   const time = new VirtualTime();
   const cache = new IdleEvictingCache(time, { idleMs: 100, max: 2 });
   const [a, b, c] = [counted(cache), counted(cache), counted(cache)];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { codecLimits } from "../api/codec/limits.ts";
 import { limits } from "./limits.ts";
 
-Deno.test("the bounds fit one another", () => {
+Deno.test("the apiserver's size, queue and retry limits are consistent with each other", () => {
   assert.ok(limits.chunkBytes < limits.watcherPendingBytes, "a chunk fits a watcher's queue");
   assert.ok(
     limits.ringEvents <= limits.watcherPendingEvents,

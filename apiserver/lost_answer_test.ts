@@ -39,7 +39,7 @@ async function outcomeOf(
   return await outcome;
 }
 
-Deno.test("a write that arrived without an answer is not made again, whatever was written over it", async () => {
+Deno.test("a committed store write whose response was lost is not repeated, even if it was overwritten since", async () => {
   assert.equal(await outcomeOf("old", "ours", "arrived", []), "written");
   assert.equal(await outcomeOf("old", "ours", "arrived", ["x", "y"]), "written");
   assert.equal(await outcomeOf(null, "ours", "arrived", ["x", "y"]), "written");
@@ -47,7 +47,7 @@ Deno.test("a write that arrived without an answer is not made again, whatever wa
   assert.equal(await outcomeOf("old", "ours", "arrived", [null, "anew"]), "Timeout");
 });
 
-Deno.test("a write that did not arrive is made, or meets the one that came first", async () => {
+Deno.test("a write that never reached the store is retried, or conflicts with a concurrent write", async () => {
   assert.equal(await outcomeOf("old", "ours", "lost", []), "written");
   assert.equal(await outcomeOf("old", "ours", "lost", ["x", "y"]), "conflict");
   assert.equal(await outcomeOf(null, "ours", "lost", ["x", "y"]), "conflict");

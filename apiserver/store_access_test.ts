@@ -50,7 +50,7 @@ async function through<T>(time: VirtualTime, work: Promise<T>, ms = 2000): Promi
 
 const key = utf8("/registry/x/a");
 
-Deno.test("a write rides out elections: NoLeader, NotLeader and Overloaded are tried again", async () => {
+Deno.test("a store write is retried on NoLeader, NotLeader and Overloaded during an election", async () => {
   using it = world();
   it.faults.push(
     { code: "NoLeader", applied: false },
@@ -62,7 +62,7 @@ Deno.test("a write rides out elections: NoLeader, NotLeader and Overloaded are t
   assert.equal((await it.access.get(key))?.version, 1);
 });
 
-Deno.test("a create whose answer was lost happens once and is reported as done", async () => {
+Deno.test("a create whose store response was lost is applied once and reported as successful", async () => {
   using it = world();
   it.faults.push({ code: "Unavailable", applied: true });
   const outcome = await through(it.time, it.access.write({ key, expected: 0, value: utf8("1") }));
@@ -71,7 +71,7 @@ Deno.test("a create whose answer was lost happens once and is reported as done",
   assert.equal(stored?.version, 1);
 });
 
-Deno.test("an update or delete whose answer was lost is reported as done", async () => {
+Deno.test("an update or delete whose store response was lost is reported as successful", async () => {
   using it = world();
   const made = await it.access.write({ key, expected: 0, value: utf8("1") });
   assert.equal(made.kind, "written");
@@ -86,7 +86,7 @@ Deno.test("an update or delete whose answer was lost is reported as done", async
   assert.equal(await it.access.get(key), null);
 });
 
-Deno.test("a lost answer does not hide somebody else's write", async () => {
+Deno.test("a write whose store response was lost does not mask another client's write", async () => {
   using it = world();
   await it.inner.txn({ compare: [], success: [{ kind: "put", key, value: utf8("theirs") }], failure: [] });
   it.faults.push({ code: "Unavailable", applied: false });
@@ -94,14 +94,14 @@ Deno.test("a lost answer does not hide somebody else's write", async () => {
   assert.equal(outcome.kind, "conflict");
 });
 
-Deno.test("a conflict that was answered is a conflict even when the bytes are equal", async () => {
+Deno.test("a conflict that the store reported stays a conflict even when the stored bytes are equal", async () => {
   using it = world();
   await it.access.write({ key, expected: 0, value: utf8("same") });
   const outcome = await it.access.write({ key, expected: 0, value: utf8("same") });
   assert.equal(outcome.kind, "conflict");
 });
 
-Deno.test("without a leader for ten seconds the client hears 503, after an unanswered write 504", async () => {
+Deno.test("after ten seconds without a store leader a request gets 503, or 504 if its write had no response", async () => {
   for (const [code, expected] of [["NoLeader", 503], ["Unavailable", 504]] as const) {
     using it = world();
     for (let i = 0; i < 1000; i++) it.faults.push({ code, applied: false });
@@ -115,7 +115,7 @@ Deno.test("without a leader for ten seconds the client hears 503, after an unans
   }
 });
 
-Deno.test("side keys and the parent are part of the condition, and the outcome says which failed", async () => {
+Deno.test("a store write is conditional on its side keys and its parent, and the result names the failed condition", async () => {
   using it = world();
   const side = [{ key: utf8("/side/1"), value: utf8("a"), mustBeAbsent: true }];
   const parent = utf8("/registry/namespaces/n");
@@ -132,7 +132,7 @@ Deno.test("side keys and the parent are part of the condition, and the outcome s
   assert.equal(await it.access.get(other), null);
 });
 
-Deno.test("under(): a call and its retries are one span, which says how many there were and how it ended", async () => {
+Deno.test("under() traces a store call and its retries as one span, with the number of attempts and the outcome", async () => {
   using it = world();
   const spans: OtlpSpan[] = [];
   const sink = { take: (span: OtlpSpan) => void spans.push(span) };

@@ -18,7 +18,7 @@ const context = { user: anonymous, dryRun: false, warnings: [] };
 // None of the plug-ins here needs anything.
 const needs = {} as AdmissionDeps;
 
-Deno.test("admit() lets every plug-in change the object, and review() lets every one judge it", async () => {
+Deno.test("admit() runs every mutating admission plug-in, and review() every validating one", async () => {
   const said: string[] = [];
   const plugin = (name: string): AdmissionPluginDefinition => ({
     name,
@@ -35,7 +35,7 @@ Deno.test("admit() lets every plug-in change the object, and review() lets every
   deepEqual(said, ["a judges", "b judges", "c judges"]);
 });
 
-Deno.test("admit() ends with the first refusal", async () => {
+Deno.test("admit() stops at the first plug-in that denies the request", async () => {
   const refuse = () => {
     throw forbidden(pods, "p", "no");
   };

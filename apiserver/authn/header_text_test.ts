@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { percentDecoded } from "../../base/percent_encoding.ts";
 import { decodeUtf8Header, encodeUtf8Header, escapeKey } from "./header_text.ts";
 
-Deno.test("escapeKey() percent-encodes bytes of UTF-8 and % itself; unescapeKey() gives the key back from any case", () => {
+Deno.test("escapeKey() percent-encodes UTF-8 bytes and % itself, and the key decodes back in either letter case", () => {
   const cases = {
     "acme.com/project": "acme.com%2Fproject",
     "Scopes": "scopes",
@@ -21,7 +21,7 @@ Deno.test("escapeKey() percent-encodes bytes of UTF-8 and % itself; unescapeKey(
   for (const odd of ["bad%zz", "%", "%c3", "%ff%fe"]) assert.equal(percentDecoded(odd), odd);
 });
 
-Deno.test("encodeUtf8Header() and decodeUtf8Header() are UTF-8, a character a byte; what is not UTF-8 is null", () => {
+Deno.test("encodeUtf8Header() and decodeUtf8Header() map one UTF-8 byte to one character; invalid UTF-8 decodes to null", () => {
   for (const text of ["", "jane", "jürgen", "Ã©", "日本", "🦕", "\ufeffbom"]) {
     const header = encodeUtf8Header(text);
     assert.ok(/^[\0-\xff]*$/.test(header));

@@ -15,7 +15,7 @@ Deno.test("webSocketToken() reads the one token among the subprotocols", () => {
   assert.equal(tokenOf(`${prefix}${encoded}, v5.channel.k8s.io`, "SPDY/3.1"), null);
 });
 
-Deno.test("webSocketToken() gives a token that proves nothing for two, for one alone, and for one that is not base64url", () => {
+Deno.test("webSocketToken() returns an invalid token for two tokens, a token without another subprotocol, or bad base64url", () => {
   assert.equal(tokenOf(`${prefix}${encoded}, ${prefix}${encoded}, v5.channel.k8s.io`), "");
   assert.equal(tokenOf(`${prefix}${encoded}`), "");
   for (const bad of ["", "a", "a=b", "a+b", "a b"]) {

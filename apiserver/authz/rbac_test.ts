@@ -135,7 +135,7 @@ function randomUser(random: Prng): User {
   return { name: one(random, people), uid: "", groups: some(random, teams, 0) };
 }
 
-Deno.test(`authorizeByRbac() agrees with a twin without an index on ${cases} random questions, and rulesFor() with it`, () => {
+Deno.test(`authorizeByRbac() and rulesFor() agree with an unindexed reference implementation on ${cases} random requests`, () => {
   const random = prng(20);
   const seen = { allowed: 0, denied: 0 };
   for (let i = 0; i < cases; i++) {
@@ -154,7 +154,7 @@ Deno.test(`authorizeByRbac() agrees with a twin without an index on ${cases} ran
   assert.ok(seen.allowed > cases / 25 && seen.denied > cases / 25, JSON.stringify(seen));
 });
 
-Deno.test("what missingRules() calls covered never lets through a request that the holder could not make", () => {
+Deno.test("rules that missingRules() reports as covered allow no request that their holder could not make", () => {
   const random = prng(21);
   let covered = 0;
   for (let i = 0; i < cases; i++) {
@@ -180,7 +180,7 @@ const rule = (more: Partial<PolicyRule>): PolicyRule => ({
   ...more,
 });
 
-Deno.test("authorizeByRbac() says in upstream's words which binding allows and which roles are missing", () => {
+Deno.test("authorizeByRbac() names the allowing binding and the missing roles in upstream's wording", () => {
   const get: Attributes = {
     kind: "resource",
     verb: "get",

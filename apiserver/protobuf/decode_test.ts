@@ -78,7 +78,7 @@ Deno.test("decodeProtobuf() reads a Pod as Go writes it: embedded messages, quan
   });
 });
 
-Deno.test("decodeProtobuf() keeps a zero that was meant: spec.replicas 0", () => {
+Deno.test("decodeProtobuf() keeps an explicit zero such as spec.replicas: 0", () => {
   const type = "io.k8s.api.apps.v1.Deployment";
   const spec = message([1, 0], [5, 0]);
   const deployment = decodeProtobuf(body("apps/v1", "Deployment", message([2, spec])), type);
@@ -94,7 +94,7 @@ Deno.test("decodeProtobuf() reads times and negative numbers", () => {
   });
 });
 
-Deno.test("decodeProtobuf() answers broken bytes with ProtobufError, never with anything else", () => {
+Deno.test("decodeProtobuf() throws only ProtobufError on malformed bytes", () => {
   const good = body("v1", "Pod", message([1, message([1, "p"])], [2, message([2, message([1, "c"], [2, "i"])])]));
   const random = prng(3);
   for (let i = 0; i < 5000; i++) {

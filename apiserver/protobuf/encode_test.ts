@@ -16,7 +16,7 @@ const resources = [...alwaysStored, ...gatedKinds.flat().map(({ info }) => info)
 /** How many objects are compared: a slice here, 100,000 in `deno task conformance:protobuf`. */
 const samples = Number(Deno.env.get("PROTOBUF_SAMPLES") ?? 1160);
 
-Deno.test(`protobuf and JSON say the same of ${samples} generated objects of all ${resources.length} kinds`, () => {
+Deno.test(`protobuf and JSON encodings agree for ${samples} generated objects of all ${resources.length} kinds`, () => {
   const random = prng(7);
   for (let i = 0; i < samples; i++) {
     const info = resources[i % resources.length] as (typeof resources)[number];
@@ -112,7 +112,7 @@ Deno.test("DeleteOptions are read from protobuf", async () => {
   await refused.body?.cancel();
 });
 
-Deno.test("bytes fields and long texts survive", () => {
+Deno.test("bytes fields and long strings survive a protobuf round trip", () => {
   const data = encodeBase64(utf8("x".repeat(5000)));
   const secret = { kind: "Secret", apiVersion: "v1", metadata: { name: "s".repeat(2000) }, data: { data } };
   const type = "io.k8s.api.core.v1.Secret";

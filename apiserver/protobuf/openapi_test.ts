@@ -42,7 +42,7 @@ Deno.test("encodeOpenApi() puts a v2 query parameter and its extension where gno
   assert.equal(fromUtf8(field(schema, 25, 1, 2, 1)), "#/definitions/U");
 });
 
-Deno.test("encodeOpenApi() tells references from schemas in v3", () => {
+Deno.test("encodeOpenApi() distinguishes references from schemas in v3", () => {
   const bytes = encodeOpenApi({
     openapi: "3.0.0",
     components: {
@@ -57,7 +57,7 @@ Deno.test("encodeOpenApi() tells references from schemas in v3", () => {
 
 for (const dialect of ["v2", "v3"] as const) {
   for (const at of ["@", "."]) {
-    Deno.test(`/openapi/${dialect} in protobuf, asked for as spec.${dialect}${at}v1.0, with ETag and 304`, async () => {
+    Deno.test(`/openapi/${dialect} is served in protobuf for the media type spec.${dialect}${at}v1.0, with ETag and 304`, async () => {
       await using server = await start();
       const path = dialect === "v2" ? "/openapi/v2" : "/openapi/v3/apis/apps/v1";
       const accept = `application/com.github.proto-openapi.spec.${dialect}${at}v1.0+protobuf`;

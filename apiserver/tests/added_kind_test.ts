@@ -20,7 +20,7 @@ const leaseCandidate = defineKind<V1beta1LeaseCandidate>(leaseCandidates, {
   fields: (it) => ({ "spec.leaseName": text(getPath(it, "spec", "leaseName")) }),
 });
 
-Deno.test("a kind that is added to the one list is checked, stored, printed, selected and named in discovery", async () => {
+Deno.test("a kind added to the kind registry is validated, stored, printed, selectable and listed in discovery", async () => {
   await using server = await start({ config: { kinds: [...kinds, leaseCandidate] } });
   const all = pathOf(leaseCandidates, "default");
   const object = { metadata: { name: "c" }, ...leaseCandidate.example };

@@ -17,7 +17,7 @@ function pod(server: TestServer, spec: Record<string, unknown> = {}, resources: 
   });
 }
 
-Deno.test("LimitRanger gives containers their defaults, says so, and holds pods to minimum, maximum and ratio", async () => {
+Deno.test("LimitRanger applies and annotates container defaults, and enforces minimum, maximum and ratio", async () => {
   await using server = await withAccount();
   const made = await server.post(`${core}/limitranges`, {
     metadata: { name: "l" },
@@ -61,7 +61,7 @@ Deno.test("LimitRanger gives containers their defaults, says so, and holds pods 
   assert.equal(await refused({}, two), "maximum cpu usage per Pod is 1500m, but limit is 2");
 });
 
-Deno.test("LimitRanger holds a resize to the maximum", async () => {
+Deno.test("LimitRanger enforces the maximum on a pod resize", async () => {
   await using server = await withAccount();
   const limits = [{ type: "Container", max: { cpu: "1" } }];
   await server.post(`${core}/limitranges`, { metadata: { name: "l" }, spec: { limits } });
@@ -74,7 +74,7 @@ Deno.test("LimitRanger holds a resize to the maximum", async () => {
   assert.equal((await resize("500m")).code, 200);
 });
 
-Deno.test("a LimitRange for claims bounds their storage; one that contradicts itself is 422", async () => {
+Deno.test("a LimitRange limits the storage of PVCs, and an inconsistent LimitRange is 422", async () => {
   await using server = await withAccount();
   await server.post(`${core}/limitranges`, {
     metadata: { name: "l" },
@@ -99,7 +99,7 @@ Deno.test("a LimitRange for claims bounds their storage; one that contradicts it
   assert.match(odd.body.message, /spec\.limits\[0\]\.min\[cpu\]: Invalid value: "2": min value 2 is greater than max/);
 });
 
-Deno.test("Priority comes from PriorityClass objects: the system's two, the named one, the default one", async () => {
+Deno.test("Priority admission resolves a pod's priority from the system, named or default PriorityClass", async () => {
   await using server = await withAccount();
   const classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
   const names = (await server.get(classes)).body.items.map((it: { metadata: { name: string } }) => it.metadata.name);
@@ -130,7 +130,7 @@ Deno.test("Priority comes from PriorityClass objects: the system's two, the name
   assert.match(second.body.message, /PriorityClass usual is already marked as default\. Only one default can exist$/);
 });
 
-Deno.test("RuntimeClass gives its overhead, node selector and tolerations; overhead of one's own is refused", async () => {
+Deno.test("RuntimeClass admission adds overhead, node selector and tolerations, and rejects overhead set by the pod", async () => {
   await using server = await withAccount();
   const toleration = { key: "k", operator: "Exists", effect: "NoSchedule" };
   await server.post("/apis/node.k8s.io/v1/runtimeclasses", {
@@ -160,7 +160,7 @@ Deno.test("RuntimeClass gives its overhead, node selector and tolerations; overh
   );
 });
 
-Deno.test("a claim without a class gets the newest default class; one that asks for none does not", async () => {
+Deno.test("a PVC without a StorageClass gets the newest default class, unless it explicitly requests none", async () => {
   await using server = await withAccount();
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const claim = async (name: string, more: Record<string, unknown> = {}) =>
@@ -178,7 +178,7 @@ Deno.test("a claim without a class gets the newest default class; one that asks 
   assert.equal(await claim("b", { storageClassName: "" }), "");
 });
 
-Deno.test("plug-ins are switched by upstream's names: DenyServiceExternalIPs is off unless asked for, a new node is tainted", async () => {
+Deno.test("admission plug-ins are toggled by upstream's names; DenyServiceExternalIPs is off by default, and new nodes are tainted", async () => {
   const service = { metadata: { name: "s" }, spec: { ports: [{ port: 80 }], externalIPs: ["203.0.113.1"] } };
   const node = { metadata: { name: "n" }, spec: { taints: [{ key: "mine", effect: "NoExecute" }] } };
   const notReady = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
@@ -200,7 +200,7 @@ Deno.test("plug-ins are switched by upstream's names: DenyServiceExternalIPs is 
   );
 });
 
-Deno.test("externalIPs are refused, kept where they are, and may go", async () => {
+Deno.test("DenyServiceExternalIPs rejects new externalIPs, and allows keeping or removing existing ones", async () => {
   await using server = await start({ config: { admissionPlugins: { enable: ["DenyServiceExternalIPs"] } } });
   const service = (externalIPs: string[]) => ({
     metadata: { name: "s" },
@@ -216,7 +216,7 @@ Deno.test("externalIPs are refused, kept where they are, and may go", async () =
   assert.equal((await server.patch(`${core}/services/s`, { spec: { externalIPs: ["203.0.113.9"] } })).code, 403);
 });
 
-Deno.test("a pod that is quicker than its namespace's default ServiceAccount waits for it, a second or two at most", async () => {
+Deno.test("a pod created before its namespace's default ServiceAccount waits for it, at most two seconds", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "new" } });
   const pods = "/api/v1/namespaces/new/pods";

@@ -128,13 +128,13 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   await watch.cancel();
 }
 
-Deno.test("every served kind: create, get, list, table, watch, patches, update, status, scale, delete", async (t) => {
+Deno.test("every served kind supports create, get, list, table, watch, patch, update, status, scale and delete", async (t) => {
   await using server = await start();
   good(await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } }), 201, "sa");
   for (const { info } of kinds) await t.step(`${info.resource}.${info.group}`, () => live(server, info));
 });
 
-Deno.test("every served kind but a few refuses an object without anything in it", async () => {
+Deno.test("every served kind, with a few exceptions, rejects an empty object", async () => {
   await using server = await start();
   good(await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } }), 201, "sa");
   // Upstream accepts objects of these resources with nothing but a name.

@@ -77,7 +77,7 @@ Deno.test("removedApis() names what an upgrade removes, and servedResource() wha
   assert.equal(lacksApiOf(before, "GenericWorkload"), false);
 });
 
-Deno.test("objects stored under the beta and alpha APIs of 1.36 open whole at 1.37, and can be updated", async () => {
+Deno.test("objects stored under the beta and alpha APIs of 1.36 are read intact at 1.37, and can be updated", async () => {
   await using before = await startAt({ kubernetesVersion: "1.36", featureGates });
   const schedulingPolicy = { gang: { minCount: 2 } };
   const templates = { podGroupTemplates: [{ name: "t", schedulingPolicy }] };

@@ -30,7 +30,7 @@ function owners(object: AnyJson): string[] {
   );
 }
 
-Deno.test("apply creates with 201, changes with 200, and an equal one keeps the resourceVersion", async () => {
+Deno.test("server-side apply creates with 201, updates with 200, and keeps the resourceVersion on a no-op", async () => {
   await using server = await start();
   const made = await apply(server, config({ replicas: 2 }));
   assert.equal(made.code, 201);
@@ -46,7 +46,7 @@ Deno.test("apply creates with 201, changes with 200, and an equal one keeps the 
   assert.equal((await apply(server, yaml, "?fieldManager=me", "/api/v1/namespaces/default/configmaps/yam")).code, 201);
 });
 
-Deno.test("a conflict is 409 with a cause for every field; force takes the fields", async () => {
+Deno.test("a server-side apply conflict is 409 with a cause per field, and force takes ownership", async () => {
   await using server = await start();
   await server.post(`${deployments}?fieldManager=kubectl-create`, config({ replicas: 1 }));
   const refused = await apply(server, config({ replicas: 2 }));
@@ -77,7 +77,7 @@ Deno.test("a conflict is 409 with a cause for every field; force takes the field
   assert.equal((await server.get(`${deployments}/web`)).body.spec.replicas, 2);
 });
 
-Deno.test("what the applier no longer names goes, unless another owns it", async () => {
+Deno.test("server-side apply removes a field that its manager omits, unless another manager owns it", async () => {
   await using server = await start();
   await apply(server, config({ replicas: 2, paused: true }, { annotations: { a: "1", b: "2" } }));
   await apply(server, config({ replicas: 2 }), "?fieldManager=hpa");
@@ -87,7 +87,7 @@ Deno.test("what the applier no longer names goes, unless another owns it", async
   assert.deepEqual(body.metadata.annotations, { a: "1" });
 });
 
-Deno.test("every verb is tracked under its manager and sub-resource; status is apart from the rest", async () => {
+Deno.test("managedFields records every verb under its manager and subresource, with status tracked separately", async () => {
   await using server = await start();
   const agent = { headers: { "user-agent": "curl/8.1 (linux)" } };
   const made = await server.post(deployments, config(), agent);
@@ -105,7 +105,7 @@ Deno.test("every verb is tracked under its manager and sub-resource; status is a
   assert.equal(applied.body.status.replicas, 3);
 });
 
-Deno.test("managedFields: a client that sends none keeps them, [{}] ends the tracking, apply starts it again", async () => {
+Deno.test("managedFields are kept if a client omits them, cleared by [{}], and tracked again after an apply", async () => {
   await using server = await start();
   const { body } = await server.post(`${deployments}?fieldManager=a`, config());
   const { managedFields: _none, ...metadata } = body.metadata;
@@ -119,7 +119,7 @@ Deno.test("managedFields: a client that sends none keeps them, [{}] ends the tra
   assert.match(refused.body.message, /conflict with "before-first-apply" using apps\/v1: \.spec\.replicas/);
 });
 
-Deno.test("kubectl apply --server-side takes over from kubectl apply what is still as applied", async () => {
+Deno.test("kubectl apply --server-side takes ownership of unchanged fields from client-side apply", async () => {
   await using server = await start();
   const annotation = "kubectl.kubernetes.io/last-applied-configuration";
   const before = config({ replicas: 2 });
@@ -132,7 +132,7 @@ Deno.test("kubectl apply --server-side takes over from kubectl apply what is sti
   assert.equal((await apply(server, config({ replicas: 4 }), "?fieldManager=kubectl")).code, 409);
 });
 
-Deno.test("who may patch and not create gets 403 for an apply that would create", async () => {
+Deno.test("a user who may patch but not create gets 403 for an apply that would create the object", async () => {
   await using server = await start();
   const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
   const rules = [{ apiGroups: ["apps"], resources: ["deployments"], verbs: ["patch"] }];
@@ -155,7 +155,7 @@ Deno.test("who may patch and not create gets 403 for an apply that would create"
   );
 });
 
-Deno.test("apply refuses what it cannot do, in upstream's words", async () => {
+Deno.test("server-side apply rejects invalid requests with upstream's messages", async () => {
   await using server = await start();
   const cases: [body: AnyJson, query: string, code: number, message: string][] = [
     [

@@ -22,7 +22,7 @@ function nested(depth: number): unknown {
   return value;
 }
 
-Deno.test("YAML that multiplies itself by aliases is refused (CVE-2019-11253)", async () => {
+Deno.test("a YAML alias bomb is rejected (CVE-2019-11253)", async () => {
   await using server = await start();
   const lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"];
   for (let i = 1; i < 9; i++) lines.push(`a${i}: &a${i} [${Array(10).fill(`*a${i - 1}`).join(", ")}]`);
@@ -75,7 +75,7 @@ Deno.test("nesting that would exhaust a stack is refused, in every format and ev
   assert.equal((await server.get(one)).code, 200);
 });
 
-Deno.test("an object nested as deep as is allowed is taken, and one level more is not", async () => {
+Deno.test("an object at the nesting limit is accepted, and one level deeper is rejected", async () => {
   await using server = await start();
   const crd = {
     metadata: { name: "deeps.example.com" },
@@ -121,7 +121,7 @@ Deno.test("a JSON patch of many operations, or one that doubles itself, is refus
   assert.ok([400, 413, 422].includes(copied.code), copied.message);
 });
 
-Deno.test("a length that is announced twice is still counted", async () => {
+Deno.test("the body size limit holds for a request that declares its length twice", async () => {
   await using server = await start();
   const chunk = new Uint8Array(64 * 1024).fill(0x20);
   let sent = 0;
@@ -148,7 +148,7 @@ Deno.test("a length that is announced twice is still counted", async () => {
   assert.ok(sent < 8 * 1024 * 1024, `${sent} bytes were read`);
 });
 
-Deno.test("path segments that mean something to a file system or a store key reach nothing", async () => {
+Deno.test("path segments with a special meaning in file paths or store keys resolve to no object", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a" } });
   const bad = ["%2E%2E%2Fsecrets", "a%00", "a%2F..%2Fb", "a%5cb", "%ff", "..%2f..%2fregistry"];
@@ -198,7 +198,7 @@ Deno.test("a custom resource is reached by its own group, version and scope alon
   assert.equal((await server.get("/apis/one.example.com/v1/secrets2s/../../two.example.com/v1/secrets2s")).code, 404);
 });
 
-Deno.test("dots in a path are resolved before anyone decides about it: they lead around no right", async () => {
+Deno.test("dot segments in a URL path are resolved before authorization, so they cannot bypass it", async () => {
   await using server = await start();
   const jane = { commonName: "jane", organizations: [] };
   await server.post("/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles", {
@@ -225,7 +225,7 @@ Deno.test("dots in a path are resolved before anyone decides about it: they lead
   }
 });
 
-Deno.test("a kubelet creates mirrors of its own pods alone, none that reach for claims or secrets (CVE-2025-4563)", async () => {
+Deno.test("a kubelet may create mirror pods only for its own node, without references to claims or Secrets (CVE-2025-4563)", async () => {
   await using server = await start();
   const made = await server.post("/api/v1/nodes", { metadata: { name: "n1" } }, { as: node });
   assert.equal(made.code, 201);
@@ -252,7 +252,7 @@ Deno.test("a kubelet creates mirrors of its own pods alone, none that reach for 
   assert.equal(await codeOf(mirror, {}), 201);
 });
 
-Deno.test("msgpack and protobuf that announce more than they hold cost what they hold", async () => {
+Deno.test("msgpack and protobuf bodies with overstated lengths cost no more than their actual size", async () => {
   await using server = await start();
   const bombs: [string, Uint8Array][] = [
     ["application/msgpack", Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff)], // an array of 4 billion
@@ -268,7 +268,7 @@ Deno.test("msgpack and protobuf that announce more than they hold cost what they
   );
 });
 
-Deno.test("a body that says it is compressed is not unpacked", async () => {
+Deno.test("a request body declared as compressed is not decompressed", async () => {
   await using server = await start();
   const zeros = new Response(new Uint8Array(1024 * 1024)).body?.pipeThrough(new CompressionStream("gzip"));
   const bomb = new Uint8Array(await new Response(zeros).arrayBuffer());
@@ -279,7 +279,7 @@ Deno.test("a body that says it is compressed is not unpacked", async () => {
   assert.equal(response.status, 400);
 });
 
-Deno.test("a body that trickles is given up after the request timeout, announced or not, and frees its seat", async () => {
+Deno.test("a slowly sent request body times out, with or without Content-Length, and frees its flow-control seat", async () => {
   await using server = await start();
   const outcomes: number[] = [];
   for (const headers of [{}, { "content-length": "100" }] as Record<string, string>[]) {

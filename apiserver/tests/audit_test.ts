@@ -23,7 +23,7 @@ async function audited(rules: unknown[], more: Record<string, unknown> = {}) {
   return { server, events };
 }
 
-Deno.test("Metadata: who did what to which object, from where, allowed by which rule; the answer names the event", async () => {
+Deno.test("audit level Metadata records user, verb, object, source and authorizing rule, and the response has the audit ID", async () => {
   const { server, events } = await audited([{ level: "Metadata" }]);
   await using _ = server;
   const rbac = "/apis/rbac.authorization.k8s.io/v1";
@@ -86,7 +86,7 @@ Deno.test("Metadata: who did what to which object, from where, allowed by which 
   assert.deepEqual(events[1].sourceIPs, ["10.0.0.1", "10.0.0.2", "127.0.0.1"]);
 });
 
-Deno.test("RequestResponse has both objects, without managedFields where so told; impersonation shows both users", async () => {
+Deno.test("audit level RequestResponse records both objects, honours omitManagedFields, and shows both users of an impersonation", async () => {
   const { server, events } = await audited([{ level: "RequestResponse", omitManagedFields: true }], {
     omitStages: ["RequestReceived"],
   });
@@ -109,7 +109,7 @@ Deno.test("RequestResponse has both objects, without managedFields where so told
   assert.equal(events[0].responseObject.metadata.managedFields, undefined);
 });
 
-Deno.test("a watch is ResponseStarted when it opens and ResponseComplete when it ends", async () => {
+Deno.test("a watch is audited as ResponseStarted when it opens and ResponseComplete when it ends", async () => {
   const { server, events } = await audited([{ level: "Request", verbs: ["watch"] }]);
   await using _ = server;
   const watch = await server.watch(`${configMaps}?watch=1`);
@@ -120,7 +120,7 @@ Deno.test("a watch is ResponseStarted when it opens and ResponseComplete when it
   assert.deepEqual(events.map((it) => it.stage), ["RequestReceived", "ResponseStarted", "ResponseComplete"]);
 });
 
-Deno.test("the first rule that fits decides; None and no rule at all write nothing", async () => {
+Deno.test("the first matching audit rule decides, and level None or no match logs nothing", async () => {
   const { server, events } = await audited([
     { level: "None", users: ["jane"], verbs: ["get"] },
     { level: "None", nonResourceURLs: ["/healthz*", "/version"] },
@@ -150,7 +150,7 @@ Deno.test("the first rule that fits decides; None and no rule at all write nothi
   assert.equal(await levelOf("DELETE", `${configMaps}/z`, jane), "Metadata");
 });
 
-Deno.test("a policy that would not do what it says is refused", () => {
+Deno.test("an audit policy that cannot be honoured as written is rejected", () => {
   assert.throws(() => policy([]), AuditPolicyError);
   assert.throws(() => policy([{ level: "Everything" }]), /rules\[0\].level: Unsupported value: "Everything"/);
   assert.throws(
@@ -161,7 +161,7 @@ Deno.test("a policy that would not do what it says is refused", () => {
   assert.throws(() => policy([{ level: "None", nonResourceURLs: ["/x*y"] }]), /must be the final character/);
 });
 
-Deno.test("the log is a file of lines that goes on where it ended; what it cannot keep up with is counted", async () => {
+Deno.test("the audit log appends lines to its existing file, and counts the events that it drops under load", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-audit-" });
   const path = `${directory}/audit.log`;
   const metrics = createMetrics();

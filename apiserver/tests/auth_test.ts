@@ -25,7 +25,7 @@ async function withPods(server: TestServer): Promise<void> {
   for (const name of ["s-p1", "s-p2"]) await server.post("/api/v1/namespaces/default/secrets", { metadata: { name } });
 }
 
-Deno.test("without credentials only health and version are answered; everything else is 401", async () => {
+Deno.test("without credentials only the health and version endpoints are served; everything else is 401", async () => {
   await using server = await start();
   for (const path of ["/healthz", "/livez", "/readyz", "/version", "/readyz/ping"]) {
     assert.equal((await server.get(path, { as: null })).code, 200, path);
@@ -45,7 +45,7 @@ Deno.test("without credentials only health and version are answered; everything 
   }
 });
 
-Deno.test("a user without rights is denied in upstream's words", async () => {
+Deno.test("an unauthorized user is denied with upstream's message", async () => {
   await using server = await start();
   const one = await server.get(`${pods}/x`, { as: nobody });
   assert.deepEqual(one.body, {
@@ -108,14 +108,14 @@ Deno.test("a front proxy's identity headers are refused, not obeyed", async () =
   }
 });
 
-Deno.test("a certificate without a name, and a node's name without the group, prove nothing", async () => {
+Deno.test("a client certificate without a common name, or with a node's name but not its group, grants no access", async () => {
   await using server = await start();
   assert.equal((await server.get(pods, { as: { commonName: "", organizations: ["system:masters"] } })).code, 401);
   const fake = { commonName: "system:node:n1", organizations: [] };
   assert.equal((await server.get("/api/v1/nodes", { as: fake })).code, 403);
 });
 
-Deno.test("the scheduler reads, binds and reports; it neither creates pods nor reads secrets", async () => {
+Deno.test("the scheduler's identity may read, bind and report, but not create pods or read Secrets", async () => {
   await using server = await start();
   await withPods(server);
   assert.equal((await server.get("/api/v1/pods", { as: scheduler })).code, 200);
@@ -131,7 +131,7 @@ Deno.test("the scheduler reads, binds and reports; it neither creates pods nor r
   assert.equal((await server.patch("/api/v1/nodes/n1", {}, { as: scheduler })).code, 403);
 });
 
-Deno.test("the controller-manager writes every resource but runs no commands; the proxy only reads routes", async () => {
+Deno.test("the controller-manager's identity may write every resource but not exec; the proxy's may only read routing objects", async () => {
   await using server = await start();
   await withPods(server);
   assert.equal((await server.delete("/api/v1/namespaces/default/secrets", undefined, { as: manager })).code, 200);
@@ -145,7 +145,7 @@ Deno.test("the controller-manager writes every resource but runs no commands; th
   assert.equal((await server.get("/api/v1/secrets", { as: proxy })).code, 403);
 });
 
-Deno.test("a kubelet sees its own pods and what they refer to, nothing of another's", async () => {
+Deno.test("a kubelet may read its own pods and the objects that they reference, but not another node's", async () => {
   await using server = await start();
   await withPods(server);
   const as = node("n1");
@@ -171,7 +171,7 @@ Deno.test("a kubelet sees its own pods and what they refer to, nothing of anothe
   assert.match(denied.body.message, /: no relationship found between node 'n1' and this object$/);
 });
 
-Deno.test("a kubelet reads its own Node, and the claims, volumes and attachments that its pods lead to", async () => {
+Deno.test("a kubelet reads its own Node, and only the PVCs, PVs and VolumeAttachments that its pods use", async () => {
   await using server = await start();
   await withPods(server);
   const as = node("n1");
@@ -266,7 +266,7 @@ Deno.test("the kubelet of a joined machine may not pass its Node off as one of t
   }
 });
 
-Deno.test("a kubelet may not relabel, taint or own its Node into something else", async () => {
+Deno.test("a kubelet may not set restricted labels, taints or owner references on its Node", async () => {
   await using server = await start();
   const as = node("n1");
   const nodes = "/api/v1/nodes";
@@ -290,7 +290,7 @@ Deno.test("a kubelet may not relabel, taint or own its Node into something else"
   }
 });
 
-Deno.test("a service account's token identifies it while it and its pod exist; unbound, it may only discover", async () => {
+Deno.test("a ServiceAccount token authenticates while the account and its pod exist; without a role binding it may only use discovery", async () => {
   await using server = await start();
   await withPods(server);
   const token = "/api/v1/namespaces/default/serviceaccounts/default/token";
@@ -308,7 +308,7 @@ Deno.test("a service account's token identifies it while it and its pod exist; u
   assert.equal((await server.get("/apis", bearer)).code, 401);
 });
 
-Deno.test("a browser's WebSocket brings its token as a subprotocol", async () => {
+Deno.test("a WebSocket request authenticates with a bearer token in its subprotocol", async () => {
   await using server = await start();
   await withPods(server);
   const made = await server.post("/api/v1/namespaces/default/serviceaccounts/default/token", {});
@@ -324,7 +324,7 @@ Deno.test("a browser's WebSocket brings its token as a subprotocol", async () =>
   assert.equal((await ask("wrong")).code, 401);
 });
 
-Deno.test("tokens expire; wrong, foreign and broken ones are 401 even where anonymous would do", async () => {
+Deno.test("expired, wrong, foreign and malformed tokens are 401, even on paths that allow anonymous access", async () => {
   await using server = await start();
   await withPods(server);
   const token = "/api/v1/namespaces/default/serviceaccounts/default/token";
@@ -341,7 +341,7 @@ Deno.test("tokens expire; wrong, foreign and broken ones are 401 even where anon
   }
 });
 
-Deno.test("token requests are checked: duration, bound object, whose kubelet asks", async () => {
+Deno.test("a TokenRequest is validated for its duration, its bound object and the requesting kubelet", async () => {
   await using server = await start();
   await withPods(server);
   const token = "/api/v1/namespaces/default/serviceaccounts/default/token";
@@ -371,7 +371,7 @@ Deno.test("token requests are checked: duration, bound object, whose kubelet ask
   assert.equal((await asNode(anyUid)).body.message, `${refused}with a pod binding without a uid`);
 });
 
-Deno.test("a page of another site can neither write nor open a WebSocket with the browser's certificate", async () => {
+Deno.test("a cross-origin page can neither write nor open a WebSocket with the browser's client certificate", async () => {
   await using server = await start();
   const configMaps = "/api/v1/namespaces/default/configmaps";
   const post = (headers: Record<string, string>) =>
@@ -390,7 +390,7 @@ Deno.test("a page of another site can neither write nor open a WebSocket with th
   assert.equal((await server.get(configMaps, { headers: { origin: "https://evil.test" } })).code, 200);
 });
 
-Deno.test("a kubelet may not give its Node an address that is none, or a pod range", async () => {
+Deno.test("a kubelet may not give its Node an invalid address or a pod range", async () => {
   await using server = await start();
   const as = node("n1");
   const at = (address: string) => ({ metadata: { name: "n1", annotations: { "sauropod.dev/machine": address } } });

@@ -33,7 +33,7 @@ function good(answer: TestResponse, code = 200): TestResponse["body"] {
   return answer.body;
 }
 
-Deno.test("one autoscaler is written and watched by either version, and each shows all of it", async () => {
+Deno.test("an HPA is written and watched through autoscaling/v1 and v2 without losing fields", async () => {
   await using server = await start();
   const watchOld = await server.watch(`${v1}?watch=1`);
   const watchNew = await server.watch(`${v2}?watch=1`);
@@ -73,7 +73,7 @@ Deno.test("one autoscaler is written and watched by either version, and each sho
   }
 });
 
-Deno.test("the status of an autoscaler by either version: conditions are in an annotation of autoscaling/v1", async () => {
+Deno.test("an HPA's status converts between versions, with conditions in an annotation in autoscaling/v1", async () => {
   await using server = await start();
   good(await server.post(v1, old("h")), 201);
   const conditions = [{ type: "ScalingActive", status: "False", lastTransitionTime: "2026-01-01T00:00:00Z" }];
@@ -95,7 +95,7 @@ Deno.test("the status of an autoscaler by either version: conditions are in an a
   assert.deepEqual(good(await server.get(`${v2}/h`)).status, stored.status);
 });
 
-Deno.test("faults of an autoscaler of autoscaling/v1 are told by the fields of what is stored", async () => {
+Deno.test("validation errors of an autoscaling/v1 HPA name the fields of the storage version", async () => {
   await using server = await start();
   const faulty = old("h", {
     minReplicas: 0,
@@ -123,7 +123,7 @@ Deno.test("faults of an autoscaler of autoscaling/v1 are told by the fields of w
   assert.equal((await server.patch(`${v1}/rc`, { spec: { scaleTargetRef: { kind: "Deployment" } } })).code, 422);
 });
 
-Deno.test("an autoscaler is applied through autoscaling/v1, shown as a table, in protobuf, and in discovery", async () => {
+Deno.test("an autoscaling/v1 HPA supports apply, Table output, protobuf and discovery", async () => {
   await using server = await start();
   const path = `${v1}/h?fieldManager=t`;
   good(await server.patch(path, old("h", { targetCPUUtilizationPercentage: 70 }), applied), 201);
@@ -153,7 +153,7 @@ Deno.test("an autoscaler is applied through autoscaling/v1, shown as a table, in
   assert.ok(Object.keys(openApi.paths).includes(`${v1.replace("default", "{namespace}")}/{name}/status`));
 });
 
-Deno.test("a webhook for autoscaling/v2 sees, and changes, an autoscaler that is written through autoscaling/v1", async () => {
+Deno.test("a webhook for autoscaling/v2 receives and mutates an HPA that is written through autoscaling/v1", async () => {
   const seen: unknown[] = [];
   const patch = btoa(JSON.stringify([{ op: "add", path: "/spec/metrics/-", value: podsMetric }]));
   await using server = await start({

@@ -50,7 +50,7 @@ async function withPods(names: readonly string[]): Promise<TestServer> {
   return api;
 }
 
-Deno.test("a batch answers each request for itself, in order, and one failure leaves the others alone", async () => {
+Deno.test("a batch returns one response per request, in order, and one failure does not affect the others", async () => {
   await using api = await withPods(["a", "b"]);
   const { answers } = await send(api, [binding("a", "n1"), binding("gone", "n1"), binding("b", "n2")], scheduler);
   assert.deepEqual(answers.map(({ status }) => status), [201, 404, 201]);
@@ -69,7 +69,7 @@ Deno.test("a batch answers each request for itself, in order, and one failure le
   assert.deepEqual(rivals.answers.map(({ status }) => status).sort(), [201, 409]);
 });
 
-Deno.test("a batch gives nobody a right that its requests would not have by themselves", async () => {
+Deno.test("each request in a batch is authorized as if it were sent alone", async () => {
   await using api = await withPods(["a"]);
   const secret = request("POST", "/api/v1/namespaces/default/secrets", { apiVersion: "v1", kind: "Secret" });
   const { answers } = await send(api, [secret, binding("a", "n1")], scheduler);

@@ -13,7 +13,7 @@ function codes(answers: readonly { readonly code: number }[]): Record<number, nu
 
 // Upstream's TestPatchConflicts: "simultaneous patch operations ... that do not specify resourceVersion. They should all
 // succeed."
-Deno.test("a hundred patches of one object at once all succeed, unless they name the version that they are for", async () => {
+Deno.test("a hundred concurrent patches of one object all succeed, unless they specify a resourceVersion", async () => {
   await using server = await start();
   const made = await server.post("/api/v1/namespaces/default/configmaps", { metadata: { name: "c" } });
   const patch = (name: string) => server.patch(path, { metadata: { labels: { [name]: "1" } } });

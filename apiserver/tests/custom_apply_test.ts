@@ -60,7 +60,7 @@ function apply(server: TestServer, manager: string, body: AnyJson, sub = "", que
 const fieldsOf = (body: AnyJson, manager: string): AnyJson =>
   body.metadata.managedFields.find((it: AnyJson) => it.manager === manager)?.fieldsV1;
 
-Deno.test("lists of custom resources are merged by their keys, sets by their values, others are owned whole", async () => {
+Deno.test("server-side apply merges a custom resource's map lists by key and sets by value, and treats other lists as atomic", async () => {
   await using server = await start();
   await define(server);
   const one = await apply(server, "one", {
@@ -95,7 +95,7 @@ Deno.test("lists of custom resources are merged by their keys, sets by their val
   assert.deepEqual([less.body.spec.tags, less.body.spec.limits], [["a"], { cpu: "1" }]);
 });
 
-Deno.test("status and scale of a custom resource are applied by themselves, and owned there", async () => {
+Deno.test("server-side apply to a custom resource's status and scale tracks ownership per subresource", async () => {
   await using server = await start();
   await define(server);
   await apply(server, "one", { spec: { replicas: 1 } });

@@ -92,7 +92,7 @@ async function define(server: TestServer, body: AnyJson = definition()): Promise
   await until(() => server.get(`${path}/${name}`), (it) => hasCondition(it, "Established", "True"));
 }
 
-Deno.test("a definition is accepted, established and served; discovery and OpenAPI name it", async () => {
+Deno.test("a CRD is accepted, established and served, and appears in discovery and OpenAPI", async () => {
   await using server = await start();
   assert.equal((await server.get(things)).code, 404);
   await define(server);
@@ -124,7 +124,7 @@ Deno.test("a definition is accepted, established and served; discovery and OpenA
   assert.equal((await server.get("/openapi/v3/apis/example.com/v1")).code, 404);
 });
 
-Deno.test("a custom resource is defaulted, pruned, counted and shown by its definition", async () => {
+Deno.test("a custom resource is defaulted, pruned, given a generation and printed as its CRD specifies", async () => {
   await using server = await start();
   await define(server);
   const spec = {
@@ -175,7 +175,7 @@ Deno.test("a custom resource is defaulted, pruned, counted and shown by its defi
   assert.equal((await server.patch(`${things}/a`, {}, { headers: strategic })).code, 415);
 });
 
-Deno.test("values are refused in kube-openapi's words; what an update leaves alone is not", async () => {
+Deno.test("invalid custom resource values are rejected with kube-openapi's messages, unless an update leaves them unchanged", async () => {
   await using server = await start();
   await define(server);
   const refused = async (spec: AnyJson): Promise<string[]> => {
@@ -223,7 +223,7 @@ function narrower(maximum: number): AnyJson {
   return copy;
 }
 
-Deno.test("a head that is no text and holds a number beyond a double is 400 (found by fuzzing)", async () => {
+Deno.test("a custom resource whose apiVersion is an object holding a 64-bit integer is 400 (found by fuzzing)", async () => {
   await using server = await start();
   await define(server);
   const body =
@@ -231,7 +231,7 @@ Deno.test("a head that is no text and holds a number beyond a double is 400 (fou
   assert.equal((await server.post(things, body)).code, 400);
 });
 
-Deno.test("__proto__ keys, deep nesting and patterns that JavaScript would choke on cost nothing", async () => {
+Deno.test("custom resources with __proto__ keys, deep nesting or pathological regex patterns are handled cheaply", async () => {
   await using server = await start();
   const evil = definition((it) => {
     const { properties }: AnyJson =
@@ -252,7 +252,7 @@ Deno.test("__proto__ keys, deep nesting and patterns that JavaScript would choke
   assert.equal((await server.post(things, thing("deep", { size: 1, free: deep }))).code, 400);
 });
 
-Deno.test("two versions see one object; each has its defaults, and a change of storage is written down", async () => {
+Deno.test("two CRD versions serve one object with their own defaults, and a change of storage version is recorded", async () => {
   await using server = await start();
   const version = (name: string, storage: boolean, fallback: string) => ({
     name,
@@ -292,7 +292,7 @@ Deno.test("two versions see one object; each has its defaults, and a change of s
   assert.deepEqual(moved.body.status.storedVersions, ["v1beta1", "v1"]);
 });
 
-Deno.test("schemas that nobody has used for minutes are let go, and made again for the next request", async () => {
+Deno.test("CRD schemas that are idle for minutes are evicted, and rebuilt for the next request", async () => {
   await using server = await start();
   await define(server);
   const index = (await server.get("/openapi/v3")).body;
@@ -306,7 +306,7 @@ Deno.test("schemas that nobody has used for minutes are let go, and made again f
   assert.deepEqual((await server.get("/openapi/v3/apis/example.com/v1")).body, document);
 });
 
-Deno.test("names that are taken are not accepted, until they are free", async () => {
+Deno.test("a CRD's conflicting names are not accepted until they are free", async () => {
   await using server = await start();
   await define(server);
   const other = definition((it) => {
@@ -326,7 +326,7 @@ Deno.test("names that are taken are not accepted, until they are free", async ()
   assert.equal((await server.get("/apis/example.com/v1/others")).code, 200);
 });
 
-Deno.test("a definition goes when its instances are gone; one that waits for a finalizer holds it", async () => {
+Deno.test("a deleted CRD is removed once its custom resources are gone, and waits for their finalizers", async () => {
   await using server = await start();
   await define(server);
   await server.post(things, thing("free", { size: 1 }));
@@ -347,7 +347,7 @@ Deno.test("a definition goes when its instances are gone; one that waits for a f
   await until(() => server.get(things), (it) => it.code === 404);
 });
 
-Deno.test("a second server serves what the first one learned; a new one what is stored", async () => {
+Deno.test("a CRD created on one apiserver is served by a second one, and by one that starts later", async () => {
   const time = new VirtualTime();
   const store = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
   {
@@ -365,7 +365,7 @@ Deno.test("a second server serves what the first one learned; a new one what is 
   store.close();
 });
 
-Deno.test("definitions are refused in upstream's words", async () => {
+Deno.test("invalid CRDs are rejected with upstream's messages", async () => {
   await using server = await start();
   const causes = async (change: (it: AnyJson) => void): Promise<string[]> => {
     const { code, body } = await server.post(path, definition(change));
@@ -402,7 +402,7 @@ Deno.test("definitions are refused in upstream's words", async () => {
   ]);
 });
 
-Deno.test("x-kubernetes-validations: rules, transitions, messages, places and reasons", async () => {
+Deno.test("x-kubernetes-validations enforces rules and transition rules, with their messages, field paths and reasons", async () => {
   await using server = await start();
   const ruled = definition((it) => {
     const copy: AnyJson = it.spec.versions[0].schema.openAPIV3Schema = structuredClone(schema);

@@ -3,7 +3,7 @@ import { kindOf } from "../../api/kinds/mod.ts";
 import { jobs, pathOf, replicaSets, replicationControllers, type ResourceInfo } from "../../api/resources.ts";
 import { start } from "../testing.ts";
 
-Deno.test("a deleted Job or ReplicationController leaves its pods unless the client says otherwise; Jobs warn of it", async () => {
+Deno.test("deleting a Job or ReplicationController orphans its pods by default, with a warning for Jobs", async () => {
   await using server = await start();
   const finalizers = async (info: ResourceInfo, options?: Record<string, unknown>) => {
     const path = pathOf(info, "default");

@@ -43,7 +43,7 @@ async function define(server: TestServer, body: AnyJson): Promise<void> {
   await until(() => server.get(things), ({ code }) => code === 200);
 }
 
-Deno.test("a definition's rules, defaults, keys, columns and selectable fields are checked against its schema", async () => {
+Deno.test("a CRD's rules, defaults, list keys, columns and selectable fields are checked against its schema", async () => {
   await using server = await start();
   const sized = object({ size: integer });
   const list = (items: AnyJson, more: AnyJson = {}) => ({ type: "array", items, ...more });
@@ -74,7 +74,7 @@ Deno.test("a definition's rules, defaults, keys, columns and selectable fields a
   }
 });
 
-Deno.test("custom resources: typed rules, embedded metadata, scale, apply, and a dry run's default status", async () => {
+Deno.test("custom resources support typed CEL rules, embedded metadata, scale, apply, and status defaults in a dry run", async () => {
   await using server = await start();
   const spec = object({
     replicas: { ...integer, default: 1 },
@@ -107,7 +107,7 @@ Deno.test("custom resources: typed rules, embedded metadata, scale, apply, and a
   assert.equal((await server.put(`${things}/a/scale`, wanted)).body.spec.replicas, 3);
 });
 
-Deno.test("a new rule that an unchanged value fails is a warning", async () => {
+Deno.test("a new CRD validation rule that an unchanged value fails gives only a warning", async () => {
   await using server = await start();
   await define(server, definition(object({ a: integer, b: integer })));
   await server.post(things, thing({ a: 0 }));
@@ -121,7 +121,7 @@ Deno.test("a new rule that an unchanged value fails is a warning", async () => {
   assert.match(headers.get("warning") ?? "", /spec\.a: Invalid value: 0: failed rule/);
 });
 
-Deno.test("a definition that an earlier release stored and that is now invalid is served, updated and deleted", async () => {
+Deno.test("a CRD that an earlier release stored and that is now invalid is served, updated and deleted", async () => {
   await using server = await start();
   const path = `${definitions}/things.example.com`;
   const at = ruled({ ...text, format: "date-time" }, "self.startsWith('2001') && math.least(1, 2) == 1");

@@ -77,7 +77,7 @@ Deno.test("/api/v1 names every resource and sub-resource with its verbs", async 
   assert.deepEqual([scale.group, scale.version, scale.kind], ["autoscaling", "v1", "Scale"]);
 });
 
-Deno.test("aggregated discovery by Accept, with ETag and 304", async () => {
+Deno.test("aggregated discovery is selected by the Accept header, and supports ETag and 304", async () => {
   await using server = await start();
   const accept =
     `${aggregatedV2},application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,application/json`;
@@ -114,7 +114,7 @@ Deno.test("/version is v1.36.0 with numeric major and minor", async () => {
   assert.equal(Number(body.minor), 36);
 });
 
-Deno.test("health answers ok, says more with verbose, and names checks", async () => {
+Deno.test("health endpoints return ok, and list their checks with ?verbose", async () => {
   await using server = await start();
   for (const path of ["/healthz", "/livez", "/readyz"]) assert.equal((await server.get(path)).body, "ok");
   const verbose = await server.get("/readyz?verbose");
@@ -130,7 +130,7 @@ Deno.test("health answers ok, says more with verbose, and names checks", async (
   assert.equal((await server.get("/livez")).code, 200);
 });
 
-Deno.test("/openapi/v3: the index leads to documents whose hash makes them immutable; a wrong hash is redirected", async () => {
+Deno.test("the /openapi/v3 index links to immutable hashed documents, and a wrong hash is redirected", async () => {
   await using server = await start();
   const index = await server.get("/openapi/v3");
   const names = new Set(served.map((info) => info.group === "" ? "api/v1" : `apis/${apiVersionOf(info)}`));
@@ -169,7 +169,7 @@ Deno.test("/openapi/v3 has what kubectl apply, create and explain read", async (
   assert.deepEqual(containers["x-kubernetes-list-map-keys"], ["name"]);
 });
 
-Deno.test("every reference in the OpenAPI documents leads somewhere", async () => {
+Deno.test("every $ref in the OpenAPI documents resolves", async () => {
   await using server = await start();
   const check = (document: unknown, prefix: string, known: ReadonlySet<string>) => {
     const text = JSON.stringify(document);
@@ -186,7 +186,7 @@ Deno.test("every reference in the OpenAPI documents leads somewhere", async () =
   check(body, "#/definitions/", new Set(Object.keys(body.definitions)));
 });
 
-Deno.test("componentstatuses call a component healthy while its leader's Lease runs", async () => {
+Deno.test("componentstatuses reports a component as healthy while its leader Lease is unexpired", async () => {
   await using server = await start();
   const spec = { holderIdentity: "a", leaseDurationSeconds: 15, renewTime: "2026-01-01T00:00:00.000000Z" };
   const lease = { metadata: { name: "kube-scheduler" }, spec };

@@ -32,7 +32,7 @@ const invalidObjects: readonly [ResourceInfo, object][] = [
   [resources.endpointSlices, { addressType: "IPv4", endpoints: [{ addresses: ["::1"] }] }],
 ];
 
-Deno.test("a stored object that is invalid today is read, changes in other fields and is deleted", async () => {
+Deno.test("a stored object that is now invalid can be read, updated in other fields and deleted", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   for (const [info, fields] of invalidObjects) {
@@ -49,7 +49,7 @@ Deno.test("a stored object that is invalid today is read, changes in other field
   }
 });
 
-Deno.test("the defaults and zero values that a stored Deployment lacks make no new generation", async () => {
+Deno.test("adding the defaults and zero values that a stored Deployment lacks does not increment its generation", async () => {
   await using server = await start();
   const path = await stored(server, resources.deployments, {
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },

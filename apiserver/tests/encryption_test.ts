@@ -40,7 +40,7 @@ async function raw(store: LocalStore, at = path): Promise<string> {
 }
 
 for (const kind of kinds) {
-  Deno.test(`a Secret lies in the store by ${kind} without a word of plain text, and is served, listed and watched as ever`, () =>
+  Deno.test(`a Secret is encrypted at rest by ${kind} without a word of plain text, and is still served, listed and watched`, () =>
     withStore(async (store, time) => {
       const encryption = configuration([{ [kind]: { keys: [key("k1", 1)] } }, { identity: {} }]);
       await using server = await start({ store, time, config: { encryption }, ciphers });
@@ -67,7 +67,7 @@ for (const kind of kinds) {
     }));
 }
 
-Deno.test("a new first key writes, the old one still reads; a write that changes nothing brings a value up to date", () =>
+Deno.test("after an encryption key rotation the new key encrypts, the old one decrypts, and a no-op write re-encrypts", () =>
   withStore(async (store, time) => {
     const run = async (providers: unknown[], test: (server: Awaited<ReturnType<typeof start>>) => Promise<void>) => {
       await using server = await start({ store, time, config: { encryption: configuration(providers) }, ciphers });
@@ -124,7 +124,7 @@ Deno.test("a new first key writes, the old one still reads; a write that changes
     });
   }));
 
-Deno.test("a value that was moved under another key does not open", () => {
+Deno.test("an encrypted value that was moved to another store key fails to decrypt", () => {
   for (const kind of ["aesgcm"] as const) {
     const [rule] = configuration([{ [kind]: { keys: [key("k1", 1)] } }]);
     const by = transformerOf(rule?.providers ?? [], { ciphers, random: testRandom(1) });
@@ -137,7 +137,7 @@ Deno.test("a value that was moved under another key does not open", () => {
   }
 });
 
-Deno.test("resources are named with their group or by *., *.GROUP and *.*; custom resources too", () =>
+Deno.test("an EncryptionConfiguration selects resources, custom ones too, by group or by *., *.GROUP and *.*", () =>
   withStore(async (store, time) => {
     const encryption = configuration([{ aesgcm: { keys: [key("k1", 1)] } }], [
       "*.",
@@ -170,7 +170,7 @@ Deno.test("resources are named with their group or by *., *.GROUP and *.*; custo
     assert.equal((await server.get(`${pandas}/p`)).body.kind, "Panda");
   }));
 
-Deno.test("a configuration that would not encrypt what it seems to is refused", () => {
+Deno.test("a misleading EncryptionConfiguration that would leave data unencrypted is rejected", () => {
   const refused: [unknown[], RegExp, string[]?][] = [
     [[{ aesgcm: { keys: [{ name: "k", secret: btoa("short") }] } }], /not of the expected length, got 5/],
     [[{ aesgcm: { keys: [{ name: "a:b", secret: key("", 1).secret }] } }], /name: Invalid value: "a:b"/],

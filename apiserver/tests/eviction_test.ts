@@ -57,7 +57,7 @@ Deno.test("eviction without a budget deletes the pod gracefully, by its delete o
   assert.equal(other.body.message, "name in URL does not match name in Eviction object");
 });
 
-Deno.test("eviction takes policy/v1beta1, which old clients post, and says on the pod why it goes", async () => {
+Deno.test("eviction accepts policy/v1beta1 from old clients, and records the reason on the pod", async () => {
   await using server = await withAccount();
   await runningPod(server, "p");
   assert.equal((await evict(server, "p", { apiVersion: "policy/v2" })).code, 400);
@@ -71,7 +71,7 @@ Deno.test("eviction takes policy/v1beta1, which old clients post, and says on th
   ]);
 });
 
-Deno.test("eviction spends the budget, and is 429 with its cause when there is none left", async () => {
+Deno.test("eviction decrements the PodDisruptionBudget, and is 429 with a cause when no disruption is allowed", async () => {
   await using server = await withAccount();
   await runningPod(server, "p1");
   await runningPod(server, "p2");
@@ -100,7 +100,7 @@ Deno.test("eviction spends the budget, and is 429 with its cause when there is n
   assert.equal((await server.get(`${pods}/p2`)).body.metadata.deletionTimestamp, undefined);
 });
 
-Deno.test("a budget that its controller has not caught up with says when to try again", async () => {
+Deno.test("eviction against a PodDisruptionBudget with a stale status tells the client when to retry", async () => {
   await using server = await withAccount();
   await runningPod(server, "p");
   await budget(server, "web", { observedGeneration: 0 });
@@ -113,7 +113,7 @@ Deno.test("a budget that its controller has not caught up with says when to try 
   );
 });
 
-Deno.test("two budgets for one pod are refused; a pod that is not ready needs none when enough others are", async () => {
+Deno.test("eviction is refused for a pod with two PDBs; an unready pod needs no budget when enough others are ready", async () => {
   await using server = await withAccount();
   await runningPod(server, "sick", false);
   await budget(server, "one", { disruptionsAllowed: 0, currentHealthy: 1 });
@@ -130,7 +130,7 @@ Deno.test("two budgets for one pod are refused; a pod that is not ready needs no
   assert.match(both.body.message, /^This pod has more than one PodDisruptionBudget/);
 });
 
-Deno.test("a pending or finished pod is deleted whatever its budget says; a kubelet evicts its own alone", async () => {
+Deno.test("eviction of a pending or finished pod ignores its PDB; a kubelet may evict only its own pods", async () => {
   await using server = await withAccount();
   await budget(server, "web", { disruptionsAllowed: 0 });
   const spec = { nodeName: "n1", containers: [{ name: "c", image: "i" }] };
@@ -145,7 +145,7 @@ Deno.test("a pending or finished pod is deleted whatever its budget says; a kube
   assert.equal((await server.post(`${pods}/new/eviction`, body, as("n1"))).code, 201);
 });
 
-Deno.test("eviction in a namespace that is going away is 403 with cause NamespaceTerminating; discovery lists policy/v1", async () => {
+Deno.test("eviction in a terminating namespace is 403 with cause NamespaceTerminating; discovery lists policy/v1", async () => {
   await using server = await withAccount();
   await server.post("/api/v1/namespaces", { metadata: { name: "ns" } });
   await server.delete("/api/v1/namespaces/ns");

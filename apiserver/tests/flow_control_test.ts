@@ -80,7 +80,7 @@ Deno.test("system:masters and health checks are exempt whatever flow control is 
   }
 });
 
-Deno.test("upstream's FlowSchemas and priority levels are there, and every answer names those that it went through", async () => {
+Deno.test("upstream's default FlowSchemas and priority levels exist, and every response names the ones that matched", async () => {
   await using server = await start();
   const list = async (path: string) => (await server.get(path)).body.items;
   const schemas = await list(flows);
@@ -122,7 +122,7 @@ Deno.test("upstream's FlowSchemas and priority levels are there, and every answe
   assert.equal(await through("/api/v1/pods", { commonName: "jane", organizations: [] }), "global-default,true");
 });
 
-Deno.test("a level's seats are a bound: who finds none waits its turn, then is told to come back; others are not held up", async () => {
+Deno.test("a full priority level queues requests and then rejects them, without delaying other levels", async () => {
   await using server = await start({ config: { maxInFlight: { readOnly: 6, mutating: 4 } } });
   const schema = (name: string, level: string, user: string) => ({
     metadata: { name },
@@ -193,7 +193,7 @@ Deno.test("a level's seats are a bound: who finds none waits its turn, then is t
   await Promise.all([held, second]);
 });
 
-Deno.test("a mandatory object comes back as it was at the next start; a suggested one stays as an administrator made it", async () => {
+Deno.test("a restart restores mandatory flow-control objects, and keeps an administrator's edits of suggested ones", async () => {
   const { VirtualTime, testRandom } = await import("../testing.ts");
   const { createLocalStore } = await import("../../store/mod.ts");
   const time = new VirtualTime();
@@ -221,7 +221,7 @@ Deno.test("a mandatory object comes back as it was at the next start; a suggeste
   }
 });
 
-Deno.test("FairQueue serves a light flow between the requests of a heavy one, whose hand alone it can fill", () => {
+Deno.test("FairQueue interleaves a light flow with a heavy one, which can fill only its own shuffle-sharded queues", () => {
   const queue = new FairQueue({ queues: 64, handSize: 4, lengthLimit: 50 });
   const served: string[] = [];
   for (let i = 0; i < 100; i++) queue.add(flowHash("s", "heavy"), () => served.push(`h${i}`));
@@ -237,7 +237,7 @@ Deno.test("FairQueue serves a light flow between the requests of a heavy one, wh
   assert.equal(taken, 4 * 50);
 });
 
-Deno.test("dealHand() deals different cards, evenly, the same to the same flow", () => {
+Deno.test("dealHand() picks distinct queues, uniformly, and the same ones for the same flow", () => {
   const counts = new Array(128).fill(0);
   for (let flow = 0; flow < 20_000; flow++) {
     const dealt = dealHand(flowHash("s", String(flow)), 128, 6);

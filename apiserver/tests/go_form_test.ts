@@ -19,14 +19,14 @@ Deno.test("objects have the zero values and nulls that Go writes", async () => {
   assert.equal(role.body.rules, null);
 });
 
-Deno.test("a message shows a structure as the internal Go type", async () => {
+Deno.test("a validation message prints a struct as upstream's internal Go type", async () => {
   await using server = await startWithAccount();
   const spec = { containers, resourceClaims: [{ name: "gpu" }] };
   const { body } = await server.post(pods, { metadata: { name: "p" }, spec });
   assert.match(body.message, /value: \{"Name":"gpu","ResourceClaimName":null,"ResourceClaimTemplateName":null\}: /);
 });
 
-Deno.test("a refused update of a pod ends in a diff, unless the pod is very large", async () => {
+Deno.test("the error for a forbidden pod update ends with a diff, unless the pod is very large", async () => {
   await using server = await startWithAccount();
   const ending = async (name: string, args: readonly string[]) => {
     await server.post(pods, { metadata: { name }, spec: { containers: [{ ...containers[0], args }] } });

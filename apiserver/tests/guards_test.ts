@@ -23,7 +23,7 @@ const cases: readonly [resources.ResourceInfo, object, string][] = [
   [resources.podDisruptionBudgets, { minAvailable: 1, maxUnavailable: 1 }, "spec"],
 ];
 
-Deno.test("quotas, limits, policies and budgets that would guard nothing are refused", async () => {
+Deno.test("quotas, limits, policies and budgets whose spec would enforce nothing are rejected at the faulty field", async () => {
   await using server = await start();
   for (const [info, spec, field] of cases) {
     const { example } = kindOf(info);

@@ -9,7 +9,7 @@ async function inflated(response: Response): Promise<string> {
   return await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).text();
 }
 
-Deno.test("answers beyond 128 KiB are gzip for who takes it, byte for byte the same; shorter ones and watches are not", async () => {
+Deno.test("responses over 128 KiB are gzipped losslessly for clients that accept it; shorter ones and watches are not", async () => {
   await using server = await start();
   for (let i = 0; i < 12; i++) {
     const made = await server.post(configMaps, {

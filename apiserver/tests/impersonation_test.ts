@@ -11,7 +11,7 @@ async function actingAs(server: TestServer, headers: Record<string, string>, as?
   return answer.code === 201 ? answer.body.status.userInfo : answer.body.message;
 }
 
-Deno.test("whoami is the credential's user; --as, --as-group, --as-uid and extras make another", async () => {
+Deno.test("whoami returns the authenticated user, or the one impersonated by --as, --as-group, --as-uid and extras", async () => {
   await using server = await start();
   assert.deepEqual(await actingAs(server, {}, jane), { username: "jane", groups: ["dev", "system:authenticated"] });
   assert.deepEqual(await actingAs(server, { "Impersonate-User": "bob" }), {
@@ -40,7 +40,7 @@ Deno.test("whoami is the credential's user; --as, --as-group, --as-uid and extra
   assert.equal((await server.get("/version", { headers: anonymous })).code, 200);
 });
 
-Deno.test("every part of an impersonated identity is a right of its own, refused in upstream's words", async () => {
+Deno.test("each part of an impersonated identity is authorized separately, and denied with upstream's message", async () => {
   await using server = await start();
   await server.post(`${rbac}/clusterroles`, {
     metadata: { name: "as-bob" },
@@ -78,7 +78,7 @@ Deno.test("every part of an impersonated identity is a right of its own, refused
   );
 });
 
-Deno.test("impersonation headers without a user, and unknown ones, do nothing but fail", async () => {
+Deno.test("a request with impersonation headers but no user, or with an unknown impersonation header, fails", async () => {
   await using server = await start();
   const group = await server.get("/api/v1/nodes", { headers: { "Impersonate-Group": "system:masters" } });
   assert.equal(group.code, 500);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { start } from "../testing.ts";
 
-Deno.test("the issuer's discovery documents let others verify a ServiceAccount's token, and are for accounts", async () => {
+Deno.test("ServiceAccount issuer discovery publishes documents that verify tokens, readable by ServiceAccounts", async () => {
   await using server = await start();
   const accounts = "/api/v1/namespaces/default/serviceaccounts";
   await server.post(accounts, { metadata: { name: "robot" } });

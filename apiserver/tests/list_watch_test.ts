@@ -29,7 +29,7 @@ Deno.test("a list is in key order, at a revision not older than every write befo
   assert.deepEqual((await server.get("/api/v1/namespaces/nope/configmaps")).body.items, []);
 });
 
-Deno.test("label and field selectors choose; unknown fields and broken selectors are 400", async () => {
+Deno.test("label and field selectors filter a list; unknown fields and malformed selectors are 400", async () => {
   await using server = await start();
   await make(server, "a", { app: "x", tier: "1" });
   await make(server, "b", { app: "x" });
@@ -52,7 +52,7 @@ Deno.test("label and field selectors choose; unknown fields and broken selectors
   assert.match(broken.body.message, /^unable to parse requirement: /);
 });
 
-Deno.test("limit and continue page through one revision, whatever happens meanwhile", async () => {
+Deno.test("limit and continue paginate a consistent snapshot despite concurrent writes", async () => {
   await using server = await start();
   for (const name of ["a", "b", "c", "d", "e"]) await make(server, name);
   const first = await server.get(`${configMaps}?limit=2`);
@@ -73,7 +73,7 @@ Deno.test("limit and continue page through one revision, whatever happens meanwh
   assert.equal(third.body.metadata.remainingItemCount, undefined);
 });
 
-Deno.test("a next page does not depend on a store member that lags", async () => {
+Deno.test("the next page of a list does not depend on a lagging store member", async () => {
   const time = new VirtualTime();
   const inner = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
   const store = new Proxy(inner, {
@@ -95,7 +95,7 @@ Deno.test("a next page does not depend on a store member that lags", async () =>
   inner.close();
 });
 
-Deno.test("with selectors the limit counts what is selected and remainingItemCount is not said", async () => {
+Deno.test("with selectors, limit counts matching objects and remainingItemCount is omitted", async () => {
   await using server = await start();
   for (let i = 0; i < 6; i++) await make(server, `n${i}`, { even: String(i % 2 === 0) });
   const first = await server.get(`${configMaps}?limit=2&labelSelector=even%3Dtrue`);
@@ -108,7 +108,7 @@ Deno.test("with selectors the limit counts what is selected and remainingItemCou
   assert.deepEqual(names(rest), ["n4"]);
 });
 
-Deno.test("a continue token whose revision is compacted is 410 with a token that goes on at the present", async () => {
+Deno.test("a continue token whose revision is compacted is 410, with a token that continues at the current revision", async () => {
   await using server = await start();
   for (const name of ["a", "b", "c"]) await make(server, name);
   const first = await server.get(`${configMaps}?limit=1`);
@@ -123,7 +123,7 @@ Deno.test("a continue token whose revision is compacted is 410 with a token that
   assert.deepEqual(names(rest), ["b", "c", "d"]);
 });
 
-Deno.test("continue tokens that lead elsewhere or nowhere are 400", async () => {
+Deno.test("malformed continue tokens and those with path traversal are 400", async () => {
   await using server = await start();
   for (const startKey of ["../secrets/x\0", "a/../../b\0", "", "a//b\0", "./a\0"]) {
     const token = encodeContinue({ revision: 5, start: startKey });
@@ -148,7 +148,7 @@ Deno.test("resourceVersionMatch: Exact reads that snapshot, NotOlderThan at leas
   assert.deepEqual(names(await server.get(`${configMaps}?resourceVersion=${rv}&limit=5`)), ["a"]);
 });
 
-Deno.test("a snapshot that is compacted is 410 Expired", async () => {
+Deno.test("a list at a compacted resourceVersion is 410 Expired", async () => {
   await using server = await start();
   const a = await make(server, "a");
   await make(server, "b");
@@ -165,7 +165,7 @@ function notRevision(text: string, why: string): string {
   return `resourceVersion: Invalid value: "${text}": strconv.ParseUint: parsing "${text}": ${why}`;
 }
 
-Deno.test("a GET at what is no revision is 500, at one of the far future 504", async () => {
+Deno.test("a GET with an invalid resourceVersion is 500, and with one far in the future 504", async () => {
   await using server = await start();
   await make(server, "a");
   const { code, body } = await server.get(`${configMaps}/a?resourceVersion=-1`);
@@ -182,7 +182,7 @@ Deno.test("a GET at what is no revision is 500, at one of the far future 504", a
   }
 });
 
-Deno.test("combinations of list options that mean nothing are refused in upstream's words", async () => {
+Deno.test("invalid combinations of list options are rejected with upstream's messages", async () => {
   await using server = await start();
   const cases: [string, number, string][] = [
     [
@@ -269,7 +269,7 @@ Deno.test("a watch from a list's revision yields every later change, in order, e
   await watch.cancel();
 });
 
-Deno.test("a watch without a revision begins with what there is", async () => {
+Deno.test("a watch without a resourceVersion starts with the existing objects", async () => {
   await using server = await start();
   await make(server, "a");
   for (const query of ["watch=1", "watch=true&resourceVersion=0"]) {
@@ -279,7 +279,7 @@ Deno.test("a watch without a revision begins with what there is", async () => {
   }
 });
 
-Deno.test("leaving a selector is DELETED, entering it ADDED", async () => {
+Deno.test("a watch reports DELETED when an object stops matching its selector, and ADDED when it starts to", async () => {
   await using server = await start();
   await make(server, "a", { on: "yes" });
   await make(server, "b", { on: "no" });
@@ -317,7 +317,7 @@ Deno.test("a pod watch by spec.nodeName sees a pod when it is bound there, and n
   await unbound.cancel();
 });
 
-Deno.test("sendInitialEvents: everything as ADDED, then the bookmark that ends it, then changes", async () => {
+Deno.test("a watch with sendInitialEvents sends all objects as ADDED, then the closing bookmark, then changes", async () => {
   await using server = await start();
   await make(server, "a");
   const b = await make(server, "b");
@@ -360,7 +360,7 @@ Deno.test("a watch ends by itself at timeoutSeconds, with a clean end", async ()
   assert.equal(await end, null);
 });
 
-Deno.test("a watch with bookmarks says how far it came just before it ends", async () => {
+Deno.test("a watch with bookmarks sends a last bookmark just before it ends", async () => {
   await using server = await start();
   const rv = (await server.get(configMaps)).body.metadata.resourceVersion;
   const path = `${configMaps}?watch=1&allowWatchBookmarks=true&timeoutSeconds=5&resourceVersion=${rv}`;
@@ -374,7 +374,7 @@ Deno.test("a watch with bookmarks says how far it came just before it ends", asy
   assert.equal(await watch.next(), null);
 });
 
-Deno.test("a stored value that is no object fails the lists that it is in, until it is replaced", async () => {
+Deno.test("a corrupt stored value fails the lists that include it, until it is replaced", async () => {
   await using server = await start();
   await make(server, "a");
   const put = (name: string, value: string) => {
@@ -411,7 +411,7 @@ Deno.test("without timeoutSeconds a watch lasts between half an hour and an hour
   assert.equal(await end, null);
 });
 
-Deno.test("a watch from before the ring comes out of the store's history; from before compaction it is 410", async () => {
+Deno.test("a watch from before the watch cache's window is served from store history, and from before compaction is 410", async () => {
   await using first = await start();
   const a = await make(first, "a");
   for (let i = 0; i < 20; i++) await first.patch(`${configMaps}/a`, { data: { i: String(i) } });
@@ -450,7 +450,7 @@ Deno.test("a watch served by one server resumes on another at the revision it re
   await again.cancel();
 });
 
-Deno.test("all events of a burst reach a reader that comes late in few chunks", async () => {
+Deno.test("a watch delivers a burst of events to a late reader in a few chunks", async () => {
   await using server = await start();
   const rv = (await server.get(configMaps)).body.metadata.resourceVersion;
   const response = await server.raw("GET", `${configMaps}?watch=1&resourceVersion=${rv}`);
@@ -479,7 +479,7 @@ Deno.test("watches in msgpack are length-prefixed frames of the same events", as
   await reader?.cancel();
 });
 
-Deno.test("the watch path of one name watches that one alone", async () => {
+Deno.test("a /watch/ path with an object name watches only that object", async () => {
   await using server = await start();
   await make(server, "a");
   await make(server, "b");
@@ -509,7 +509,7 @@ Deno.test("a continue token that names another namespace lists nothing of it, al
   assert.deepEqual(names(await server.get(`/api/v1/namespaces/kube-public/configmaps?continue=${token}`)), ["own"]);
 });
 
-Deno.test("list items say their kind only to Sauropod's own components", async () => {
+Deno.test("list items include their kind only for Sauropod's own components", async () => {
   await using server = await start();
   await make(server, "a");
   const kind = async (agent: string) =>
@@ -517,7 +517,7 @@ Deno.test("list items say their kind only to Sauropod's own components", async (
   assert.deepEqual([await kind("kubectl/v1"), await kind("sauropod-scheduler")], [undefined, "ConfigMap"]);
 });
 
-Deno.test("a field selector stands for the name in the authorization of a list, and not of a create", async () => {
+Deno.test("a field selector supplies the resource name for authorizing a list, but not a create", async () => {
   await using server = await start();
   const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
   const rules = [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["a"], verbs: ["*"] }];

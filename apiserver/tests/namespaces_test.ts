@@ -14,7 +14,7 @@ Deno.test("a namespace is Active with the kubernetes finalizer and its name as a
   assert.equal(generated.body.metadata.labels["kubernetes.io/metadata.name"], generated.body.metadata.name);
 });
 
-Deno.test("DELETE makes it Terminating; then nothing is created in it, and the last finalizer ends it", async () => {
+Deno.test("a deleted namespace is Terminating, rejects creates, and is removed with its last finalizer", async () => {
   await using server = await start();
   await server.post(namespaces, { metadata: { name: "n" } });
   await server.post(`${namespaces}/n/configmaps`, { metadata: { name: "before" } });
@@ -80,7 +80,7 @@ Deno.test("default, kube-system and kube-public may not be deleted", async () =>
   }
 });
 
-Deno.test("no object outlives its namespace: a create that runs against its end is 404", async () => {
+Deno.test("a create that races with the removal of its namespace is 404, so no object outlives the namespace", async () => {
   await using one = await start({ seed: 1 });
   await using two = await start({ seed: 2, store: one.store, time: one.time });
   const made = await one.post(namespaces, { metadata: { name: "n" } });
@@ -95,7 +95,7 @@ Deno.test("no object outlives its namespace: a create that runs against its end 
   assert.equal(later.code, 404);
 });
 
-Deno.test("watches of namespaces see the phases", async () => {
+Deno.test("a namespace watch reports phase changes", async () => {
   await using server = await start();
   const rv = (await server.get(namespaces)).body.metadata.resourceVersion;
   const watch = await server.watch(`${namespaces}?watch=1&resourceVersion=${rv}`);

@@ -34,7 +34,7 @@ Deno.test("POST answers 201 with uid, creationTimestamp, namespace and resourceV
   assert.deepEqual((await server.get(`${configMaps}/a`)).body, made.body);
 });
 
-Deno.test("POST of a name that exists is 409 AlreadyExists in upstream's words", async () => {
+Deno.test("POST of an existing name is 409 AlreadyExists with upstream's message", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a" } });
   const again = await server.post(configMaps, { metadata: { name: "a" } });
@@ -60,7 +60,7 @@ function deploymentOf(name: string, replicas = 1) {
   };
 }
 
-Deno.test("what is not there is 404 NotFound with the plural as details.kind, for every verb", async () => {
+Deno.test("a missing object is 404 NotFound with the plural as details.kind, for every verb", async () => {
   await using server = await start();
   const expected = status(404, "NotFound", 'configmaps "x" not found', { name: "x", kind: "configmaps" });
   assert.deepEqual((await server.get(`${configMaps}/x`)).body, expected);
@@ -198,7 +198,7 @@ Deno.test("PUT without resourceVersion on a Lease is refused, and creates one th
   );
 });
 
-Deno.test("dryRun=All answers as if, and stores nothing", async () => {
+Deno.test("dryRun=All returns the normal response and stores nothing", async () => {
   await using server = await start();
   const made = await server.post(`${configMaps}?dryRun=All`, { metadata: { name: "a" } });
   assert.equal(made.code, 201);
@@ -215,7 +215,7 @@ Deno.test("dryRun=All answers as if, and stores nothing", async () => {
   assert.equal(wrong.code, 422);
 });
 
-Deno.test("fieldValidation: Warn answers Warning headers, Strict 400, Ignore nothing", async () => {
+Deno.test("fieldValidation=Warn returns Warning headers, Strict returns 400, and Ignore neither", async () => {
   await using server = await start();
   const body = `{"metadata":{"name":"NAME"},"data":{},"spec":{"x":1},"data":{"k":"v"}}`;
   const warn = await server.post(configMaps, body.replace("NAME", "a"));
@@ -233,7 +233,7 @@ Deno.test("fieldValidation: Warn answers Warning headers, Strict 400, Ignore not
   assert.equal(wrong.code, 422);
 });
 
-Deno.test("DELETE answers a Success Status with the uid; pods, services and accounts answer themselves", async () => {
+Deno.test("DELETE returns a Success Status with the uid, but the object for Pods, Services and ServiceAccounts", async () => {
   await using server = await start();
   const made = await server.post(configMaps, { metadata: { name: "a" } });
   const gone = await server.delete(`${configMaps}/a`);
@@ -261,7 +261,7 @@ Deno.test("DELETE with uid or resourceVersion preconditions that do not hold is 
   assert.equal((await server.delete(`${configMaps}/a`, { preconditions: { uid: right } })).code, 200);
 });
 
-Deno.test("finalizers hold an object: DELETE marks it, taking the last one away removes it", async () => {
+Deno.test("DELETE only marks an object with finalizers, and removing the last finalizer deletes it", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a", finalizers: ["example.com/f"] } });
   const marked = await server.delete(`${configMaps}/a`);
@@ -277,7 +277,7 @@ Deno.test("finalizers hold an object: DELETE marks it, taking the last one away 
   assert.equal((await server.get(`${configMaps}/a`)).code, 404);
 });
 
-Deno.test("propagationPolicy Foreground and Orphan leave their finalizers; Background takes them away", async () => {
+Deno.test("propagationPolicy Foreground and Orphan add their finalizers, and Background removes them", async () => {
   await using server = await start();
   for (const [policy, finalizer] of [["Foreground", "foregroundDeletion"], ["Orphan", "orphan"]]) {
     await server.post(configMaps, { metadata: { name: "a" } });
@@ -291,7 +291,7 @@ Deno.test("propagationPolicy Foreground and Orphan leave their finalizers; Backg
   assert.equal(wrong.code, 422);
 });
 
-Deno.test("POST of what is being deleted says so", async () => {
+Deno.test("POST of a name whose object is being deleted reports the pending deletion", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a", finalizers: ["example.com/f"] } });
   await server.delete(`${configMaps}/a`);
@@ -320,7 +320,7 @@ Deno.test("a bound pod is deleted gracefully: deletionTimestamp in the future, s
   assert.equal((await server.get(`${pods}/p`)).code, 404);
 });
 
-Deno.test("a pod that no kubelet has is deleted at once, and so is one that has ended", async () => {
+Deno.test("an unscheduled or finished pod is deleted without a grace period", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   await server.post(pods, pod("p"));
@@ -332,7 +332,7 @@ Deno.test("a pod that no kubelet has is deleted at once, and so is one that has 
   assert.equal((await server.get(`${pods}/q`)).code, 404);
 });
 
-Deno.test("status and the rest are apart: each path changes its own, and only spec counts generations", async () => {
+Deno.test("status and spec are updated only through their own endpoints, and only spec changes increment the generation", async () => {
   await using server = await start();
   const deployments = "/apis/apps/v1/namespaces/default/deployments";
   const made = await server.post(deployments, { ...deploymentOf("d"), status: { replicas: 7 } });
@@ -356,7 +356,7 @@ Deno.test("status and the rest are apart: each path changes its own, and only sp
   assert.equal((await server.get(`${deployments}/d/status`)).body.status.replicas, 1);
 });
 
-Deno.test("PATCH speaks JSON, merge and strategic merge patches; anything else is 415", async () => {
+Deno.test("PATCH accepts JSON, merge and strategic merge patches; any other type is 415", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   await server.post(pods, pod("p"));
@@ -378,7 +378,7 @@ Deno.test("PATCH speaks JSON, merge and strategic merge patches; anything else i
   assert.equal(other.body.message, "415: Unsupported Media Type");
 });
 
-Deno.test("patches that run into one another all happen", async () => {
+Deno.test("concurrent patches of one object are all applied", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a" }, data: {} });
   const answers = await Promise.all(
@@ -388,7 +388,7 @@ Deno.test("patches that run into one another all happen", async () => {
   assert.equal(Object.keys((await server.get(`${configMaps}/a`)).body.data).length, 4);
 });
 
-Deno.test("DELETE of a collection honours selectors and answers what it deleted", async () => {
+Deno.test("DELETE of a collection honours selectors and returns the deleted objects", async () => {
   await using server = await start();
   for (const name of ["a", "b", "c"]) {
     await server.post(configMaps, { metadata: { name, labels: { keep: String(name === "c") } } });
@@ -400,7 +400,7 @@ Deno.test("DELETE of a collection honours selectors and answers what it deleted"
   assert.deepEqual(left.body.items.map((it: { metadata: { name: string } }) => it.metadata.name), ["c"]);
 });
 
-Deno.test("YAML goes in and out, msgpack too", async () => {
+Deno.test("the apiserver accepts and returns YAML and msgpack", async () => {
   await using server = await start();
   const made = await server.post(configMaps, "metadata:\n  name: yaml\ndata:\n  k: v\n", {
     headers: { "content-type": "application/yaml" },
@@ -420,7 +420,7 @@ Deno.test("YAML goes in and out, msgpack too", async () => {
   assert.equal(object.metadata.name, "m");
 });
 
-Deno.test("media types: 406 and 415 in upstream's words, the first clause that can be served wins", async () => {
+Deno.test("content negotiation picks the first supported media type, and returns 406 and 415 with upstream's messages", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a" } });
   const accept = (value: string) => server.get(`${configMaps}/a`, { headers: { accept: value } });
@@ -449,7 +449,7 @@ Deno.test("media types: 406 and 415 in upstream's words, the first clause that c
   );
 });
 
-Deno.test("answers carry Audit-Id and Cache-Control, errors included", async () => {
+Deno.test("responses carry Audit-Id and Cache-Control, errors included", async () => {
   await using server = await start();
   for (const path of [`${configMaps}/nope`, configMaps, "/version"]) {
     const { headers } = await server.get(path);
@@ -472,7 +472,7 @@ Deno.test("paths that nothing serves are 404, below built-in groups with a Statu
   assert.equal((await server.get("/api/v1/namespaces/default/configmaps/a%2Fb")).code, 404);
 });
 
-Deno.test("a body of more than 3 MiB is 413, announced or not", async () => {
+Deno.test("a body of more than 3 MiB is 413, with or without Content-Length", async () => {
   await using server = await start();
   const big = new Uint8Array(3 * 1024 * 1024 + 1).fill(0x20);
   const answer = await server.raw("POST", configMaps, { body: big, headers: { "content-type": "application/json" } });
@@ -492,7 +492,7 @@ Deno.test("a key called __proto__ is data like any other", async () => {
   assert.equal(got.body.data.constructor, "y");
 });
 
-Deno.test("Events live under a store lease, shared by many", async () => {
+Deno.test("Events are stored under a store lease that many of them share", async () => {
   await using server = await start();
   const events = "/api/v1/namespaces/default/events";
   const event = (name: string) => ({
@@ -512,7 +512,7 @@ Deno.test("Events live under a store lease, shared by many", async () => {
   assert.equal(kvs[0]?.lease, kvs[1]?.lease);
 });
 
-Deno.test("an Event goes soon after the time that it was given, and not before", async () => {
+Deno.test("an Event expires soon after its TTL, and not before", async () => {
   await using server = await start({ config: { timers: { eventTtlMs: 20_000 } } });
   const events = "/api/v1/namespaces/default/events";
   await server.post(events, {

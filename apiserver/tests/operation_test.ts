@@ -5,7 +5,7 @@ import { settle, start } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 
-Deno.test("/readyz?verbose and exclude say what upstream says; /livez does not ask the store", async () => {
+Deno.test("/readyz?verbose and ?exclude match upstream's output, and /livez does not query the store", async () => {
   await using server = await start();
   const ready = (await server.get("/readyz?verbose&exclude=etcd&exclude=nope")).body;
   assert.match(ready, /^\[\+\]ping ok\n\[\+\]log ok\n\[\+\]etcd excluded: ok\n\[\+\]informer-sync ok\n/);
@@ -15,7 +15,7 @@ Deno.test("/readyz?verbose and exclude say what upstream says; /livez does not a
   assert.equal((await server.get("/livez?verbose")).body, "[+]ping ok\n[+]log ok\nlivez check passed\n");
 });
 
-Deno.test("a server that stops says so on /readyz first, then ends watches, answers what is under way, and refuses the rest", async () => {
+Deno.test("a stopping apiserver fails /readyz first, then ends watches, finishes in-flight requests, and refuses new ones", async () => {
   await using server = await start({ config: { timers: { shutdownDelayMs: 5_000 } } });
   const watch = await server.watch(`${configMaps}?watch=1`);
   let sink: ReadableStreamDefaultController<Uint8Array> | undefined;
@@ -42,7 +42,7 @@ Deno.test("a server that stops says so on /readyz first, then ends watches, answ
   await stopping;
 });
 
-Deno.test("who never finishes holds a stopping server up for ten seconds and no longer", async () => {
+Deno.test("a request that never finishes delays the apiserver's shutdown by at most ten seconds", async () => {
   await using server = await start();
   const never = server.rawBody("POST", configMaps, new ReadableStream<Uint8Array>());
   never.catch(() => {});

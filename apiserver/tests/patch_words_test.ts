@@ -12,7 +12,7 @@ const body = {
   },
 };
 
-Deno.test("a patch whose outcome does not fit the type is 422 about `patch`, each kind of patch in its own words", async () => {
+Deno.test("a patch whose result has the wrong type is 422 on the field `patch`, with a message for each patch type", async () => {
   await using server = await start();
   assert.equal((await server.post(deployments, body)).code, 201);
   const refused = async (type: string, patch: unknown, query = "") => {

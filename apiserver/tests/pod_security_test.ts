@@ -24,7 +24,7 @@ const good = {
   },
 };
 
-Deno.test("a namespace that enforces baseline refuses what takes over a node, in upstream's words", async () => {
+Deno.test("Pod Security level baseline rejects pods that could take over a node, with upstream's messages", async () => {
   await using server = await start();
   await namespace(server, "ns", { enforce: "baseline" });
   const refused = async (spec: Record<string, unknown>, container: Record<string, unknown> = {}) => {
@@ -61,7 +61,7 @@ Deno.test("a namespace that enforces baseline refuses what takes over a node, in
   assert.equal((await pod(server, "ns", {})).code, 201);
 });
 
-Deno.test("restricted asks for the least rights; a Deployment is warned of, its pods are refused", async () => {
+Deno.test("Pod Security level restricted requires least privilege, warns on a Deployment and rejects its pods", async () => {
   await using server = await start();
   await namespace(server, "ns", { enforce: "restricted", "enforce-version": "v1.30", warn: "restricted" });
   const detail = 'allowPrivilegeEscalation != false (container "c" must set ' +
@@ -88,7 +88,7 @@ Deno.test("restricted asks for the least rights; a Deployment is warned of, its 
   assert.equal((await pod(server, "ns", {}, good)).code, 201);
 });
 
-Deno.test("labels of a namespace must be levels and versions; a stricter level warns of pods that are there", async () => {
+Deno.test("Pod Security namespace labels must be valid levels and versions, and a stricter level warns about existing pods", async () => {
   await using server = await start();
   const bad = await namespace(server, "bad", { enforce: "strict", "warn-version": "1.30" });
   assert.equal(bad.code, 422);
@@ -109,7 +109,7 @@ Deno.test("labels of a namespace must be levels and versions; a stricter level w
   );
 });
 
-Deno.test("an ephemeral container is held to the enforced level", async () => {
+Deno.test("Pod Security admission enforces its level on ephemeral containers", async () => {
   await using server = await start();
   await namespace(server, "ns", { enforce: "baseline" });
   await pod(server, "ns", {});

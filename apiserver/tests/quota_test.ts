@@ -27,7 +27,7 @@ function pod(server: TestServer, name: string, resources: Record<string, unknown
   });
 }
 
-Deno.test("a quota is charged as objects come, and refuses what exceeds it, in upstream's words", async () => {
+Deno.test("a ResourceQuota is charged on create, and rejects excess with upstream's message", async () => {
   const hard = { pods: "2", "requests.cpu": "1", "limits.memory": "1Gi" };
   await using server = await withQuota(hard);
   const unknown = await pod(server, "p", { requests: { cpu: "600m" }, limits: { memory: "512Mi" } });
@@ -55,7 +55,7 @@ Deno.test("a quota is charged as objects come, and refuses what exceeds it, in u
   );
 });
 
-Deno.test("object counts, node ports and storage count; an update is charged for what it adds", async () => {
+Deno.test("a ResourceQuota counts objects, node ports and storage, and charges an update for its increase", async () => {
   const hard = { "count/configmaps": "1", services: "2", "services.nodeports": "1", "requests.storage": "3Gi" };
   await using server = await withQuota(hard);
   await count(server, hard, {
@@ -87,7 +87,7 @@ Deno.test("object counts, node ports and storage count; an update is charged for
   );
 });
 
-Deno.test("scopes pick the pods that a quota is about", async () => {
+Deno.test("ResourceQuota scopes select the pods that are charged", async () => {
   const hard = { pods: "1" };
   await using server = await withQuota(hard, { scopes: ["BestEffort", "NotTerminating"] });
   await count(server, hard, { pods: "0" });
@@ -99,7 +99,7 @@ Deno.test("scopes pick the pods that a quota is about", async () => {
   assert.equal((await pod(server, "best2")).code, 403);
 });
 
-Deno.test("two servers do not spend the same remainder", async () => {
+Deno.test("two apiservers cannot both spend the same remaining quota", async () => {
   const hard = { pods: "5" };
   await using first = await withQuota(hard);
   await count(first, hard, { pods: "0" });

@@ -6,7 +6,7 @@ const rbac = "/apis/rbac.authorization.k8s.io/v1";
 const jane = { commonName: "jane", organizations: ["dev"] };
 const pods = "/api/v1/namespaces/default/pods";
 
-Deno.test("a RoleBinding grants in its namespace, at once, and its deletion takes the right away", async () => {
+Deno.test("a RoleBinding grants access in its namespace immediately, and its deletion revokes it", async () => {
   await using server = await start();
   await server.post(`${rbac}/namespaces/default/roles`, {
     metadata: { name: "reader" },
@@ -54,7 +54,7 @@ Deno.test("the default roles and bindings are there after the first start, with 
   assert.ok(names.includes("system::leader-locking-kube-scheduler"));
 });
 
-Deno.test("a start repairs default roles, adding what lacks and keeping what was added; autoupdate=false is left alone", async () => {
+Deno.test("start-up reconciles default roles: it adds missing rules, keeps extra ones, and skips autoupdate=false", async () => {
   await using first = await start();
   const discovery = `${rbac}/clusterroles/system:discovery`;
   const basic = `${rbac}/clusterroles/system:basic-user`;
@@ -91,7 +91,7 @@ Deno.test("three servers that start at once on an empty store write each default
   store.close();
 });
 
-Deno.test("nobody grants more than they hold, without escalate or bind; the refusal names what lacks", async () => {
+Deno.test("RBAC prevents privilege escalation without escalate or bind, and the error lists the missing rules", async () => {
   await using server = await start();
   const roles = `${rbac}/namespaces/default/roles`;
   const bindings = `${rbac}/namespaces/default/rolebindings`;

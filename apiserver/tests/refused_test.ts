@@ -16,7 +16,7 @@ const webhook = {
   rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }],
 };
 
-Deno.test("deletes that Kubernetes refuses delete nothing", async () => {
+Deno.test("DELETE requests that Kubernetes rejects are rejected, and delete nothing", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "kept" } });
   await server.post(configMaps, { metadata: { name: "a" } });

@@ -11,7 +11,7 @@ async function ask(server: TestServer, headers: readonly [string, string][], opt
   return { code, user: answer.status?.userInfo, message: answer.message };
 }
 
-Deno.test("a front proxy's headers say who asks: each line is a value, whatever commas are in it, keys are decoded", async () => {
+Deno.test("front proxy headers set the user: each header line is one value, commas included, and extra keys are decoded", async () => {
   await using server = await start();
   const { code, user } = await ask(server, [
     ["x-remote-user", "jane"],
@@ -35,7 +35,7 @@ Deno.test("a front proxy's headers say who asks: each line is a value, whatever 
   assert.equal((await server.get("/api/v1/nodes", { as: null, proxy, headers: admin })).code, 200);
 });
 
-Deno.test("headers of anybody but the front proxy are refused, with a token, a certificate or neither", async () => {
+Deno.test("identity headers from any client but the front proxy are rejected, with a token, a certificate or neither", async () => {
   await using server = await start({ config: { authentication: { tokens } } });
   const bearer: [string, string] = ["authorization", "Bearer letmein"];
   const jane: [string, string] = ["x-remote-user", "jane"];
@@ -52,7 +52,7 @@ Deno.test("headers of anybody but the front proxy are refused, with a token, a c
   assert.equal((await ask(server, [])).code, 401);
 });
 
-Deno.test("headers of a front proxy that can be read in two ways are refused", async () => {
+Deno.test("ambiguous front proxy identity headers are rejected", async () => {
   await using server = await start();
   assert.equal((await ask(server, [["x-remote-user", "mallory"], ["X-Remote-User", "jane"]])).code, 403);
   assert.equal((await ask(server, [["x-remote-user", "j\xfcrgen"]])).code, 403, "Latin-1");
@@ -60,7 +60,7 @@ Deno.test("headers of a front proxy that can be read in two ways are refused", a
   assert.equal((await ask(server, [["x-remote-user", ""]])).code, 401);
 });
 
-Deno.test("the names that a front proxy may have are configured; none means any", async () => {
+Deno.test("the front proxy's allowed names are configurable, and an empty list allows any", async () => {
   const of = (allowedNames: string[]) => ({ cert: "", key: "", ca: "", clientCa: "", allowedNames });
   const other = { proxy: { commonName: "other", organizations: [] } };
   await using named = await start({ config: { frontProxy: of(["other"]) } });

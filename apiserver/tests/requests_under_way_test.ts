@@ -36,7 +36,7 @@ async function defineThings(server: TestServer): Promise<void> {
 
 const namesOf = ({ body }: AnyJson): string[] => body.items.map(({ metadata }: AnyJson) => metadata.name);
 
-Deno.test("a list that is under way when its server stops has all objects", async () => {
+Deno.test("a list in flight during apiserver shutdown returns all objects", async () => {
   await using server = await start();
   await server.post(`${core}/configmaps`, { metadata: { name: "a" } });
   const release = holdNextRead(server);
@@ -49,7 +49,7 @@ Deno.test("a list that is under way when its server stops has all objects", asyn
   await stopping;
 });
 
-Deno.test("a write that is under way when its server stops still passes admission", async () => {
+Deno.test("a write in flight during apiserver shutdown still goes through admission", async () => {
   await using server = await start();
   const hard = { configmaps: "0" };
   await server.post(`${core}/resourcequotas`, { metadata: { name: "q" }, spec: { hard } });
@@ -64,7 +64,7 @@ Deno.test("a write that is under way when its server stops still passes admissio
   await stopping;
 });
 
-Deno.test("a list that is under way when its CRD changes has all objects", async () => {
+Deno.test("a list in flight during a change of its CRD returns all objects", async () => {
   await using server = await start();
   await defineThings(server);
   const release = holdNextRead(server);

@@ -23,7 +23,7 @@ function canI(server: TestServer, spec: unknown, call: CallOptions = { as: jane 
   return server.post(`${authorization}/selfsubjectaccessreviews`, { spec }, call);
 }
 
-Deno.test("SelfSubjectAccessReview answers as the request itself would be", async () => {
+Deno.test("SelfSubjectAccessReview returns the same decision as the request itself would get", async () => {
   await using server = await start();
   await grantPods(server);
   const yes = await canI(server, { resourceAttributes: pods });
@@ -52,7 +52,7 @@ Deno.test("SelfSubjectAccessReview answers as the request itself would be", asyn
   assert.equal((await canI(server, { resourceAttributes: pods }, { as: jane, headers: table })).code, 406);
 });
 
-Deno.test("SubjectAccessReview is asked about others, by who may; the local one for its own namespace only", async () => {
+Deno.test("SubjectAccessReview checks other users for an authorized caller; LocalSubjectAccessReview only in its namespace", async () => {
   await using server = await start();
   await grantPods(server);
   const ask = (path: string, spec: unknown, call: CallOptions = {}) =>
@@ -91,7 +91,7 @@ Deno.test("SelfSubjectRulesReview lists what roles grant in a namespace", async 
   assert.equal((await ask("")).body.message, "no namespace on request");
 });
 
-Deno.test("TokenReview proves a token for its audiences, as long as the account and pod exist", async () => {
+Deno.test("TokenReview authenticates a token for its audiences, as long as its ServiceAccount and pod exist", async () => {
   await using server = await start();
   const accounts = "/api/v1/namespaces/default/serviceaccounts";
   await server.post(accounts, { metadata: { name: "robot" } });

@@ -59,7 +59,7 @@ Deno.test("a spec that upstream refuses is refused, at the field that is wrong",
   }
 });
 
-Deno.test("defaults depend on what else is said", async () => {
+Deno.test("conditional defaults follow the object's other fields, as in RoleBindings, StatefulSets and Services", async () => {
   await using server = await start();
   const subjects = [{ kind: "ServiceAccount", name: "own" }, { kind: "Group", name: "g", apiGroup: "" }];
   assert.equal((await make(server, r.roleBindings, { roleRef, subjects })).subjects[1].apiGroup, r.roles.group);
@@ -73,7 +73,7 @@ Deno.test("defaults depend on what else is said", async () => {
   assert.deepEqual(pod.spec.resources.requests, { cpu: "100m", memory: "1Gi" });
 });
 
-Deno.test("a zero is the absent field, unless Go has a pointer there", async () => {
+Deno.test("a zero value is treated as an absent field, unless upstream's Go type has a pointer there", async () => {
   await using server = await start();
   const zeros = { minReadySeconds: 0, template: { spec: { hostNetwork: false, subdomain: "" } } };
   const made = await make(server, r.deployments, { spec: { selector, template, replicas: 0, paused: false } });
@@ -82,7 +82,7 @@ Deno.test("a zero is the absent field, unless Go has a pointer there", async () 
   assert.deepEqual([body.spec, body.metadata.generation], [made.spec, 1]);
 });
 
-Deno.test("what an earlier release stored keeps its faults and its generation, and may change but gain no others", async () => {
+Deno.test("an invalid object from an earlier release keeps its generation, and accepts updates that add no new error", async () => {
   await using server = await start();
   const made = await make(server, r.ingresses, { spec: { rules: [{ host: "a" }] } });
   delete made.metadata.resourceVersion;
@@ -98,7 +98,7 @@ Deno.test("what an earlier release stored keeps its faults and its generation, a
   assert.equal((await server.patch(at(r.ingresses, "x"), { spec: { rules: [{ host: "Worse_" }] } })).code, 422);
 });
 
-Deno.test("a gated pod's nodes may be narrowed, a suspended Job's resources changed, a claim grown if its class lets it", async () => {
+Deno.test("updates may narrow a gated pod's node affinity, change a suspended Job's resources, and grow an expandable PVC", async () => {
   await using server = await start();
   const change = async (info: r.ResourceInfo, spec: object) => (await server.patch(at(info, "x"), { spec })).code;
   const needing = (...keys: string[]) => {
@@ -122,7 +122,7 @@ Deno.test("a gated pod's nodes may be narrowed, a suspended Job's resources chan
   assert.equal(await resize("3Gi"), 200);
 });
 
-Deno.test("PUT creates a Role only for who may create, and needs a version for a budget; DELETE shows the quota", async () => {
+Deno.test("PUT needs the create verb for a new Role and a resourceVersion for a PDB; DELETE returns the ResourceQuota", async () => {
   await using server = await start();
   await make(server, r.roles, { rules: [{ verbs: ["update"], apiGroups: ["*"], resources: ["roles"] }] });
   await make(server, r.roleBindings, { roleRef: { kind: "Role", name: "x" }, subjects: [{ kind: "User", name: "u" }] });
@@ -136,7 +136,7 @@ Deno.test("PUT creates a Role only for who may create, and needs a version for a
   assert.equal((await server.delete(at(r.resourceQuotas, "x"))).body.kind, "ResourceQuota");
 });
 
-Deno.test("a bound pod has its node's zone, and a token that lasts; tokens end with what they are bound to", async () => {
+Deno.test("a bound pod gets its node's zone label and a long-lived token; bound tokens end with their object", async () => {
   await using server = await start();
   const labels = { "topology.kubernetes.io/zone": "z" };
   await make(server, r.nodes, { metadata: { name: "x", labels: { ...labels, other: "o" } } });
@@ -161,7 +161,7 @@ Deno.test("a bound pod has its node's zone, and a token that lasts; tokens end w
   }
 });
 
-Deno.test("root in a user namespace is restricted enough from v1.35 on", () => {
+Deno.test("Pod Security level restricted allows root in a user namespace from v1.35 on", () => {
   const spec = { hostUsers: false, securityContext: { runAsUser: 0 }, containers: [box] };
   const reasons = (minor: number) =>
     reasonText(violations({ level: "restricted", minor }, { metadata: {}, spec }, defaultFeatures));
@@ -169,7 +169,7 @@ Deno.test("root in a user namespace is restricted enough from v1.35 on", () => {
   assert.doesNotMatch(reasons(35), /runAs/);
 });
 
-Deno.test("older and laxer spellings: /watch/ paths, negative indexes, YAML's numbers", async () => {
+Deno.test("the apiserver accepts legacy /watch/ paths, negative JSON patch indexes and YAML number spellings", async () => {
   await using server = await start();
   await make(server, r.configMaps, { metadata: { name: "x", finalizers: ["a/a", "a/b"] } });
   const watch = await server.watch("/api/v1/watch/namespaces/default/configmaps/x");
@@ -184,7 +184,7 @@ Deno.test("older and laxer spellings: /watch/ paths, negative indexes, YAML's nu
   assert.deepEqual(parseYaml(encodeYaml(values)).value, values);
 });
 
-Deno.test("custom resources keep 64-bit integers exactly, and are held to their formats", async () => {
+Deno.test("custom resources keep 64-bit integers exactly, and are validated against their formats", async () => {
   await using server = await start();
   const large = "9223372036854775807";
   const properties = {
@@ -221,7 +221,7 @@ Deno.test("custom resources keep 64-bit integers exactly, and are held to their 
   assert.match(await change({ address: "nowhere" }), /must be of type ipv4.*rules were not checked/);
 });
 
-Deno.test("a new pod's label keys become requirements of its selectors; a binding ends its nomination", async () => {
+Deno.test("a new pod's label keys are merged into its selectors, and a binding clears its nominated node", async () => {
   await using server = await start();
   const term = { topologyKey: "zone", labelSelector: {}, matchLabelKeys: ["app", "absent"] };
   const pod = (more: object) => ({

@@ -7,7 +7,7 @@ function service(name: string, spec: Record<string, unknown> = {}) {
   return { metadata: { name }, spec: { ports: [{ port: 80 }], selector: { app: name }, ...spec } };
 }
 
-Deno.test("a Service gets an address of the range, from the dynamic part, and its defaults", async () => {
+Deno.test("a Service gets a cluster IP from the dynamic part of the range, and its defaults", async () => {
   await using server = await start();
   const made = await server.post(services, service("s"));
   assert.equal(made.code, 201);
@@ -21,7 +21,7 @@ Deno.test("a Service gets an address of the range, from the dynamic part, and it
   assert.deepEqual(spec.ports, [{ port: 80, protocol: "TCP", targetPort: 80 }]);
 });
 
-Deno.test("no address is given out twice, by three servers at once, until the range is full; a freed one is given again", async () => {
+Deno.test("three apiservers allocating concurrently never assign a cluster IP twice, and reuse a freed one", async () => {
   const config = { serviceCidr: "10.96.0.0/28" };
   await using one = await start({ seed: 1, config });
   await using two = await start({ seed: 2, config, store: one.store, time: one.time });
@@ -44,7 +44,7 @@ Deno.test("no address is given out twice, by three servers at once, until the ra
   assert.equal(again.body.spec.clusterIP, freed);
 });
 
-Deno.test("an address asked for is given if it is free and in the range, else 422 in upstream's words", async () => {
+Deno.test("a requested cluster IP is assigned if it is free and in range, and is otherwise 422 with upstream's message", async () => {
   await using server = await start();
   const made = await server.post(services, service("s", { clusterIP: "10.96.0.7" }));
   assert.equal(made.body.spec.clusterIP, "10.96.0.7");
@@ -67,7 +67,7 @@ Deno.test("an address asked for is given if it is free and in the range, else 42
   assert.deepEqual(headless.body.spec.clusterIPs, ["None"]);
 });
 
-Deno.test("clusterIP does not change: an update that leaves it out keeps it, another one is refused", async () => {
+Deno.test("clusterIP is immutable: an update that omits it keeps it, and a different one is rejected", async () => {
   await using server = await start();
   const made = await server.post(services, service("s"));
   const kept = await server.put(`${services}/s`, service("s", { ports: [{ port: 81 }] }));
@@ -79,7 +79,7 @@ Deno.test("clusterIP does not change: an update that leaves it out keeps it, ano
   assert.match(other.body.message, /spec\.clusterIPs?\S*: Invalid value: .*field is immutable|may not change/);
 });
 
-Deno.test("node ports are given, kept, and freed with the type", async () => {
+Deno.test("node ports are allocated, kept, and released when the Service type changes", async () => {
   await using server = await start();
   const made = await server.post(services, service("s", { type: "NodePort" }));
   const port = made.body.spec.ports[0].nodePort;
@@ -103,7 +103,7 @@ Deno.test("node ports are given, kept, and freed with the type", async () => {
   assert.equal(free.code, 201);
 });
 
-Deno.test("ExternalName gives the address back, ClusterIP takes a new one", async () => {
+Deno.test("changing a Service to ExternalName releases its cluster IP, and changing to ClusterIP allocates a new one", async () => {
   await using server = await start();
   const made = await server.post(services, service("s"));
   const address = made.body.spec.clusterIP;
@@ -124,14 +124,14 @@ Deno.test("ExternalName gives the address back, ClusterIP takes a new one", asyn
   ]);
 });
 
-Deno.test("a refused or dry-run create takes no address", async () => {
+Deno.test("a rejected or dry-run Service create allocates no cluster IP", async () => {
   await using server = await start();
   await server.post(`${services}?dryRun=All`, service("s", { clusterIP: "10.96.0.50" }));
   await server.post(services, service("BAD", { clusterIP: "10.96.0.50" }));
   assert.equal((await server.post(services, service("ok", { clusterIP: "10.96.0.50" }))).code, 201);
 });
 
-Deno.test("default/kubernetes has the first address and an EndpointSlice of the apiservers that live", async () => {
+Deno.test("the Service default/kubernetes has the first cluster IP and an EndpointSlice of the live apiservers", async () => {
   await using one = await start({ seed: 1 });
   await using two = await start({
     seed: 2,
@@ -152,7 +152,7 @@ Deno.test("default/kubernetes has the first address and an EndpointSlice of the 
   assert.equal((await one.get(slice)).body.metadata.labels["kubernetes.io/service-name"], "kubernetes");
 });
 
-Deno.test("the cluster's namespaces are there, and starting again makes nothing new", async () => {
+Deno.test("the system namespaces exist after start-up, and a restart creates nothing new", async () => {
   await using one = await start();
   const before = await one.get("/api/v1/namespaces");
   assert.deepEqual(
@@ -164,7 +164,7 @@ Deno.test("the cluster's namespaces are there, and starting again makes nothing 
   assert.deepEqual(after.body.items, before.body.items);
 });
 
-Deno.test("a LoadBalancer for local traffic holds a health check port until it no longer needs one", async () => {
+Deno.test("a LoadBalancer with externalTrafficPolicy Local keeps a health check node port only while it needs one", async () => {
   await using server = await start();
   const local = { type: "LoadBalancer", externalTrafficPolicy: "Local", allocateLoadBalancerNodePorts: false };
   const nodePort = (await server.post(services, service("s", local))).body.spec.healthCheckNodePort;

@@ -3,7 +3,7 @@ import { createLocalStore, StoreError } from "../../store/mod.ts";
 import { limits } from "../limits.ts";
 import { start, testRandom, VirtualTime } from "../testing.ts";
 
-Deno.test("a server becomes ready although the store confirms no write for long at its start", async () => {
+Deno.test("an apiserver becomes ready even if the store is slow to confirm writes at start-up", async () => {
   const time = new VirtualTime();
   const store = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
   const txn = store.txn.bind(store);

@@ -53,7 +53,7 @@ Deno.test("binding sets spec.nodeName once, with the PodScheduled condition", as
   assert.equal((await server.post(`${pods}/p/binding`, { metadata: { name: "p" }, target: {} })).code, 500);
 });
 
-Deno.test("two schedulers that bind one pod at once: one wins, the other hears 409", async () => {
+Deno.test("of two concurrent bindings of one pod, one succeeds and the other gets 409", async () => {
   await using one = await start({ seed: 1 });
   await using two = await start({ seed: 2, store: one.store, time: one.time });
   await makePod(one, "p");
@@ -112,7 +112,7 @@ function kubeletAnswering(answer: () => Response, asked: Asked[]): HttpClient {
   };
 }
 
-Deno.test("log is the kubelet's text, with the options passed on", async () => {
+Deno.test("pods/log returns the kubelet's output, and forwards the log options", async () => {
   const asked: Asked[] = [];
   await using server = await start({ kubelets: kubeletAnswering(() => new Response("one\ntwo\n"), asked) });
   await makeNode(server, "n1");
@@ -124,7 +124,7 @@ Deno.test("log is the kubelet's text, with the options passed on", async () => {
   assert.equal(asked[0]?.url, "https://127.0.1.7:10250/containerLogs/default/p/c?timestamps=true&tailLines=5");
 });
 
-Deno.test("log asks which container, refuses unknown ones, and is empty for a pod without a node", async () => {
+Deno.test("pods/log requires a container name if ambiguous, rejects unknown ones, and is empty for an unscheduled pod", async () => {
   const asked: Asked[] = [];
   await using server = await start({
     kubelets: kubeletAnswering(() => new Response("no such container", { status: 400 }), asked),
@@ -153,7 +153,7 @@ Deno.test("log asks which container, refuses unknown ones, and is empty for a po
   );
 });
 
-Deno.test("a followed log streams, and hanging up reaches the kubelet", async () => {
+Deno.test("a followed pod log streams, and a client disconnect reaches the kubelet", async () => {
   let cancelled = false;
   let controller: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>> | undefined;
   const body = new ReadableStream<Uint8Array<ArrayBuffer>>({
@@ -191,7 +191,7 @@ function execHeaders(protocols: string) {
   return { connection: "Upgrade", upgrade: "websocket", "sec-websocket-protocol": protocols };
 }
 
-Deno.test("exec joins the client's channel and the kubelet's, both ways, until one closes", async () => {
+Deno.test("exec relays both directions between the client and the kubelet, until one side closes", async () => {
   const client = new FakeChannel();
   const kubelet = new FakeChannel();
   const dialled: string[] = [];
@@ -234,7 +234,7 @@ Deno.test("exec joins the client's channel and the kubelet's, both ways, until o
   assert.equal(kubelet.sent.length, 1);
 });
 
-Deno.test("a kubelet that may be of the previous release is asked by both names, and a terminal has no stderr", async () => {
+Deno.test("attach sends both parameter names, for kubelets of the previous release, and requests no stderr with a TTY", async () => {
   const dialled: string[] = [];
   const webSocket = (url: string) => {
     dialled.push(new URL(url).search);
@@ -253,7 +253,7 @@ Deno.test("a kubelet that may be of the previous release is asked by both names,
   assert.deepEqual(dialled, ["?output=1&stdout=true&tty=1"]);
 });
 
-Deno.test("a side that does not read ends the session", async () => {
+Deno.test("an attach session is closed when one side stops reading", async () => {
   const client = new FakeChannel();
   const kubelet = new FakeChannel();
   await using server = await start({
@@ -271,7 +271,7 @@ Deno.test("a side that does not read ends the session", async () => {
   assert.equal(kubelet.closed, 1011);
 });
 
-Deno.test("what is wrong with an exec is a Status before any upgrade", async () => {
+Deno.test("an invalid exec request gets a Status before any protocol upgrade", async () => {
   await using server = await start({
     kubelets: {
       fetch: () => Promise.reject(new Error("no")),
@@ -310,7 +310,7 @@ Deno.test("what is wrong with an exec is a Status before any upgrade", async () 
   assert.deepEqual(await exec(good, v5), [500, "Internal error occurred: connection refused"]);
 });
 
-Deno.test("who may not exec hears why in the answer to the upgrade: kubectl reads it when it asks again by SPDY", async () => {
+Deno.test("a forbidden exec gets its reason in the upgrade response, which kubectl reads on its SPDY retry", async () => {
   await using server = await start();
   await makePod(server, "p");
   const path = `${pods}/p/exec?container=c&command=ls&stdout=1`;
@@ -323,7 +323,7 @@ Deno.test("who may not exec hears why in the answer to the upgrade: kubectl read
   assert.deepEqual([spdy.status, (await spdy.json()).message], [403, may("create")]);
 });
 
-Deno.test("a kubelet that does not answer an exec is given up on, and hung up on when it does", async () => {
+Deno.test("an exec times out on an unresponsive kubelet, and a late connection is closed", async () => {
   const kubelet = new FakeChannel();
   let answer: (channel: WebSocketChannel) => void = () => {};
   await using server = await start({

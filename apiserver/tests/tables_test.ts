@@ -97,7 +97,7 @@ Deno.test("podSummary() is the STATUS column, by upstream's order of precedence"
   }
 });
 
-Deno.test("a pod's row counts sidecars, and says when it last restarted", () => {
+Deno.test("a pod's Table row counts sidecars, and shows the time of the last restart", () => {
   const pod = {
     metadata: { name: "p", creationTimestamp: "2026-01-01T00:00:00Z" },
     spec: {
@@ -133,7 +133,7 @@ Deno.test("a pod's row counts sidecars, and says when it last restarted", () => 
   ]);
 });
 
-Deno.test("rows of the other kinds", () => {
+Deno.test("Table rows of kinds other than Pod have the expected cells", () => {
   const metadata = { name: "x", creationTimestamp: "2026-01-01T00:00:00Z" };
   const template = { spec: { containers: [{ name: "c", image: "i:1" }, { name: "d", image: "j" }] } };
   const selector = {
@@ -285,7 +285,7 @@ Deno.test("rows of the other kinds", () => {
   }
 });
 
-Deno.test("as=Table answers rows with partial objects; includeObject chooses what is in them", async () => {
+Deno.test("as=Table returns rows with partial objects, and includeObject selects their content", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a", labels: { x: "y" } }, data: { k: "v" } });
   const list = await server.get(`${configMaps}?limit=500`, { headers: { accept: asTable } });
@@ -306,7 +306,7 @@ Deno.test("as=Table answers rows with partial objects; includeObject chooses wha
   assert.equal((await server.get(`${configMaps}?includeObject=Some`, { headers: { accept: asTable } })).code, 400);
 });
 
-Deno.test("a watch of Tables names its columns once", async () => {
+Deno.test("a watch with Table output sends the column definitions once", async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a" } });
   const watch = await server.watch(`${configMaps}?watch=1`, { headers: { accept: asTable } });

@@ -66,7 +66,7 @@ async function withProvider(
 
 const issuer = { url, audiences: ["cluster"] };
 
-Deno.test("an ID token of a trusted issuer is its user, with prefixes; others, stale and forged ones are 401", () =>
+Deno.test("an OIDC ID token of a trusted issuer authenticates its user with prefixes; foreign, expired and forged ones are 401", () =>
   withProvider({
     issuer,
     claimMappings: { username: { claim: "sub", prefix: "oidc:" }, groups: { claim: "roles", prefix: "oidc:" } },
@@ -95,7 +95,7 @@ Deno.test("an ID token of a trusted issuer is its user, with prefixes; others, s
     assert.equal(review.body.status.user.username, "oidc:jane");
   }));
 
-Deno.test("claims are mapped and judged by CEL", () =>
+Deno.test("OIDC claims are mapped and validated by CEL expressions", () =>
   withProvider({
     issuer,
     claimValidationRules: [{ expression: "claims.level >= 3", message: "the level is too low" }],
@@ -120,7 +120,7 @@ Deno.test("claims are mapped and judged by CEL", () =>
     assert.equal(await whoami(server, await provider.token(without)), 401, "an expression that fails lets nobody in");
   }));
 
-Deno.test("the classic flags say the same: the issuer is the prefix, an unconfirmed address is nobody", () => {
+Deno.test("the --oidc-* flags map to an authentication configuration: the issuer is the prefix, and an unverified email is rejected", () => {
   const flags = { issuerUrl: url, clientId: "cluster" };
   const issuerOfFlags = (given: OidcFlags) => {
     const [found] = parseAuthenticationConfiguration(configurationOfFlags(given)).jwt;
@@ -141,7 +141,7 @@ Deno.test("the classic flags say the same: the issuer is the prefix, an unconfir
   );
 });
 
-Deno.test("a token webhook's word counts for two minutes, yes as no; one that fails lets nobody in", async () => {
+Deno.test("a token webhook's allow and deny results are cached for two minutes, and a failing webhook authenticates nobody", async () => {
   const asked: string[] = [];
   let broken = false;
   await using server = await start({
@@ -165,7 +165,7 @@ Deno.test("a token webhook's word counts for two minutes, yes as no; one that fa
   assert.equal(await whoami(server, "good"), 401);
 });
 
-Deno.test("a token file's users are known by their tokens", async () => {
+Deno.test("a static token file authenticates its users", async () => {
   const file = '# comment\nsecret1,jane,u1,"dev,ops"\nsecret2,bob,u2,\n';
   await using server = await start({ config: { authentication: { tokens: parseTokenFile(file) } } });
   assert.deepEqual(await whoami(server, "secret1"), {
@@ -178,7 +178,7 @@ Deno.test("a token file's users are known by their tokens", async () => {
   assert.throws(() => parseTokenFile("only-a-token"), /line 1/);
 });
 
-Deno.test("anonymous requests come to the configured paths alone, or nowhere", async () => {
+Deno.test("anonymous requests come to the configured paths alone, or to none if anonymous access is off", async () => {
   const codes = async (anonymous: { enabled: boolean; paths: string[] }) => {
     await using server = await start({ config: { authentication: { anonymous } } });
     return await Promise.all(

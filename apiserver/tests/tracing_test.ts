@@ -78,7 +78,7 @@ Deno.test("a request with a sampled traceparent is one chain of spans, from the 
   assert.deepEqual(proposed, { "raft.term": "1", revision, succeeded: true });
 });
 
-Deno.test("each store call of a request is a span of its own; a failure of the client's is none of the server's", async () => {
+Deno.test("each store call of a request has its own span, and a client error does not mark the server's span as failed", async () => {
   await using it = await tracing(0);
   await it.server.post(configMaps, { metadata: { name: "c" } });
   assert.equal(it.spans.length, 0);
@@ -95,7 +95,7 @@ Deno.test("each store call of a request is a span of its own; a failure of the c
   assert.equal(attributes(refused).succeeded, false);
 });
 
-Deno.test("without a traceparent, with one that says no, or a malformed one, nothing is traced while sampling is off", async () => {
+Deno.test("with sampling off, a request with no, an unsampled or a malformed traceparent is not traced", async () => {
   await using it = await tracing(0);
   const malformed = [`00-${traceId}-${parentId}-1`, `00-${"0".repeat(32)}-${parentId}-01`, "x"];
   for (const headers of [{}, unsampled, ...malformed.map((traceparent) => ({ traceparent }))]) {
@@ -104,7 +104,7 @@ Deno.test("without a traceparent, with one that says no, or a malformed one, not
   assert.equal(it.spans.length, 0);
 });
 
-Deno.test("with sampling a malformed traceparent is no header at all: the request begins a trace, and a refusal is obeyed", async () => {
+Deno.test("with sampling on, a malformed traceparent starts a new trace, and an unsampled one is honoured", async () => {
   await using it = await tracing(1_000_000);
   assert.equal((await it.server.get(configMaps, { headers: unsampled })).code, 200);
   assert.equal(it.spans.length, 0);
@@ -115,14 +115,14 @@ Deno.test("with sampling a malformed traceparent is no header at all: the reques
   assert.notEqual(http?.traceId, traceId);
 });
 
-Deno.test("sampling takes about its share of requests", async () => {
+Deno.test("trace sampling selects about the configured share of requests", async () => {
   await using it = await tracing(250_000);
   for (let i = 0; i < 400; i++) await it.server.get("/version");
   assert.ok(it.spans.length > 60 && it.spans.length < 140, `${it.spans.length} of 400`);
   assert.ok(it.spans.every(({ name }) => name === "GET"));
 });
 
-Deno.test("a traceparent of somebody who may not decide is at most linked to", async () => {
+Deno.test("a traceparent from an unprivileged user does not force sampling, and becomes at most a span link", async () => {
   for (const perMillion of [0, 1_000_000]) {
     await using it = await tracing(perMillion);
     assert.equal((await it.server.get(configMaps, { as: jane, headers: sampled })).code, 403);
@@ -159,7 +159,7 @@ Deno.test("each request of a batch is a span of the caller's trace", async () =>
   ]);
 });
 
-Deno.test("a webhook hears which trace it is asked for, and of none for a request that is not traced", async () => {
+Deno.test("an admission webhook receives the trace context only for traced requests", async () => {
   const heard: (string | undefined)[] = [];
   const postHttps: PostHttps = ({ body, traceparent }) => {
     heard.push(traceparent);

@@ -5,7 +5,7 @@ import { type AnyJson, start } from "../testing.ts";
 const path = "/api/v1/namespaces/default/configmaps";
 const headers = { accept: "application/json;drop=metadata.managedFields" };
 
-Deno.test("drop=metadata.managedFields leaves them out for who asks, and for nobody else", async () => {
+Deno.test("drop=metadata.managedFields omits managedFields only for the client that requests it", async () => {
   await using server = await start();
   const [lean, whole] = [await server.watch(`${path}?watch=1`, { headers }), await server.watch(`${path}?watch=1`)];
   const alike = { managedFields: '"managedFields":[' };
@@ -28,7 +28,7 @@ Deno.test("drop=metadata.managedFields leaves them out for who asks, and for nob
   );
 });
 
-Deno.test("who creates an object does not own the status that the server gives it", async () => {
+Deno.test("the creator of an object does not own the server-set status in managedFields", async () => {
   await using server = await start();
   const { body } = await server.post("/api/v1/namespaces", { metadata: { name: "a" } });
   assert.equal(body.status.phase, "Active");

@@ -35,14 +35,14 @@ function ruleOf(rule: string): Json {
   return definitionOf({ type: "boolean", "x-kubernetes-validations": [{ rule }] });
 }
 
-Deno.test("every gated field is a field of its type", () => {
+Deno.test("every feature-gated field exists in its API type", () => {
   for (const field of Object.values(gatedFields).flat()) {
     const dot = field.lastIndexOf(".");
     assert.ok(schemaOf(`io.k8s.api.${field.slice(0, dot)}`).fields.has(field.slice(dot + 1)), field);
   }
 });
 
-Deno.test("each version accepts and refuses what its release does", async () => {
+Deno.test("each Kubernetes version accepts and rejects the same objects as its upstream release", async () => {
   const selector = { matchLabels: { a: "b" } };
   const set = { selector, template: { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c!" }] } } };
   const services = pathOf(r.services, "default");
@@ -109,7 +109,7 @@ Deno.test("a field stays after its gate is switched off, if the stored object us
   assert.equal(updated.body.template.spec.hostnameOverride, "other");
 });
 
-Deno.test("an earlier version has its own wording, and the user's value stays as it is", async () => {
+Deno.test("an earlier Kubernetes version uses its own validation wording, without rewriting the quoted user value", async () => {
   await using server = await startAt({ kubernetesVersion: "1.34" });
   const value = `${"a".repeat(64)} must be no more than 63 bytes`;
   const { body } = await server.post(pathOf(r.configMaps, "default"), {
@@ -146,7 +146,7 @@ Deno.test("a non-standard IP address in a status gets a warning", async () => {
   assert.match(headers.get("warning") ?? "", /status\.loadBalancer\.ingress\[0\]: non-standard IP address/);
 });
 
-Deno.test("a function of the next release is reported at its rule, also if the schema has a default", async () => {
+Deno.test("a CEL function of the next Kubernetes release is reported at its rule, also if the schema has a default", async () => {
   await using server = await startAt({ kubernetesVersion: "1.34" });
   const field = { type: "boolean", default: true, "x-kubernetes-validations": [{ rule: "[2, 1].sort() == [1, 2]" }] };
   const { body } = await server.post(pathOf(r.customResourceDefinitions), definitionOf(field));

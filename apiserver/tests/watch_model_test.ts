@@ -76,7 +76,7 @@ async function mutate(server: TestServer, random: ReturnType<typeof prng>): Prom
   }
 }
 
-Deno.test("clients that watch, hang up and resume on any of three servers end up with exactly what a list says", async () => {
+Deno.test("clients that watch, disconnect and resume on any of three apiservers converge on the result of a list", async () => {
   for (const seed of [1, 2, 3, 4, 5]) {
     const random = prng(seed);
     await using one = await start({ seed });

@@ -38,7 +38,7 @@ Deno.test("a watch over a WebSocket sends each change as one text message, and e
   assert.equal((await client.next())?.opcode, opcodes.close);
 });
 
-Deno.test("a log over a WebSocket comes as bytes, or in base64 for who asks for that", async () => {
+Deno.test("a pod log over a WebSocket is sent as bytes, or as base64 on request", async () => {
   const kubelets = {
     fetch: () => Promise.resolve(new Response("one\ntwo\n")),
     webSocket: () => Promise.reject(new Error("not asked")),

@@ -38,7 +38,7 @@ Deno.test("a streamed write gets its status, and the whole response if it asks f
   equal(failed?.status, 422);
 });
 
-Deno.test("a stream needs authentication, and each write the rights of the caller or of the impersonated user", async () => {
+Deno.test("a write stream needs authentication, and each write is authorized for the caller or the impersonated user", async () => {
   await using api = await start();
   equal((await api.get(writeStreamPath, { as: null })).code, 401);
   for (const options of [{ as: { commonName: "a", organizations: [] } }, { headers: { "impersonate-user": "a" } }]) {
@@ -48,7 +48,7 @@ Deno.test("a stream needs authentication, and each write the rights of the calle
   }
 });
 
-Deno.test("a stream returns other requests than the write of one object, and malformed ones", async () => {
+Deno.test("a write stream rejects malformed requests, and any that is not a write of one object", async () => {
   await using api = await start();
   const { connection, send, statuses } = await openStream(api);
   for (const method of ["GET", "DELETE"]) send("a", { method });
@@ -60,7 +60,7 @@ Deno.test("a stream returns other requests than the write of one object, and mal
   deepEqual(await statuses(), [421, 421, 201]);
 });
 
-Deno.test("past a limit, a stream completes its running writes and processes no other", async () => {
+Deno.test("past a limit, a write stream completes its running writes and processes no others", async () => {
   await using api = await start();
   const busy = await openStream(api);
   for (let i = 0; i < maxStreamedWrites + 2; i++) busy.send(`n${i}`);
@@ -82,7 +82,7 @@ Deno.test("a stopping server tells its streams which writes it has not processed
   deepEqual([await statuses(), connection.isClosed], [[201, null], true]);
 });
 
-Deno.test("a user who opens too many streams loses the oldest, and other users keep theirs", async () => {
+Deno.test("a user who opens too many write streams loses the oldest, and other users keep theirs", async () => {
   await using api = await start();
   const other = await openStream(api);
   const open = () => openStream(api, { as: { commonName: "a", organizations: [] } });

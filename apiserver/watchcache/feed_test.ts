@@ -119,7 +119,7 @@ Deno.test("StoreFeed resumes at the next revision when its watch is cut: no chan
   assert.equal(it.feed.synced, true);
 });
 
-Deno.test("StoreFeed pauses longer and longer, up to its bound, while no member answers", async () => {
+Deno.test("StoreFeed backs off up to its maximum delay while no store member responds", async () => {
   using it = await world();
   it.cuttable.down = true;
   it.cuttable.cut(new StoreError("Unavailable", "the member died"));
@@ -129,7 +129,7 @@ Deno.test("StoreFeed pauses longer and longer, up to its bound, while no member 
   assert.ok(attempts > 60_000 / limits.rewatch.maxMs && attempts < 100, String(attempts));
 });
 
-Deno.test("StoreFeed loads anew and ends every watch when the store has compacted past it", async () => {
+Deno.test("StoreFeed relists and ends every watch when the store has compacted past its revision", async () => {
   using it = await world();
   it.cuttable.down = true;
   it.cuttable.cut(new StoreError("Unavailable", "the member died"));
@@ -144,7 +144,7 @@ Deno.test("StoreFeed loads anew and ends every watch when the store has compacte
   assert.ok(it.feed.revision >= last);
 });
 
-Deno.test("StoreFeed.waitUntil() learns of revisions that bring no event, and gives up in time", async () => {
+Deno.test("StoreFeed.waitUntil() resolves for revisions without an event, and times out otherwise", async () => {
   using it = await world();
   const elsewhere = await it.inner.txn({
     compare: [],
@@ -159,7 +159,7 @@ Deno.test("StoreFeed.waitUntil() learns of revisions that bring no event, and gi
   assert.equal(await never, false);
 });
 
-Deno.test("ResourceCache keeps a bounded ring and says when it does not reach back", async () => {
+Deno.test("ResourceCache keeps a bounded ring of events, and reports a revision that is older than the ring", async () => {
   using it = await world();
   const first = await it.put("x");
   for (let i = 0; i < limits.ringEvents + 10; i++) await it.put("x");

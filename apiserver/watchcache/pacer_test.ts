@@ -3,7 +3,7 @@ import { VirtualTime } from "../testing.ts";
 import { limits } from "../limits.ts";
 import { FlushPacer, preferredBatchDelayMs, WatchPacers } from "./pacer.ts";
 
-Deno.test("FlushPacer sends the first at once, gathers what follows within a period, and falls silent when idle", async () => {
+Deno.test("FlushPacer flushes the first event at once, batches later ones within a period, and stops when idle", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2);
   const sent: string[] = [];
@@ -51,7 +51,7 @@ Deno.test("FlushPacer waits longer the more watchers wrote, up to a bound", asyn
   pacer.stop();
 });
 
-Deno.test("FlushPacer doubles its period while none passes without a change, and begins anew after a quiet one", async () => {
+Deno.test("FlushPacer doubles its period while every period has a change, and resets it after an idle one", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2, { busyMs: 8 });
   const sentAt: number[] = [];
@@ -89,7 +89,7 @@ Deno.test("FlushPacer with credit sends a few changes in a row at once, sets no 
   assert.equal(sent, 3 + 10);
 });
 
-Deno.test("WatchPacers let nobody wait longer than it said, and the prompt not behind the patient", async () => {
+Deno.test("WatchPacers never exceeds a watcher's requested delay, and keeps low-delay watchers apart from high-delay ones", async () => {
   const time = new VirtualTime();
   const pacers = new WatchPacers({ clock: time, timers: time }, 2);
   assert.notEqual(pacers.of(null), pacers.of(0));
@@ -114,7 +114,7 @@ Deno.test("WatchPacers let nobody wait longer than it said, and the prompt not b
   assert.equal(unpaced.of(500), unpaced.of(null), "a server without a pace has none for anybody");
 });
 
-Deno.test("preferredBatchDelayMs() reads one preference among others, and no nonsense", () => {
+Deno.test("preferredBatchDelayMs() finds its preference among others, and ignores invalid values", () => {
   assert.equal(preferredBatchDelayMs("gather=250"), 250);
   assert.equal(preferredBatchDelayMs("respond-async, gather=10; x=1"), 10);
   for (const other of [null, "", "gather", "gather=", "gather=-1", "gather=1e9", "agather=5", "gather=99999999"]) {

@@ -3,7 +3,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { configMaps } from "../../api/resources.ts";
 import { encodeForStorage, replaceSplicedRevision, spliceRevision, storedJsonPrefix } from "./splice.ts";
 
-Deno.test("spliceRevision() inserts the revision into bytes at rest without touching the rest", () => {
+Deno.test("spliceRevision() inserts the resourceVersion into the stored bytes and leaves the rest unchanged", () => {
   const object = { metadata: { name: "a", resourceVersion: "7" }, data: { k: 'x"}' } };
   const stored = encodeForStorage(configMaps, object);
   assert.equal(fromUtf8(stored), `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a"},"data":{"k":"x\\"}"}}`);
@@ -18,7 +18,7 @@ Deno.test("spliceRevision() inserts the revision into bytes at rest without touc
   assert.equal(JSON.parse(fromUtf8(later)).metadata.resourceVersion, "12345");
 });
 
-Deno.test("spliceRevision() reads bytes that someone else wrote in another order", () => {
+Deno.test("spliceRevision() handles stored objects whose keys are in another order", () => {
   const foreign = utf8(`{"metadata":{"name":"a"},"apiVersion":"v1","kind":"ConfigMap"}`);
   const spliced = spliceRevision(configMaps, storedJsonPrefix(configMaps), foreign, 3);
   assert.equal(JSON.parse(fromUtf8(spliced)).metadata.resourceVersion, "3");

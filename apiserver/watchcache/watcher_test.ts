@@ -39,7 +39,7 @@ function watcher(more: Partial<WatcherOptions> = {}): { watcher: Watcher; ended:
   return { watcher: made, ended };
 }
 
-Deno.test("a watcher whose client does not read is ended at its bound, and the rest is not kept", () => {
+Deno.test("a watcher whose client does not read is closed at its buffer limit, and its pending events are dropped", () => {
   const { watcher: stalled, ended } = watcher();
   let offered = 0;
   while (ended.length === 0) {
@@ -64,7 +64,7 @@ Deno.test("frames are encoded once for all watchers of an encoding", () => {
   assert.equal(encoded, 2);
 });
 
-Deno.test("initial objects come in bounded chunks, before changes that happened meanwhile", async () => {
+Deno.test("a watcher sends initial objects in bounded chunks, before the changes that happened meanwhile", async () => {
   const initial = Array.from({ length: 10 }, (_, i) => object(`n${i}`, 1, 100_000));
   const { watcher: made, ended } = watcher({ initial, after: 1 });
   made.offer(new Change(resource, 2, object("late", 2), null));
@@ -81,7 +81,7 @@ Deno.test("initial objects come in bounded chunks, before changes that happened 
   assert.deepEqual(ended, ["server"]);
 });
 
-Deno.test("changes that the client knows already are not repeated", async () => {
+Deno.test("a watcher does not resend changes that its client has already seen", async () => {
   const { watcher: made } = watcher({ after: 5 });
   made.offer(new Change(resource, 5, object("old", 5), null));
   made.offer(new Change(resource, 6, object("new", 6), null));
