@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { alignedDelayMs } from "./aligned_delay.ts";
 
-Deno.test("timers that were set at different times fire together", () => {
+Deno.test("aligned timers that were set at different times fire together", () => {
   for (const nowMs of [7_000, 7_001, 7_500, 7_949]) assert.equal(nowMs + alignedDelayMs(nowMs, 1_000), 8_000);
 });
 
-Deno.test("a timer that fired a moment early waits a whole period", () => {
+Deno.test("an aligned timer that fired slightly early waits a whole period", () => {
   assert.equal(alignedDelayMs(7_999, 1_000), 1_000);
 });
 
-Deno.test("an aligned delay is never longer than its period, and never next to nothing", () => {
+Deno.test("an aligned delay is never longer than its period, and never close to zero", () => {
   const times = fc.integer({ min: -(2 ** 45), max: 2 ** 45 });
   fc.assert(
     fc.property(times, fc.integer({ min: 1, max: 60_000 }), (nowMs, periodMs) => {

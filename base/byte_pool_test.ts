@@ -3,7 +3,7 @@ import { BytePool } from "./byte_pool.ts";
 import { concatBytes, utf8 } from "./bytes.ts";
 import { prng } from "./prng.ts";
 
-Deno.test("BytePool: what it has handed out stays as it was, whatever is taken and written afterwards", () => {
+Deno.test("BytePool never changes a buffer that it has handed out, whatever is allocated and written later", () => {
   const random = prng(1);
   const pool = new BytePool();
   const units = ["a", "é", "語", "🦕", "\ud800"];
@@ -25,7 +25,7 @@ Deno.test("BytePool: what it has handed out stays as it was, whatever is taken a
   for (const { got, wanted } of handed) assert.deepEqual(got, wanted);
 });
 
-Deno.test("BytePool: short ones share a buffer, and a long one keeps no other alive", () => {
+Deno.test("BytePool packs short allocations into one buffer, and a long allocation retains no other", () => {
   const pool = new BytePool();
   const [first, long, second] = [pool.take(100), pool.take(20_000), pool.utf8("text")];
   assert.equal(first.buffer, second.buffer);

@@ -21,7 +21,7 @@ Deno.test("crc32c() gives the check values of RFC 3720 B.4", () => {
   equal(crc32c(new Uint8Array(0)), 0);
 });
 
-Deno.test("crc32c() equals the bitwise twin at every length and offset, in one piece and in two", () => {
+Deno.test("crc32c() equals a bitwise reference at every length and offset, in one piece and in two", () => {
   const random = prng(7);
   for (let round = 0; round < 300; round++) {
     const all = new Uint8Array(80).map(() => random.int(256));

@@ -7,7 +7,7 @@ function full(image: string): string | null {
   return name === null ? null : fullName(name);
 }
 
-Deno.test("fullName() writes every way to say one image the same", () => {
+Deno.test("fullName() normalizes every spelling of an image reference to the same name", () => {
   const digest = `sha256:${"a".repeat(64)}`;
   const cases: Readonly<Record<string, string>> = {
     "nginx": "docker.io/library/nginx:latest",
@@ -24,7 +24,7 @@ Deno.test("fullName() writes every way to say one image the same", () => {
   for (const [image, expected] of Object.entries(cases)) assert.equal(full(image), expected, image);
 });
 
-Deno.test("parseImage() refuses what distribution's grammar does not know", () => {
+Deno.test("parseImage() rejects references outside the distribution reference grammar", () => {
   for (
     const bad of ["", "a//b", "a/", "/a", "a:b:c", "a..b", "a@sha256:12", "a:-b", "https://a/b", "A", "a b", "a\n"]
   ) {
@@ -32,7 +32,7 @@ Deno.test("parseImage() refuses what distribution's grammar does not know", () =
   }
 });
 
-Deno.test("a full name is its own full name", () => {
+Deno.test("fullName() is idempotent", () => {
   const word = fc.stringMatching(/^[a-z0-9]{1,8}([._-][a-z0-9]{1,4})?$/);
   const image = fc.tuple(fc.array(word, { minLength: 1, maxLength: 4 }), fc.option(word, { nil: null }))
     .map(([parts, tag]) => parts.join("/") + (tag === null ? "" : `:${tag}`));

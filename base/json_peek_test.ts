@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { concatBytes, fromUtf8, utf8 } from "./bytes.ts";
 import { peek, peekText, slicesWithoutMember } from "./json_peek.ts";
 
-Deno.test("peeking finds and leaves out what parsing finds, whatever else has the same names", () => {
+Deno.test("peek() and peekText() agree with JSON.parse, even when other keys and values have the same names", () => {
   const name = fc.constantFrom("a", "b", "a", "b", "ab", '"a":{', "}", "]", ",", "\\", "é");
   const value = fc.oneof(name, fc.anything({ key: name, values: [name, fc.nat()], maxDepth: 3 }));
   let found = 0;

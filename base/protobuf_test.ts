@@ -81,7 +81,7 @@ Deno.test("protobufCodec() gives every message lists of its own", () => {
   assert.deepEqual(codec.decode("Outer", bytes()).names, []);
 });
 
-Deno.test("protobufCodec() refuses what is cut off, groups, endless varints, and messages nested too deep", () => {
+Deno.test("protobufCodec() rejects truncated input, groups, endless varints, and messages nested too deep", () => {
   const bad = [
     bytes(0x0a, 0x05, 0x01),
     bytes(0x10, ...Array(10).fill(0x80), 0x01),
@@ -100,7 +100,7 @@ function lengthOf(content: Uint8Array): number[] {
   return content.length < 128 ? [content.length] : [(content.length & 0x7f) | 0x80, content.length >> 7];
 }
 
-Deno.test("protobufCodec() decodes what it encoded, and takes any bytes at all without another error than its own (seeded)", () => {
+Deno.test("protobufCodec() round-trips messages, and throws only its own error type for arbitrary bytes (seeded)", () => {
   const random = prng(7);
   const some = <T>(make: () => T): T[] => Array.from({ length: random.int(4) }, make);
   const noise = (max: number) => Uint8Array.from({ length: random.int(max) }, () => random.int(256));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { prng } from "./prng.ts";
 import { SlabAllocator, type SlabRef } from "./slabs.ts";
 
-Deno.test("Slabs gives back what was put, whatever was put and released meanwhile, and reads are copies", () => {
+Deno.test("SlabAllocator returns copies of the stored values, whatever was stored and released meanwhile", () => {
   const random = prng(7);
   const slabs = new SlabAllocator();
   const held: { place: SlabRef; bytes: Uint8Array }[] = [];
@@ -25,7 +25,7 @@ Deno.test("Slabs gives back what was put, whatever was put and released meanwhil
   for (const { read, bytes } of copies) assert.deepEqual(read, bytes);
 });
 
-Deno.test("Slabs takes little for one value, at most a third more than many, and gives empty slabs back", () => {
+Deno.test("SlabAllocator uses little memory for one value, has at most a third of overhead for many, and frees empty slabs", () => {
   const slabs = new SlabAllocator();
   const first = slabs.put(new Uint8Array(2_000));
   assert.ok(slabs.bytes <= 8 * 1024, `${slabs.bytes} bytes for one value`);

@@ -9,7 +9,7 @@ const utf16 = (text: string, littleEndian: boolean) => {
   return bytes;
 };
 
-Deno.test("decodeTextFile() reads one text from every way to save it", () => {
+Deno.test("decodeTextFile() reads the same text from every supported encoding", () => {
   const text = "name: café\nworkers: 3\n";
   const windows = text.replaceAll("\n", "\r\n");
   const saved = {
@@ -26,7 +26,7 @@ Deno.test("decodeTextFile() reads one text from every way to save it", () => {
   equal(decodeTextFile(new Uint8Array()), "");
 });
 
-Deno.test("decodeTextFile() refuses what is no certain text, with the line and the way out", () => {
+Deno.test("decodeTextFile() rejects ambiguous or invalid text, with the line and a fix", () => {
   const cases: [number[] | Uint8Array, RegExp][] = [
     [[0x61, 0x0d, 0x0a, 0x0d, 0x0a, 0x63, 0xe9, 0x0a], /: line 3: not in UTF-8 \(byte E9\): save the file as UTF-8$/],
     [[0xef, 0xbf, 0xbd, 0x0a, 0xef, 0xbf, 0xbd, 0xe9], /: line 2: not in UTF-8 \(byte E9\)/],
@@ -39,7 +39,7 @@ Deno.test("decodeTextFile() refuses what is no certain text, with the line and t
   for (const [bytes, says] of cases) throws(() => decodeTextFile(Uint8Array.from(bytes)), says);
 });
 
-Deno.test("decodeTextFile() gives a text or a TextFileError for any bytes, and a text of its own back unchanged", () => {
+Deno.test("decodeTextFile() returns text or throws TextFileError for any bytes, and is idempotent", () => {
   const random = prng(7);
   for (let run = 0; run < 500; run++) {
     const bytes = Uint8Array.from({ length: random.int(40) }, () => random.int(random.int(4) === 0 ? 256 : 128));

@@ -20,7 +20,7 @@ Deno.test("parseTraceparent() takes later versions with more behind the flags, a
   assert.equal(parseTraceparent(`ff-${traceId}-${spanId}-01`), null);
 });
 
-Deno.test("parseTraceparent() answers null to what is malformed", () => {
+Deno.test("parseTraceparent() returns null for a malformed header", () => {
   const malformed = [
     "",
     "00",
@@ -41,7 +41,7 @@ Deno.test("parseTraceparent() answers null to what is malformed", () => {
   for (const each of malformed) assert.equal(parseTraceparent(each), null, JSON.stringify(each));
 });
 
-Deno.test("a context survives the header and the bytes; one character changed is never read as the same context", () => {
+Deno.test("a trace context round-trips as a header and as bytes, and changing one character never yields the same context", () => {
   const random = prng(28);
   const hex = (length: number) => Array.from({ length }, () => "0123456789abcdef"[random.int(16)]).join("");
   for (let i = 0; i < 2_000; i++) {
@@ -58,7 +58,7 @@ Deno.test("a context survives the header and the bytes; one character changed is
   }
 });
 
-Deno.test("decodeTraceContext() answers null to bytes that are no context", () => {
+Deno.test("decodeTraceContext() returns null for invalid bytes", () => {
   assert.equal(decodeTraceContext(new Uint8Array(24)), null);
   assert.equal(decodeTraceContext(new Uint8Array(23).fill(1)), null);
   assert.equal(decodeTraceContext(new Uint8Array(16).fill(1)), null);

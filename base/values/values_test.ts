@@ -29,7 +29,7 @@ function check<T>(read: (text: string) => T, taken: Record<string, T>, refused: 
   }
 }
 
-Deno.test("parseWholeNumber() takes digits however they are wrapped, and says what else would be in digits", () => {
+Deno.test("parseWholeNumber() accepts digits however they are wrapped, and suggests the digits for other notations", () => {
   check(parseWholeNumber, { "3": 3, " 3 ": 3, "\u00a03\u200b": 3, "“3”": 3, "+3": 3, "０３": 3 }, {
     "0x50": /write 80\./,
     "5,000": /write 5000\./,
@@ -46,7 +46,7 @@ Deno.test("parseWholeNumber() takes digits however they are wrapped, and says wh
   check((text) => parseIntegerBetween(text, 1, 7), { "7": 7 }, { "8": /Between 1 and 7/ });
 });
 
-Deno.test("parsePortNumber() takes a port alone", () => {
+Deno.test("parsePortNumber() accepts only a bare port from 1 to 65535, and suggests it for host:port", () => {
   check(parsePortNumber, { "6443": 6443, "080": 80, " 8080 ": 8080 }, {
     "0x50": /write 80\./,
     "localhost:8080": /write 8080\./,
@@ -56,7 +56,7 @@ Deno.test("parsePortNumber() takes a port alone", () => {
   });
 });
 
-Deno.test("duration() takes units as people write them, and refuses what has two meanings", () => {
+Deno.test("duration() accepts common unit spellings, and rejects ambiguous ones", () => {
   const read = (text: string) => parseDurationMs(text, "s");
   check(read, {
     "90": 90_000,
@@ -111,7 +111,7 @@ Deno.test("parseFraction(), parseBoolean() and parseNameList() take the usual sp
   equal(parseNameList("A, B;C  D,"), ["A", "B", "C", "D"]);
 });
 
-Deno.test("parseObjectName() and parseImageReference() name the right form of what has capitals", () => {
+Deno.test("parseObjectName() and parseImageReference() suggest the correct form of a name with capitals", () => {
   check(parseObjectName, { "web ": "web", "a.b-c": "a.b-c" }, {
     "My_Pod": /as my-pod\./,
     "–": /lower-case letters, digits and dashes\.$/,
@@ -122,7 +122,7 @@ Deno.test("parseObjectName() and parseImageReference() name the right form of wh
   });
 });
 
-Deno.test("expandFilePath() does what a shell does, and names the Linux form of a path of Windows", () => {
+Deno.test("expandFilePath() expands paths like a shell, and suggests the Linux form of a Windows path", () => {
   const context = {
     home: "/home/ann",
     variable: (name: string) => ({ TMP: "/tmp" })[name],
@@ -148,7 +148,7 @@ Deno.test("expandFilePath() does what a shell does, and names the Linux form of 
   throws(() => expandFilePath("~/a", { ...context, home: undefined }), /HOME is not set/);
 });
 
-Deno.test("closestSpelling() finds what was meant, and keeps silent about what is far", () => {
+Deno.test("closestSpelling() suggests a near match, and nothing for a distant one", () => {
   const words = ["workers", "controlPlanes", "port", "ports", "name"];
   equal(
     ["wrokers", "control-planes", "ControlPlane", "Port", "nmae", "colour"].map((text) => closestSpelling(text, words)),
@@ -164,7 +164,7 @@ Deno.test("closestSpelling() finds what was meant, and keeps silent about what i
   equal(["My_Cluster", "Café №1", "--"].map((text) => toDnsLabel(text, 40)), ["my-cluster", "cafe-no1", ""]);
 });
 
-Deno.test("flags survive a chat's dashes and spaces", () => {
+Deno.test("flags pasted with typographic dashes and no-break spaces are normalized", () => {
   equal(["—workers", "–w", "–-name=x", "–5", "--a", "a–b", "—o=json"].map(withPlainDashes), [
     "--workers",
     "-w",
@@ -184,7 +184,7 @@ function anyText(random: Prng): string {
   return Array.from({ length: random.int(12) }, () => letters[random.int(letters.length)] ?? "").join("");
 }
 
-Deno.test("every reader gives a sound value or a ValueError, whatever is typed; wrapping changes nothing", () => {
+Deno.test("every value parser returns a valid value or throws ValueError for any input, wrapped or not", () => {
   const random = prng(11);
   const context = { home: "/h", variable: () => undefined, isWindows: false };
   const readers: Record<string, (text: string) => unknown> = {
