@@ -47,7 +47,7 @@ Deno.test("cachedObjectOverhead() counts what a cache holds, the bytes among it"
   assert.ok(bytesPerObject > 1_400);
 });
 
-Deno.test("measureMemoryPerCrd(): an apiserver holds little more of a definition than its text, until somebody uses it", async () => {
+Deno.test("measureMemoryPerCrd() shows that an unused CRD costs an apiserver little more than its text", async () => {
   const { text, defined, used, idle } = await measureMemoryPerCrd(10, 1);
   assert.ok(text > 20_000 && text < 500_000, `${text}`);
   assert.ok(defined < 5 * text && idle < 7 * text, `${defined} or ${idle} for ${text}`);

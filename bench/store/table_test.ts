@@ -25,7 +25,7 @@ function lineOf(text: string, what: string): string {
   return line;
 }
 
-Deno.test("tableOf() takes percentiles over all runs, shows the runs apart, and divides so that more is better", () => {
+Deno.test("tableOf() takes percentiles over all runs, lists each run, and orients ratios so that higher is better", () => {
   const put = (target: string, samplesMs: number[]): Run => ({ target, step: "put", samplesMs, figures: {} });
   const rate = (target: string, perSecond: number): Run => ({
     target,

@@ -4,7 +4,7 @@ import { comparisonPage, comparisonText } from "./comparison.ts";
 import { CapacityTracker } from "./ledger.ts";
 import { readPerfConfig } from "./perf_config.ts";
 
-Deno.test("Ledger finds a node that was too full for a moment, and a pod that moved", () => {
+Deno.test("CapacityTracker detects a briefly overcommitted node, and a pod that changed nodes", () => {
   const ledger = new CapacityTracker();
   const on = (name: string, nodeName = "n") => pod(name, { requests: { cpu: "3" }, spec: { nodeName } });
   ledger.addNode(node("n"));
@@ -19,7 +19,7 @@ Deno.test("Ledger finds a node that was too full for a moment, and a pod that mo
   assert.deepEqual(ledger.violations, ["n has too little cpu for c", "c was bound to n and to m"]);
 });
 
-Deno.test("readPerfConfig() fills in parameters and templates, and refuses by name what it cannot do", async () => {
+Deno.test("readPerfConfig() fills in parameters and templates, and names the unsupported features that it rejects", async () => {
   const read = (wanted: string) =>
     readPerfConfig(`${import.meta.dirname}/testdata/config.yaml`, (name) => name === wanted);
   const [workload] = await read("Turnover/2Nodes");
@@ -31,7 +31,7 @@ Deno.test("readPerfConfig() fills in parameters and templates, and refuses by na
   await assert.rejects(read("Devices/any"), /Devices\/any .* "createResourceDriver" is not supported/);
 });
 
-Deno.test("a comparison gives means and ratios of runs, and keeps names text", () => {
+Deno.test("a benchmark comparison gives means and ratios of runs, and escapes names", () => {
   const run = (subject: string, podsPerSecond: number) => ({
     name: "<b>",
     subject,
