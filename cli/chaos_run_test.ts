@@ -16,7 +16,7 @@ const spec: ClusterSpec = {
   port: 6443,
 };
 
-Deno.test("chaos run refuses to break the members of a cluster whose store is a real etcd", () => {
+Deno.test("chaos run refuses faults on store members when the cluster's store is a real etcd", () => {
   const external: ClusterSpec = { ...spec, store: { endpoints: ["tcp:a:1"], tls: false, clientCertificate: false } };
   const refused = (error: unknown) =>
     error instanceof CliError && error.code === exitCode.usage && /has no store members to break/.test(error.message);

@@ -19,7 +19,7 @@ Deno.test("every flag of up is a field, and examples/cluster.schema.json has the
   assert.deepEqual(written, now, "write it anew: deno task cluster config schema > examples/cluster.schema.json");
 });
 
-Deno.test("examples/cluster.yaml is read without a word", async () => {
+Deno.test("examples/cluster.yaml is parsed without a warning", async () => {
   const { values, nodes, notes } = readConfiguration(
     await Deno.readFile(new URL("cluster.yaml", examples)),
     "examples/cluster.yaml",
@@ -28,7 +28,7 @@ Deno.test("examples/cluster.yaml is read without a word", async () => {
   assert.deepEqual([values.get("name")?.value, nodes.length, notes], ["demo", 13, []]);
 });
 
-Deno.test("a flag that is not given is said by its variable, and a wrong one is named", async () => {
+Deno.test("an omitted flag is read from its environment variable, and an invalid variable is named", async () => {
   const variable = "SAUROPOD_TEST_COATS";
   const seen: unknown[] = [];
   const flags = {

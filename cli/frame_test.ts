@@ -33,7 +33,7 @@ Deno.test("runVerb() takes --version for the verb version", async () => {
   assert.equal(await runVerb([version], ["--version"]), 7);
 });
 
-Deno.test("every verb says what it does, and no two flags of one share a name", () => {
+Deno.test("every verb has a description, and no two flags of a verb share a name", () => {
   const all = (each: Verb | VerbGroup): readonly Verb[] => "verbs" in each ? each.verbs : [each];
   for (const { name, summary, flags, takes } of verbs.flatMap(all)) {
     assert.match(summary, /^\S.*[^.]$/, name);
@@ -44,7 +44,7 @@ Deno.test("every verb says what it does, and no two flags of one share a name", 
   }
 });
 
-Deno.test("systemFailure() says what the operating system refused, where, and what helps", async () => {
+Deno.test("systemFailure() reports the operating system's error, its location and a fix", async () => {
   const refused = await Deno.writeTextFile("/proc/nowhere/file", "").catch((error: unknown) => error);
   assert.ok(isSystemError(refused) && !isSystemError(new TypeError("a mistake")));
   const { reason, path } = systemFailure(refused);

@@ -14,7 +14,7 @@ Deno.test("the manual page has each verb, those of groups under both words, with
   assert.match(page, /^\\fB\\-\\-control\\-planes\\fR <n>$/m);
 });
 
-Deno.test("no text of a verb becomes a request to man: dots, quotes, dashes and backslashes stay what they are", () => {
+Deno.test("the man page escapes dots, quotes, dashes and backslashes, so that no text becomes a roff request", () => {
   const odd = defineVerb({
     name: "odd",
     summary: ".so /etc/passwd",
@@ -27,7 +27,7 @@ Deno.test("no text of a verb becomes a request to man: dots, quotes, dashes and 
 });
 
 Deno.test({
-  ...skipIf(requires("groff"), "groff has nothing to say about the manual page"),
+  ...skipIf(requires("groff"), "groff renders the man page without a warning"),
   async fn() {
     const child = new Deno.Command("groff", { args: ["-man", "-Tutf8", "-ww", "-z"], stdin: "piped", stderr: "piped" })
       .spawn();

@@ -15,7 +15,7 @@ Deno.test("messages name the command as it was started: by Deno, by npx, from th
   assert.equal(started({ SAUROPOD_COMMAND: "npx ./a.tgz" }), "npx ./a.tgz stop && npx ./a.tgz start");
 });
 
-Deno.test("what a shell evaluates stays quiet", () => {
+Deno.test("withOwnCommand() keeps --quiet in a command whose output a shell evaluates", () => {
   const line = 'eval "$(deno task --quiet cluster completion bash)"';
   assert.equal(
     withOwnCommand(line, "npx -y deno task cluster"),

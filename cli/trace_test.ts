@@ -23,7 +23,7 @@ function line(...spans: OtlpSpan[]): string {
   return `${JSON.stringify({ resourceSpans: [{ resource: {}, scopeSpans: [{ scope: {}, spans }] }] })}\n`;
 }
 
-Deno.test("formatSpanTree() puts spans of several processes under each other; half a line at a file's end is left out", () => {
+Deno.test("formatSpanTree() nests spans of several processes, and ignores a partial last line", () => {
   const server = line(span("Create etcd3", "b", "a", [300, 2_300])) + line(span("POST /x", "a", "client", [0, 3_250]));
   const spans = [
     ...parseSpans("apiserver-0", server + '{"resourceSp'),

@@ -68,7 +68,7 @@ for (const [shell, ask] of Object.entries(asking) as [Shell, string][]) {
   });
 }
 
-Deno.test("no two words of one command are the same to PowerShell, whose tables know no case", () => {
+Deno.test("no two completion words of one command differ only in case, which PowerShell ignores", () => {
   for (const { at, verbs: next, flags } of completionTable(verbs)) {
     const words = [...next, ...flags].map(({ word }) => word.toLowerCase());
     assert.equal(new Set(words).size, words.length, at);

@@ -13,7 +13,7 @@ const plugin = `#!/bin/sh
 printf x >>"$0.calls"
 echo '{"status":{"token":"'$WORD-$(cat "$0.calls")'","expirationTimestamp":"1970-01-01T01:00:00Z"}}'`;
 
-Deno.test("loadKubeconfigContext() merges files, reads what they name, and asks a plugin once for each expiry", async () => {
+Deno.test("loadKubeconfigContext() merges files, reads the files that they reference, and reruns an exec plugin only on expiry", async () => {
   const directory = await Deno.makeTempDir();
   await using stack = new AsyncDisposableStack();
   stack.defer(() => Deno.remove(directory, { recursive: true }));

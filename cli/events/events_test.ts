@@ -13,7 +13,7 @@ function logged(component: string, write: (log: ReturnType<typeof createLog>) =>
   return lines.join("");
 }
 
-Deno.test("timelineEventOfLogLine() tells of ends, elections and faults in words, of every warning, and of nothing else", () => {
+Deno.test("timelineEventOfLogLine() describes exits, elections, faults and warnings, and ignores other lines", () => {
   const ended = { component: "store-1", code: 137, signal: "SIGKILL", ranMs: 2_500 };
   const cases: [string, Partial<TimelineEvent> | null][] = [
     [logged("supervisor", (log) => log.warn("component ended, restarting", ended)), {
@@ -50,7 +50,7 @@ Deno.test("timelineEventOfLogLine() tells of ends, elections and faults in words
   assert.equal(timelineEventOfLogLine(cases[0]?.[0] ?? "")?.at, at);
 });
 
-Deno.test("toTimelineEvent() takes the time at which an Event was last seen, and who says it", () => {
+Deno.test("toTimelineEvent() uses an Event's last-seen time and its source", () => {
   const event = {
     metadata: { name: "e", creationTimestamp: "2026-01-01T08:00:00Z" },
     involvedObject: { kind: "Pod", namespace: "shop", name: "web" },
@@ -75,7 +75,7 @@ Deno.test("toTimelineEvent() takes the time at which an Event was last seen, and
   assert.deepEqual(told, { at, kind: "event", source: "scheduler", says: "Ready node n: " });
 });
 
-Deno.test("drawTimeLine() has a lane for each source, and of several things in one column shows the weightiest", () => {
+Deno.test("drawTimeLine() has a lane for each source, and shows the most severe event of each column", () => {
   const happened: TimelineEvent[] = [
     { at, kind: "restart", source: "store-0", says: "" },
     { at: at + 1, kind: "change", source: "store-0", says: "" },

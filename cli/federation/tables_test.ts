@@ -41,7 +41,7 @@ Deno.test("statusText shows problems and workloads before the placements that it
   assert.equal(lines.at(-1), "and 62 more, which -o json shows");
 });
 
-Deno.test("splitReference refuses what would name another path of the API", () => {
+Deno.test("splitReference rejects a reference that would resolve to another API path", () => {
   assert.deepEqual(splitReference("deployments.apps/web.v1"), ["deployments.apps", "web.v1"]);
   assert.deepEqual(splitReference("pods"), ["pods", undefined]);
   for (const text of ["", "pod/", "/web", "pod/..", "../x", "pod/web/exec"]) {
