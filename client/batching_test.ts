@@ -44,7 +44,7 @@ function server() {
 
 const write: Init = { method: "POST", headers: { "content-type": "application/json" }, body: utf8("{}") };
 
-Deno.test("createBatchingTransport() sends a lone write as it is and at once, and what comes up meanwhile together", async () => {
+Deno.test("createBatchingTransport() sends a lone write immediately, and batches the writes that arrive meanwhile", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const texts: string[] = [];
@@ -71,7 +71,7 @@ Deno.test("createBatchingTransport() sends a lone write as it is and at once, an
   assert.deepEqual(texts.sort(), ["/1", "/2", "/3", "/4", "/5"]);
 });
 
-Deno.test("createBatchingTransport() hands reads, watches and calls with a signal on, and bounds a batch", async () => {
+Deno.test("createBatchingTransport() passes through reads, watches and calls with a signal, and limits the batch size", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const { signal } = new AbortController();
@@ -90,7 +90,7 @@ Deno.test("createBatchingTransport() hands reads, watches and calls with a signa
   assert.equal(calls[6]?.paths.length, 15, "a MiB");
 });
 
-Deno.test("createBatchingTransport() tells everyone of a batch that failed, and asks again alone where it should", async () => {
+Deno.test("createBatchingTransport() fails every call of a failed batch, and retries calls singly where that is appropriate", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const lost = new TransportError("unknown", "the connection failed");
@@ -120,7 +120,7 @@ Deno.test("createBatchingTransport() tells everyone of a batch that failed, and 
   assert.deepEqual((await busy).map(({ status }) => status), [201, 201]);
 });
 
-Deno.test("createBatchingTransport() gives batches up for good where the server does not know them", async () => {
+Deno.test("createBatchingTransport() stops batching permanently if the server does not support it", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const both = Promise.all([send("/1", write), send("/2", write)]);
@@ -134,7 +134,7 @@ Deno.test("createBatchingTransport() gives batches up for good where the server 
   assert.deepEqual(calls[3]?.paths, ["/3"]);
 });
 
-Deno.test("createBatchingTransport() sends each write by itself when the server will not have them in one batch", async () => {
+Deno.test("createBatchingTransport() sends each write separately when the server rejects the batch", async () => {
   const transport = createBatchingTransport((path) =>
     Promise.resolve(new Response(path, { status: path === batchPath ? 400 : 200 }))
   );

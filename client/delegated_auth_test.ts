@@ -36,7 +36,7 @@ function setUp(options: { anonymous?: boolean; hold?: Promise<void> } = {}) {
   return { time, asked, check };
 }
 
-Deno.test("createDelegatedAuth() asks who has a token and whether they may, and remembers both for ten seconds", async () => {
+Deno.test("createDelegatedAuth() makes a TokenReview and a SubjectAccessReview, and caches both for ten seconds", async () => {
   const { time, asked, check } = setUp();
   assert.deepEqual(await check("Bearer good"), { allowed: true });
   const user = { user: "prometheus", uid: "u", groups: ["monitors"], extra: { x: ["y"] } };
@@ -48,13 +48,13 @@ Deno.test("createDelegatedAuth() asks who has a token and whether they may, and 
   assert.equal(asked.length, 4);
 });
 
-Deno.test("createDelegatedAuth() leaves out of a SubjectAccessReview what is empty of its user", async () => {
+Deno.test("createDelegatedAuth() omits empty user fields from a SubjectAccessReview", async () => {
   const { asked, check } = setUp();
   assert.deepEqual(await check("Bearer bare"), { allowed: true });
   assert.deepEqual(asked, [{ token: "bare" }, { user: "prometheus", ...metrics }]);
 });
 
-Deno.test("createDelegatedAuth() refuses an unknown token (401), a certificate without the right (403), and who shows nothing", async () => {
+Deno.test("createDelegatedAuth() rejects an unknown token (401), an unauthorized certificate (403), and missing credentials", async () => {
   const { check } = setUp();
   const unauthorized = { allowed: false, status: 401, message: "Unauthorized" } as const;
   assert.deepEqual(await check("Bearer bad"), unauthorized);
@@ -68,7 +68,7 @@ Deno.test("createDelegatedAuth() refuses an unknown token (401), a certificate w
   assert.deepEqual(await setUp({ anonymous: true }).check(null), forbidden("system:anonymous"));
 });
 
-Deno.test("createDelegatedAuth() has a bounded number of questions under way; on top of that it answers 429 and asks nobody", async () => {
+Deno.test("createDelegatedAuth() limits concurrent reviews, and returns 429 beyond the limit without a review", async () => {
   const hold = Promise.withResolvers<void>();
   const { asked, check } = setUp({ hold: hold.promise });
   const waiting = Array.from({ length: limits.maxAccessReviews }, (_, i) => check(`Bearer ${i}`));
@@ -79,7 +79,7 @@ Deno.test("createDelegatedAuth() has a bounded number of questions under way; on
   assert.deepEqual(await check("Bearer good"), { allowed: true });
 });
 
-Deno.test("createDelegatedAuth() answers 500 and remembers nothing when the API server does not answer", async () => {
+Deno.test("createDelegatedAuth() returns 500 and caches nothing when the apiserver does not respond", async () => {
   const hold = Promise.withResolvers<void>();
   const { check } = setUp({ hold: hold.promise });
   hold.reject(new Error("nobody there"));

@@ -37,7 +37,7 @@ Deno.test("createEventRecorder() writes an Event once and PATCHes the count of i
   assert.match(pulled?.metadata?.name ?? "", /^p\.[0-9a-f]+$/);
 });
 
-Deno.test("createEventRecorder() combines events that differ only in their message beyond ten", async () => {
+Deno.test("createEventRecorder() aggregates Events that differ only in their message, after ten of them", async () => {
   const { time, recorder, reference, written } = setUp();
   for (let i = 0; i < 14; i++) recorder.event(reference, "Warning", "BackOff", `try ${i}`);
   await time.advance(0);
@@ -50,7 +50,7 @@ Deno.test("createEventRecorder() combines events that differ only in their messa
   ]]);
 });
 
-Deno.test("createEventRecorder() lets one object burst and then drops, while others pass", async () => {
+Deno.test("createEventRecorder() rate-limits Events per object after a burst, without affecting other objects", async () => {
   const { time, recorder, reference, written } = setUp();
   for (let i = 0; i < limits.eventBurst + 5; i++) recorder.event(reference, "Normal", "Tick", "tick");
   recorder.event({ ...reference, name: "other", uid: "o" }, "Normal", "Tick", "tick");
@@ -77,7 +77,7 @@ Deno.test("createEventRecorder() begins a new Event when the old one has expired
   recorder.stop();
 });
 
-Deno.test("createEventRecorder() with a small bound lets no more than that wait", async () => {
+Deno.test("createEventRecorder() queues no more Events than its configured limit", async () => {
   const { time, recorder, written } = setUp(5);
   for (let i = 0; i < 20; i++) recorder.event({ kind: "Pod", namespace: "n", name: `p${i}` }, "Normal", "Pulled", "");
   await time.advance(0);

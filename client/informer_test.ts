@@ -108,7 +108,7 @@ Deno.test("createInformer() moves its resourceVersion on at a bookmark", async (
   informer.stop();
 });
 
-Deno.test("createInformer().pace() opens the watch again where it was, and caughtUp() waits for what had happened", async () => {
+Deno.test("createInformer().pace() reopens the watch at its resourceVersion, and caughtUp() waits for earlier changes", async () => {
   const { informer, seen, put, api } = setUp({ gatherMs: 250 });
   await put("a", "1");
   informer.start();
@@ -132,7 +132,7 @@ Deno.test("createInformer().pace() opens the watch again where it was, and caugh
   informer.stop();
 });
 
-Deno.test("createInformer().caughtUp() ends after a while where the server sends no bookmark, and with stop()", async () => {
+Deno.test("createInformer().caughtUp() times out if the server sends no bookmark, and ends on stop()", async () => {
   const { informer, put, api, time } = setUp();
   await put("a", "1");
   informer.start();

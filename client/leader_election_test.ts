@@ -61,7 +61,7 @@ Deno.test("runLeaderElection() elects exactly one of three candidates, which kee
   await stop(...all);
 });
 
-Deno.test("runLeaderElection() shows in leader_election_master_status whether it leads", async () => {
+Deno.test("runLeaderElection() reports leadership in leader_election_master_status", async () => {
   const { time, candidate, stop, status } = setUp();
   const a = candidate("a", 1);
   assert.equal(status("a"), "0");
@@ -74,7 +74,7 @@ Deno.test("runLeaderElection() shows in leader_election_master_status whether it
   await stop(b);
 });
 
-Deno.test("runLeaderElection() keeps its lead when three renewals of four fail, and asks again soon after each", async () => {
+Deno.test("runLeaderElection() stays leader when three of four renewals fail, and retries soon after each", async () => {
   const { time, api, candidate, log, stop } = setUp();
   const leader = candidate("a", 1);
   await time.advance(100);
@@ -121,7 +121,7 @@ Deno.test("runLeaderElection(): a leader cut off stops before any other may lead
   await stop(a, b);
 });
 
-Deno.test("runLeaderElection() goes by its own clock: a Lease with a renewTime in the far future expires all the same", async () => {
+Deno.test("runLeaderElection() uses its own clock, so a Lease with a renewTime in the far future still expires", async () => {
   const { time, api, candidate, log, stop } = setUp();
   await api.client.create<LeaseObject>(leases, {
     metadata: { name: "test", namespace: "kube-system" },

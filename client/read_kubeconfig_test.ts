@@ -15,7 +15,7 @@ Deno.test("readKubeconfig() finds the current context, or the one asked for, as 
   assert.deepEqual(readKubeconfig(JSON.stringify(config), "one"), { endpoints: ["https://127.0.0.1:1"], tls });
 });
 
-Deno.test("readKubeconfig() says what is missing, and how to get what is in other files", () => {
+Deno.test("readKubeconfig() reports missing entries, and how to include those in other files", () => {
   assert.throws(() => readKubeconfig("{}"), /no current context/);
   assert.throws(() => readKubeconfig(JSON.stringify(config), "three"), /no context "three"/);
   const elsewhere = {

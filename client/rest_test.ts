@@ -86,7 +86,7 @@ Deno.test("createRestClient() rejects with ApiError carrying the Status and Retr
   });
 });
 
-Deno.test("watch() yields one change a JSON line, however the bytes are cut", async () => {
+Deno.test("watch() yields one event per JSON line, however the bytes are split", async () => {
   const text = ["ADDED", "MODIFIED", "DELETED"].map((type, i) =>
     JSON.stringify({ type, object: { metadata: { name: `п${i}` } } }) + "\n"
   ).join("");
@@ -100,7 +100,7 @@ Deno.test("watch() yields one change a JSON line, however the bytes are cut", as
   }
 });
 
-Deno.test("watch() yields one change a msgpack frame, however the bytes are cut", async () => {
+Deno.test("watch() yields one event per msgpack frame, however the bytes are split", async () => {
   const frames = [1, 2, 3].map((i) => {
     const body = encode({ type: "ADDED", object: { metadata: { name: `p${i}` } } });
     const head = new Uint8Array(4);
@@ -118,7 +118,7 @@ Deno.test("watch() yields one change a msgpack frame, however the bytes are cut"
   }
 });
 
-Deno.test("watch() hands an ERROR change on, and rejects when the watch is refused with 410", async () => {
+Deno.test("watch() yields an ERROR event, and rejects when the watch is refused with 410", async () => {
   const gone = { kind: "Status", code: 410, reason: "Expired", message: "too old" };
   const inside = setUp(() => new Response(JSON.stringify({ type: "ERROR", object: gone }) + "\n"));
   const changes = await collect(inside.client.watch<KubeObject>(pods, {}));

@@ -60,7 +60,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
 const ok: Responder = () => new Response("fine");
 const broken: Responder = () => Promise.reject(new NetworkError("reset"));
 
-Deno.test("createTransport() moves a GET to the next endpoint when the connection breaks, and stays there", async () => {
+Deno.test("createTransport() fails a GET over to the next endpoint when the connection breaks, and stays there", async () => {
   const { get, sent, transport } = setUp({ a: broken, b: broken, c: ok });
   assert.equal(await (await get()).text(), "fine");
   assert.equal(sent.at(-1), "GET c");
@@ -70,7 +70,7 @@ Deno.test("createTransport() moves a GET to the next endpoint when the connectio
   transport.close();
 });
 
-Deno.test("createTransport() moves a write only when it was certainly not sent", async () => {
+Deno.test("createTransport() fails a write over only when it was certainly not sent", async () => {
   const refusing = setUp({ b: ok });
   assert.equal(await (await refusing.post()).text(), "fine");
   refusing.transport.close();
@@ -88,7 +88,7 @@ Deno.test("createTransport() rejects with notSent when no endpoint accepts a con
   transport.close();
 });
 
-Deno.test("createTransport() gives an endpoint that does not answer up after the time limit", async () => {
+Deno.test("createTransport() abandons an unresponsive endpoint after the timeout", async () => {
   const { get, sent, time, transport, hosts } = setUp({ a: ok, b: ok, c: ok });
   await get();
   const first = sent[0]?.slice(4) ?? "";
@@ -140,7 +140,7 @@ Deno.test("createTransport() ends the watches of an apiserver that stopped witho
   transport.close();
 });
 
-Deno.test("createTransport() ends a watch of an apiserver where a request found nobody, though a later one is answered", async () => {
+Deno.test("createTransport() ends the watches of an apiserver that a request could not reach, even if a later one succeeds", async () => {
   // As after a power cut: the watch's connection stays silent for ever, new ones are answered by the next process.
   const silent: Responder = () => new Response(new ReadableStream({ start: () => {} }));
   const worlds = { a: silent, b: silent, c: silent };
@@ -157,7 +157,7 @@ Deno.test("createTransport() ends a watch of an apiserver where a request found 
   transport.close();
 });
 
-Deno.test("createTransport() ends a watch of an apiserver that was started again before anybody missed it", async () => {
+Deno.test("createTransport() ends the watches of an apiserver that restarted before its outage was noticed", async () => {
   let process = "first";
   const { watch, hosts, time, transport } = setUp({});
   for (const host of ["a", "b", "c"]) {

@@ -5,7 +5,7 @@ import { settle, silentLog, VirtualTime } from "./testing.ts";
 import { createWorkQueue, runWorkers } from "./workqueue.ts";
 import { createWorkQueueMetrics } from "./workqueue_metrics.ts";
 
-Deno.test("createWorkQueue() gives a key added twice before it was taken once", async () => {
+Deno.test("createWorkQueue() deduplicates a key that is added twice before it is taken", async () => {
   const queue = createWorkQueue<string>(new VirtualTime());
   queue.add("a");
   queue.add("a");
@@ -16,7 +16,7 @@ Deno.test("createWorkQueue() gives a key added twice before it was taken once", 
   assert.equal(queue.length, 0);
 });
 
-Deno.test("createWorkQueue() never gives a key that is being worked on, and gives it again after done()", async () => {
+Deno.test("createWorkQueue() never hands out a key that is being processed, and requeues it after done()", async () => {
   const queue = createWorkQueue<string>(new VirtualTime());
   queue.add("a");
   assert.equal(await queue.get(), "a");
@@ -61,7 +61,7 @@ Deno.test("createWorkQueue() addAfter() keeps the earliest of several waits for 
   assert.equal(queue.length, 0);
 });
 
-Deno.test("createWorkQueue() shutdown() lets what waits be taken, then ends, and leaves no timer", async () => {
+Deno.test("createWorkQueue() shutdown() drains the queued keys, then ends, and leaves no timer", async () => {
   const time = new VirtualTime();
   const queue = createWorkQueue<string>(time);
   queue.add("a");
@@ -89,7 +89,7 @@ Deno.test("runWorkers() tries a failed key again and forgets its failures once i
   await finished;
 });
 
-Deno.test("createWorkQueueMetrics() shows depth, waits, work and retries by client-go's names, over queues that follow each other", async () => {
+Deno.test("createWorkQueueMetrics() reports depth, latency, work time and retries by client-go's names, across successive queues", async () => {
   const time = new VirtualTime();
   const metrics = createMetrics();
   const shown = createWorkQueueMetrics("test", { metrics, clock: time.clock });

@@ -16,7 +16,7 @@ function lanes() {
   return { calls, ...both };
 }
 
-Deno.test("createYieldingLanes(): beside an urgent request few others leave, in their order, and more once it is answered", async () => {
+Deno.test("createYieldingLanes() sends few other requests, in order, while an urgent one is in flight, and more after it", async () => {
   const { calls, urgent, yielding } = lanes();
   void urgent("/first", init);
   const paths = Array.from({ length: 2 * maxLowPriorityRequests.alone }, (_, i) => `/${i}`);
@@ -35,7 +35,7 @@ Deno.test("createYieldingLanes(): beside an urgent request few others leave, in 
   );
 });
 
-Deno.test("createYieldingLanes(): a failure reaches its caller and makes room, while an urgent request hangs", async () => {
+Deno.test("createYieldingLanes() passes a failure to its caller and frees its slot, while an urgent request hangs", async () => {
   const { calls, urgent, yielding } = lanes();
   void urgent("/hangs", init);
   const answers = Array.from({ length: maxLowPriorityRequests.beside + 1 }, (_, i) => yielding(`/${i}`, init));
