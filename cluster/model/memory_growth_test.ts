@@ -18,14 +18,14 @@ Deno.test("MemoryHistory reports a leak of 750 MB an hour within 35 minutes, and
   deepEqual([found[0], found.at(-1)], [65, 119]);
 });
 
-Deno.test("MemoryHistory is silent about peaks, about large data, and about data that was deleted", () => {
+Deno.test("MemoryHistory reports no leak for peaks, large data, or data that was deleted", () => {
   deepEqual(alarms(times(100, (i) => [i % requiredMemoryChecks === 0 ? 200 : 2_000, 5])), []);
   deepEqual(alarms(times(100, (i) => [1_500, i < 10 ? 250 : 1])), []);
   deepEqual(alarms(times(100, (i) => [1_500, i < 10 ? 250 : null])), []);
   deepEqual(alarms(times(100, () => [3_000, 250]), "all-in-one"), []);
 });
 
-Deno.test("MemoryHistory allows more where the size of the data is not known, but not any amount", () => {
+Deno.test("MemoryHistory allows more growth when the data size is unknown, but still has a limit", () => {
   deepEqual(alarms(times(100, () => [1_000, null])), []);
   equal(alarms(times(100, () => [2_000, null]))[0], requiredMemoryChecks - 1);
 });

@@ -39,7 +39,7 @@ function cluster(more: Partial<ClusterSpec> = {}) {
 const names = (states: readonly InstanceState[]) => states.map(({ instance }) => instance.name).join(" ");
 const ready = { ready: true, role: "", detail: "" };
 
-Deno.test("a wave starts once all before it is ready, and each instance starts once", () => {
+Deno.test("a start-up wave begins once all earlier waves are ready, and each instance starts once", () => {
   const { all } = cluster();
   const waves: string[] = [];
   for (let due = instancesDueToStart(all); due.length > 0; due = instancesDueToStart(all)) {
@@ -57,7 +57,7 @@ Deno.test("a wave starts once all before it is ready, and each instance starts o
   ]);
 });
 
-Deno.test("an overdue wave starts although the servers are not ready, unless it is being stopped", () => {
+Deno.test("an overdue start-up wave begins although the servers are not ready, unless it is being stopped", () => {
   const { all, get } = cluster();
   for (const state of instancesDueToStart(all)) recordStart(state, 1, 0);
   get("scheduler-0").isStopping = true;
@@ -100,7 +100,7 @@ Deno.test("a stopped instance and a removed Raft member are not restarted", () =
   assert.deepEqual(outcomes, [["stopped", false], ["removed", false], ["restart", true]]);
 });
 
-Deno.test("the exit and the reports of a replaced process do not touch its successor", () => {
+Deno.test("the exit and the reports of a replaced process do not affect its successor", () => {
   const { all, get } = cluster();
   const state = get("apiserver-0");
   recordStart(state, 1, 100);

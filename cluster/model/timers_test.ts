@@ -7,7 +7,7 @@ Deno.test("clients leave a silent apiserver within the time that the timer profi
   ok(clientLimitMs <= apiServerFailoverMs);
 });
 
-Deno.test("only a machine with few workers that has joined no cluster aligns its requests", () => {
+Deno.test("alignsPeriodicRequests() is true only for a machine with few workers that has joined no cluster", () => {
   const specs = [{ workers: 3 }, { workers: 7 }, { workers: 1, joined: {} }];
   deepEqual(specs.map(alignsPeriodicRequests), [true, false, false]);
 });

@@ -38,7 +38,7 @@ function spec(more: Partial<ClusterSpec> = {}): ClusterSpec {
   };
 }
 
-Deno.test("processesOf() lists three of each control-plane part, a balancer, an etcd gateway for each store, and a kubelet and a proxy for each worker", () => {
+Deno.test("processesOf() lists three of each control-plane component, a balancer, an etcd gateway per store, and a kubelet and proxy per worker", () => {
   const names = processesOf(spec()).map((plan) => plan.name);
   assert.equal(names.length, 5 * 3 + 1 + 2 * 3);
   assert.equal(new Set(names).size, names.length);
@@ -46,7 +46,7 @@ Deno.test("processesOf() lists three of each control-plane part, a balancer, an 
   assert.ok(names.includes("kubelet-worker-3") && names.includes("proxy-worker-3"));
 });
 
-Deno.test("processesOf() has a store process and an etcd gateway for each member that there is now, and as many of all others as ever", () => {
+Deno.test("processesOf() has a store process and an etcd gateway per current member, and an unchanged number of other processes", () => {
   const grown = spec({ storeMembers: { numbers: [4, 0, 2], next: 5 } });
   const named = (kind: string) => processesOf(grown).filter((plan) => plan.kind === kind).map((plan) => plan.name);
   assert.deepEqual(named("store"), ["store-0", "store-2", "store-4"]);
@@ -112,7 +112,7 @@ Deno.test("addresses of apiservers, nodes, pods and services of one cluster neve
   assert.equal(blocks.size, 2 * 7 + 224 + 224);
 });
 
-Deno.test("parseSpec() refuses what is not a cluster, naming the file", () => {
+Deno.test("parseSpec() rejects content that is not a cluster spec, naming the file", () => {
   assert.deepEqual(parseSpec(JSON.stringify(spec()), "x"), spec());
   assert.deepEqual(parseSpec(`\ufeff${JSON.stringify(spec())}\r\n`, "x"), spec());
   assert.throws(
@@ -142,7 +142,7 @@ Deno.test("every instance has a metrics URL of its own, at upstream's ports", ()
   ) assert.equal(urls.get(name), url);
 });
 
-Deno.test("a cluster of isolated containers has nodes, pods and Services in 10.S, and its own parts in 127.S", () => {
+Deno.test("a cluster of isolated containers puts nodes, pods and Services in its 10.x subnet, and its components in its 127.x subnet", () => {
   const isolated = spec({ runtime: "container", workers: 224 });
   assert.equal(nodeAddress(isolated, 0), "10.64.1.1");
   assert.deepEqual([podCidr(isolated, 0), podCidr(isolated, 223)], ["10.64.1.0/24", "10.64.224.0/24"]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { commonKubeletSettings, reservationProblem } from "./worker_options.ts";
 
-Deno.test("commonKubeletSettings() returns what all workers agree on, without their sizes and mounts", () => {
+Deno.test("commonKubeletSettings() returns the settings that all workers share, without their sizes and mounts", () => {
   const shared = { seccompDefault: true, podPidsLimit: 50 };
   const own = { cpuMillis: 500, mounts: [{ hostPath: "/a", nodePath: "/a", readOnly: true }] };
   const workerOptions = { 1: { ...shared, ...own, maxPods: 12 }, 3: { ...shared, ...own, maxPods: 20 } };

@@ -33,7 +33,7 @@ function sampleOf(name: string, { value, choices }: Flag): unknown {
   return value === undefined ? true : byName[name] ?? choices?.at(-1) ?? byValue[value] ?? "/a";
 }
 
-Deno.test("every option changes the request, and in the same way from Cluster.up as from a file", async () => {
+Deno.test("every cluster option changes the request, in the same way from Cluster.up as from a file", async () => {
   const plain = await requestOf({});
   for (const [name, flag] of Object.entries<Flag>(clusterOptions)) {
     const options = { [name]: sampleOf(name, flag) };

@@ -25,7 +25,7 @@ Deno.test("isAlive() does not mistake a later holder of a pid for the process th
   assert.ok(!isAlive({ pid: Deno.pid, startTime: "1" }));
 });
 
-Deno.test("residentBytes() is the size of a process, and 0 for none", () => {
+Deno.test("residentBytes() returns a process's resident memory, and 0 for a missing process", () => {
   assert.ok(residentBytes(Deno.pid) > 1e6);
   assert.equal(residentBytes(0x7ffffff0), 0);
 });

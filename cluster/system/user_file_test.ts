@@ -3,12 +3,12 @@ import { utf8 } from "../../base/bytes.ts";
 import { ScratchHome } from "../testing.ts";
 import { readBounded, writeUserFile } from "./user_file.ts";
 
-Deno.test("readBounded() refuses a source without end", async () => {
+Deno.test("readBounded() rejects an endless input", async () => {
   const endless = new ReadableStream<Uint8Array>({ pull: (into) => into.enqueue(new Uint8Array(2 ** 20)) });
   await assert.rejects(readBounded(endless, "it"), /Cannot read it: it is larger than 64 MiB/);
 });
 
-Deno.test("writeUserFile() keeps the former content when the new one breaks off", async () => {
+Deno.test("writeUserFile() keeps the former content when the write is interrupted", async () => {
   using home = new ScratchHome({ archive: "former" });
   async function* breaksOff() {
     yield utf8("half");

@@ -28,7 +28,7 @@ const read = (text: string, file = "cluster.yaml") => readConfiguration(utf8(tex
 const valuesOf = (text: string, file?: string) =>
   Object.fromEntries([...read(text, file).values].map(([name, { value }]) => [name, value]));
 
-Deno.test("a configuration takes each flag's values as the flag does, and paths from where it lies", () => {
+Deno.test("a config file accepts the same values as each flag, and resolves paths relative to itself", () => {
   const text = `${head}name: demo
 workers: " 5 "
 port: 080
@@ -52,7 +52,7 @@ enableAdmissionPlugins: [A, B]
   equal(valuesOf('{"apiVersion":"sauropod.dev/v1alpha1","kind":"Cluster","workers":2,}'), { workers: 2 });
 });
 
-Deno.test("what is wrong with a configuration is told all at once, by line and path, with what was meant", () => {
+Deno.test("all errors of a config file are reported together, with line, path and a suggestion", () => {
   const text = `${head}wrokers: 3\nport: 0x50\nnodes:\n  - lables: {a: b}\n  - taints: [gpu]\nworkers: 2\n`;
   throws(() => read(text), (error) => {
     ok(error instanceof CliError);
@@ -79,7 +79,7 @@ Deno.test("what is wrong with a configuration is told all at once, by line and p
   for (const [wrong, says] of cases) throws(() => read(wrong), says, wrong);
 });
 
-Deno.test("flags win over the environment, that over the file, that over defaults", () => {
+Deno.test("configuration precedence is flags, then environment, then file, then defaults", () => {
   const configuration = read(`${head}name: of-file\ncontrolPlanes: 5\nport: 7000\nnodes: [{count: 2}, {hollow: true}]`);
   const given = { name: "of-env", controlPlanes: 1, workers: 3, hollowNodes: 0, wait: 60_000, runtime: "auto" };
   const sources = new Map([["controlPlanes", "flag"], ["name", "environment"]] as const);
@@ -96,7 +96,7 @@ Deno.test("flags win over the environment, that over the file, that over default
   ]);
 });
 
-Deno.test("settings go to the nodes of their place, as many as there are", () => {
+Deno.test("per-node settings apply to nodes by position, also after the node count changes", () => {
   const { nodes } = read(`${head}nodes:
   - labels: {tier: front}
   - count: 2
@@ -109,7 +109,7 @@ Deno.test("settings go to the nodes of their place, as many as there are", () =>
   equal(resizeNodeList(nodes, { workers: 5, hollowNodes: 0 }).length, 5);
 });
 
-Deno.test("renderConfigView() writes a configuration that says the same again, with who says each value", () => {
+Deno.test("renderConfigView() writes an equivalent configuration, annotated with the source of each value", () => {
   const text = `${head}name: demo\nport: 7000\nwait: 500ms\nenableAdmissionPlugins: [A]
 nodes: [{labels: {a: "1"}}, {}, {}]\nports: [{hostPort: 8080, nodePort: 30080}]\nimages: ["nginx:1.27"]`;
   const configuration = read(text);
@@ -127,7 +127,7 @@ nodes: [{labels: {a: "1"}}, {}, {}]\nports: [{hostPort: 8080, nodePort: 30080}]\
   equal([again.values.get("wait")?.value, again.values.get("enableAdmissionPlugins")?.value], [500, ["A"]]);
 });
 
-Deno.test("the schema has every field, its type and its default", () => {
+Deno.test("the config file schema lists every field with its type and default", () => {
   const { properties } = configJsonSchema(fields) as { properties: Record<string, Record<string, unknown>> };
   equal(Object.keys(fields).filter((name) => !(name in properties)), []);
   equal(properties.workers, { description: "how many", type: "integer", minimum: 0, default: 3 });
@@ -138,7 +138,7 @@ Deno.test("the schema has every field, its type and its default", () => {
   ]);
 });
 
-Deno.test("readConfiguration() gives a configuration or a CliError, whatever a file says", () => {
+Deno.test("readConfiguration() returns a configuration or throws CliError for any file content", () => {
   const random = prng(5);
   const words = [
     ..."apiVersion kind name nodes networking role labels ports hostPort servers agents options k3s volumes".split(" "),

@@ -10,7 +10,7 @@ const tainted = [{ key: role, effect: "NoSchedule" }];
 
 const kind = (rest: string) => `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${rest}`;
 
-Deno.test("kind: nodes keep roles, labels and taints, and each its mapped ports", () => {
+Deno.test("kind config: nodes keep their roles, labels, taints and port mappings", () => {
   const { nodes, ports, notes, values } = read(kind(`name: shop
 nodes:
 - role: control-plane
@@ -46,7 +46,7 @@ networking:
   match(notes.join("\n"), /extraPortMappings\[0\]: ports listen on 127.0.0.1, where kind takes 0.0.0.0/);
 });
 
-Deno.test("kind: without nodes there is one, which takes pods; cluster-wide patches reach the nodes they are for", () => {
+Deno.test("kind config: the default is one schedulable node, and cluster-wide patches apply to the matching nodes", () => {
   const { nodes } = read(kind(""));
   equal(nodes, [{ isHollow: false, labels: { [role]: "" }, taints: [] }]);
   equal(valuesOf(kind("name: a")), { name: "a", controlPlanes: 1 });
@@ -66,7 +66,7 @@ kubeadmConfigPatches:
   equal(patched.values.get("enableAdmissionPlugins")?.value, ["DenyServiceExternalIPs"]);
 });
 
-Deno.test("kind: an audit policy is found behind the mounts that lead to it", () => {
+Deno.test("kind config: the audit policy file is resolved through the node's mounts", () => {
   const text = kind(`nodes:
 - role: control-plane
   kubeadmConfigPatches:
@@ -84,7 +84,7 @@ Deno.test("kind: an audit policy is found behind the mounts that lead to it", ()
   equal(valuesOf(text), { controlPlanes: 1, auditPolicy: "./audit.yaml" });
 });
 
-Deno.test("kind: what would make another cluster is refused, by its line", () => {
+Deno.test("kind config: an unsupported setting that would change the cluster is rejected with its line number", () => {
   const cases: [string, RegExp][] = [
     ["networking: {ipFamily: dual}", /line 3: networking\.ipFamily: clusters speak IPv4 alone/],
     ["nodes: [{role: worker}]", /needs a control plane/],
@@ -107,7 +107,7 @@ Deno.test("kind: what would make another cluster is refused, by its line", () =>
 
 const k3d = (rest: string) => `apiVersion: k3d.io/v1alpha5\nkind: Simple\n${rest}`;
 
-Deno.test("k3d: servers and agents become nodes, node filters choose among them", () => {
+Deno.test("k3d config: servers and agents become nodes, and node filters select among them", () => {
   const { nodes, ports, manifests, values } = read(k3d(`metadata: {name: lab}
 servers: 1
 agents: 2
@@ -140,7 +140,7 @@ options:
   equal(["name", "port", "registry", "wait"].map((name) => values.get(name)?.value), ["lab", 6550, 5001, 90_000]);
 });
 
-Deno.test("k3d: what has no meaning is noted, what would make another cluster is refused", () => {
+Deno.test("k3d config: irrelevant settings get a note, and unsupported ones that would change the cluster are rejected", () => {
   const { notes } = read(
     k3d("image: rancher/k3s:v1.33.1-k3s1\nregistries: {use: [k3d-reg:5000]}\nsubnet: 172.28.0.0/16"),
   );
@@ -154,7 +154,7 @@ Deno.test("k3d: what has no meaning is noted, what would make another cluster is
   for (const [text, says] of cases) throws(() => read(k3d(text)), says, text);
 });
 
-Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuration too", () => {
+Deno.test("kwokctl config: nodes are simulated, and the file may also hold kwok's own configuration", () => {
   const kwok = (kind: string, rest: string) => `apiVersion: config.kwok.x-k8s.io/v1alpha1\nkind: ${kind}\n${rest}\n`;
   const text = kwok("KwokctlConfiguration", "options: {kubeApiserverPort: 7000, kubeVersion: v1.33.0}") + "---\n" +
     kwok("KwokConfiguration", "options: {manageAllNodes: true}");
@@ -168,7 +168,7 @@ Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuratio
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
 });
 
-Deno.test("a restriction that cannot be enforced is refused, and the same setting that restricts nothing is not", () => {
+Deno.test("a config restriction that cannot be enforced is rejected, but its non-restricting value is accepted", () => {
   const worker = (patch: string) => kind(`nodes: [{}, {role: worker, kubeadmConfigPatches: ["${patch}"]}]`);
   const kubelet = (field: string) => worker(`{kind: KubeletConfiguration, ${field}}`);
   const flag = (arg: string) => worker(`{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {${arg}}}}`);

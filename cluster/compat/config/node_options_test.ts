@@ -14,7 +14,7 @@ const valuesOf = ({ values }: ReturnType<typeof read>) =>
   Object.fromEntries([...values].map(([name, { value }]) => [name, value]));
 const [mebibyte, listenAddress] = [2 ** 20, "127.0.0.1"];
 
-Deno.test("kind: gates, subnets and SANs take effect from wherever the file has them, and the rest is noted", () => {
+Deno.test("kind config: feature gates, subnets and SANs take effect from any place in the file, and other settings get a note", () => {
   const found = kind(`featureGates: {ClusterTrustBundle: true, GangScheduling: false, WatchList: true}
 networking: {podSubnet: 10.0.0.0/8}
 kubeadmConfigPatches:
@@ -126,7 +126,7 @@ options: {k3s: {extraServerArgs: [--tls-san, a.test, --no-deploy=traefik], extra
   equal([found.ports[0]?.node, found.nodes.map(({ labels }) => labels.a)], ["worker-3", [undefined, "b", "b"]]);
 });
 
-Deno.test("our format has every option of a node, and renderConfigView() writes what is read again", () => {
+Deno.test("Sauropod's config format has every node option, and renderConfigView() output parses back", () => {
   const own = (rest: string) => read(`apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${rest}`);
   const found = own(`ports: [{nodePort: 53, protocol: UDP}]
 nodes:
@@ -177,7 +177,7 @@ Deno.test("mount() and parsePortMappings() return something usable or a ValueErr
   ok(accepted > 100);
 });
 
-Deno.test("settings that are given twice add up, and one that is not honoured is noted or refused", () => {
+Deno.test("repeated config settings accumulate, and an unsupported one gets a note or is rejected", () => {
   const twice = kind(`kubeadmConfigPatches:
 - |
   kind: ClusterConfiguration

@@ -24,7 +24,7 @@ async function start(mode: TestServerOptions["mode"], config: Partial<TestServer
   return { call, [Symbol.asyncDispose]: () => server.stop() };
 }
 
-Deno.test("mode full is ready with its own objects, binds claims, and gives addresses of both families", async () => {
+Deno.test("envtest in full mode is ready with its default objects, binds PVCs, and assigns addresses of both IP families", async () => {
   await using server = await start("full", { serviceCidr: "10.0.0.0/24,fd00:10::/64" });
   const { call } = server;
   await call("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt");

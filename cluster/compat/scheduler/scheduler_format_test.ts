@@ -11,7 +11,7 @@ function read(profile: string) {
   return { settings, ...reading };
 }
 
-Deno.test("readSchedulerFormat() reads the example: profiles, what is off, weights, arguments", () => {
+Deno.test("readSchedulerFormat() parses the example's profiles, disabled plugins, weights and arguments", () => {
   assert.deepEqual(readSchedulerFormat(example, new ConfigReader()), [{ schedulerName: "default-scheduler" }, {
     schedulerName: "packing",
     off: { preEnqueue: [], filter: [], postFilter: [], score: ["PodTopologySpread"] },
@@ -20,7 +20,7 @@ Deno.test("readSchedulerFormat() reads the example: profiles, what is off, weigh
   }]);
 });
 
-Deno.test("readSchedulerFormat(): a point says more than multiPoint, and enabled more than disabled", () => {
+Deno.test("readSchedulerFormat() lets an extension point override multiPoint, and enabled override disabled", () => {
   const { settings } = read(`plugins: {
     multiPoint: { disabled: [name: TaintToleration, name: DefaultPreemption], enabled: [{ name: NodeAffinity, weight: 7 }] },
     filter: { enabled: [name: TaintToleration] },
@@ -53,7 +53,7 @@ Deno.test("readSchedulerFormat() names what is wrong by line and path", () => {
   assert.match(read("percentageOfNodesToScore: 50").notes.join(), /all nodes are scored/);
 });
 
-Deno.test("readSchedulerFormat() gives profiles or problems, whatever is done to a file", () => {
+Deno.test("readSchedulerFormat() returns profiles or errors for any mutation of a file", () => {
   fc.assert(
     fc.property(fc.nat(example.length), fc.nat(30), fc.oneof(fc.string(), fc.json()), (at, cut, put) => {
       const profiles = readSchedulerFormat(example.slice(0, at) + put + example.slice(at + cut), new ConfigReader());

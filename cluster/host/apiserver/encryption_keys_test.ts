@@ -22,7 +22,7 @@ resources:
     providers: *shared
 `;
 
-Deno.test("each step of a rotation can read what its neighbours write, and rules that encrypt nothing stay", () => {
+Deno.test("each step of an encryption key rotation can decrypt what adjacent steps write, and non-encrypting rules are kept", () => {
   const read = withReadKey(text, { name: "new", secret: secret(4) });
   const write = withWriteKey(read, "new");
   const last = withoutOldKeys(write);

@@ -72,7 +72,7 @@ async function refused(message: RegExp, code: number, ...args: Parameters<typeof
   );
 }
 
-Deno.test("kill and pause take names, lists and the leader, and of a kind one instance that is not paused", async () => {
+Deno.test("kill and pause faults target names, lists, the leader, or one unpaused instance of a component kind", async () => {
   assert.deepEqual(await outages("kill store-0,scheduler-1"), ["store-0 killed", "scheduler-1 killed"]);
   assert.deepEqual(await outages("kill store", { leader: true, for: 1_000 }), ["store-2 down"]);
   assert.deepEqual(await outages("pause apiserver"), ["apiserver-1 paused"]);
@@ -102,13 +102,13 @@ Deno.test("a zone holds every third worker, simulated node and control plane", a
   await refused(/Nothing is in zone "zone-d"/, exitCode.usage, "kill zone=zone-d", {}, { zones: 3 });
 });
 
-Deno.test("a zone with a node on another machine is refused, and not killed in part", async () => {
+Deno.test("a zone fault is refused entirely if the zone has a node on another machine", async () => {
   const fields = { zones: 3, listen: "192.0.2.1" };
   await refused(/second-machine does not run on this machine/, exitCode.usage, "kill zone=zone-b", {}, fields);
   assert.ok((await outages("kill zone=zone-c", {}, fields)).includes("worker-3 off"));
 });
 
-Deno.test("a pod is named or selected, and is cut off from the API by the addresses that pods dial", async () => {
+Deno.test("a pod fault selects by name or selector, and cuts the pod off from the API addresses that pods dial", async () => {
   for (const target of ["pod/web", "pod/default/web", "app=web"]) {
     assert.deepEqual(await outages(`kill ${target}`), ["uid-web killed"]);
   }

@@ -15,7 +15,7 @@ function tableOf(...faults: Fault[]) {
   return faults.reduce((table, fault) => applyFaultChange(table, addition([fault]), 0), noFaults);
 }
 
-Deno.test("faults on one link combine, and a repeated fault replaces its earlier self", () => {
+Deno.test("faults on one link combine, and a repeated fault replaces the earlier one", () => {
   const table = tableOf(
     linkFault("partition", { cut: true }),
     linkFault("delay", { delayMs: 75 }),
@@ -30,7 +30,7 @@ Deno.test("faults on one link combine, and a repeated fault replaces its earlier
   assert.deepEqual([isEmpty(healed), healed.links, healed.version, encodeTable(healed)], [true, [], 7, ""]);
 });
 
-Deno.test("a table survives its file, an earlier release's is understood, and a malformed one means no faults", () => {
+Deno.test("the fault table round-trips through its file, reads an earlier release's format, and is empty if malformed", () => {
   const table = tableOf(linkFault("partition", { cut: true }));
   assert.deepEqual(decodeTable(encodeTable(table)), table);
   const earlier = { version: 3, links: table.links, disks: [{ component: "a", full: true, owner: "user" }] };
@@ -42,7 +42,7 @@ Deno.test("a table survives its file, an earlier release's is understood, and a 
   assert.equal(asFaultChange({ kind: "heal" }), null);
 });
 
-Deno.test("a partitioned range reaches only itself, and two sides only lose each other", () => {
+Deno.test("a partitioned address range reaches only itself, and a two-sided partition cuts only traffic between the sides", () => {
   const between = (from: string[] | null, to: string[] | null) =>
     connectionConditionOf(tableOf({ ...linkFault("partition", {}), packets: [{ ...cutLink, from, to }] }));
   const pairs = [["10.0.1.2", "10.0.1.3"], ["10.0.1.2", "10.0.2.2"], ["10.0.3.2", "10.0.1.2"], [
@@ -62,7 +62,7 @@ function publisherWith(enforce: FaultEnforcer["enforce"]) {
   return { world, publisher: createFaultPublisher({ save: async () => {}, enforcer }, deps) };
 }
 
-Deno.test("the publisher heals a fault when its time is over, unless it was injected again", async () => {
+Deno.test("the fault publisher heals a fault when its duration ends, unless it was injected again", async () => {
   const { world, publisher } = publisherWith(async () => {});
   await world.complete(publisher.change(addition([{ ...linkFault("partition", { cut: true }), forMs: 1_000 }])));
   await world.complete(publisher.change(addition([{ ...linkFault("delay", { delayMs: 1 }), forMs: 1_000 }])));
@@ -74,7 +74,7 @@ Deno.test("the publisher heals a fault when its time is over, unless it was inje
   assert.ok(isEmpty(publisher.table));
 });
 
-Deno.test("the publisher takes back a fault that cannot be carried out", async () => {
+Deno.test("the fault publisher withdraws a fault that cannot be applied", async () => {
   const { world, publisher } = publisherWith(async ({ links }) => assert.ok(links.every(({ cut }) => !cut), "refused"));
   await world.complete(publisher.change(addition([linkFault("delay", { delayMs: 1 })])));
   await assert.rejects(world.complete(publisher.change(addition([linkFault("partition", { cut: true })]))), /refused/);

@@ -41,7 +41,7 @@ kind: Config
 current-context: 'on' # where I work
 `;
 
-Deno.test("addContext() puts in its entries and touches no other character", () => {
+Deno.test("addContext() inserts its kubeconfig entries and changes no other character", () => {
   const { text } = addContext(written, ours);
   const added = new Set(text.split("\n"));
   for (const line of written.split("\n").filter((each) => !each.startsWith("current-context"))) {
@@ -52,14 +52,14 @@ Deno.test("addContext() puts in its entries and touches no other character", () 
   assert.equal(read(text)["current-context"], name);
 });
 
-Deno.test("removeContext() brings back the text from before, with what was changed meanwhile", () => {
+Deno.test("removeContext() restores the earlier kubeconfig text, keeping edits made since", () => {
   const { text, undo } = addContext(written, ours);
   assert.equal(removeContext(text, name, undo), written);
   const changed = text.replace("https://work", "https://elsewhere") + "# a note\n";
   assert.equal(removeContext(changed, name, undo), written.replace("https://work", "https://elsewhere") + "# a note\n");
 });
 
-Deno.test("removeContext() leaves what another program made current, and knows the earlier one in a file written anew", () => {
+Deno.test("removeContext() keeps a current-context set by another program, and restores the previous one in a reformatted file", () => {
   const { text, undo } = addContext(written, ours);
   const switched = text.replace("current-context: sauropod-x", "current-context: sauropod-xy");
   assert.match(removeContext(switched, name, undo), /current-context: sauropod-xy # where/);
@@ -68,7 +68,7 @@ Deno.test("removeContext() leaves what another program made current, and knows t
   assert.equal(read(removeContext(text, name, null))["current-context"], "");
 });
 
-Deno.test("clusters that come and go in any order leave no context current that is gone", () => {
+Deno.test("adding and removing clusters in any order never leaves current-context naming a removed context", () => {
   const first = addContext(written, ours);
   const second = addContext(first.text, { ...ours, name: "sauropod-y" });
   const withoutFirst = removeContext(second.text, name, first.undo);
@@ -78,7 +78,7 @@ Deno.test("clusters that come and go in any order leave no context current that 
   assert.equal(neither.replace('""', "'on'"), written);
 });
 
-Deno.test("a file that kubectl would refuse, or that cannot be extended alone, is refused", () => {
+Deno.test("a kubeconfig that kubectl would reject, or that cannot be extended without other changes, is refused", () => {
   const refused = {
     "a: 1\na: 2\n": /unique/,
     "- a\n": /not a mapping/,
@@ -174,7 +174,7 @@ const file = fc.record({
   (mark + start + (cut ? text.replace(/\n$/, "") : text)).replaceAll("\n", newline)
 );
 
-Deno.test("any kubeconfig gets the context and, when it is taken out again, is the same to the last character", () => {
+Deno.test("adding and then removing a context leaves any kubeconfig identical", () => {
   let refused = 0;
   const runs = 200;
   fc.assert(
@@ -200,7 +200,7 @@ Deno.test("any kubeconfig gets the context and, when it is taken out again, is t
   assert.ok(refused < runs / 20, `${refused} of ${runs} were refused`);
 });
 
-Deno.test("isEmptyConfig() tells a file that only the context was in", () => {
+Deno.test("isEmptyConfig() recognizes a kubeconfig that held only the removed context", () => {
   const { text } = addContext(null, ours);
   assert.equal(isEmptyConfig(text), false);
   assert.equal(isEmptyConfig(removeContext(text, name, null)), true);

@@ -77,7 +77,7 @@ Deno.test("writeKubeconfig() follows a symbolic link and keeps permissions; remo
   assert.deepEqual(home.names(), ["config", "dotfiles"]);
 });
 
-Deno.test("of several kubeconfigs the first that exists gets the context, and each is left as it was", async () => {
+Deno.test("the first existing file in KUBECONFIG gets the context, and removal restores every file", async () => {
   await using home = new Home("a", "b", "c");
   home.write("b", theirs);
   home.write("c", theirs);
@@ -90,7 +90,7 @@ Deno.test("of several kubeconfigs the first that exists gets the context, and ea
   assert.deepEqual([home.read("a"), home.names()], [theirs, ["a", "b", "c"]]);
 });
 
-Deno.test("where no kubeconfig exists the last is made, and goes again unless somebody else uses it", async () => {
+Deno.test("if no file in KUBECONFIG exists, the last is created, and later deleted unless it has other entries", async () => {
   await using home = new Home("a", "new/b");
   await writeKubeconfig(spec, { merge: true });
   assert.equal((Deno.statSync(`${home.path}/new/b`).mode ?? 0) & 0o777, 0o600);
@@ -102,7 +102,7 @@ Deno.test("where no kubeconfig exists the last is made, and goes again unless so
   assert.match(home.read("new/b"), /other/);
 });
 
-Deno.test("requireMergeable() refuses, in a sentence, what could not be changed without harm, and changes nothing", async () => {
+Deno.test("requireMergeable() refuses a kubeconfig that cannot be edited safely, with a one-sentence error and no change", async () => {
   await using home = new Home("config");
   const cases: [string | Uint8Array, RegExp][] = [
     [Buffer.from(theirs, "utf16le"), /config: it is in UTF-16 without a byte-order mark$/],
@@ -125,7 +125,7 @@ Deno.test("requireMergeable() refuses, in a sentence, what could not be changed 
   await assert.rejects(requireMergeable("x", null), /config: .*directory/i);
 });
 
-Deno.test("removeKubeconfig() says what it could not take out", async () => {
+Deno.test("removeKubeconfig() reports the entries that it could not remove", async () => {
   await using home = new Home("config");
   home.write("config", theirs);
   await writeKubeconfig(spec, { merge: true });
@@ -134,13 +134,13 @@ Deno.test("removeKubeconfig() says what it could not take out", async () => {
   assert.match(problem ?? "", /config: Map keys must be unique.*It may still name the context sauropod-x$/);
 });
 
-Deno.test("kubeconfigText() has its key in the form that every client reads", async () => {
+Deno.test("kubeconfigText() writes the client key in a format that every client can read", async () => {
   await using _ = new Home("config");
   const data = /client-key-data: (\S+)/.exec(await kubeconfigText(spec))?.[1] ?? "";
   assert.match(atob(data), /^-----BEGIN EC PRIVATE KEY-----\n/);
 });
 
-Deno.test("renewInKubeconfigs() replaces the certificates alone, and the text from before still comes back", async () => {
+Deno.test("renewInKubeconfigs() replaces only the certificates, and removal still restores the original text", async () => {
   await using home = new Home("config");
   home.write("config", theirs);
   await writeKubeconfig(spec, { merge: true });
@@ -176,7 +176,7 @@ Deno.test("entries that another program wrote are neither replaced nor removed, 
   }
 });
 
-Deno.test("requireMergeable() knows the context of a kind cluster that is not made yet", async () => {
+Deno.test("requireMergeable() recognizes the context of a kind cluster that is not created yet", async () => {
   await using home = new Home("config");
   home.write("config", "users: [{name: kind-demo, user: {token: only-copy}}]");
   await assert.rejects(requireMergeable("kind-demo", null, "demo"), /entry named kind-demo/);
@@ -201,7 +201,7 @@ Deno.test("writeKubeconfig() keeps the namespace that the user has chosen", asyn
   assert.match(home.read("config"), /namespace\W+shop/);
 });
 
-Deno.test("a kubeconfig in UTF-16, which kubectl reads, gets the context in UTF-16 and loses it again", async () => {
+Deno.test("a UTF-16 kubeconfig keeps its encoding when the context is added and removed", async () => {
   const little = Buffer.from(`\uFEFF# Zoë\r\n${theirs}`, "utf16le");
   for (const [encoding, bytes] of [["utf-16le", little], ["utf-16be", Buffer.from(little).swap16()]] as const) {
     await using home = new Home("config");

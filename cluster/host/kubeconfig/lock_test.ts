@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ScratchHome } from "../../testing.ts";
 import { withKubeconfigLock } from "./lock.ts";
 
-Deno.test("kubeconfig lock: that of a killed command is taken over, and that of kubectl is respected", async () => {
+Deno.test("a kubeconfig lock left by a killed command is taken over, and kubectl's lock is respected", async () => {
   using home = new ScratchHome({ "foreign.lock": "" });
   const [ours, foreign] = [`${home.path}/ours`, `${home.path}/foreign`];
   const killed = await new Deno.Command(Deno.execPath(), {

@@ -88,7 +88,7 @@ inOwnNetwork(import.meta.url, () => {
     assert.equal((await probeFirewall(spec, platform))?.blocked, "forward");
   });
 
-  test("the commands that a problem suggests cure it", async () => {
+  test("the commands suggested for a firewall problem fix it", async () => {
     const nft = (hook: string) =>
       `nft 'table inet mine { chain my_${hook} { type filter hook ${hook} priority 0; ct state new reject; }; }'`;
     for (const block of [...["forward", "output", "input"].map(nft), "iptables -A FORWARD -j REJECT"]) {

@@ -56,7 +56,7 @@ function test(name: string, body: (network: Record<"up" | "down", () => Promise<
 
 inOwnNetwork(import.meta.url, () => {
   for (const links of ["lan wan", "lan wan default lo"]) {
-    test(`a host that forwards on ${links} forwards just that beside a cluster, and keeps its settings`, async (network) => {
+    test(`a cluster keeps the settings of a host that forwards on ${links}, and forwards no more`, async (network) => {
       await using lan = await startNeighbour("lan", 1);
       await using _wan = await startNeighbour("wan", 2);
       await using guest = await startNeighbour("guest", 3);

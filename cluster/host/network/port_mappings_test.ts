@@ -4,7 +4,7 @@ import { assignHostPorts, checkMappings } from "./port_mappings.ts";
 
 const mapping = { listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 30080 };
 
-Deno.test("checkMappings() refuses a port that is another's, and a node that is not there", () => {
+Deno.test("checkMappings() rejects a port that is already taken, and an unknown node", () => {
   const request = { workers: 2, port: undefined };
   const cases: [Parameters<typeof checkMappings>[0], RegExp][] = [
     [{ ...request, port: 8080, ports: [mapping] }, /it is the API's/],

@@ -24,7 +24,7 @@ const spec: ClusterSpec = {
 };
 const everything = ["10.0.0.0/8", "172.16.0.0/12", "198.18.0.0/15"];
 
-Deno.test("checkRanges() takes kind's and kubeadm's ranges, and says what is wrong with others", () => {
+Deno.test("checkRanges() accepts kind's and kubeadm's CIDRs, and explains why others are invalid", () => {
   checkRanges({ podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/12" });
   const wrong = {
     "10.244.0.0": /not one IPv4 range/,
@@ -40,7 +40,7 @@ Deno.test("checkRanges() takes kind's and kubeadm's ranges, and says what is wro
   assert.throws(() => checkRanges({ podCidr: "10.100.0.0/16", serviceCidr: "10.96.0.0/12" }), /overlaps --pod-cidr/);
 });
 
-Deno.test("planRanges() avoids what the host routes, also all of 10.0.0.0/8", () => {
+Deno.test("planRanges() avoids CIDRs that the host routes, even all of 10.0.0.0/8", () => {
   const plan = (used: string[], isRootless = false) => planRanges({}, { used, slices, isRootless });
   assert.deepEqual([64, 65].map(plan(["10.64.3.0/24"]).otherUse), ["10.64.3.0/24", null]);
   assert.deepEqual(plan(["10.64.3.0/24"]).rangesFor(65), {});
@@ -64,7 +64,7 @@ Deno.test("planRanges() lets root's cluster take part of a VPN's range, but not 
   assert.deepEqual(shadowedRangeWarnings(spec, ["10.64.0.0/16", "10.64.1.1/32"]), [], "its own routes");
 });
 
-Deno.test("a cluster's addresses follow its ranges", () => {
+Deno.test("node, pod and Service addresses are derived from the cluster's configured CIDRs", () => {
   const chosen = { ...spec, podCidr: "172.30.0.0/16" };
   assert.deepEqual([nodeAddress(chosen, 0), serviceCidr(chosen)], ["172.30.1.1", "172.30.240.0/20"]);
   assert.deepEqual(["172.30.2.9", "10.64.2.9"].map((each) => nodeOfPod(chosen, each)), ["worker-2", null]);

@@ -21,7 +21,7 @@ async function withHome(body: () => Promise<void>): Promise<void> {
   }
 }
 
-Deno.test("claimSubnet() gives every cluster its own slice, also when claimed at once", () =>
+Deno.test("claimSubnet() gives every cluster its own subnet, also under concurrent claims", () =>
   withHome(async () => {
     const names = ["a", "b", "c", "d", "e"];
     const claimed = await Promise.all(names.map((name) => claimSlice(name)));
@@ -29,7 +29,7 @@ Deno.test("claimSubnet() gives every cluster its own slice, also when claimed at
     assert.ok(claimed.every((slice) => slice >= 64 && slice <= 250));
   }));
 
-Deno.test("releaseSlice() frees a slice for the next cluster, and does not mind one that was never claimed", () =>
+Deno.test("releaseSlice() frees a subnet for the next cluster, and ignores one that was never claimed", () =>
   withHome(async () => {
     const first = await claimSlice("a");
     await releaseSlice("a");
@@ -37,7 +37,7 @@ Deno.test("releaseSlice() frees a slice for the next cluster, and does not mind 
     assert.equal(await claimSlice("b"), first);
   }));
 
-Deno.test("claimSubnet() passes over ranges with another use, and names that when none is left", () =>
+Deno.test("claimSubnet() skips ranges that are in other use, and names that use when none is left", () =>
   withHome(async () => {
     const first = await claimSlice("a");
     await releaseSlice("a");
@@ -46,7 +46,7 @@ Deno.test("claimSubnet() passes over ranges with another use, and names that whe
     await assert.rejects(claimSlice("b", () => "10.0.0.0/8"), /No range .* this machine uses 10\.0\.0\.0\/8/);
   }));
 
-Deno.test("pickPort() gives a free port, the wanted port, or the reason why not", () => {
+Deno.test("pickPort() returns a free port or the requested port, or explains why it is unavailable", () => {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = listener.addr as Deno.NetAddr; // a TCP listener's address
   assert.throws(() => pickPort(port), new RegExp(`Cannot listen on 127.0.0.1:${port}: it is in use`));
@@ -55,7 +55,7 @@ Deno.test("pickPort() gives a free port, the wanted port, or the reason why not"
   assert.ok(pickPort(undefined) > 0);
 });
 
-Deno.test("claimSubnet() reads the clusters themselves where the register is broken", () =>
+Deno.test("claimSubnet() reads the clusters' own files when the subnet registry is corrupt", () =>
   withHome(async () => {
     const home = Deno.env.get("SAUROPOD_HOME") ?? "";
     const counts = { controlPlanes: 1, workers: 1, hollowNodes: 0, slice: 64, port: 1 };

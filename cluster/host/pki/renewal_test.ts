@@ -38,7 +38,7 @@ const said = (
   it: X509Certificate,
 ) => [it.subject, it.subjectAltName, it.keyUsage, it.publicKey.export({ type: "spki", format: "pem" })];
 
-Deno.test("renewCertificates() does nothing for two thirds of a life, then signs the same once more for as long", async () => {
+Deno.test("renewCertificates() waits for two thirds of a certificate's lifetime, then reissues it for the same duration", async () => {
   await using pki = await Pki.make();
   const now = Date.now();
   assert.equal((await renewCertificates(pki.directory, now + 240 * dayMs)).certificates.size, 0);
@@ -54,7 +54,7 @@ Deno.test("renewCertificates() does nothing for two thirds of a life, then signs
   }
 });
 
-Deno.test("renewCertificates() brings back a cluster after twenty years, and one whose clock was set back", async () => {
+Deno.test("renewCertificates() recovers a cluster after twenty years, and one whose clock was set back", async () => {
   await using pki = await Pki.make();
   const stranger = pki.read("external-etcd").serialNumber;
   for (const days of [20 * 365, -30 * 365]) {
@@ -68,7 +68,7 @@ Deno.test("renewCertificates() brings back a cluster after twenty years, and one
   }
 });
 
-Deno.test("startCertificateRenewal() renews while a cluster runs, once the clock says so, and tries again what failed", async () => {
+Deno.test("startCertificateRenewal() renews certificates when they are due in a running cluster, and retries failures", async () => {
   await using pki = await Pki.make();
   let now = Date.now();
   let next = Promise.withResolvers<void>();

@@ -29,7 +29,7 @@ function failingAt(write: number): Disk {
   };
 }
 
-Deno.test("a rotation that is killed within each step is rolled forward, and in the end no former key is left", async () => {
+Deno.test("a PKI rotation killed within any step is rolled forward, and leaves no old key", async () => {
   using home = new ScratchHome({ "a/cluster.json": specText("a") });
   const site = await prepare(home);
   const before = site.files();
@@ -56,7 +56,7 @@ Deno.test("a rotation that is killed within each step is rolled forward, and in 
   assert.deepEqual(Object.keys(before).filter((file) => after.includes(before[file] ?? "")), []);
 });
 
-Deno.test("a renewal during the overlap keeps the former CA trusted, and the server's link to it", async () => {
+Deno.test("a certificate renewal during a CA rotation keeps the old CA trusted, and the server's chain to it", async () => {
   using home = new ScratchHome({ "a/cluster.json": specText("a") });
   const site = await prepare(home);
   const former = new X509Certificate(site.files()["ca.crt"] ?? "");

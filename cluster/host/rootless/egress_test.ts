@@ -21,7 +21,7 @@ function clientsOf(
   };
 }
 
-Deno.test("withEgress() asks the host for what is outside the cluster, and for a loopback port that is closed inside", async () => {
+Deno.test("withEgress() dials through the host for addresses outside the cluster, and for loopback ports closed inside", async () => {
   const directory = await Deno.makeTempDir();
   const address = `unix:${directory}/egress.sock`;
   const [started, cancelled] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];

@@ -14,7 +14,7 @@ function machineWith(files: Readonly<Record<string, string>>, programs = ["newui
 const passwd = "root:x:0:0::/root:/bin/sh\nada:x:1000:1001::/home/ada:/bin/sh\n";
 const range = "ada:100000:65536\n";
 
-Deno.test("lookUpIdMappings() maps the user to root, and the ranges of name and number behind it", async () => {
+Deno.test("lookUpIdMappings() maps the user to root, followed by the subordinate ID ranges listed by name and by uid", async () => {
   const files = { "/etc/passwd": passwd, "/etc/subuid": `bob:1:1\n${range}1000:500000:10\n`, "/etc/subgid": range };
   assert.deepEqual(await lookUpIdMappings(machineWith(files)), {
     ids: { uids: [0, 1000, 1, 1, 100_000, 65_536, 65_537, 500_000, 10], gids: [0, 1001, 1, 1, 100_000, 65_536] },
@@ -22,7 +22,7 @@ Deno.test("lookUpIdMappings() maps the user to root, and the ranges of name and 
   });
 });
 
-Deno.test("lookUpIdMappings() says in one line what is missing, and nothing that is there", async () => {
+Deno.test("lookUpIdMappings() reports exactly the missing prerequisites, in one line", async () => {
   const nothing = await lookUpIdMappings(machineWith({ "/etc/passwd": passwd }, []));
   assert.match(
     nothing.problem ?? "",
@@ -34,7 +34,7 @@ Deno.test("lookUpIdMappings() says in one line what is missing, and nothing that
   assert.match(noProgram.problem ?? "", /adds the package uidmap; then stop and start/);
 });
 
-Deno.test("mapsMultipleIds() tells one id from a range", () => {
+Deno.test("mapsMultipleIds() distinguishes a single-ID mapping from a range", () => {
   const one = "         0       1000          1\n";
   assert.deepEqual(["", one, `${one}         1     100000      65536\n`, "0 0 4294967295"].map(mapsMultipleIds), [
     false,
@@ -44,7 +44,7 @@ Deno.test("mapsMultipleIds() tells one id from a range", () => {
   ]);
 });
 
-Deno.test("ranges follow each other without a gap, whatever else the file says", () => {
+Deno.test("buildIdMapping() maps subordinate ID ranges contiguously, and unrelated lines of the file are ignored", () => {
   const ranges = fc.array(fc.tuple(fc.nat(4_000_000_000), fc.integer({ min: 1, max: 70_000 })), { maxLength: 9 });
   fc.assert(
     fc.property(ranges, fc.array(fc.string()), (ranges, noise) => {

@@ -8,14 +8,14 @@ import { isEgressDenied, serveTcpEgress } from "./tcp_egress.ts";
 const cluster = { clusterCidr: "10.64.0.0/16", serviceCidr: "10.64.240.0/20", podCidr: "10.64.1.0/24" };
 const port = 15_001;
 
-Deno.test("isEgressDenied() closes this machine, its links, the cluster and multicast to pods", () => {
+Deno.test("isEgressDenied() denies pods egress to this machine, its links, the cluster's ranges and multicast", () => {
   const closed = ["127.0.0.1", "0.0.0.0", "169.254.169.254", "10.64.1.7", "224.0.0.1", "255.255.255.255"];
   const open = ["10.65.0.1", "192.0.2.1", "169.253.0.1"];
   assert.deepEqual([...closed, ...open].filter((host) => isEgressDenied(host, cluster.clusterCidr)), closed);
 });
 
 inOwnNetwork(import.meta.url, () => {
-  Deno.test("connections of pods with other networks go on outside, to whom they were for", async () => {
+  Deno.test("the rootless relay forwards a pod's outbound connections to their original destination", async () => {
     const { network, disk } = createDenoPlatform({ component: "test", logLevel: "error" });
     await withWorld(async (world) => {
       const { launcher, directory } = world;

@@ -8,7 +8,7 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
   }
 }
 
-Deno.test("kept() starts a program again that was killed, and what ends at once only a few times", async () => {
+Deno.test("wrapInRestartLoop() restarts a killed program, and one that exits immediately only a few times", async () => {
   const directory = await Deno.makeTempDir({ prefix: "kept-" });
   const start = (script: string) => {
     const { program, args } = wrapInRestartLoop({ program: "sh", args: ["-c", script, "sh", `${directory}/pids`] });
@@ -34,7 +34,7 @@ Deno.test("kept() starts a program again that was killed, and what ends at once 
   }
 });
 
-Deno.test("kept() goes on to the next program when one cannot run, and passes arguments as they are", async () => {
+Deno.test("wrapInRestartLoop() moves to the next program when one keeps exiting, and passes arguments unchanged", async () => {
   const echo = (word: string) => ({ program: "echo", args: [word] });
   const { program, args } = wrapInRestartLoop(echo("first"), echo('$HOME "second"'));
   const { stdout } = await new Deno.Command(program, { args: [...args] }).output();

@@ -15,7 +15,7 @@ async function withDirectory(use: (directory: string) => Promise<void>): Promise
   }
 }
 
-Deno.test("forwardPort() lets a client speak to a unix socket, and closes when nobody listens there", async () => {
+Deno.test("forwardPort() connects a client to a unix socket, and closes the connection if the socket has no listener", async () => {
   await withDirectory(async (directory) => {
     const door = await forwardPort({ from: `unix:${directory}/outside`, to: `unix:${directory}/inside` }, network);
     const nobody = await Deno.connect({ transport: "unix", path: `${directory}/outside` });
@@ -35,7 +35,7 @@ Deno.test("forwardPort() lets a client speak to a unix socket, and closes when n
   });
 });
 
-Deno.test("withRemotePulls() gets images, progress and errors from whoever pulls outside, and calls off what nobody waits for", async () => {
+Deno.test("withRemotePulls() relays images, progress and errors from the outside puller, and cancels abandoned pulls", async () => {
   const image: StoredImage = {
     id: "sha256:1",
     names: ["docker.io/library/web:1"],

@@ -14,7 +14,7 @@ const settings = {
 };
 
 Deno.test(
-  skipIf(requires("systemd-analyze"), "systemd reads the unit without a complaint, and odd paths as they are"),
+  skipIf(requires("systemd-analyze"), "systemd accepts the unit without a warning, and reads odd paths unchanged"),
   async () => {
     const directory = await Deno.makeTempDir();
     try {
@@ -42,7 +42,7 @@ Deno.test(
   },
 );
 
-Deno.test("unitText() refuses a line break, which would begin another setting", () => {
+Deno.test("unitText() rejects a line break, which would inject another systemd setting", () => {
   assert.throws(() => unitText({ ...settings, environment: { PATH: "/bin\nUser=x" } }), /cannot hold/);
 });
 

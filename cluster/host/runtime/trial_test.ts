@@ -4,7 +4,7 @@ import { explainProbeFailure, probeHost } from "./trial.ts";
 
 const isRoot = Deno.build.os === "linux" && Deno.uid() === 0;
 
-Deno.test("tryHost() passes with and without a user namespace, and leaves nothing", { ignore: !isRoot }, async () => {
+Deno.test("tryHost() passes with and without a user namespace, and cleans up", { ignore: !isRoot }, async () => {
   const parent = await Deno.makeTempDir();
   try {
     for (const isRootless of [false, true]) {
@@ -44,7 +44,7 @@ Deno.test("tryHost() names a home that lies on an overlay or is mounted noexec",
   }
 });
 
-Deno.test("explainProbeFailure() gives the cause and the cure", async () => {
+Deno.test("explainProbeFailure() states the cause and the fix", async () => {
   const apparmor = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
   const read = (path: string) => Promise.resolve(path === apparmor ? "1\n" : null);
   const context = { home: "/home/me/.sauropod", isRootless: true, read };

@@ -3,7 +3,7 @@ import { readExternalStore } from "./external_store.ts";
 
 const plain = { caFile: undefined, certFile: undefined, keyFile: undefined };
 
-Deno.test("readExternalStore() takes members after commas, and TLS files by their content", async () => {
+Deno.test("readExternalStore() parses comma-separated members, and reads the content of the TLS files", async () => {
   const bare = await readExternalStore({ ...plain, url: "etcd://10.0.0.1:2379,b.example:2379" });
   assert.deepEqual(bare.store, {
     endpoints: ["tcp:10.0.0.1:2379", "tcp:b.example:2379"],
@@ -23,7 +23,7 @@ Deno.test("readExternalStore() takes members after commas, and TLS files by thei
   await Deno.remove(file);
 });
 
-Deno.test("readExternalStore() says what is wrong with the flags", async () => {
+Deno.test("readExternalStore() reports invalid flags with the reason", async () => {
   for (const url of ["http://a:1", "etcd://", "etcd://a", "etcd://a:1,", "etcd://a:1/x"]) {
     await assert.rejects(readExternalStore({ ...plain, url }), /must be etcd:\/\/host:port/, url);
   }

@@ -29,7 +29,7 @@ Deno.test("parseStoreFlags() reads etcd's flags with etcd's meaning", () => {
   for (const [request, options] of cases) assert.deepEqual(parseStoreFlags(request), options, JSON.stringify(request));
 });
 
-Deno.test("parseStoreFlags() refuses what etcd would, and what is no less than a slip, naming the flag", () => {
+Deno.test("parseStoreFlags() rejects values that etcd rejects and obvious mistakes, naming the flag", () => {
   const cases: [StoreFlags, RegExp][] = [
     [{ autoCompactionMode: "hourly", autoCompactionRetention: "1" }, /Invalid --auto-compaction-mode "hourly"/],
     [{ autoCompactionMode: "periodic" }, /--auto-compaction-mode needs --auto-compaction-retention/],
@@ -52,7 +52,7 @@ Deno.test("parseStoreFlags() refuses what etcd would, and what is no less than a
   }
 });
 
-Deno.test("memberOptions() survives the spec: JSON knows no Infinity", () => {
+Deno.test("memberOptions() restores an unlimited quota after a JSON round trip of the spec", () => {
   const kept = JSON.parse(JSON.stringify(parseStoreFlags({ quotaBackendBytes: "-1", corruptCheckTime: "0" })));
   assert.deepEqual(memberOptions(kept), { quotaBytes: Infinity, hashCheckIntervalMs: 0 });
   assert.deepEqual(memberOptions({}), {});

@@ -27,7 +27,7 @@ function setUp(isReady = () => true) {
   return { ask, asked };
 }
 
-Deno.test("componentHandler() tells everyone its health, and its metrics to whoever may get /metrics", async () => {
+Deno.test("componentHandler() serves health to everyone, and metrics only to users authorized for /metrics", async () => {
   let ready = false;
   const { ask, asked } = setUp(() => ready);
   for (const path of ["/healthz", "/livez"]) assert.equal(await (await ask(path)).text(), "ok");
@@ -48,7 +48,7 @@ Deno.test("componentHandler() tells everyone its health, and its metrics to whoe
   assert.equal((await ask("/metrics", bearer, "POST")).status, 405);
 });
 
-Deno.test("serveComponent() over TLS knows who shows a certificate of the cluster, and over plain HTTP asks nobody", async () => {
+Deno.test("serveComponent() authenticates cluster client certificates over TLS, and does not authenticate over plain HTTP", async () => {
   const platform = createDenoPlatform({ component: "test", logLevel: "error" });
   const authority = await createAuthority("test-ca");
   const serving = await authority.issue({ commonName: "system:kube-scheduler", names: ["127.0.0.1"], usage: "both" });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { StatusLongPolls } from "./held_statuses.ts";
 
-Deno.test("a held status is sent once: when the number of ready components differs, or its time is up", () => {
+Deno.test("a status long poll responds once, when the number of ready components changes or it times out", () => {
   const pending = new Set<() => void>();
   const sent: string[] = [];
   let ready = 1;

@@ -72,14 +72,14 @@ Deno.test("deferred standbys start later on a slow machine, where up needs longe
   assert.deepEqual(unstarted(), []);
 });
 
-Deno.test("deferred standbys start in the end although nothing becomes ready, and nobody waits for them", () => {
+Deno.test("deferred standbys start eventually even if nothing becomes ready, and are not waited for", () => {
   const { unstarted, imminent, fire } = deferringPool();
   fire(() => true);
   fire((delayMs) => delayMs === standbyDelayMs(0));
   assert.deepEqual([unstarted(), imminent()], [[], []]);
 });
 
-Deno.test("deferred standbys that hang are waited for, after their delay, only as long as the others took to start", () => {
+Deno.test("hanging deferred standbys are waited for, after their delay, only as long as the others took to start", () => {
   const { imminent, advance, settle } = deferringPool();
   advance(20_000);
   settle();
@@ -97,7 +97,7 @@ Deno.test("deferred standbys do not start in a cluster that was stopped meanwhil
   assert.deepEqual([unstarted(), imminent()], [standbys, []]);
 });
 
-Deno.test("nobody waits for a deferred standby that has crashed", () => {
+Deno.test("the supervisor does not wait for a deferred standby that has crashed", () => {
   const { pool, imminent, fire, settle } = deferringPool();
   settle();
   fire((delayMs) => delayMs === standbyDelayMs(0));

@@ -27,14 +27,14 @@ Deno.test("Watchdog counts CPU time for a spinning process, so a busy machine gi
   assert.equal(stuckAfterMs(running(), "R", 0), null);
 });
 
-Deno.test("Watchdog finds a process that is blocked or stopped, unless it is paused on purpose or debugged", () => {
+Deno.test("Watchdog detects a process that is blocked or stopped, unless it is paused on purpose or debugged", () => {
   assertAbout(stuckAfterMs(running(), "S", 0), hangLimitMs);
   assertAbout(stuckAfterMs(running(), "T", 0), hangLimitMs);
   assert.equal(stuckAfterMs(running(), "T", 0, true), null);
   assert.equal(stuckAfterMs(running(), "t", 0), null);
 });
 
-Deno.test("Watchdog shows a process that waits for a disk, never kills it, and forgets at a heartbeat", () => {
+Deno.test("Watchdog reports a process that waits for a disk, never kills it, and clears the report at a heartbeat", () => {
   const watchdog = running();
   assert.equal(stuckAfterMs(watchdog, "D", 0), null);
   assert.equal(watchdog.health.kind, "unresponsive");

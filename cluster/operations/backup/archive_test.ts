@@ -187,7 +187,7 @@ Deno.test(
   },
 );
 
-Deno.test("an extended attribute with = or % in its name comes back under that name", () => {
+Deno.test("an extended attribute with = or % in its name survives a backup archive round trip", () => {
   const extended = new Map([["user.a=b", utf8("c")], ["user.%3D", utf8("d")]]);
   let found: TarEntry | undefined;
   const reader = new TarReader({ entry: (entry) => void (found = entry), data() {}, end() {} });

@@ -21,7 +21,7 @@ async function containerOf(cluster: string, directory: string): Promise<Deno.Chi
 }
 
 Deno.test({
-  name: "stopLeftoverContainers() ends a cluster's containers, in good order where there is time",
+  name: "stopLeftoverContainers() stops a cluster's containers, gracefully if time allows",
   ignore: Deno.build.os !== "linux",
   async fn() {
     const cluster = `sweep-${crypto.randomUUID().slice(0, 8)}`;

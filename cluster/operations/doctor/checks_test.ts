@@ -166,15 +166,15 @@ function judges<Facts>(checks: readonly Check<Facts>[], healthy: Facts, cases: r
   );
 }
 
-Deno.test("machineChecks find nothing amiss on a good machine, and name each thing that is with its way out", () => {
+Deno.test("machineChecks pass on a healthy machine, and report each problem with its fix", () => {
   judges(machineChecks, machine, machineCases);
 });
 
-Deno.test("clusterChecks find nothing amiss with a healthy cluster, and name what is with its way out", () => {
+Deno.test("clusterChecks pass on a healthy cluster, and report each problem with its fix", () => {
   judges(clusterChecks, cluster, clusterCases);
 });
 
-Deno.test("installCommand() speaks to the machine's own package manager, and names the package alone without one", () => {
+Deno.test("installCommand() uses the machine's package manager, and only names the package if there is none", () => {
   const having = (...found: string[]) => ({ found: new Set(found), isRoot: true });
   assert.equal(installCommand("pasta", having("apk")), "apk add passt");
   assert.equal(installCommand("slirp4netns", having("pacman")), "pacman -S --needed slirp4netns");

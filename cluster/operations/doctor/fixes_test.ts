@@ -90,7 +90,7 @@ Deno.test("planFixes() opens port 80 only on request, and closes no lower one", 
   assert.deepEqual(await planned({ [path]: "80\n", [file]: `${name} = 80\n` }), []);
 });
 
-Deno.test("planFixes() takes ids that no other user has, and keeps a last line without a newline whole", async () => {
+Deno.test("planFixes() allocates subordinate IDs that no other user has, and preserves a last line without a newline", async () => {
   const files = { ...healthy, "/etc/subuid": "bob:165536:65536\neve:100000:65536", "/etc/subgid": "" };
   assert.deepEqual(await commandsFor(machineWith(files, ["apt-get"])), [
     "echo >> /etc/subuid",
@@ -100,7 +100,7 @@ Deno.test("planFixes() takes ids that no other user has, and keeps a last line w
   ]);
 });
 
-Deno.test("planFixes() enables lingering where there is systemd, and a user's name stays text", async () => {
+Deno.test("planFixes() enables lingering under systemd, and treats the user name as literal text", async () => {
   const machine = machineWith(healthy);
   const commands = await commandsFor(machine, { ...ada, name: "a'$(b)" });
   assert.equal(commands.at(-1), "loginctl enable-linger 'a'\\''$(b)'");

@@ -14,12 +14,12 @@ async function problemsOfStopped(space: Partial<DiskSpace>): Promise<string> {
   return problems.map(({ cause, cure }) => `${cause}: ${cure}`).join("\n");
 }
 
-Deno.test("a disk without free inodes is a problem, unless its file system does not count them", async () => {
+Deno.test("doctor reports a disk without free inodes, unless its file system does not count them", async () => {
   assert.match(await problemsOfStopped({ freeFiles: 0 }), /is full \(0 inodes are free\).*delete files/);
   assert.equal(await problemsOfStopped({ totalFiles: 0, freeFiles: 0 }), "");
   assert.equal(await problemsOfStopped({}), "");
 });
 
-Deno.test("a stopped cluster on a full disk must be started", async () => {
+Deno.test("doctor reports a full disk under a stopped cluster, and advises cluster start", async () => {
   assert.match(await problemsOfStopped({ freeBytes: 0 }), /0 MB are free.*cluster start --name a$/);
 });

@@ -4,7 +4,7 @@ import { cliPlatform } from "../../host/access/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { readClusterFacts } from "./read_clusters.ts";
 
-Deno.test("what a killed join or leave has left is reported as unfinished, not as damaged or absent", async () => {
+Deno.test("doctor reports the remains of a killed join or leave as unfinished, not as damaged or absent", async () => {
   using _home = new ScratchHome({
     "a/creation.json": '{"step":"prepare"}',
     "b/cluster.json.removed": specText("b"),

@@ -9,7 +9,7 @@ const inFile = (object: { apiVersion: string; kind: string; metadata: { name: st
   file: "a.yaml",
 });
 
-Deno.test("applyObjects() waits for a kind that is only just defined, and names what is refused", async () => {
+Deno.test("applyObjects() waits for a newly defined kind, and names the objects that are rejected", async () => {
   let [asked, slept] = [0, 0];
   const applied: string[] = [];
   const transport: Transport = async (path, { method }) => {

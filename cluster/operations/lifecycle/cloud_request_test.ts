@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readCloudRequest } from "./cloud_request.ts";
 
-Deno.test("readCloudRequest() makes a cloud only when asked, and names the flag that cannot be obeyed", () => {
+Deno.test("readCloudRequest() enables the cloud provider only on request, and names a flag that cannot be honoured", () => {
   assert.equal(readCloudRequest({ workers: 3 }), undefined);
   assert.deepEqual(readCloudRequest({ workers: 1, maxWorkers: 2 }), { name: "sauropod", workers: { min: 1, max: 2 } });
   const refused = [

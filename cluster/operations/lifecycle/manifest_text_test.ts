@@ -4,7 +4,7 @@ import { parseManifestText } from "./manifest_text.ts";
 const map = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 const names = (text: string) => parseManifestText(text).map(({ metadata }) => metadata?.name);
 
-Deno.test("parseManifestText() opens documents and lists, also pasted ones", () => {
+Deno.test("parseManifestText() splits YAML documents and expands lists, also in text pasted from Markdown", () => {
   equal(names(`# a comment\n---\n${map("a")}--- # more\n${map("b")}---\n`), ["a", "b"]);
   equal(names(`{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Pod","metadata":{"name":"c"}}]}`), [
     "c",

@@ -22,7 +22,7 @@ Deno.test("a joining machine gets the cluster's version, and keeps it while othe
   assert.equal(withSharedSettings(spec, published).kubernetesVersion, "1.34");
 });
 
-Deno.test("only a cluster of Kubernetes 1.36 publishes the key that earlier releases join by", () => {
+Deno.test("only a cluster of Kubernetes 1.36 publishes the key that earlier releases need to join", () => {
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.36" })), ["cluster"]);
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.37" })), ["versionedCluster"]);
 });

@@ -20,7 +20,7 @@ function node(name: string, podCIDR?: string, machine?: string, leaves = false) 
   return { metadata: { name, annotations }, spec: podCIDR === undefined ? {} : { podCIDR } };
 }
 
-Deno.test("planMachines() gives each machine that joins a range of its own, and each machine the ways to all others", () => {
+Deno.test("planMachines() gives each joining machine its own range, and each machine routes to all others", () => {
   const nodes = [
     node("worker-1", "10.64.1.0/24"),
     node("hollow-0", "100.64.0.0/24"),
@@ -70,7 +70,7 @@ Deno.test("planMachines() routes nothing to a Node whose address or range would 
   assert.deepEqual(planMachines(nodes, first).neighbours.map(({ node }) => node), ["good"]);
 });
 
-Deno.test("isServingCsrAllowed() lets a joined machine's kubelet serve by its own name and address, and nobody by another's", () => {
+Deno.test("isServingCsrAllowed() approves a joined kubelet's serving CSR only for its own name and address", () => {
   const own = {
     username: "system:node:b",
     commonName: "system:node:b",
@@ -98,13 +98,13 @@ Deno.test("ownsValidPodCidr() refuses a range that a Node has given itself to po
   assert.deepEqual(foreign.filter(has), []);
 });
 
-Deno.test("sharedSpec() tells workers only the fields that are listed as settings", () => {
+Deno.test("sharedSpec() gives workers only the fields that are listed as settings", () => {
   const settings = { clusterId: "id", slice: 64, timers: "fast", addOns: [], controlPlanes: 1 } as const;
   const spec = { ...settings, schedulerProfiles: [{ key: "secret" }], unlisted: "secret" };
   assert.deepEqual(sharedSpec(spec), settings);
 });
 
-Deno.test("newToken() makes what parseToken() takes, of every letter alike", () => {
+Deno.test("newToken() generates tokens that parseToken() accepts, with uniformly distributed characters", () => {
   let byte = 0;
   const text = tokenText(newToken((count) => Uint8Array.from({ length: count }, () => byte++)));
   assert.equal(text, "abcdef.ghijklmnopqrstuv");
@@ -115,7 +115,7 @@ Deno.test("newToken() makes what parseToken() takes, of every letter alike", () 
   }
 });
 
-Deno.test("discoverCa() believes an authority that the token has signed and the hash names, and shows nobody the token", async () => {
+Deno.test("discoverCa() trusts a CA that is signed with the token and matches the hash, and never sends the token", async () => {
   const authority = await createAuthority("test");
   const hash = await caCertHash(authority.cert);
   assert.match(hash, /^sha256:[0-9a-f]{64}$/);

@@ -62,7 +62,7 @@ function settle(roster: MachineRoster, view: ReturnType<typeof viewOf>): { steps
 const [a, b, c] = [machine("a", [0, 1, 2]), machine("b", [3]), machine("c", [4])];
 const three = rosterOf(machine("a", [0]), b, c);
 
-Deno.test("planMembership() lets the second machine only learn, and gives each of three machines one voter", () => {
+Deno.test("planMembership() makes the second machine a learner, and gives each of three machines one voter", () => {
   assert.deepEqual(settle(rosterOf(a, b), viewOf([0, 1, 2])).steps, ["add store-3"]);
   const { steps, roster } = settle(rosterOf(a, b, c), viewOf([0, 1, 2], [3]));
   assert.deepEqual(steps, ["add store-4", "promote store-3", "promote store-4", "remove store-1", "remove store-2"]);
@@ -83,14 +83,14 @@ Deno.test("planMembership() never promotes a machine whose join has not finished
   assert.deepEqual(roster.machines, [a, b]);
 });
 
-Deno.test("planMembership() hands the store over before the only voting machine leaves, and not to one that is down", () => {
+Deno.test("planMembership() transfers the store before the only voting machine leaves, and never to a machine that is down", () => {
   const roster = rosterOf({ ...a, state: "leaving" }, b);
   assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3], [3])).steps, []);
   const removals = [0, 1, 2].map((number) => `remove store-${number}`);
   assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3])).steps, ["promote store-3", ...removals, "forget a"]);
 });
 
-Deno.test("planMembership() replaces a member: one that is down goes first, one that works goes last", () => {
+Deno.test("planMembership() replaces a dead member by removing it first, and a healthy one by removing it last", () => {
   const roster = withRetiredMembers(rosterOf(machine("a", [0]), b, machine("c", [4, 5])), [4]);
   assert.deepEqual(settle(roster, viewOf([0, 3, 4], [], [4])).steps, [
     "remove store-4",
@@ -115,7 +115,7 @@ Deno.test("removalBlocker() and removableMachines() count the voters that are up
   assert.deepEqual(names(rosterOf(a, b), viewOf([0, 1, 2], [3])), ["b"]);
 });
 
-Deno.test("withRoster() adopts only a newer roster of its own cluster, and notices that its machine is out", () => {
+Deno.test("withRoster() adopts only a newer roster of its own cluster, and detects that its machine was removed", () => {
   const settings = { clusterId: "x", slice: 64, timers: "network" } as const;
   const own = {
     version: 2,
@@ -143,7 +143,7 @@ Deno.test("withRoster() adopts only a newer roster of its own cluster, and notic
   assert.equal(withRoster(recovered, { roster: { ...three, serial: 99 }, settings }), recovered);
 });
 
-Deno.test("decryptKeys() gives back what encryptKeys() hid, and only for its key", async () => {
+Deno.test("decryptKeys() reverses encryptKeys(), and only with the same key", async () => {
   const keys = { files: { "pki/ca.key": "PRIVATE ü" } };
   const encrypted = await encryptKeys(keys, "ab".repeat(32));
   assert.doesNotMatch(atob(encrypted), /PRIVATE/);

@@ -37,7 +37,7 @@ Deno.test("volumeServerOrigin() refuses a Node that claims another machine's ran
   assert.deepEqual(honest.map((each) => volumeServerOrigin(each, all, "10.64")), [1, 237, 236].map(origin));
 });
 
-Deno.test("imageServerOrigins() takes no worker for a control plane, whatever address or range its Node claims", () => {
+Deno.test("imageServerOrigins() never mistakes a worker for a control plane, whatever address or range its Node claims", () => {
   const sources = { machine: "c", podPrefix: "10.64", controlPlanes: [{ name: "b", address: "192.0.2.2" }] };
   const all = [...honest, node("at-the-address-of-b", 235, 4, "192.0.2.2"), node("as-first", 236, 4)];
   assert.deepEqual(imageServerOrigins(all, "controlPlanes", sources), [1, 237].map(origin));

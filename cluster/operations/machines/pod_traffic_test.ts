@@ -24,7 +24,7 @@ function refusingNetwork() {
   } as unknown as Parameters<typeof connectToMachines>[2];
 }
 
-Deno.test("connectToMachines() spends one deadline on both kinds of route", async () => {
+Deno.test("connectToMachines() shares one deadline between both kinds of route", async () => {
   const deps = refusingNetwork();
   const options = { node: "own", deadline: 30_000, report() {} };
   await assert.rejects(connectToMachines(spec, options, deps), /does not pass between this machine and other/);

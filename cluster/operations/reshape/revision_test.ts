@@ -16,7 +16,7 @@ Deno.test("reserveRevision() starts above what an earlier restore handed out, in
   assert.ok(await inNewHome(50, 2_000) > ofLaterBackup + 100_000);
 });
 
-Deno.test("reserveRevision() goes on rising while the clock stands, is set back or is absurd", async () => {
+Deno.test("reserveRevision() keeps increasing when the clock is stopped, set back or far in the future", async () => {
   using _home = new ScratchHome({});
   let last = await reserveRevision(50, at(0));
   for (const ms of [0, -86_400_000, -1_800_000_000_000, 1e13]) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Outage } from "../../host/faults/mod.ts";
 import { blocksUpgrade, inUpgradeOrder } from "./upgrade.ts";
 
-Deno.test("inUpgradeOrder() takes what is broken, then members, also one added late, servers before clients, leaders last", () => {
+Deno.test("inUpgradeOrder() puts broken components first, then store members, servers before clients, and leaders last", () => {
   const listed = ["store-0 leader", "store-1", "apiserver-0", "apiserver-1 broken", "scheduler-0", "store-3"];
   const components = listed.map((line) => {
     const [name = "", role = ""] = line.split(" ");
