@@ -70,7 +70,7 @@ rootTest(
 );
 
 rootTest(
-  "ADD fetches files, again unless their checksum is known, and refuses what has another one",
+  "ADD downloads URLs, caches only those with a checksum, and rejects a mismatch",
   () =>
     withBuilds(async (builds) => {
       const asked: string[] = [];
@@ -112,7 +112,7 @@ ADD --chmod=755 --checksum=$SUM ${url}/moved /run
     }),
 );
 
-Deno.test("ONBUILD waits for the stage or image that begins with this one, and for none after it", () =>
+Deno.test("ONBUILD triggers run in the direct child stage or image, and in no later descendant", () =>
   withBuilds(async (builds) => {
     await builds.write({ a: "a", b: "b" });
     const base = await builds.build(`FROM scratch AS made
@@ -144,7 +144,7 @@ FROM second
     deepEqual(Object.keys(await filesOf((await builds.build(stages)).image)), ["copied"]);
   }));
 
-Deno.test("stages begin with each other, are copied from, and are built only when they are needed", () =>
+Deno.test("build stages can be based on and copied from each other, and are built only when needed", () =>
   withBuilds(async (builds) => {
     await builds.write({ a: "a" });
     const dockerfile = `ARG FIRST=base
@@ -172,7 +172,7 @@ ENTRYPOINT ["run"]
     await rejects(builds.build(dockerfile, { target: "nothing" }), /no stage nothing: .*base, unused, made, 3/);
   }));
 
-Deno.test("a build of what has not changed makes no layer, and gives the same image", () =>
+Deno.test("an unchanged rebuild creates no layer, and gives the same image", () =>
   withBuilds(async (builds) => {
     await builds.write({ a: "a", b: "b" });
     const dockerfile = "FROM scratch\nCOPY a /\nCOPY b /\n";
@@ -193,7 +193,7 @@ Deno.test("a build of what has not changed makes no layer, and gives the same im
     deepEqual([fifth.image.id, fifth.steps[1]], [fourth.image.id, "COPY a /: made"]);
   }));
 
-Deno.test("errors of a build name the line, and what to do", () =>
+Deno.test("build errors name the Dockerfile line and a fix", () =>
   withBuilds(async (builds) => {
     await builds.write({ a: "a", "hidden/a": "a", ".wh.a": "" });
     const cases: Readonly<Record<string, RegExp>> = {
@@ -250,7 +250,7 @@ EXPOSE 80-81
     }),
 );
 
-Deno.test("builds side by side keep the steps of all in the cache, and their layers' roots are readable", () =>
+Deno.test("concurrent builds keep all their steps in the cache, and their layers' roots are readable", () =>
   withBuilds(async (builds) => {
     const names = ["a", "b", "c", "d"];
     for (const name of names) await builds.write({ [name]: name });

@@ -19,7 +19,7 @@ async function prepare(builds: TestBuilds): Promise<void> {
 const isOwn = (name: string) => !/^(bin|etc)\//.test(name);
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("RUN gets its resolv.conf where the image has a link to nothing", () =>
+  Deno.test("RUN gets its resolv.conf even if the image has a dangling symlink there", () =>
     withBuilds(async (builds) => {
       await prepare(builds);
       await Deno.mkdir(`${builds.directory}/etc`);
@@ -28,7 +28,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       equal(output, "/run/resolve/stub.conf\n");
     }));
 
-  Deno.test("RUN leaves what it has written, with owners, links and what it removed", () =>
+  Deno.test("RUN records its file changes in the layer, with owners, links and deletions", () =>
     withBuilds(async (builds) => {
       await prepare(builds);
       const { image, output } = await builds.build(
@@ -64,7 +64,7 @@ RUN id -u; touch mine; echo $HOME
       equal(output, "new\n0\n/\n/root\nbuild\n2\nsaid\n7\n/home\n");
     }));
 
-  Deno.test("RUN ends a build with its exit code; what came before it is not done again", () =>
+  Deno.test("a failing RUN ends the build with its exit code, and the earlier steps stay cached", () =>
     withBuilds(async (builds) => {
       await prepare(builds);
       const steps = `${base}RUN --mount=type=cache,target=/cache echo x >>/cache/runs; cat /cache/runs\n`;
@@ -85,7 +85,7 @@ RUN id -u; touch mine; echo $HOME
       match(output, /^(b \*:\* m\nc \*:\* m\n(c \d+:\S+ rwm\n)+|domain\n)$/);
     }));
 
-  Deno.test("RUN is killed when the build is called off", () =>
+  Deno.test("RUN is killed when the build is cancelled", () =>
     withBuilds(async (builds) => {
       await prepare(builds);
       const stop = new AbortController();

@@ -23,7 +23,7 @@ function textOf(tree: FileTree, path: string): string {
 
 const isOpaque = (tree: FileTree, path: string) => tree.readExtended(path).has("trusted.overlay.opaque");
 
-Deno.test("LayerWriter keeps owners, modes, times, devices and capabilities, and several names of a file", () => {
+Deno.test("LayerWriter keeps owners, modes, times, devices, capabilities and hard links", () => {
   const modified = { seconds: 1_000, nanoseconds: 500 };
   const capability = new Uint8Array([1, 0, 0, 2, 0, 0x20, 255]);
   const extended = new Map([["security.capability", capability]]);
@@ -41,7 +41,7 @@ Deno.test("LayerWriter keeps owners, modes, times, devices and capabilities, and
   assert.deepEqual([tree.stat("dev/null")?.kind, tree.stat("dev/null")?.minor], ["character", 3]);
 });
 
-Deno.test("LayerWriter writes what a layer takes away as overlayfs reads it, and keeps what it adds in the same place", () => {
+Deno.test("LayerWriter converts whiteouts to overlayfs's format, and keeps files that the layer adds at the same path", () => {
   const tree = unpack([
     { path: "etc/.wh.motd" },
     { path: "cache/.wh..wh..opq" },
@@ -60,7 +60,7 @@ Deno.test("LayerWriter writes what a layer takes away as overlayfs reads it, and
   assert.deepEqual([isOpaque(tree, "directory"), isOpaque(tree, "late")], [true, true]);
 });
 
-Deno.test("LayerWriter replaces what the same layer had, a directory with all that is in it", () => {
+Deno.test("LayerWriter replaces an earlier entry of the same layer, including a whole directory", () => {
   const tree = unpack([
     { path: "a/b/c", text: "old" },
     { path: "a", kind: "link", link: "/etc" },
@@ -92,7 +92,7 @@ Deno.test("LayerWriter refuses a layer that would lead out of its directory", ()
   assert.deepEqual(tree.list(""), ["etc"]);
 });
 
-Deno.test("LayerWriter leaves out what only root may make, when it is not root", () => {
+Deno.test("LayerWriter skips entries that need root when it runs as an ordinary user", () => {
   const extended = new Map([["security.capability", new Uint8Array(3)], ["user.x", new Uint8Array(1)]]);
   const tree = unpack([
     { path: "dev/sda", kind: "block", major: 8 },
@@ -104,7 +104,7 @@ Deno.test("LayerWriter leaves out what only root may make, when it is not root",
   assert.deepEqual([...tree.readExtended("f").keys(), tree.stat("g")?.kind], ["user.x", "character"]);
 });
 
-Deno.test("LayerWriter either refuses a layer or stays on paths that it has made", () => {
+Deno.test("LayerWriter either rejects a layer or writes only below paths that it has created", () => {
   // The simulated tree throws another error when a path has a link, `.` or `..` on its way.
   const part = fc.constantFrom("a", "b", "..", ".", "", ".wh.a", ".wh.b", ".wh..wh..opq", ".wh...", ".wh.");
   const path = fc.array(part, { minLength: 1, maxLength: 4 }).map((parts) => parts.join("/"));

@@ -5,7 +5,7 @@ import { digestOfBytes, tarOf } from "./testing.ts";
 
 const layers = [tarOf([{ path: "a", text: "a".repeat(300_000) }]), tarOf([{ path: "b", text: "b" }])];
 
-simTest("ImageStore.pull asks as the registry wants to be asked, with what it is given in turn", async (world) => {
+simTest("ImageStore.pull follows the registry's auth challenge, trying each credential in turn", async (world) => {
   const asked: string[] = [];
   const registry = await simRegistry(world, "hub", async (request, answer) => {
     const url = new URL(request.url);
@@ -34,7 +34,7 @@ simTest("ImageStore.pull asks as the registry wants to be asked, with what it is
 });
 
 simTest(
-  "ImageStore.pull follows a blob to where it is kept, without the password for the registry",
+  "ImageStore.pull follows a blob redirect without sending the registry's password",
   async (world) => {
     const seen: (string | null)[] = [];
     const storage = await simRegistry(world, "storage", async (request, answer) => {
@@ -58,7 +58,7 @@ simTest(
 );
 
 simTest(
-  "ImageStore.pull goes on where a download broke off, and asks again when the registry is busy",
+  "ImageStore.pull resumes an interrupted download, and retries when the registry is busy",
   async (world) => {
     const ranges: (string | null)[] = [];
     let busy = 2;
@@ -85,7 +85,7 @@ simTest(
 );
 
 simTest(
-  "ImageStore.pull ends with the signal's reason, and leaves nothing that the next one waits for",
+  "an aborted ImageStore.pull rejects with the signal's reason, and blocks no later pull",
   async (world) => {
     let isStuck = true;
     const registry = await simRegistry(world, "hub", async (request, answer) => {
@@ -155,7 +155,7 @@ simTest("ImageStore.pull takes what a mirror has, and the rest from the registry
   });
 });
 
-simTest("ImageStore.pull says why it will not take an image", async (world) => {
+simTest("ImageStore.pull explains why it rejects an image", async (world) => {
   let damage = false;
   const registry = await simRegistry(world, "hub", async (request, answer) => {
     if (request.url.endsWith("/manifests/first")) {

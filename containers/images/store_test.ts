@@ -26,7 +26,7 @@ Deno.test("ImageStore.load gives a name to the newest image that has it, and kee
   });
 });
 
-Deno.test("ImageStore.find unpacks an image again for who keeps layers by themselves, and remove takes both", async () => {
+Deno.test("ImageStore.find unpacks an image again for a process with its own layer directory, and remove deletes both copies", async () => {
   await withStore(async (store, directory, open) => {
     const image = await load(store, { name: "app", layers: [base, tarOf([{ path: "v", text: "1" }])] });
     const other = await open({ layers: "others" });
@@ -41,7 +41,7 @@ Deno.test("ImageStore.find unpacks an image again for who keeps layers by themse
   });
 });
 
-Deno.test("ImageStore.remove takes an image's parts along, but not what others share or somebody holds", async () => {
+Deno.test("ImageStore.remove deletes an image's blobs, except those that are shared or held", async () => {
   await withStore(async (store, directory) => {
     const one = await load(store, { name: "one", layers: [base, tarOf([{ path: "v", text: "1" }])] });
     await load(store, { name: "two", layers: [base, tarOf([{ path: "v", text: "2" }])] });
@@ -62,7 +62,7 @@ Deno.test("ImageStore.remove takes an image's parts along, but not what others s
   });
 });
 
-Deno.test("ImageStore.hold: a container may hold several images, and none that has gone", async () => {
+Deno.test("ImageStore.hold lets a container hold several images, but not a removed one", async () => {
   await withStore(async (store, directory) => {
     const images: StoredImage[] = [];
     for (const name of ["own", "volume"]) {
@@ -81,7 +81,7 @@ Deno.test("ImageStore.hold: a container may hold several images, and none that h
   });
 });
 
-Deno.test("ImageStore.collect removes the longest unused first, and none that is young, held or in use", async () => {
+Deno.test("ImageStore.collect removes the least recently used first, and none that is young, held or in use", async () => {
   await withStore(async (store, directory) => {
     const images: StoredImage[] = [];
     for (const name of ["a", "b", "c", "d"]) {
@@ -102,7 +102,7 @@ Deno.test("ImageStore.collect removes the longest unused first, and none that is
   });
 });
 
-Deno.test("a layer that writes into a directory without describing it leaves the directory as it was below", async () => {
+Deno.test("a layer that writes into a directory without an entry for it keeps the lower layer's directory metadata", async () => {
   await withStore(async (store) => {
     const below = tarOf([{ path: "tmp/", mode: 0o1777 }, { path: "opt/", kind: "link", link: "/" }]);
     const image = await load(store, {

@@ -4,7 +4,7 @@ import { containerTest, openLauncher, sandboxSpec } from "./testing.ts";
 import type { MountSpec } from "./types.ts";
 
 containerTest(
-  "Launcher.start runs a program from layers, alone with its files, processes and hostname",
+  "Launcher.start runs a program from layers, with isolated files, processes and hostname",
   async (world) => {
     const script = "echo $$ $(hostname) $(id -u) $(pwd); ls /; ls -d /proc/1 /proc/2*; echo no >&2; exit 7";
     deepEqual(await world.run(script, { cwd: "/made/for/it" }), {
@@ -25,7 +25,7 @@ containerTest("Launcher.state is 128 + the signal that ended a container, and nu
   await world.launcher.signal([pid], "SIGTERM");
 });
 
-containerTest("Launcher.start says which step failed", async (world) => {
+containerTest("Launcher.start reports which step failed", async (world) => {
   const mount: MountSpec = {
     source: "/no/such",
     target: "/x",
@@ -40,7 +40,7 @@ containerTest("Launcher.start says which step failed", async (world) => {
   });
 });
 
-containerTest("Launcher.start says of a program that cannot be started what runc says", async (world) => {
+containerTest("Launcher.start gives runc's error for a program that cannot be started", async (world) => {
   const messages: Record<string, string> = {
     "nginx": 'exec: "nginx": executable file not found in $PATH',
     "/bin/nginx": 'exec: "/bin/nginx": stat /bin/nginx: no such file or directory',
@@ -50,7 +50,7 @@ containerTest("Launcher.start says of a program that cannot be started what runc
   equal((await world.run(["true"])).exitCode, 0);
 });
 
-containerTest("Launcher.start does not call a script missing whose interpreter is", async (world) => {
+containerTest("Launcher.start does not report a script as missing when its interpreter is", async (world) => {
   const source = `${world.directory}/script`;
   await Deno.writeTextFile(source, "#!/bin/absent\n", { mode: 0o755 });
   const mounts: MountSpec[] = [
@@ -61,7 +61,7 @@ containerTest("Launcher.start does not call a script missing whose interpreter i
   }
 });
 
-containerTest("a container outlives its launcher; the next one writes to it, and knows how it ended", async (world) => {
+containerTest("a container outlives its launcher; the next one writes to it and reads its exit code", async (world) => {
   const module = new URL("test_killed.ts", import.meta.url).pathname;
   const args = ["run", "--allow-all", "--no-check", "--quiet", module, world.directory, String(world.sandboxPid)];
   equal((await new Deno.Command(Deno.execPath(), { args }).output()).signal, "SIGKILL");
@@ -92,7 +92,7 @@ containerTest("many containers start at once", async (world) => {
 });
 
 containerTest(
-  "containers start where the root is the kernel's first one, which cannot be left as others are",
+  "containers start on a host whose root is the initramfs, which cannot be pivoted from",
   async (world) => {
     const mountinfo = new TextEncoder().encode("1 1 0:2 / / rw - rootfs rootfs rw\n");
     const directory = `${world.directory}/early`;
@@ -110,7 +110,7 @@ containerTest(
   },
 );
 
-containerTest("Launcher.start refuses a link in the way to a volume that must have none", async (world) => {
+containerTest("Launcher.start rejects a symlink in the path of a mount that forbids links", async (world) => {
   await Deno.mkdir(`${world.directory}/volume/real`, { recursive: true });
   await Deno.writeTextFile(`${world.directory}/volume/real/key`, "value");
   await Deno.symlink("real", `${world.directory}/volume/swapped`);

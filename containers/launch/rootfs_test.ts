@@ -90,7 +90,7 @@ containerTest(
   },
 );
 
-containerTest("mounts made later on one side are seen on the other, as far as a volume says", async (world) => {
+containerTest("mounts propagate between host and container by the volume's propagation mode", async (world) => {
   const data = `${world.directory}/data`;
   Deno.mkdirSync(`${data}/later`, { recursive: true });
   await world.withMemoryAt(data, async () => {
@@ -140,7 +140,7 @@ containerTest(
 );
 
 containerTest(
-  "containers have processes of their own, share them with their sandbox, or see the machine's",
+  "containers use their own PID namespace, their sandbox's, or the host's",
   async (world) => {
     const shared = await world.launcher.runSandbox(sandboxSpec(`${world.directory}/shared`, { sharePid: true }));
     const script = "echo $$; [ -d /proc/$$ ] && ls -A /proc/1/root | wc -l";
@@ -186,7 +186,7 @@ containerTest("a container of the host's programs sees no other file of the host
   }
 });
 
-containerTest("a container whose sandbox has users of its own is root of nothing but itself", async (world) => {
+containerTest("root in a container with its own user namespace has no privileges on the host", async (world) => {
   const ids = [[0, 200_000, 65_536]] as const;
   const sandbox = await world.launcher.runSandbox(
     sandboxSpec(`${world.directory}/users`, { users: { uids: ids, gids: ids } }),

@@ -10,7 +10,7 @@ function stateOf({ shimPid = 7, pid = 8, waitStatus = 0, failure = "" }): Uint8A
   return bytes;
 }
 
-Deno.test("readState() tells a container that runs from one that has ended, and how", () => {
+Deno.test("readState() distinguishes a running container from an exited one, and reports how it exited", () => {
   const running = stateOf({}).subarray(0, 16);
   deepEqual(readState(running), { shimPid: 7, pid: 8, exitCode: null, failure: null });
   const codes = [0x0700, 0x0000, 9, 139].map((waitStatus) => readState(stateOf({ waitStatus })).exitCode);

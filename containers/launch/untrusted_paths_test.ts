@@ -49,7 +49,7 @@ containerTest("an image's VOLUME uncovers nothing of /proc, and hides no volume"
   }
 });
 
-containerTest("a volume at /dev does not choose what masks the files of /proc", async (world) => {
+containerTest("a volume at /dev cannot replace what masks the files of /proc", async (world) => {
   const mounts = [volume(withLinks(world, { null: `/proc/${setting}` }), "/dev")];
   const { stdout } = await world.run("stat -c %t:%T /proc/keys", { mounts });
   equal(stdout, "1:3\n");
@@ -80,7 +80,7 @@ containerTest("no path of a container leads into another process's root", async 
   await ended;
 });
 
-containerTest("links in a volume at /dev lead neither a terminal's resize nor a command's input", async (world) => {
+containerTest("symlinks in a volume at /dev redirect neither a TTY resize nor an exec's stdin", async (world) => {
   const scratch = `${world.directory}/scratch`;
   Deno.writeTextFileSync(scratch, "");
   const mounts = [volume(withLinks(world, { "pts/0": scratch, "null": "/proc/self/fd/3" }), "/dev")];

@@ -64,7 +64,7 @@ Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
   );
 });
 
-Deno.test("a node has the first address of its range, and names that fit the kernel's 15 letters", async () => {
+Deno.test("a node has the first address of its range, and interface names within the kernel's 15 characters", async () => {
   assert.equal(network.nodeAddress, "10.64.1.1");
   const launcher = recorder();
   await createPodNetwork({ ...config, podCidr: "10.250.239.0/24" }, { launcher, disk }).release("10.250.239.254");
@@ -73,7 +73,7 @@ Deno.test("a node has the first address of its range, and names that fit the ker
   assert.ok(name.length <= 15);
 });
 
-Deno.test("release() and tearDown() do not mind what has gone, and tell of everything else", async () => {
+Deno.test("release() and tearDown() ignore what is already gone, and report every other error", async () => {
   const gone = createPodNetwork(config, { launcher: recorder(() => "ENODEV"), disk });
   await gone.release("10.64.1.7");
   await gone.tearDown();
@@ -81,7 +81,7 @@ Deno.test("release() and tearDown() do not mind what has gone, and tell of every
   await assert.rejects(forbidden.tearDown(), /remove sp-64-1: EPERM/);
 });
 
-Deno.test("what is not an address is refused before the kernel sees it", () => {
+Deno.test("an invalid pod address is rejected before it reaches the kernel", () => {
   for (const text of ["", "10.64.1", "10.64.1.256", "10.64.1.07", "::1"]) {
     assert.throws(() => network.callsFor(text), RangeError, text);
   }
@@ -102,7 +102,7 @@ Deno.test("setUp() can be repeated on Linux before 6.2, which refuses to change 
   assert.equal(attempts, 1);
 });
 
-Deno.test("links of any /16 have names that fit and lead back to indexes of their own; the usual ones keep theirs", () => {
+Deno.test("interface names for any /16 fit the length limit and map to unique indexes, and the default range's are unchanged", () => {
   const links = ["10.64.1.7", "172.64.1.7", "10.0.1.1", "192.168.237.254"].map((each) =>
     linkForAddress(ipv4Bytes(each))
   );

@@ -28,7 +28,7 @@ function tested(
 
 const blob = digestOfBytes(utf8("hello world"));
 
-tested("the registry takes a blob in pieces, says where an upload stands, and refuses another digest", async (send) => {
+tested("the registry accepts chunked uploads, reports their progress, and rejects a wrong digest", async (send) => {
   const begun = await send("POST", "/v2/app/blobs/uploads/");
   const upload = begun.headers.get("location") ?? "";
   assert.equal((await send("PATCH", upload, { body: "hello ", headers: { "content-range": "0-5" } })).status, 202);
@@ -46,7 +46,7 @@ tested("the registry takes a blob in pieces, says where an upload stands, and re
   assert.equal((await other.json()).errors[0].code, "DIGEST_INVALID");
 });
 
-tested("the registry lists what it has a page at a time, and forgets what is deleted", async (send, handler, again) => {
+tested("the registry paginates its listings, and omits deleted entries", async (send, handler, again) => {
   for (const name of ["a:1", "a:2", "b/c:1"]) await push(handler, { name, layers: [tarOf([{ path: name }])] });
   const page = await send("GET", "/v2/_catalog?n=1");
   assert.deepEqual(await page.json(), { repositories: ["a"] });
@@ -61,7 +61,7 @@ tested("the registry lists what it has a page at a time, and forgets what is del
   assert.equal((await send("GET", `/v2/a/blobs/${digest}`)).status, 404);
 });
 
-tested("the registry refuses a manifest whose parts it does not have, and names that are none", async (send) => {
+tested("the registry rejects a manifest with missing blobs, and invalid names", async (send) => {
   const part = { mediaType: "x", digest: blob, size: 11 };
   const manifest = JSON.stringify({ schemaVersion: 2, config: part, layers: [] });
   const codeOf = async (response: Response) => (await response.json()).errors[0].code;

@@ -72,7 +72,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
     deepEqual(outcome, { code: failedStepExitCode, said: "went on\n", failure });
   });
 
-  test("Steps.fork() runs a child, and mustBeZero() reports what is in memory", async () => {
+  test("SyscallListBuilder.fork() runs a child, and mustBeZero() reports what is in memory", async () => {
     const outcome = await run(processor, (steps) => {
       const child = steps.fork("start a child", 0, () => {
         say(steps, "child\n");
@@ -87,7 +87,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
 }
 
 Deno.test({
-  name: "Steps.aside() shares results, thread() copies beside the rest, and join() waits for it",
+  name: "SyscallListBuilder.inHelper() shares results, thread() copies concurrently, and join() waits for it",
   ignore: Deno.build.os !== "linux", // qemu's user mode does not know such processes
   async fn() {
     const outcome = await run(Deno.build.arch, (steps) => {

@@ -22,7 +22,7 @@ Deno.test("parseDockerfile joins lines, and passes over comments and empty lines
   ]);
 });
 
-Deno.test("parseDockerfile reads directives before everything else, and there alone", () => {
+Deno.test("parseDockerfile reads parser directives only at the top of the file", () => {
   const text = "# syntax=docker/dockerfile:1\n# escape=`\nFROM scratch\nRUN a `\n  b\nRUN c:\\\nRUN d";
   const { escape, stages } = parseDockerfile(text);
   equal(escape, "`");
@@ -31,14 +31,14 @@ Deno.test("parseDockerfile reads directives before everything else, and there al
   throws(() => parseDockerfile("# escape=x\nFROM scratch"), /line 1: .*neither/);
 });
 
-Deno.test("parseDockerfile takes a list for a program, and anything else for the shell", () => {
+Deno.test("parseDockerfile treats a JSON array as exec form, and anything else as shell form", () => {
   deepEqual(commandIn('CMD ["node", "a b"]'), { kind: "exec", argv: ["node", "a b"] });
   deepEqual(commandIn("CMD node  'a b'"), { kind: "shell", text: "node  'a b'" });
   const { notes } = parseDockerfile("FROM scratch\nCMD ['node']");
   deepEqual(notes.length, 1, "this is no JSON, which nobody means");
 });
 
-Deno.test("parseDockerfile reads texts below an instruction to the line with their name", () => {
+Deno.test("parseDockerfile reads heredocs up to their delimiter line", () => {
   const [copy, run] = instructions(
     'COPY <<a <<-"b" /x/\n$X # no comment\na\n\tb c\n\tb\nRUN cat <<EOF | sh\nid \\\nEOF\n',
   );
@@ -51,7 +51,7 @@ Deno.test("parseDockerfile reads texts below an instruction to the line with the
   throws(() => instructions("RUN <<EOF\nid\n"), /line 2: the text of <<EOF never ends/);
 });
 
-Deno.test("parseDockerfile says what to write in the place of what it refuses, and on which line", () => {
+Deno.test("parseDockerfile reports the line of rejected syntax, and suggests a replacement", () => {
   const refused: Readonly<Record<string, RegExp>> = {
     "ONBUILD ONBUILD RUN id": /line 3: ONBUILD ONBUILD RUN id: ONBUILD cannot wait for that/,
     "ONBUILD COPY a": /line 3: ONBUILD COPY a: COPY takes what to copy, and where to/,
@@ -70,7 +70,7 @@ Deno.test("parseDockerfile says what to write in the place of what it refuses, a
   throws(() => parseDockerfile("# nothing"), /has no FROM/);
 });
 
-Deno.test("parseDockerfile gives each instruction back, wherever its lines are broken and comments lie between", () => {
+Deno.test("parseDockerfile recovers each instruction despite arbitrary line continuations and comments", () => {
   const word = fc.stringMatching(/^[a-z0-9./:]{1,8}$/);
   const instruction = fc.record({
     keyword: fc.constantFrom("RUN", "CMD", "USER", "VOLUME"),
@@ -90,7 +90,7 @@ Deno.test("parseDockerfile gives each instruction back, wherever its lines are b
   );
 });
 
-Deno.test("parseDockerfile fails with a line of the text, whatever it is given", () => {
+Deno.test("parseDockerfile errors name an existing line, for any input", () => {
   const piece = fc.constantFrom(
     "FROM a",
     "\n",

@@ -5,7 +5,7 @@ import { expandVariables, removeQuotes, splitWords } from "./words.ts";
 const values: Readonly<Record<string, string>> = { X: "x", EMPTY: "", NAME: "a b" };
 const said = (word: string) => expandVariables(word, "\\", (name) => values[name]);
 
-Deno.test("expandVariables() puts in variables as Dockerfiles have them", () => {
+Deno.test("expandVariables() substitutes variables by Dockerfile rules", () => {
   const expected = {
     "$X/${X}_$NAME": "x/x_a b",
     "$Xy$": "$",
@@ -46,7 +46,7 @@ Deno.test("expandVariables() keeps the quotes of a heredoc", () => {
   equal(expandVariables(`it's "\\"$X\\"" \\$X`, "\\", (name) => values[name], { keepsQuotes: true }), `it's ""x"" $X`);
 });
 
-Deno.test("expandVariables() is bounded, however a value doubles", () => {
+Deno.test("expandVariables() limits its output when a value grows exponentially", () => {
   let value = "x".repeat(1000);
   throws(() => {
     for (let i = 0; i < 30; i++) value = expandVariables("$A$A", "\\", () => value);
@@ -55,7 +55,7 @@ Deno.test("expandVariables() is bounded, however a value doubles", () => {
   throws(() => said("${Y:-".repeat(5000)), { name: "WordError" });
 });
 
-Deno.test("splitWords() and removeQuotes() give back what was quoted", () => {
+Deno.test("splitWords() and removeQuotes() recover quoted words unchanged", () => {
   const quoted = fc.string({ minLength: 1 }).map((text) =>
     [text, `"${text.replaceAll(/["$\\]/g, (each) => `\\${each}`)}"`] as const
   );

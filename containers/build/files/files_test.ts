@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { IgnoreRules } from "./ignore.ts";
 import { compilePattern } from "./patterns.ts";
 
-Deno.test("compilePattern() fits what Go's filepath.Match fits, and ** directories within each other", () => {
+Deno.test("compilePattern() matches like Go's filepath.Match, and ** matches nested directories", () => {
   const cases: [pattern: string, path: string, fits: boolean][] = [
     ["*.js", "a.js", true],
     ["*.js", "a/b.js", false],
@@ -23,7 +23,7 @@ Deno.test("compilePattern() fits what Go's filepath.Match fits, and ** directori
   equal(compilePattern("[a", { deep: true }), null);
 });
 
-Deno.test("compilePattern() says what a regular expression says, and takes no longer for many stars", () => {
+Deno.test("compilePattern() agrees with an equivalent regular expression, and stays fast with many wildcards", () => {
   const pattern = fc.array(fc.constantFrom("a", "b", "/", "*", "?", "**/"), { maxLength: 8 }).map((all) =>
     all.join("")
   );
@@ -44,7 +44,7 @@ Deno.test("compilePattern() says what a regular expression says, and takes no lo
   equal(compilePattern("*a".repeat(100), { deep: true })?.("a".repeat(1000) + "b"), false);
 });
 
-Deno.test("Ignored takes the last line that fits, and all that is in a directory with it", () => {
+Deno.test("IgnoreRules applies the last matching .dockerignore line, also to the contents of a matched directory", () => {
   const ignored = new IgnoreRules("# said\nnode_modules\n**/*.log\n!keep.log\n/dist/\n!dist/public\n");
   const paths = ["node_modules/a/b", "x/a.log", "keep.log", "dist/a", "dist/public/a", "src/a", "sub/node_modules"];
   deepEqual(paths.filter((path) => ignored.has(path)), ["node_modules/a/b", "x/a.log", "dist/a"]);

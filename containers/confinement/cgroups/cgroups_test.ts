@@ -18,7 +18,7 @@ async function onMachine(machine: FakeMachine) {
 const all = ["cpuset", "cpu", "io", "memory", "hugetlb", "pids"];
 const web = podCgroup({ cluster: "dev", node: "w1", pod: { uid: "7a1f", qosClass: "Burstable" }, container: "c0ffee" });
 
-Deno.test("cpuWeight() maps the least, the default and the most of cpu.shares to those of cpu.weight", () => {
+Deno.test("cpuWeight() maps the minimum, default and maximum of cpu.shares to those of cpu.weight", () => {
   deepEqual([0, 2, 1024, 262_144, 1e9].map(cpuWeight), [1, 1, 100, 10_000, 10_000]);
   for (let shares = 2, last = 0; shares < 262_144; shares += 997) {
     const weight = cpuWeight(shares);
@@ -40,7 +40,7 @@ Deno.test("podCgroup() puts pods where the kubelet does", () => {
   equal(podCgroup({ cluster: "dev" }), "sauropod/dev");
 });
 
-Deno.test("qosResources() weighs the Burstable pods together, and the BestEffort ones next to nothing", () => {
+Deno.test("qosResources() sums the CPU weight of Burstable pods, and gives BestEffort pods a minimal weight", () => {
   const pod = (qosClass: "Guaranteed" | "Burstable", cpuRequestMillis: number) => ({
     qosClass,
     resources: { cpuRequestMillis },
@@ -59,7 +59,7 @@ Deno.test("cgroupMounts() reads each hierarchy once, and paths with spaces", () 
   deepEqual(cgroupMounts(text).map(({ version, at }) => [version, at]), [[1, "/sys/fs/cg x/cpu"], [2, "/sys/fs/u"]]);
 });
 
-Deno.test("Cgroups of version 2: controllers are handed down, limits written, swap is off", async () => {
+Deno.test("Cgroups on cgroup v2 delegates controllers, writes limits and disables swap", async () => {
   const { fake, cgroups } = await onMachine({ v2: all, hugePages: ["hugepages-2048kB", "hugepages-1048576kB"] });
   deepEqual([cgroups.version, cgroups.notes], [2, []]);
   const resources = {
@@ -95,7 +95,7 @@ Deno.test("Cgroups of version 2: controllers are handed down, limits written, sw
   deepEqual([...fake.directories].filter((each) => each.includes("sauropod")), []);
 });
 
-Deno.test("Cgroups.create() writes few files: a second container of a pod costs its own limits", async () => {
+Deno.test("Cgroups.create() writes only the container's own limits for a second container of a pod", async () => {
   const { fake, cgroups } = await onMachine({ v2: all });
   await cgroups.create(web, {});
   fake.commands.length = 0;
@@ -107,7 +107,7 @@ Deno.test("Cgroups.create() writes few files: a second container of a pod costs 
   ]);
 });
 
-Deno.test("Cgroups.create() makes again what somebody else removed above", async () => {
+Deno.test("Cgroups.create() recreates parent cgroups that another program removed", async () => {
   const { fake, cgroups } = await onMachine({ v2: all });
   await cgroups.create(web, {});
   await (await openCgroups(fakeDeps(fake))).removeTree("sauropod/dev");
@@ -119,7 +119,7 @@ Deno.test("Cgroups.create() makes again what somebody else removed above", async
 const manager = "/user.slice/user-1000.slice/user@1000.service";
 const mine = `/sys/fs/cgroup${manager}`;
 
-Deno.test("Cgroups: a user gets what systemd has handed down, and no more", async () => {
+Deno.test("Cgroups gives an ordinary user only the controllers that systemd has delegated", async () => {
   const own = `${manager}/app.slice/app-term.scope`;
   const processes = new Map([[`/sys/fs/cgroup${own}`, [7]]]);
   const { cgroups } = await onMachine({ v2: ["cpu", "memory", "pids"], own, mine: [mine], processes });
@@ -151,7 +151,7 @@ Deno.test("Cgroups: a terminal's processes may join cgroups of their user; limit
   deepEqual(fake.commands.filter((each) => !each.includes("/sauropod/") && !each.includes("subtree_control")), []);
 });
 
-Deno.test("Cgroups: a controller that systemd keeps to itself is named, with the setting that hands it down", async () => {
+Deno.test("Cgroups names a controller that systemd has not delegated, and the setting that delegates it", async () => {
   // As user@.service has it before systemd 250: Delegate=pids memory.
   const machine = { v2: all, delegated: ["pids", "memory"], own: `${manager}/app.slice/run-r1.scope`, mine: [mine] };
   const { fake, cgroups } = await onMachine(machine);
@@ -165,7 +165,7 @@ Deno.test("Cgroups: a controller that systemd keeps to itself is named, with the
   equal(directories.length, 1);
 });
 
-Deno.test("Cgroups: a login by ssh lies outside of what the user was handed, and a scope inside of it", async () => {
+Deno.test("Cgroups: an ssh login is outside the user's delegated subtree, and a systemd scope is inside it", async () => {
   const session = "/user.slice/user-1000.slice/session-3.scope";
   const processes = new Map([[`/sys/fs/cgroup${session}`, [7]]]);
   const { cgroups } = await onMachine({ v2: all, own: session, mine: [mine], processes });
@@ -185,7 +185,7 @@ Deno.test("Cgroups: a service of its own with Delegate=yes makes room for its co
   deepEqual(procsOf(await cgroups.create(web, {})), [`${own}/${web}/cgroup.procs`]);
 });
 
-Deno.test("Cgroups: a user without rights is told so, and everything else goes on", async () => {
+Deno.test("Cgroups reports missing permissions to the user, and everything else still works", async () => {
   const { cgroups } = await onMachine({ v2: all, own: "/user.slice/session-3.scope", mine: [] });
   equal(cgroups.version, null);
   match(cgroups.notes.join(), /pods run without limits.*systemd user manager/);
@@ -195,7 +195,7 @@ Deno.test("Cgroups: a user without rights is told so, and everything else goes o
   await cgroups.removeTree("sauropod/dev");
 });
 
-Deno.test("Cgroups: in a container its processes move aside, so that its top can hand controllers down", async () => {
+Deno.test("Cgroups inside a container moves its processes to a child cgroup, so that the root can delegate controllers", async () => {
   const processes = new Map([["/sys/fs/cgroup", [1, 42]]]);
   const { cgroups } = await onMachine({ v2: all, processes, topIsTrue: false });
   equal(cgroups.version, 2);

@@ -18,7 +18,7 @@ function answer(filter: Uint8Array, abi: Abi, name: string, ...args: (bigint | n
 const plain = { processor: "x86_64", capabilities: ["CHOWN", "SYS_CHROOT"] } as const;
 const admin = { processor: "x86_64", capabilities: ["SYS_ADMIN"] } as const;
 
-Deno.test("runtimeDefault allows what programs need, and refuses what reaches the machine", () => {
+Deno.test("the runtimeDefault seccomp profile allows ordinary system calls, and denies those that affect the host", () => {
   for (const processor of ["x86_64", "aarch64"] as const) {
     const filter = compileSeccomp(runtimeDefault, { ...plain, processor });
     const answers = (...names: string[]) => names.map((name) => answer(filter, processor, name));
@@ -52,7 +52,7 @@ Deno.test("runtimeDefault follows the container's capabilities", () => {
   equal(answer(filter, "x86_64", "chroot"), epermAction);
 });
 
-Deno.test("compileSeccomp() judges 32-bit programs by their own numbers, and no others", () => {
+Deno.test("compileSeccomp() filters 32-bit programs by their own system call numbers only", () => {
   const filter = compileSeccomp(runtimeDefault, plain);
   equal(answer(filter, "i386", "mount"), epermAction);
   equal(answer(filter, "i386", "openat"), allow);
@@ -64,7 +64,7 @@ Deno.test("compileSeccomp() judges 32-bit programs by their own numbers, and no 
   equal(answer(only64, "i386", "openat"), killProcess);
 });
 
-Deno.test("compileSeccomp() finds any call in few steps", () => {
+Deno.test("compileSeccomp() decides any system call in a few BPF instructions", () => {
   for (const processor of ["x86_64", "aarch64"] as const) {
     const filter = compileSeccomp(runtimeDefault, { ...plain, processor });
     ok(filter.length / 8 < 600, `${filter.length / 8} instructions`);
@@ -120,7 +120,7 @@ const rule = fc.record({
   conditions: fc.array(condition, { maxLength: 3 }),
 });
 
-Deno.test("a compiled filter answers as its profile says, for any profile and call", () => {
+Deno.test("a compiled seccomp filter agrees with its profile, for any profile and system call", () => {
   const profile = fc.record({
     defaultAction: fc.constantFrom(allow, epermAction),
     abis: fc.constant([]),
@@ -205,7 +205,7 @@ const confined = `
   console.log(before, c.unshare(0x4000000), c.getppid() > 0);
   Deno.exit(0);`;
 
-Deno.test("the kernel takes the filter, and refuses a real process what the profile refuses", {
+Deno.test("the kernel loads the seccomp filter, and denies a real process the calls that the profile denies", {
   ignore: Deno.build.os !== "linux" || Deno.uid() !== 0,
 }, async () => {
   const processor = Deno.build.arch;

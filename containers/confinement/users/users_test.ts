@@ -87,7 +87,7 @@ Deno.test("resolveUser() takes USER in all its forms", () => {
   deepEqual(resolveUser("", nothing, []), { uid: 0, gid: 0, groups: [0], home: "/" });
 });
 
-Deno.test("resolveUser() lets the pod decide over the image", () => {
+Deno.test("resolveUser() prefers the pod's user over the image's", () => {
   const of = (over: object) => Object.values(resolveUser("nginx", { ...nothing, ...over }, [files])).slice(0, 3);
   deepEqual(of({ uid: 5 }), [5, 0, [0]]);
   deepEqual(of({ gid: 9 }), [101, 9, [9, 7]]);
@@ -95,7 +95,7 @@ Deno.test("resolveUser() lets the pod decide over the image", () => {
   deepEqual(of({ groups: [500], groupsPolicy: "Strict" }), [101, 102, [102, 500]]);
 });
 
-Deno.test("resolveUser() names the user or group that is in no file", () => {
+Deno.test("resolveUser() names a user or group that the image's passwd and group files lack", () => {
   const message = (user: string, words: string) => {
     throws(() => resolveUser(user, nothing, [files]), new UserError(words));
   };

@@ -4,7 +4,7 @@ import { simTest } from "../test_registry.ts";
 import { savedCredentials } from "./credentials.ts";
 
 simTest(
-  "savedCredentials() goes on without a broken config.json or helper, and says what was wrong",
+  "savedCredentials() skips a broken config.json or credential helper, and reports it",
   async (world) => {
     const { platform, programs } = world.host("node");
     async function read(config: string): Promise<unknown[]> {

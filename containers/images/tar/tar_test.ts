@@ -61,7 +61,7 @@ const entries = fc.record({
   content: fc.uint8Array({ maxLength: 2000 }),
 });
 
-Deno.test("TarReader gives back what encodeEntry wrote, in whatever pieces it comes", () => {
+Deno.test("TarReader round-trips what encodeEntry wrote, however the stream is split", () => {
   fc.assert(
     fc.property(fc.array(entries, { maxLength: 4 }), fc.integer({ min: 1, max: 3000 }), (files, size) => {
       const written = files.map(({ content, ...entry }) => {
@@ -80,7 +80,7 @@ Deno.test("TarReader gives back what encodeEntry wrote, in whatever pieces it co
   );
 });
 
-Deno.test("TarReader understands GNU's long names, and passes over what is said of all entries", () => {
+Deno.test("TarReader understands GNU long names, and skips global headers", () => {
   const long = "directory/".repeat(30) + "file";
   const [found] = read(concatBytes([
     header("g", { path: "pax_global_header", sizeBytes: 20 }),
@@ -93,7 +93,7 @@ Deno.test("TarReader understands GNU's long names, and passes over what is said 
   assert.deepEqual([found?.entry.path, fromUtf8(found?.bytes ?? new Uint8Array())], [long, "hi"]);
 });
 
-Deno.test("TarReader puts the parts of sparse files in their places, in all four ways of writing them", () => {
+Deno.test("TarReader reconstructs sparse files in all four formats", () => {
   const expected = `ab${"\0".repeat(998)}cd${"\0".repeat(3998)}`;
   const octal = (value: number) => utf8(`${value.toString(8).padStart(11, "0")}\0`);
   const old = header("S", { path: "file", sizeBytes: 4 }, (block) => {
@@ -131,7 +131,7 @@ Deno.test("TarReader puts the parts of sparse files in their places, in all four
   }
 });
 
-Deno.test("TarReader refuses what is damaged or breaks off", () => {
+Deno.test("TarReader rejects damaged and truncated archives", () => {
   const archive = concatBytes([header("0", { path: "file", sizeBytes: 600 }), new Uint8Array(1024), endOfArchive]);
   const damaged = archive.slice();
   damaged[3] = 7;

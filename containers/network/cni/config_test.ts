@@ -33,14 +33,14 @@ Deno.test("parseNetworkConfig() refuses what cannot work, with the file and the 
   refuses({ ...list, disableCheck: 1 }, /disableCheck is true or false/);
 });
 
-Deno.test("pluginStdinJson() gives each plug-in the name and version of its list, and what came before", () => {
+Deno.test("pluginStdinJson() gives each CNI plug-in its list's name and version, and the previous result", () => {
   const network = parse({ ...list, plugins: [{ ...bridge, name: "mine", cniVersion: "0.4.0" }] });
   const [plugin = { type: "" }] = network.plugins;
   deepEqual(JSON.parse(pluginStdinJson(network, plugin, null)), { ...bridge, name: "pods", cniVersion: "1.0.0" });
   deepEqual(JSON.parse(pluginStdinJson(network, plugin, { ips: [] })).prevResult, { ips: [] });
 });
 
-Deno.test("addressFromResult() is the pod's IPv4 address, not the machine's end", () => {
+Deno.test("addressFromResult() returns the pod's IPv4 address, not that of the host interface", () => {
   const interfaces = [{ name: "cni0" }, { name: "eth0", sandbox: "/proc/7/ns/net" }];
   const ip = (address: string, at?: number) => ({ address, ...(at === undefined ? {} : { interface: at }) });
   equal(

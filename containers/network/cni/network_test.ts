@@ -20,7 +20,7 @@ inOwnNetwork(import.meta.url, () => {
   Deno.test({
     ...skipIf(
       requires(`${pluginDirectory}/bridge`),
-      "CniNetwork connect a sandbox by Debian's plug-ins, notice what is broken, and take everything back",
+      "CniNetwork connects a sandbox with Debian's CNI plug-ins, detects breakage, and tears everything down",
     ),
     async fn() {
       const directory = await Deno.makeTempDir({ prefix: "cni-" });
