@@ -25,7 +25,7 @@ function fakeInformer() {
   return { state, informer };
 }
 
-Deno.test("OwnWrites holds a key until the informer has reached its latest write, whatever order answers came in", () => {
+Deno.test("OwnWrites holds a key until the informer has seen its latest write, in whatever order the responses arrived", () => {
   const { state, informer } = fakeInformer();
   const writes = new PendingWrites();
   assert.equal(writes.isSeen("k", 0), true);

@@ -49,7 +49,7 @@ function plan(
   }, now);
 }
 
-Deno.test("planScaling() sizes by usage over target, and counts pods without a good sample against the change", () => {
+Deno.test("planScaling() scales by the ratio of usage to target, and counts pods without valid metrics conservatively", () => {
   const cases: readonly (readonly [readonly Use[], number | undefined])[] = [
     [[100, 110], 5],
     [[10, 20, 30], 2],
@@ -70,7 +70,7 @@ Deno.test("planScaling() sizes by usage over target, and counts pods without a g
   assert.equal(plan([50], { minReplicas: 3 }).rescale?.why, "Current number of replicas below Spec.MinReplicas");
 });
 
-Deno.test("planScaling() follows the metric that asks for most, and only upwards while one cannot be read", () => {
+Deno.test("planScaling() follows the metric with the highest replica count, and only scales up while a metric is unreadable", () => {
   const beside = (target: V2MetricTarget) => ({
     metrics: [cpu, { type: "External", external: { metric: { name: "q" }, target } }],
   });
@@ -92,7 +92,7 @@ Deno.test("planScaling() follows the metric that asks for most, and only upwards
   );
 });
 
-Deno.test("moderate() keeps to windows and rates, round after round", () => {
+Deno.test("applyScalingBehavior() honours stabilization windows and rate policies over successive rounds", () => {
   /** The size after each wish, half a minute apart. */
   function course(current: number, wishes: readonly number[], behavior?: V2HorizontalPodAutoscalerBehavior): number[] {
     let history: ScalingHistory = { recommendations: [{ at: 0, replicas: current }], changes: [] };

@@ -43,7 +43,7 @@ Deno.test("reconcileAggregation() gives roles that select each other the same ru
   for (const each of [a, b]) assert.deepEqual(wanted(each, [a, b, source]), source.rules);
 });
 
-Deno.test("reconcileAggregation() goes selector by selector", () => {
+Deno.test("reconcileAggregation() orders the aggregated rules by selector", () => {
   const clusterRoleSelectors = [{ matchLabels: { first: "true" } }, { matchLabels: { second: "true" } }];
   const all = [role("a", [["get"]], { second: "true" }), role("b", [["list"]], { first: "true" })];
   assert.deepEqual(wanted({ aggregationRule: { clusterRoleSelectors } }, all), role("", [["list"], ["get"]]).rules);

@@ -39,7 +39,7 @@ function revision(name: string, image: string, number: number): ControllerRevisi
 const names = (revisions: readonly Readonly<ControllerRevision>[]) => revisions.map((each) => each.metadata?.name);
 const nobody = () => undefined;
 
-Deno.test("syncRevisionHistory() makes the first revision, named by the hash of what it holds", () => {
+Deno.test("syncRevisionHistory() creates the first ControllerRevision, named by the hash of its content", () => {
   const { current, actions, olds, collisionCount } = syncRevisionHistory(owner("a"), [], nobody);
   const hash = current.metadata?.labels?.[hashLabel] ?? "";
   assert.match(hash, /^[b-z2-9]+$/);
@@ -53,14 +53,14 @@ Deno.test("syncRevisionHistory() makes the first revision, named by the hash of 
   assert.equal(collisionCount, undefined);
 });
 
-Deno.test("syncRevisionHistory() leaves a present revision alone that has the newest number", () => {
+Deno.test("syncRevisionHistory() does not change a current revision that has the highest number", () => {
   const history = syncRevisionHistory(owner("b"), [revision("y", "b", 2), revision("x", "a", 1)], nobody);
   assert.equal(history.current.metadata?.name, "y");
   assert.deepEqual(names(history.olds), ["x"]);
   assert.deepEqual(history.actions, []);
 });
 
-Deno.test("syncRevisionHistory() gives a template that comes back the newest number, not a second revision", () => {
+Deno.test("syncRevisionHistory() renumbers the revision of a rolled-back template instead of creating a duplicate", () => {
   const old = revision("x", "a", 1);
   const { current, actions } = syncRevisionHistory(
     owner("a"),
@@ -71,7 +71,7 @@ Deno.test("syncRevisionHistory() gives a template that comes back the newest num
   assert.deepEqual(actions, [{ kind: "patch", info: controllerRevisions, object: old, patch: { revision: 5 } }]);
 });
 
-Deno.test("syncRevisionHistory() passes over a name that another revision has, and counts the collision", () => {
+Deno.test("syncRevisionHistory() skips a name that another revision has, and counts the collision", () => {
   const first = syncRevisionHistory(owner("a"), [], nobody).current.metadata?.name;
   const taken = (name: string) => name === first ? revision(name, "other", 1) : undefined;
   const { current, collisionCount } = syncRevisionHistory(owner("a"), [], taken);
@@ -81,7 +81,7 @@ Deno.test("syncRevisionHistory() passes over a name that another revision has, a
   assert.deepEqual(again.actions, [], "found again by what it holds");
 });
 
-Deno.test("syncRevisionHistory() keeps the newest of equal revisions and tells of the others; a missing hash is the name", () => {
+Deno.test("syncRevisionHistory() keeps the newest of equal revisions, reports the duplicates, and uses the name for a missing hash", () => {
   const bare = revision("y", "a", 3);
   bare.metadata = { ...bare.metadata, labels: { app: "log" } };
   const { current, duplicates, actions } = syncRevisionHistory(owner("a"), [revision("x", "a", 1), bare], nobody);
@@ -92,7 +92,7 @@ Deno.test("syncRevisionHistory() keeps the newest of equal revisions and tells o
   ]);
 });
 
-Deno.test("truncateHistory() deletes the oldest beyond the limit, and passes over those in use", () => {
+Deno.test("truncateHistory() deletes the oldest revisions beyond the limit, and skips those in use", () => {
   const olds = [1, 2, 3, 4].map((number) => revision(`r${number}`, `i${number}`, number));
   const doomed = (limit: number, ...used: string[]) =>
     truncateHistory(olds, limit, ({ metadata }) => used.includes(metadata?.name ?? ""))

@@ -6,7 +6,7 @@ import { CronJobSimulator, midnight } from "./cron_testing.ts";
 const minuteMs = 60_000;
 const nameAt = (minutes: number) => `tick-${midnight / minuteMs + minutes}`;
 
-Deno.test("reconcileCronJob() starts a Job a minute, named after it, and remembers when", () => {
+Deno.test("reconcileCronJob() starts one Job per scheduled minute, named after that time, and records it", () => {
   const world = new CronJobSimulator({ timeZone: "Europe/Paris" });
   assert.equal(world.rest(), minuteMs + 100);
   assert.deepEqual(world.started, []);
@@ -31,7 +31,7 @@ Deno.test("reconcileCronJob() starts a Job a minute, named after it, and remembe
   assert.deepEqual(world.events, [`SawCompletedJob: Saw completed job: ${nameAt(1)}, condition: Complete`]);
 });
 
-Deno.test("reconcileCronJob(): a day of minutes, with crashes, makes each Job once and keeps the history short", () => {
+Deno.test("reconcileCronJob() creates each Job once over a day of minutes with crashes, and trims the history", () => {
   const world = new CronJobSimulator({ successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 });
   let turns = 0;
   while (world.now < midnight + 24 * 60 * minuteMs + 1_000) {
@@ -45,7 +45,7 @@ Deno.test("reconcileCronJob(): a day of minutes, with crashes, makes each Job on
   assert.deepEqual(world.started, Array.from({ length: 1440 }, (_, index) => nameAt(index + 1)));
 });
 
-Deno.test("reconcileCronJob() after an absence makes up for the latest start alone, and tells of many", () => {
+Deno.test("reconcileCronJob() after downtime starts only the latest missed run, and warns when many were missed", () => {
   const world = new CronJobSimulator({});
   world.now += 3 * minuteMs + 5_000;
   world.rest();
@@ -85,7 +85,7 @@ Deno.test("reconcileCronJob() by concurrencyPolicy: Allow runs both, Forbid wait
   }
 });
 
-Deno.test("reconcileCronJob() suspended, in deletion, or with what it cannot read starts nothing", () => {
+Deno.test("reconcileCronJob() starts no Job when the CronJob is suspended, being deleted, or unparseable", () => {
   const cases: readonly Partial<CronJobSpec>[] = [{ suspend: true }, { schedule: "bad" }, { timeZone: "Mars/Base" }];
   const events = cases.map((spec) => {
     const world = new CronJobSimulator(spec);
@@ -101,7 +101,7 @@ Deno.test("reconcileCronJob() suspended, in deletion, or with what it cannot rea
   ]);
 });
 
-Deno.test("reconcileCronJob() forgets a Job that went missing, and tells of one that it did not make", () => {
+Deno.test("reconcileCronJob() drops a missing Job from its status, and reports a Job that it did not create", () => {
   const world = new CronJobSimulator({});
   world.now += minuteMs + 100;
   world.rest();
@@ -114,7 +114,7 @@ Deno.test("reconcileCronJob() forgets a Job that went missing, and tells of one 
   ]);
 });
 
-Deno.test("reconcileCronJob() says nothing of the end of a Job that it deletes at once", () => {
+Deno.test("reconcileCronJob() records no Event for a finished Job that it deletes immediately", () => {
   const world = new CronJobSimulator({ failedJobsHistoryLimit: 0 });
   world.now += minuteMs;
   world.rest();
@@ -123,7 +123,7 @@ Deno.test("reconcileCronJob() says nothing of the end of a Job that it deletes a
   assert.deepEqual([world.jobs, world.events, world.cronJob.status?.active], [[], [], undefined]);
 });
 
-Deno.test("delayAfterUpdateMs() has a new schedule wait for its next time, and nothing else", () => {
+Deno.test("delayAfterUpdateMs() delays the sync until the next scheduled time only when the schedule changed", () => {
   const of = (spec: Partial<CronJobSpec>) => new CronJobSimulator(spec).cronJob;
   const wait = (spec: Partial<CronJobSpec>) => delayAfterUpdateMs(of({}), of(spec), midnight + 7 * minuteMs);
   assert.equal(wait({ schedule: "*/5 * * * *" }), 3 * minuteMs + 100);

@@ -14,7 +14,7 @@ const podOf = (world: DaemonSetSimulator, name: string): Pod => {
   return pod;
 };
 
-Deno.test("verdictOn() follows selector, affinity, node name and taints as upstream", () => {
+Deno.test("eligibilityOf() follows node selector, affinity, node name and taints as upstream's DaemonSet controller does", () => {
   const taint = (key: string, effect: string): Taint => ({ key, effect });
   const required = (key: string, operator: string, values: string[]) => ({
     affinity: {
@@ -68,7 +68,7 @@ Deno.test("verdictOn() follows selector, affinity, node name and taints as upstr
   }
 });
 
-Deno.test("daemonPod() pins by name, keeps preferences, tolerates for ever what it tolerated for a time", () => {
+Deno.test("daemonPod() pins the pod by node name, keeps preferred affinity, and makes timed tolerations permanent", () => {
   const tolerations: Toleration[] = [
     { key: "mine", operator: "Exists" },
     { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 },
@@ -112,7 +112,7 @@ Deno.test("daemonPod() pins by name, keeps preferences, tolerates for ever what 
   );
 });
 
-Deno.test("reconcileDaemonSet() makes a revision, then a pod a node; nodes come, go and change", () => {
+Deno.test("reconcileDaemonSet() creates a revision, then one pod per node, as nodes are added, removed and changed", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   const { actions } = world.reconcile();
   assert.deepEqual(actions.map((each) => each.kind), ["create", "updateStatus", "createMany"]);
@@ -146,7 +146,7 @@ Deno.test("reconcileDaemonSet() deletes pods that wait for a node that is gone",
   assert.deepEqual(world.show(), ["n1: v1", "n3: v1"]);
 });
 
-Deno.test("reconcileDaemonSet() replaces finished pods, failed ones ever later, and says so", () => {
+Deno.test("reconcileDaemonSet() replaces finished pods, failed ones with growing back-off, and reports it", () => {
   const world = new DaemonSetSimulator(daemonSet(), [node("n1")]);
   world.settle();
   const waits: (number | undefined)[] = [];
@@ -175,7 +175,7 @@ Deno.test("reconcileDaemonSet() replaces finished pods, failed ones ever later, 
   assert.deepEqual(world.show(), ["n1: v1"]);
 });
 
-Deno.test("reconcileDaemonSet() adopts, releases, and keeps one pod a node: the one that is there longest", () => {
+Deno.test("reconcileDaemonSet() adopts and releases pods, and keeps only the oldest pod on each node", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   world.settle();
   const first = podOf(world, "n1");
@@ -192,13 +192,13 @@ Deno.test("reconcileDaemonSet() adopts, releases, and keeps one pod a node: the 
   assert.equal(world.pods.size, 4, "the released one and one a node");
 });
 
-Deno.test("reconcileDaemonSet() in deletion does nothing", () => {
+Deno.test("reconcileDaemonSet() does nothing for a DaemonSet that is being deleted", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   world.daemonSet.metadata = { ...world.daemonSet.metadata, deletionTimestamp: formatTime(world.now) };
   assert.deepEqual(world.reconcile().actions, []);
 });
 
-Deno.test("OnDelete leaves old pods until somebody deletes them", () => {
+Deno.test("a DaemonSet with the OnDelete strategy keeps old pods until they are deleted", () => {
   const world = new DaemonSetSimulator(daemonSet({ updateStrategy: { type: "OnDelete" } }), threeNodes());
   world.settle();
   world.setImage("v2");
@@ -210,7 +210,7 @@ Deno.test("OnDelete leaves old pods until somebody deletes them", () => {
   assert.deepEqual(world.show(), ["n1: v1", "n2: v2", "n3: v1"]);
 });
 
-Deno.test("history: each template a revision, one that comes back the newest, old ones beyond the limit deleted", () => {
+Deno.test("a DaemonSet has one revision per template, renumbers a restored one, and prunes those beyond the limit", () => {
   const world = new DaemonSetSimulator(daemonSet({ revisionHistoryLimit: 2 }), threeNodes());
   const history = () =>
     [...world.revisions.values()].map(({ revision, data }) =>
@@ -226,7 +226,7 @@ Deno.test("history: each template a revision, one that comes back the newest, ol
   assert.deepEqual(history(), ["3: v1", "4: v3", "5: v4"]);
 });
 
-Deno.test("a rollout replaces at once what is not available, and waits for a new pod that does not get ready", () => {
+Deno.test("a DaemonSet rollout replaces unavailable pods immediately, and waits for a new pod that is not ready", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   world.settle();
   world.set(podOf(world, "n2"), "Pending");
@@ -241,7 +241,7 @@ Deno.test("a rollout replaces at once what is not available, and waits for a new
   assert.deepEqual(world.show(), ["n1: v1", "n2: v2", "n3: v1"]);
 });
 
-Deno.test("rollouts keep within maxUnavailable or maxSurge, one pod a node, over 120 random histories", () => {
+Deno.test("DaemonSet rollouts stay within maxUnavailable or maxSurge, with one pod per node, over 120 random histories", () => {
   for (let seed = 1; seed <= 120; seed++) {
     const random = prng(seed);
     const count = 1 + random.int(8);
@@ -276,7 +276,7 @@ Deno.test("rollouts keep within maxUnavailable or maxSurge, one pod a node, over
   }
 });
 
-Deno.test("nodes, taints and failures at random: what is left is one pod on each node that should have one", () => {
+Deno.test("a DaemonSet converges to one pod per eligible node after random node changes, taints and failures", () => {
   for (let seed = 1; seed <= 80; seed++) {
     const random = prng(seed);
     const world = new DaemonSetSimulator(daemonSet(), threeNodes());
@@ -331,7 +331,7 @@ Deno.test("reconcileDaemonSet() moves the pods of a duplicate revision and delet
   assert.deepEqual(hashes, ["twin", "twin", "twin"]);
 });
 
-Deno.test("reconcileDaemonSet() makes and deletes a burst at most", () => {
+Deno.test("reconcileDaemonSet() creates and deletes at most the burst limit of pods per sync", () => {
   const nodes = Array.from({ length: 7 }, (_, i) => node(`n${i}`));
   const { actions } = reconcileDaemonSet({
     daemonSet: daemonSet(),

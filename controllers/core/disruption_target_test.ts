@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { getPath } from "../../api/json_value.ts";
 import { conditionsWithDisruption, expireDisruption } from "./disruption_target.ts";
 
-Deno.test("expireDisruption() takes the condition back after two minutes, unless the pod is being ended", () => {
+Deno.test("expireDisruption() clears a stale DisruptionTarget condition after two minutes, unless the pod is terminating", () => {
   const marked = (reason: string, metadata = {}) => ({
     metadata,
     status: { conditions: conditionsWithDisruption({}, { reason, message: "" }, 0) ?? [] },

@@ -33,7 +33,7 @@ function numbers(status: PodDisruptionBudget["status"]): (number | undefined)[] 
   return [status?.disruptionsAllowed, status?.currentHealthy, status?.desiredHealthy, status?.expectedPods];
 }
 
-Deno.test("reconcileBudget() allows what is healthy beyond minAvailable or maxUnavailable, numbers or percentages", () => {
+Deno.test("reconcileBudget() computes disruptionsAllowed from minAvailable or maxUnavailable, as numbers or percentages", () => {
   const three = [pod("a"), pod("b"), pod("c", false)];
   assert.deepEqual(numbers(run({ minAvailable: 1 }, three).next), [1, 2, 1, 3]);
   assert.deepEqual(numbers(run({ minAvailable: "50%" }, three, undefined, 4).next), [0, 2, 2, 4]);
@@ -46,7 +46,7 @@ Deno.test("reconcileBudget() allows what is healthy beyond minAvailable or maxUn
   assert.equal(next?.observedGeneration, 2);
 });
 
-Deno.test("reconcileBudget() counts an evicted pod as gone until it is, or two minutes have passed without its end", () => {
+Deno.test("reconcileBudget() counts an evicted pod as disrupted until it is deleted or two minutes have passed", () => {
   const pods = [pod("a"), pod("b")];
   const at = (seconds: number) => ({ a: new Date(now - seconds * 1000).toISOString().replace(".000", "") });
   const settled = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
@@ -60,7 +60,7 @@ Deno.test("reconcileBudget() counts an evicted pod as gone until it is, or two m
   assert.equal(run({ minAvailable: 1 }, pods, stale.next).next, undefined, "nothing is left to say");
 });
 
-Deno.test("reconcileBudget() allows nothing when it cannot tell how many there should be", () => {
+Deno.test("reconcileBudget() allows no disruption when it cannot determine the expected pod count", () => {
   const budget: PodDisruptionBudget = { metadata: { name: "b" }, spec: { maxUnavailable: 1 } };
   const [action] = reconcileBudget({ budget, pods: [pod("a")], scales: new Map() }, now).actions;
   assert.ok(action?.kind === "updateStatus");
@@ -73,7 +73,7 @@ Deno.test("reconcileBudget() allows nothing when it cannot tell how many there s
   assert.equal((said.object as PodDisruptionBudget).status?.conditions?.[0]?.message, problem);
 });
 
-Deno.test("reconcileBudget() tells of missing, unmanaged, uncountable and undeleted pods", () => {
+Deno.test("reconcileBudget() reports missing, unmanaged, uncountable and undeleted pods", () => {
   function told(spec: PodDisruptionBudgetSpec, pods: Pod[], status?: PodDisruptionBudget["status"]): string {
     const budget = { metadata: { name: "b", namespace: "d" }, spec, ...(status && { status }) };
     return reconcileBudget({ budget, pods, scales: new Map() }, now).actions

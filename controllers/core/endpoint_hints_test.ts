@@ -25,7 +25,7 @@ Deno.test("assignTopologyHints() names a ready endpoint's own zone, and its node
   }
 });
 
-Deno.test("assignTopologyHints() shares endpoints out by the zones' CPUs, or says why it cannot", () => {
+Deno.test("assignTopologyHints() distributes endpoints by the zones' CPUs, or reports why it cannot", () => {
   function spread(pods: string, nodes: string): string {
     const endpoints = endpointsIn(pods);
     const service = { metadata: { annotations: { "service.kubernetes.io/topology-mode": "Auto" } } };

@@ -44,7 +44,7 @@ Deno.test("reconcileMirroring() patches a slice, also when its ports change", ()
   assert.deepEqual(actions.map(({ kind }) => kind), ["patch"]);
 });
 
-Deno.test("reconcileMirroring() leaves alone what is another controller's, and takes back what it made of it", () => {
+Deno.test("reconcileMirroring() deletes its slices when the Service has a selector, skip-mirror is set, or either object is gone", () => {
   const slices = made(endpoints(["10.0.0.1"]));
   const selecting: Service = { ...service, spec: { selector: { app: "db" } } };
   const skipped = endpoints(["10.0.0.1"], { "endpointslice.kubernetes.io/skip-mirror": "true" });

@@ -111,7 +111,7 @@ Deno.test("reconcileEndpointSlices() splits by how a named port resolves, and ma
   assert.equal(slices.all[0]?.metadata?.labels?.["service.kubernetes.io/headless"], "");
 });
 
-Deno.test("reconcileEndpointSlices() publishes unready pods only when told to, and never finished ones", () => {
+Deno.test("reconcileEndpointSlices() publishes unready pods only when the Service asks for it, and never finished ones", () => {
   const readyOf = (of: Service, pods: Pod[]) => {
     const slices = new Slices();
     slices.reconcile(of, pods);

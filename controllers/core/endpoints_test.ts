@@ -47,7 +47,7 @@ const address = (i: number) => ({
   targetRef: { kind: "Pod", name: `p${i}`, namespace: "d", uid: `u${i}` },
 });
 
-Deno.test("reconcileEndpoints() keeps the ready apart from the others, sorted, without those that terminate", () => {
+Deno.test("reconcileEndpoints() separates ready from unready addresses, sorts them, and omits terminating pods", () => {
   const finished: Pod = { ...pod(9), status: { ...pod(9).status, phase: "Succeeded" } };
   assert.deepEqual(made([pod(2), pod(1), pod(3, false), terminating(pod(4)), finished]), {
     metadata: { name: "web", namespace: "d", labels },
@@ -98,7 +98,7 @@ Deno.test("reconcileEndpoints() writes what has changed, and nothing else", () =
   });
 });
 
-Deno.test("reconcileEndpoints() deletes its own with the Service, and leaves alone what users wrote", () => {
+Deno.test("reconcileEndpoints() deletes its own Endpoints with the Service, and keeps user-written ones", () => {
   const current = made([pod(1)]);
   const foreign: Endpoints = {
     metadata: { name: "web", namespace: "d" },
@@ -113,7 +113,7 @@ Deno.test("reconcileEndpoints() deletes its own with the Service, and leaves alo
   assert.deepEqual(decideOn([pod(1)], service({ type: "ExternalName" })), []);
 });
 
-Deno.test("reconcileEndpoints() keeps at most the bound of addresses, the ready ones first, and says so", () => {
+Deno.test("reconcileEndpoints() truncates addresses at the limit, keeping ready ones first, and marks the truncation", () => {
   const pods = Array.from({ length: maxEndpointAddresses }, (_, i) => pod(i, i >= 10));
   assert.equal(made(pods).metadata?.annotations, undefined);
   const more = made([...pods, pod(maxEndpointAddresses), pod(maxEndpointAddresses + 1)]);
@@ -139,14 +139,14 @@ Deno.test("reconcileEndpoints() lists a port once, with all the pods that serve 
   assert.deepEqual(portsAndPods(pod(1), pod(2, true, 9090)), ["53: 2", "8080: 1", "9090: 1"]);
 });
 
-Deno.test("reconcileEndpoints() serves a Service until it is gone, and then deletes whatever it had", () => {
+Deno.test("reconcileEndpoints() maintains a terminating Service's Endpoints, and deletes them once it is gone", () => {
   const going = { ...service(), metadata: { ...service().metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
   assert.deepEqual(decideOn([pod(1)], going, made([pod(1)])), []);
   const { actions } = reconcileEndpoints({ service: undefined, pods: [], current: {}, isLeft: true });
   assert.deepEqual(actions.map(({ kind }) => kind), ["delete"]);
 });
 
-Deno.test("reconcileEndpoints() says when the change happened that it follows", () => {
+Deno.test("reconcileEndpoints() records the trigger time of the change that it reflects", () => {
   const [action] = reconcileEndpoints({ service: service(), pods: [], current: undefined, triggerTime: "T" }).actions;
   assert.ok(action?.kind === "create");
   assert.deepEqual(action.object.metadata?.annotations, { [triggerTime]: "T" });

@@ -40,7 +40,7 @@ const dependent = (metadata: KubeObject["metadata"]): Dependent => ({
   object: { metadata: { name: "d", uid: "d", ...metadata } },
 });
 
-Deno.test("reconcileGarbage() deletes what all owners have left, and nothing that one still wants", () => {
+Deno.test("reconcileGarbage() deletes an object only when all its owners are gone", () => {
   assert.deepEqual(decide({ a: "absent" }), ["delete Background at version"]);
   assert.deepEqual(decide({ a: "solid" }), []);
   assert.deepEqual(decide({ a: "absent", b: "solid", c: "waiting" }), ["owners of p: b"]);
@@ -49,14 +49,14 @@ Deno.test("reconcileGarbage() deletes what all owners have left, and nothing tha
   assert.deepEqual(decide({ a: "absent" }, { finalizers: ["orphan"] }), ["delete Orphan at version"]);
 });
 
-Deno.test("reconcileGarbage() hands foreground deletion down while there are dependents, and breaks cycles", () => {
+Deno.test("reconcileGarbage() propagates foreground deletion to dependents, and breaks ownership cycles", () => {
   assert.deepEqual(decide({ a: "waiting" }), ["delete Background at version"]);
   assert.deepEqual(decide({ a: "waiting" }, {}, [dependent({})]), ["delete Foreground at version"]);
   const circular = dependent({ deletionTimestamp: "x", finalizers: ["foregroundDeletion"] });
   assert.deepEqual(decide({ a: "waiting" }, {}, [circular]), ["owners of p: a!"]);
 });
 
-Deno.test("reconcileGarbage() lets a foreground-deleted owner go when nothing blocks it any more", () => {
+Deno.test("reconcileGarbage() releases a foreground-deleted owner once no dependent blocks it", () => {
   const deleting = { deletionTimestamp: "x", finalizers: ["mine", "foregroundDeletion"] };
   const blocking = dependent({ ownerReferences: [reference("p")] });
   const loose = dependent({ ownerReferences: [reference("p", false)] });
@@ -65,14 +65,14 @@ Deno.test("reconcileGarbage() lets a foreground-deleted owner go when nothing bl
   assert.deepEqual(decide({}, { deletionTimestamp: "x", finalizers: ["mine"] }, [blocking]), []);
 });
 
-Deno.test("reconcileGarbage() orphans: first the references go, then the finalizer", () => {
+Deno.test("reconcileGarbage() orphans by removing the owner references first, then the finalizer", () => {
   const deleting = { deletionTimestamp: "x", finalizers: ["orphan"] };
   const owned = dependent({ ownerReferences: [reference("p"), reference("other")] });
   assert.deepEqual(decide({}, deleting, [owned]), ["owners of d: other"]);
   assert.deepEqual(decide({}, deleting, []), ["finalizers of p: "]);
 });
 
-Deno.test("reconcileNamespace() finalizes an empty namespace and says what a full one waits for", () => {
+Deno.test("reconcileNamespace() finalizes an empty namespace, and reports the remaining content of a non-empty one", () => {
   const namespace = { metadata: { name: "n", resourceVersion: "1" }, status: { phase: "Terminating" } };
   const now = Date.UTC(2026, 0, 1);
   const empty = {
@@ -104,7 +104,7 @@ Deno.test("reconcileNamespace() finalizes an empty namespace and says what a ful
   assert.equal(actions[0].info, namespaces);
 });
 
-Deno.test("reconcileServiceAccount() makes both, mends the CA, and leaves a Terminating namespace alone", () => {
+Deno.test("reconcileServiceAccount() creates the default ServiceAccount and root CA ConfigMap, repairs the CA, and skips a Terminating namespace", () => {
   const namespace = { metadata: { name: "n" } };
   const view = { namespace, defaultAccount: undefined, rootCa: undefined, clusterCaPem: "CA" };
   assert.deepEqual(

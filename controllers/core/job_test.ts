@@ -13,7 +13,7 @@ function only<T>(items: Iterable<T>): T {
   return first;
 }
 
-Deno.test("reconcileJob() runs a pod to its end: SuccessCriteriaMet, then Complete when it is counted", () => {
+Deno.test("reconcileJob() marks a Job with a succeeded pod SuccessCriteriaMet, then Complete once the pod is counted", () => {
   const world = new JobSimulator({});
   world.sync();
   assert.equal(world.job.status?.startTime, "2026-01-01T00:00:00Z");
@@ -38,7 +38,7 @@ Deno.test("reconcileJob() runs a pod to its end: SuccessCriteriaMet, then Comple
   assert.deepEqual(world.events, ["Normal Completed: Job completed"]);
 });
 
-Deno.test("reconcileJob() lists a pod, then lets it go, then counts it: one write a step", () => {
+Deno.test("reconcileJob() records a finished pod as uncounted, removes its finalizer, then counts it", () => {
   const world = new JobSimulator({ completions: 2, parallelism: 2 });
   world.rest();
   const [pod] = world.pods.values();
@@ -96,7 +96,7 @@ Deno.test("reconcileJob() removes all pods when the Job has been active for too 
   assert.equal(world.pods.size, 0);
 });
 
-Deno.test("reconcileJob() suspends and resumes: no failures, a new start time", () => {
+Deno.test("reconcileJob() suspends and resumes a Job without counting failures, and resets the start time", () => {
   const world = new JobSimulator({ completions: 2, parallelism: 2, activeDeadlineSeconds: 60 });
   world.rest();
   world.now += 50_000;
@@ -138,7 +138,7 @@ Deno.test("reconcileJob() gives each index of an Indexed Job a pod, and records 
   assert.equal(world.conditions().at(-1), "Complete=True CompletionsReached");
 });
 
-Deno.test("reconcileJob() tries each index as often as backoffLimitPerIndex says, whatever the others do", () => {
+Deno.test("reconcileJob() retries each index up to backoffLimitPerIndex, independently of the others", () => {
   const world = new JobSimulator({
     completions: 2,
     parallelism: 2,
@@ -241,7 +241,7 @@ Deno.test("reconcileJob() waits for a terminating pod only when podReplacementPo
   }
 });
 
-Deno.test("reconcileJob() adopts what matches, holds it, and leaves alone Jobs that another manages", () => {
+Deno.test("reconcileJob() adopts matching pods, adds its finalizer, and ignores Jobs with another managedBy", () => {
   const world = new JobSimulator({});
   const labels = { "batch.kubernetes.io/controller-uid": "job" };
   world.pods.set("x", {
@@ -254,7 +254,7 @@ Deno.test("reconcileJob() adopts what matches, holds it, and leaves alone Jobs t
   assert.deepEqual(new JobSimulator({ managedBy: "example.com/other" }).decide().actions, []);
 });
 
-Deno.test("isOrphanedJobPod(): a pod whose Job is gone, another, or over will never be counted", () => {
+Deno.test("isOrphanedJobPod() is true for a pod whose Job is deleted, replaced or finished", () => {
   const { job } = new JobSimulator({});
   assert.deepEqual([isOrphanedJobPod(job, "job"), isOrphanedJobPod(job, "old"), isOrphanedJobPod(undefined, "job")], [
     false,
@@ -354,7 +354,7 @@ Deno.test("reconcileJob() does not count the pods that it stops for its success 
   assert.deepEqual([world.job.status?.succeeded, world.job.status?.failed], [1, undefined]);
 });
 
-Deno.test("reconcileJob() forgets the completed indexes that a Job loses by shrinking", () => {
+Deno.test("reconcileJob() drops completed indexes that are out of range after the Job is scaled down", () => {
   const world = new JobSimulator({ completionMode: "Indexed", completions: 2, parallelism: 2 });
   world.rest();
   world.finish(only(world.running.slice(1)), "Succeeded");

@@ -46,7 +46,7 @@ function deleted(actions: ReturnType<typeof reconcile>["actions"]): string[] {
   );
 }
 
-Deno.test("reconcileNode() leaves a node within its grace alone and wakes when it ends", () => {
+Deno.test("reconcileNode() does not change a node within its grace period, and requeues for the period's end", () => {
   assert.deepEqual(reconcile({ node: node("True"), silentForMs: 1500 }), { actions: [], requeueAfterMs: 2501 });
 });
 
@@ -66,14 +66,14 @@ Deno.test("reconcileNode() turns every heartbeat condition of a silent node Unkn
   });
 });
 
-Deno.test("reconcileNode() says that a kubelet never posted when there is nothing to go Unknown", () => {
+Deno.test("reconcileNode() reports that the kubelet never posted status for a node without conditions", () => {
   const { actions } = reconcile({ node: node(undefined), silentForMs: 5000 });
   assert.ok(actions[0]?.kind === "updateStatus");
   const [ready] = (actions[0].object as Node).status?.conditions ?? [];
   assert.deepEqual([ready?.reason, ready?.message], ["NodeStatusNeverUpdated", "Kubelet never posted node status."]);
 });
 
-Deno.test("reconcileNode() taints by condition, keeps others' taints, and takes its own away again", () => {
+Deno.test("reconcileNode() taints a node by its conditions, keeps other taints, and removes its own on recovery", () => {
   const foreign: Taint = { key: "gpu", effect: "NoSchedule", value: "yes" };
   const patchOf = (decision: ReturnType<typeof reconcile>) => {
     const [action] = decision.actions;
@@ -101,7 +101,7 @@ Deno.test("reconcileNode() taints by condition, keeps others' taints, and takes 
   }
 });
 
-Deno.test("reconcileNode() evicts by toleration: none after podEvictionMs, with seconds after those, for ever never", () => {
+Deno.test("reconcileNode() evicts after podEvictionMs without a toleration, after tolerationSeconds with one, and never if unlimited", () => {
   const pods = [
     pod("plain"),
     pod("short", [{ key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 }]),
@@ -139,7 +139,7 @@ Deno.test("reconcileNode() evicts at once for a NoExecute taint that an administ
   });
 });
 
-Deno.test("with every node lost reconcileNode() takes its own NoExecute taint back, and obeys an administrator's", () => {
+Deno.test("reconcileNode() removes its own NoExecute taint when every node is down, but still enforces an administrator's", () => {
   const view = { pods: [pod("p")], silentForMs: 9000, evictionHeld: true };
   const closed = bothTaints.slice(0, 1);
   assert.partialDeepStrictEqual(reconcile({ ...view, node: node("Unknown", bothTaints) }).actions, [{
@@ -150,7 +150,7 @@ Deno.test("with every node lost reconcileNode() takes its own NoExecute taint ba
   assert.deepEqual(deleted(reconcile({ ...view, node: declared }).actions), ["p"]);
 });
 
-Deno.test("reconcileNode() swaps unreachable for not-ready without waiting for the zone's turn again", () => {
+Deno.test("reconcileNode() swaps the unreachable taint for not-ready without waiting for the zone's rate limit again", () => {
   const { actions } = reconcile({ node: node("False", bothTaints), taintingHeld: true });
   const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoExecute" }];
   assert.partialDeepStrictEqual(actions, [{ patch: { spec: { taints } } }]);

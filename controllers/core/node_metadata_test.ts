@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nextTtlSeconds, reconcileNodeMetadata } from "./node_metadata.ts";
 
-Deno.test("nextTtlSeconds() grows with the cluster, and does not swing at a boundary", () => {
+Deno.test("nextTtlSeconds() grows with the cluster size, and does not flap at a boundary", () => {
   let seconds = 0;
   const sizes = [1, 100, 101, 95, 89, 5_000, 1_900, 0];
   assert.deepEqual(sizes.map((size) => seconds = nextTtlSeconds(seconds, size)), [0, 0, 15, 15, 0, 300, 300, 0]);

@@ -4,7 +4,7 @@ import { must } from "../../base/assert.ts";
 import { parseCidr } from "../../base/ip.ts";
 import { allocatePodCidrs } from "./node_ranges.ts";
 
-Deno.test("allocatePodCidrs() passes over every block that a range touches, and tells the nodes for which none is left", () => {
+Deno.test("allocatePodCidrs() skips every block that overlaps an existing range, and reports nodes for which none is left", () => {
   function given(...held: string[]): unknown[] {
     const waiting = ["a", "b"].map((name) => ({ metadata: { name } }));
     return allocatePodCidrs(

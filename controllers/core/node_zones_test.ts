@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { computeZoneHealth, evictionIntervalMs } from "./node_zones.ts";
 
-Deno.test("evictionIntervalMs() gives up no node of a zone that is mostly lost, and few where it is large", () => {
+Deno.test("evictionIntervalMs() stops evictions in a small, mostly unhealthy zone, and slows them in a large one", () => {
   const after = (lost: number, ready: number) => evictionIntervalMs({ lost, ready }, 10_000);
   assert.equal(after(1, 2), 10_000);
   assert.equal(after(2, 1), 10_000, "two are too few to tell");
@@ -11,7 +11,7 @@ Deno.test("evictionIntervalMs() gives up no node of a zone that is mostly lost, 
   assert.equal(after(5, 0), 10_000, "a whole zone may have died; that all have is another question");
 });
 
-Deno.test("computeZoneHealth() knows a zone by its old label too, and leaves out excluded nodes", () => {
+Deno.test("computeZoneHealth() also reads the legacy zone label, and ignores excluded nodes", () => {
   const nodes = [
     { "topology.kubernetes.io/zone": "a" },
     { "failure-domain.beta.kubernetes.io/zone": "a" },

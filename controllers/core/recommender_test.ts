@@ -62,7 +62,7 @@ Deno.test("recommendationStatus() recommends 587m for 500m as upstream does, wit
   assert.equal(recommended(history), undefined);
 });
 
-Deno.test("recordUsage() keeps one minute's peak of memory but not of CPU, and adds a fifth to what a killed container had", () => {
+Deno.test("recordUsage() keeps a one-minute peak of memory but not of CPU, and adds 20 % after an OOM kill", () => {
   const spiked = recommended(aDayOf((minute) => minute === 7 ? { cpu: 900, memory: 1.2e9 } : { cpu: 1, memory: 1 }));
   assert.deepEqual(spiked?.target, { cpu: "25m", memory: "1389197403" });
   const terminated = { reason: "OOMKilled", exitCode: 137, finishedAt: formatTime(start) };
@@ -81,7 +81,7 @@ Deno.test("recordUsage() keeps one minute's peak of memory but not of CPU, and a
   assert.deepEqual(recommended(history)?.target, spiked?.target);
 });
 
-Deno.test("recommendationStatus() says why nothing is recommended, and takes that back", () => {
+Deno.test("recommendationStatus() reports why there is no recommendation, and clears that later", () => {
   const status = recommendationStatus({}, new Map(), { problem: "gone" }, start);
   assert.deepEqual(status.conditions?.map(({ type, status }) => `${type} ${status}`), [
     "ConfigUnsupported True",

@@ -102,7 +102,7 @@ Deno.test("podsToDelete() ranks as upstream: each criterion decides before the n
   ]);
 });
 
-Deno.test("reconcileReplicaSet() makes what is missing, from the template, bounded by the burst", () => {
+Deno.test("reconcileReplicaSet() creates missing pods from the template, up to the burst limit", () => {
   const { actions } = reconcile({ replicaSet: replicaSet(7), pods: [pod("a", { readyFor: 5 })], burst: 4 });
   assert.deepEqual(summary(actions), ["updateStatus", "create 4"]);
   const create = actions[1];
@@ -156,14 +156,14 @@ Deno.test("reconcileReplicaSet() adopts matching orphans, releases what no longe
   assert.ok(!summary(actions).some((each) => each.startsWith("create")), "the orphan counts");
 });
 
-Deno.test("reconcileReplicaSet() in deletion neither makes nor adopts pods", () => {
+Deno.test("reconcileReplicaSet() neither creates nor adopts pods while the ReplicaSet is being deleted", () => {
   const deleted = replicaSet(3);
   deleted.metadata = { ...deleted.metadata, deletionTimestamp: at(1) };
   const { actions } = reconcile({ replicaSet: deleted, pods: [pod("orphan", { owner: null })] });
   assert.deepEqual(summary(actions), ["updateStatus"]);
 });
 
-Deno.test("reconcileReplicaSet() shows a failure to create as ReplicaFailure until it is over", () => {
+Deno.test("reconcileReplicaSet() sets ReplicaFailure while pod creation fails, and clears it afterwards", () => {
   const failure = { verb: "create", message: "quota exceeded" } as const;
   const { actions } = reconcile({ replicaSet: replicaSet(1), failure });
   assert.ok(actions[0]?.kind === "updateStatus");
@@ -184,7 +184,7 @@ Deno.test("reconcileReplicaSet() shows a failure to create as ReplicaFailure unt
   }
 });
 
-Deno.test("reconcileReplicaSet() wakes when a ready pod becomes available", () => {
+Deno.test("reconcileReplicaSet() requeues for the time when a ready pod becomes available", () => {
   const set = replicaSet(1);
   if (set.spec !== undefined) set.spec.minReadySeconds = 30;
   const { requeueAfterMs, actions } = reconcile({ replicaSet: set, pods: [pod("a", { readyFor: 12 })] });

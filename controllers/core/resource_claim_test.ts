@@ -4,7 +4,7 @@ import { formatTime } from "../../api/time.ts";
 import { allocatedFinalizer } from "../../api/resource_claims.ts";
 import { evictForTaints, reconcilePodClaims, releaseClaim } from "./resource_claim.ts";
 
-Deno.test("evictForTaints() waits for as long as a toleration says, and believes the newest slices of a pool alone", () => {
+Deno.test("evictForTaints() waits for tolerationSeconds, and uses only the newest ResourceSlices of a pool", () => {
   const effect = "NoExecute";
   const slice = (generation: number, taints: DeviceTaint[]): ResourceSlice => ({
     spec: { driver: "d", pool: { name: "p", generation, resourceSliceCount: 1 }, devices: [{ name: "x", taints }] },

@@ -13,7 +13,7 @@ function statusOf(quota: ResourceQuota, ...counted: Parameters<typeof reconcileQ
   return action?.kind === "updateStatus" ? (action.object as ResourceQuota).status : undefined;
 }
 
-Deno.test("reconcileQuota() counts what is there, leaves out what has ended, and says nothing when all is said", () => {
+Deno.test("reconcileQuota() counts existing objects, excludes finished pods, and writes nothing when the status is current", () => {
   const hard = { pods: "10", "requests.cpu": "4", "count/configmaps": "3", services: "1" };
   const quota: ResourceQuota = { metadata: { name: "q" }, spec: { hard } };
   const counted = [
@@ -28,7 +28,7 @@ Deno.test("reconcileQuota() counts what is there, leaves out what has ended, and
   assert.notEqual(statusOf({ ...quota, status: { hard, used: { ...used, pods: "3" } } }, ...counted), undefined);
 });
 
-Deno.test("reconcileQuota() counts by scope, and a pod past its end no longer", () => {
+Deno.test("reconcileQuota() counts by scope, and excludes a pod past its deletion grace period", () => {
   const hard = { pods: "10" };
   const scoped: ResourceQuota = { metadata: { name: "q" }, spec: { hard, scopes: ["NotBestEffort"] } };
   const bestEffort: Pod = { metadata: { name: "x" }, spec: { containers: [{ name: "c", image: "i" }] } };
@@ -38,7 +38,7 @@ Deno.test("reconcileQuota() counts by scope, and a pod past its end no longer", 
   assert.deepEqual(status, { hard, used: { pods: "1" } });
 });
 
-Deno.test("reconcileQuota() states no usage of what nothing counts, and does not rewrite an empty status", () => {
+Deno.test("reconcileQuota() reports no usage for a resource that it cannot count, and does not rewrite an empty status", () => {
   const hard = { pods: "1", "count/things.example.com": "1" };
   assert.deepEqual(statusOf({ spec: { hard } }, { info: pods, objects: [] }), { hard, used: { pods: "0" } });
   assert.equal(statusOf({ spec: {}, status: {} }), undefined);

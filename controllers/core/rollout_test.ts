@@ -202,7 +202,7 @@ function setImage(image: string) {
   };
 }
 
-Deno.test("reconcileDeployment() rolls out a first revision and says what kubectl rollout status waits for", () => {
+Deno.test("reconcileDeployment() rolls out a first revision, and writes the status that kubectl rollout status waits for", () => {
   const world = new World(deployment());
   world.reconcileDeployment();
   assert.equal(world.condition("Progressing")?.reason, "NewReplicaSetCreated");
@@ -289,7 +289,7 @@ Deno.test("reconcileDeployment() reports ProgressDeadlineExceeded when nothing m
   assert.equal(world.condition("Progressing")?.reason, "NewReplicaSetAvailable");
 });
 
-Deno.test("reconcileDeployment() paused scales but does not roll out, and says so", () => {
+Deno.test("reconcileDeployment() scales a paused Deployment without rolling out, and reports it as paused", () => {
   const world = new World(deployment());
   world.settle();
   world.edit((spec) => {
@@ -309,7 +309,7 @@ Deno.test("reconcileDeployment() paused scales but does not roll out, and says s
   assert.equal(world.condition("Progressing")?.reason, "NewReplicaSetAvailable");
 });
 
-Deno.test("reconcileDeployment() counts a hash collision instead of taking a stranger's ReplicaSet", () => {
+Deno.test("reconcileDeployment() counts a hash collision instead of adopting an unrelated ReplicaSet", () => {
   const world = new World(deployment());
   const stranger: ReplicaSet = { metadata: { name: "x", uid: "other" }, spec: { selector: {} } };
   const { actions } = reconcileDeployment({
@@ -392,7 +392,7 @@ Deno.test("reconcileDeployment() leaves a ReplicaSet alone when only the strateg
   assert.deepEqual([...world.replicaSets.values()], before);
 });
 
-Deno.test("reconcileDeployment() does not call a generation observed whose ReplicaSet cannot be made", () => {
+Deno.test("reconcileDeployment() does not advance observedGeneration when the ReplicaSet cannot be created", () => {
   const view = { deployment: deployment(), replicaSets: [], pods: [], namesake: undefined, createFailure: "quota" };
   const [write] = reconcileDeployment(view, start).actions;
   assert.ok(write?.kind === "updateStatus");

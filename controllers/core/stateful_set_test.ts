@@ -49,7 +49,7 @@ Deno.test("reconcileStatefulSet() makes pods in order, each with its name, label
   equal(world.events[0], "SuccessfulCreate Create Pod web-2 in StatefulSet web successful");
 });
 
-Deno.test("reconcileStatefulSet() waits for minReadySeconds, and says when to look again", () => {
+Deno.test("reconcileStatefulSet() waits for minReadySeconds, and requeues for when they end", () => {
   const world = new StatefulSetSimulator(statefulSet({ minReadySeconds: 10 }));
   world.reconcile();
   world.setPhase("web-0", "Running");
@@ -60,7 +60,7 @@ Deno.test("reconcileStatefulSet() waits for minReadySeconds, and says when to lo
   deepEqual(names(world), ["web-0", "web-1"]);
 });
 
-Deno.test("reconcileStatefulSet() scales down from the top, one at a time", () => {
+Deno.test("reconcileStatefulSet() scales down from the highest ordinal, one pod at a time", () => {
   const world = new StatefulSetSimulator(statefulSet({ replicas: 4 }));
   world.settle();
   world.edit((spec) => spec.replicas = 1);
@@ -77,7 +77,7 @@ Deno.test("reconcileStatefulSet() scales down from the top, one at a time", () =
   equal(world.events.at(-1), "SuccessfulDelete Delete Pod web-1 in StatefulSet web successful");
 });
 
-Deno.test("reconcileStatefulSet() makes a Pending pod's claim again, with either policy", () => {
+Deno.test("reconcileStatefulSet() recreates a Pending pod's missing PVC, with either policy", () => {
   for (const podManagementPolicy of ["OrderedReady", "Parallel"]) {
     const world = new StatefulSetSimulator(statefulSet({ podManagementPolicy, volumeClaimTemplates: [data] }));
     world.settle();
@@ -90,7 +90,7 @@ Deno.test("reconcileStatefulSet() makes a Pending pod's claim again, with either
   }
 });
 
-Deno.test("reconcileStatefulSet() makes and removes all at once when Parallel", () => {
+Deno.test("reconcileStatefulSet() creates and deletes all pods at once with the Parallel policy", () => {
   const world = new StatefulSetSimulator(statefulSet({ podManagementPolicy: "Parallel" }));
   world.reconcile();
   deepEqual(names(world), ["web-0", "web-1", "web-2"]);
@@ -114,7 +114,7 @@ Deno.test("reconcileStatefulSet() replaces pods that failed or succeeded", () =>
   }
 });
 
-Deno.test("reconcileStatefulSet() rolls out from the top, down to the partition; below it pods come back as they were", () => {
+Deno.test("reconcileStatefulSet() updates from the highest ordinal down to the partition, and recreates lower pods at the old revision", () => {
   const world = new StatefulSetSimulator(statefulSet({
     updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } },
   }));
@@ -138,7 +138,7 @@ Deno.test("reconcileStatefulSet() rolls out from the top, down to the partition;
   equal(world.set.status?.currentRevision, updateRevision);
 });
 
-Deno.test("reconcileStatefulSet() leaves replacing to whoever deletes pods when OnDelete", () => {
+Deno.test("reconcileStatefulSet() with OnDelete updates a pod only after it is deleted", () => {
   const world = new StatefulSetSimulator(statefulSet({ updateStrategy: { type: "OnDelete" } }));
   world.settle();
   world.setImage("v2");
@@ -149,7 +149,7 @@ Deno.test("reconcileStatefulSet() leaves replacing to whoever deletes pods when 
   deepEqual(world.show(), ["web-0: v2", "web-1: v1", "web-2: v1"]);
 });
 
-Deno.test("reconcileStatefulSet() is held up by a pod that never gets ready until somebody deletes it, as upstream", () => {
+Deno.test("reconcileStatefulSet() is blocked by a pod that never gets ready until that pod is deleted, as upstream", () => {
   const world = new StatefulSetSimulator(statefulSet());
   world.broken.add("v2");
   world.settle();
@@ -173,7 +173,7 @@ Deno.test("reconcileStatefulSet() is held up by a pod that never gets ready unti
   deepEqual(parallel.show(), ["web-0: v3", "web-1: v3", "web-2: v3"], "Parallel does not wait for it");
 });
 
-Deno.test("reconcileStatefulSet() takes an earlier template's revision up again, and forgets the oldest unused ones", () => {
+Deno.test("reconcileStatefulSet() reuses the revision of an earlier template, and prunes the oldest unused ones", () => {
   const world = new StatefulSetSimulator(statefulSet({ revisionHistoryLimit: 1 }));
   world.settle();
   const first = world.set.status?.updateRevision;
@@ -235,7 +235,7 @@ Deno.test("reconcileStatefulSet() makes claims before their pod, names them in i
   equal(world.claims.get("data-web-2")?.metadata?.uid, uid);
 });
 
-Deno.test("reconcileStatefulSet() makes each claim just before its pod when Parallel: a quota of claims stops neither", () => {
+Deno.test("reconcileStatefulSet() with Parallel creates each PVC just before its own pod", () => {
   const world = new StatefulSetSimulator(
     statefulSet({ podManagementPolicy: "Parallel", volumeClaimTemplates: [data] }),
   );
@@ -247,7 +247,7 @@ Deno.test("reconcileStatefulSet() makes each claim just before its pod when Para
   deepEqual(made.slice(1), ["web-1", "data-web-0", "web-0", "data-web-2", "web-2"]);
 });
 
-Deno.test("reconcileStatefulSet() makes the set own claims that go with it, and pods those that go when scaled down", () => {
+Deno.test("reconcileStatefulSet() sets a PVC's owner to the set for whenDeleted: Delete, and to the pod for whenScaled: Delete", () => {
   const world = new StatefulSetSimulator(statefulSet({ volumeClaimTemplates: [data] }));
   world.settle();
   world.edit((spec) => spec.persistentVolumeClaimRetentionPolicy = { whenDeleted: "Delete", whenScaled: "Delete" });
@@ -265,7 +265,7 @@ Deno.test("reconcileStatefulSet() makes the set own claims that go with it, and 
   deepEqual(owners(world, "data-web-1"), []);
 });
 
-Deno.test("reconcileStatefulSet() does not make a pod while the claim of an earlier one is going", () => {
+Deno.test("reconcileStatefulSet() does not create a pod while its predecessor's PVC is being deleted", () => {
   const world = new StatefulSetSimulator(statefulSet({
     volumeClaimTemplates: [data],
     persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Delete" },
@@ -286,7 +286,7 @@ Deno.test("reconcileStatefulSet() does not make a pod while the claim of an earl
   equal(world.pods.size, 3);
 });
 
-Deno.test("reconcileStatefulSet() leaves claims that another controller owns, and says so", () => {
+Deno.test("reconcileStatefulSet() does not touch PVCs that another controller owns, and reports them", () => {
   const world = new StatefulSetSimulator(statefulSet({
     replicas: 1,
     volumeClaimTemplates: [data],
@@ -299,7 +299,7 @@ Deno.test("reconcileStatefulSet() leaves claims that another controller owns, an
   ok(world.events.some((each) => each.startsWith("ConflictingController PersistentVolumeClaim data-web-0 has")));
 });
 
-Deno.test("reconcileStatefulSet() only counts once its set is being deleted", () => {
+Deno.test("reconcileStatefulSet() only updates the status of a StatefulSet that is being deleted", () => {
   const world = new StatefulSetSimulator(statefulSet());
   world.reconcile();
   world.set = { ...world.set, metadata: { ...world.set.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };

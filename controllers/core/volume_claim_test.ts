@@ -64,7 +64,7 @@ function words(actions: readonly Action[]): string[] {
   });
 }
 
-Deno.test("a claim takes the smallest free volume that serves it, and the volume is the first to know", () => {
+Deno.test("a PVC binds the smallest matching free PV, and the PV is updated first", () => {
   const volumes = [
     volumeOf("large", "10Gi"),
     volumeOf("small", "1Gi"),
@@ -80,12 +80,12 @@ Deno.test("a claim takes the smallest free volume that serves it, and the volume
   assert.match(status ?? "", /^data .*"phase":"Bound".*"capacity":\{"storage":"2Gi"\}/);
 });
 
-Deno.test("a volume that is kept for a claim is the claim's, though a smaller one is free", () => {
+Deno.test("a PVC binds the PV that is reserved for it, although a smaller one is free", () => {
   const kept = volumeOf("kept", "50Gi", { claimRef: { namespace: "d", name: "data" } });
   assert.match(words(decide(claimOf(), { candidates: [volumeOf("right", "2Gi"), kept] }).actions)[0] ?? "", /^kept /);
 });
 
-Deno.test("a claim without a volume says what it waits for, in Kubernetes's words", () => {
+Deno.test("an unbound PVC reports what it waits for, with upstream's messages", () => {
   const said = (claim: PersistentVolumeClaim, more: Partial<ClaimView>) => words(decide(claim, more).actions).at(-1);
   assert.equal(
     said(claimOf({ storageClassName: "" }), { storageClass: undefined }),
@@ -113,7 +113,7 @@ Deno.test("a claim without a volume says what it waits for, in Kubernetes's word
   );
 });
 
-Deno.test("a volume is made at once, or where the first pod will run; a free one there comes first", () => {
+Deno.test("a PV is provisioned immediately or on the first consumer's node, and a free PV there is preferred", () => {
   const isOrdered = (more: Partial<ClaimView>) =>
     words(decide(claimOf(), more).actions).join().includes(`storage-provisioner":"${localProvisioner}`);
   assert.equal(isOrdered({}), true);
@@ -128,13 +128,13 @@ Deno.test("a volume is made at once, or where the first pod will run; a free one
   assert.match(words(found.actions)[0] ?? "", /^near-yes /);
 });
 
-Deno.test("a claim that says nothing of a class gets the default one, also when that comes later", () => {
+Deno.test("a PVC without a StorageClass gets the default one, also when the default is created later", () => {
   const { storageClassName: _none, ...spec } = claimOf().spec ?? {};
   const { actions } = decide({ ...claimOf(), spec }, { storageClass: undefined, defaultClass: "standard" });
   assert.deepEqual(words(actions), ['data {"spec":{"storageClassName":"standard"}}']);
 });
 
-Deno.test("a bound claim is left alone, and is Lost without its volume", () => {
+Deno.test("a bound PVC is left unchanged, and becomes Lost when its PV is gone", () => {
   const marks = { "pv.kubernetes.io/bind-completed": "yes" };
   const bound = (storage: string): PersistentVolumeClaim => ({
     ...claimOf({ volumeName: "v", resources: { requests: { storage } } }, marks),
@@ -151,7 +151,7 @@ Deno.test("a bound claim is left alone, and is Lost without its volume", () => {
   );
 });
 
-Deno.test("a volume whose claim is gone is released, and fails when nobody could delete it", () => {
+Deno.test("a PV whose PVC is deleted becomes Released, and Failed if no provisioner can delete it", () => {
   const claimRef = { namespace: "d", name: "data", uid: "c1" };
   const made = (policy: string, phase: string, provisionedBy?: string): PersistentVolume => {
     const volume = volumeOf("v", "2Gi", { claimRef, persistentVolumeReclaimPolicy: policy });
@@ -174,7 +174,7 @@ Deno.test("a volume whose claim is gone is released, and fails when nobody could
   assert.match(failed ?? "", /"phase":"Failed"/);
 });
 
-Deno.test("a provisioned volume whose claim took another one is released only if it is to be deleted", () => {
+Deno.test("a provisioned PV whose PVC bound another PV is released only if its reclaim policy is Delete", () => {
   const outcome = (persistentVolumeReclaimPolicy: string) => {
     const volume = volumeOf("v", "2Gi", { claimRef: { name: "data", uid: "c1" }, persistentVolumeReclaimPolicy });
     volume.metadata = { annotations: { "pv.kubernetes.io/provisioned-by": localProvisioner } };
@@ -194,7 +194,7 @@ Deno.test("a claim is not bound to a volume that is being deleted, even by name"
   assert.match(words(decide(claimOf({ volumeName: "v" }), { named }).actions).join(), /^VolumeMismatch.*for deletion/);
 });
 
-Deno.test("a claim that is to grow says that it waits for somebody else's resizer", () => {
+Deno.test("a PVC that requests expansion reports ExternalExpanding", () => {
   const claim = {
     ...claimOf({ volumeName: "v" }, { "pv.kubernetes.io/bind-completed": "yes" }),
     status: { phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" } },

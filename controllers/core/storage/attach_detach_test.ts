@@ -18,11 +18,11 @@ function decided(mode: string, ...sites: Partial<VolumeOnNode>[]): (string | num
 
 const detached = ["patch Node", "delete VolumeAttachment"];
 
-Deno.test("reconcileAttachments() writes the Node before it detaches, also one that seems to know nothing of the volume", () => {
+Deno.test("reconcileAttachments() updates the Node before it detaches, even if the Node does not list the volume", () => {
   assert.deepEqual(decided("ReadWriteOnce", { attachment }), detached);
 });
 
-Deno.test("reconcileAttachments() takes a mounted volume only from a node that is gone, out of service, or long unready", () => {
+Deno.test("reconcileAttachments() force-detaches a mounted volume only from a deleted, out-of-service or long unready node", () => {
   const using = (status: string): Node => ({
     status: { volumesInUse: [uniqueName], conditions: [{ type: "Ready", status }] },
   });
@@ -36,7 +36,7 @@ Deno.test("reconcileAttachments() takes a mounted volume only from a node that i
   assert.deepEqual(after(0, undefined), ["delete VolumeAttachment"]);
 });
 
-Deno.test("reconcileAttachments() serves two nodes that ask at once only where the access mode allows it", () => {
+Deno.test("reconcileAttachments() attaches a volume to two nodes at once only if its access mode allows it", () => {
   const both = [{ pods: [{}] }, { nodeName: "b", pods: [{}] }];
   assert.deepEqual(decided("ReadWriteOnce", ...both), ["create VolumeAttachment", "FailedAttachVolume"]);
   assert.deepEqual(decided("ReadOnlyMany", ...both), ["create VolumeAttachment", "create VolumeAttachment"]);

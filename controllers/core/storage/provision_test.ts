@@ -26,7 +26,7 @@ function content(spec: Partial<VolumeSnapshotContent["spec"]> = {}, status = {},
   };
 }
 
-Deno.test("snapshotContentSource() takes only the snapshot's own content, ready, of the same driver and mode, that fits", () => {
+Deno.test("snapshotContentSource() accepts only the snapshot's own ready content, with the same driver and mode, that fits the claim", () => {
   const said = (of: VolumeSnapshotContent) => JSON.stringify(snapshotContentSource(claim, snapshot, of));
   assert.equal(said(content()), '{"snapshot":{"id":"h"}}');
   assert.match(said(content({ volumeSnapshotRef: { ...owner, uid: "else" } })), /is not bound/);
@@ -40,7 +40,7 @@ Deno.test("snapshotContentSource() takes only the snapshot's own content, ready,
   );
 });
 
-Deno.test("an existing content is bound only to the snapshot that it names, and its data go only by its policy", () => {
+Deno.test("a pre-provisioned VolumeSnapshotContent binds only to the snapshot that it names, and its deletion policy is honoured", () => {
   const view = { snapshot, claim: undefined, volume: undefined, classes: [], isRead: false, now: 0 };
   const first = (of: VolumeSnapshotContent, more = {}) => {
     const [action] = reconcileSnapshot({ ...view, content: of, ...more });
@@ -80,7 +80,7 @@ Deno.test("resolveSecretReference() lets a claim's name choose the Secret, but n
   assert.match(String(found("key", "")), /must both be specified/);
 });
 
-Deno.test("allowedTopologies() puts the selected node's place first, and keeps to the class's topologies", () => {
+Deno.test("allowedTopologies() puts the selected node's topology first, and stays within the StorageClass's topologies", () => {
   const places = new Map(["a", "b", "b", "c"].map((zone, i) => [`n${i}`, { zone }]));
   const storageClass = {
     provisioner: "d",
