@@ -27,7 +27,7 @@ Deno.test("aggregateStatus() observes a generation once every member has, so tha
   deepEqual(summed([report(2, "Healthy"), report(2, "Healthy")], { isScheduled: false }), [1, 4]);
 });
 
-Deno.test("aggregateStatus() does not let one member's replicas pass for another's", () => {
+Deno.test("aggregateStatus() does not let one member's replicas make up for another's", () => {
   deepEqual(summed([report(2, "Healthy"), report(0, "Unhealthy")], { isDivided: false }), [1, 2]);
   deepEqual(summed([report(2, "Healthy"), report(0, "Unhealthy"), report(2, "Healthy", 0)]), [1, 4]);
 });

@@ -35,7 +35,7 @@ Deno.test("scaleWithoutMoving() reaches the total in one direction only", () => 
   );
 });
 
-Deno.test("fillByCapacity() keeps what stands, and refuses more than fits", () => {
+Deno.test("fillByCapacity() keeps existing replicas, and refuses more than fit", () => {
   deepEqual(fillByCapacity(8, [2, 0, 0], [0, 8, 4], false), [2, 4, 2]);
   deepEqual(fillByCapacity(8, [2, 0, 0], [0, 8, 4], true), [2, 6, 0]);
   deepEqual(fillByCapacity(3, [4, 2, 0], [0, 0, 9], false), [2, 1, 0]);

@@ -176,7 +176,7 @@ Deno.test("under random changes, a divided Job's shares add up, no index repeats
   ok(Object.values(ends).every((count) => count > 10), JSON.stringify(ends));
 });
 
-Deno.test("the rest of a departed member's share goes to a member that has none, or the binding says why not", () => {
+Deno.test("a departed member's remaining Job share moves to a member without one, or the binding reports why not", () => {
   const job = new FederatedJob({ completions: 6, parallelism: 2 }, placementOn(["a", "b"]));
   job.endPod("a", "succeeded");
   job.present.delete("a");

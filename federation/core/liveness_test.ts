@@ -11,7 +11,7 @@ function answer(liveness: Liveness, members: string, fromMs: number, toMs: numbe
   for (let now = fromMs; now <= toMs; now += 500) for (const member of members) liveness.heard(member, now, now);
 }
 
-Deno.test("Liveness counts a member's silence as far as the answers of half of the members prove it", () => {
+Deno.test("Liveness counts a member as silent only while responses from half of the members prove that the hub is connected", () => {
   const liveness = watching("a", "b", "c");
   answer(liveness, "abc", 0, 1_000);
   answer(liveness, "bc", 1_500, 5_000);

@@ -53,7 +53,7 @@ Deno.test("applyOverrides() edits arguments and labels, and replaces only a labe
   equal(getPath(pod, "spec", "hostname"), "h");
 });
 
-Deno.test("applyOverrides() names the policy that does not apply, or that would make another object", () => {
+Deno.test("applyOverrides() names a policy that fails to apply, or that would change the object's identity", () => {
   throws(
     () => overridden({ plaintext: [{ operator: "remove", path: "/spec/none" }] }),
     /OverridePolicy o does not apply/,

@@ -13,7 +13,7 @@ Deno.test("the hub may delete an object as its copy only if it has the label and
   }
 });
 
-Deno.test("anything prevents a namespace's deletion but Kubernetes's own objects and those with an owner there", () => {
+Deno.test("any object blocks a member namespace's deletion, except Kubernetes's defaults and objects with an owner there", () => {
   const blocks = (kind: string, metadata: ObjectMeta) =>
     blocksNamespaceDeletion({ apiVersion: "v1", kind, metadata }, "hub", new Set(["/Pod"]));
   const ownedBy = (kind: string) => ({ ownerReferences: [{ apiVersion: "v1", kind, name: "a", uid: "a" }] });

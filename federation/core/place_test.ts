@@ -33,7 +33,7 @@ Deno.test("decidePlacement() duplicates without replicaScheduling, divides with 
   deepEqual(shares(story({ settings: { placement: divided } }, grown)), ["a (2), b (2), c (2)", "a (2), b (2), c (2)"]);
 });
 
-Deno.test("decidePlacement() spreads single replicas by the salt", () => {
+Deno.test("decidePlacement() spreads single-replica workloads over the members by their salt", () => {
   const first = (salt: number) => shares(story({ settings: { placement: divided }, replicas: 1, salt }))[0];
   deepEqual([0, 1, 2].map(first).sort(), ["a (1)", "b (1)", "c (1)"]);
 });
@@ -67,7 +67,7 @@ Deno.test("decidePlacement() keeps replicas where they were until their successo
   deepEqual(decisions.at(-1)?.assignment, decisions[0]?.assignment);
 });
 
-Deno.test("decidePlacement() says why replicas stay in a silent member", () => {
+Deno.test("decidePlacement() reports why replicas stay in an unreachable member", () => {
   const reason = (more: Partial<PlacementContext>, settings: PropagationSettings = {}) => {
     const [before, after] = story({ settings: { placement: divided, failover, ...settings } }, {
       ...members({ a: silent, b: {}, c: {} }),
@@ -117,7 +117,7 @@ Deno.test("decidePlacement() keeps the last placement when an edited policy cann
   match(decisions[1]?.refusal?.message ?? "", /typo is not a member/);
 });
 
-Deno.test("decidePlacement() never drops a named member, divides exactly, and comes to rest, whatever the members do", () => {
+Deno.test("decidePlacement() never drops a named member, divides exactly, and converges, whatever the members do", () => {
   const state = fc.record({
     isReady: fc.boolean(),
     ms: fc.constantFrom(0, 60_000),

@@ -75,7 +75,7 @@ function backends(slices: readonly Readonly<EndpointSlice>[]): string[] {
 
 const [a, b, c] = [source("a", "10.1.0.2"), source("b", "10.2.0.2"), source("c", "10.3.0.2")];
 
-Deno.test("mergeExports() unites ports, and the oldest export wins whatever conflicts", () => {
+Deno.test("mergeExports() merges ports, and the oldest export wins each conflict", () => {
   const ports = [{ ...http, port: 81 }, dns, { ...http, name: "web" }];
   const younger = source("b", "10.2.0.2", {
     spec: { clusterIP: "None", ports },
@@ -148,7 +148,7 @@ Deno.test("planImport() withdraws a silent member's endpoints, and deletes only 
   assert.deepEqual(settle([], state), empty);
 });
 
-Deno.test("planImport() lets an unread member keep its precedence, and still takes new exports", () => {
+Deno.test("planImport() keeps the precedence of a member whose exports are not read yet, and still accepts new exports", () => {
   const younger = source("c", "10.3.0.2", { spec: { ports: [dns], sessionAffinity: "ClientIP" } });
   const { serviceImport, slices } = settle([{ cluster: "b", state: "silent", objects: null }, younger], settle([b]));
   assert.deepEqual(serviceImport?.spec?.ports, [http, dns]);
@@ -199,7 +199,7 @@ Deno.test("planImport() leaves an import to the policy that has overwritten it",
   assert.deepEqual(planImport({ ...state, serviceImport }, [b], 0), []);
 });
 
-Deno.test("planImport() never leads to another member's simulated pods, nor containers to the loopback", () => {
+Deno.test("planImport() never routes to another member's simulated pods, nor from containers to loopback addresses", () => {
   const sources = [source("b", "100.64.0.2"), source("c", "127.66.16.2")];
   assert.deepEqual(backends(settle(sources).slices), []);
   assert.deepEqual(backends(settle(sources, { ...empty, isOnLoopback: true }).slices), ["http 127.66.16.2:8080"]);
