@@ -15,7 +15,7 @@ function setUp() {
   return { steps, now, pass: change("monotonicMs"), step: change("offsetMs"), ageInHours };
 }
 
-Deno.test("rebase() leaves steps out of an age, in both directions", () => {
+Deno.test("rebase() excludes forward and backward clock steps from a timestamp's age", () => {
   const { steps, now, pass, step, ageInHours } = setUp();
   const early = now() - hourMs;
   step(500);
@@ -38,7 +38,7 @@ Deno.test("rebase() keeps an age when the clock reaches the timestamp a second t
   deepEqual([ageInHours("old", stamped), ageInHours("new", stamped)], [4, 1]);
 });
 
-Deno.test("rebase() counts a timestamp from the future from the first call", () => {
+Deno.test("rebase() measures the age of a future timestamp from the first call", () => {
   const { now, pass, ageInHours } = setUp();
   const stamped = now() + 100 * hourMs;
   equal(ageInHours("a", stamped), 0);

@@ -153,7 +153,7 @@ const diskCases: ContractCase[] = [
     },
   },
   {
-    name: "Disk.list sorts by code unit; mkdir is recursive; stat, rename and remove say what is there",
+    name: "Disk.list sorts by code unit, mkdir is recursive, and stat, rename and remove reflect what exists",
     async run({ a, directory }) {
       await a.disk.mkdir(`${directory}/d/e`);
       await a.disk.mkdir(`${directory}/d/e`);
@@ -212,7 +212,7 @@ const diskCases: ContractCase[] = [
     },
   },
   {
-    name: "Disk.tryLock gives an exclusive lock once, a shared one to all who share, and a released one again",
+    name: "Disk.tryLock grants an exclusive lock once, a shared lock to many, and a released lock again",
     async run({ a, directory }) {
       const path = `${directory}/lock`;
       await rejects(a.disk.tryLock(path, { shared: false, create: false }), { kind: "notFound" });
@@ -234,7 +234,7 @@ const diskCases: ContractCase[] = [
     },
   },
   {
-    name: "Disk.space says how much fits on the disk of a path",
+    name: "Disk.space reports the capacity of the disk that holds a path",
     async run({ a, directory }) {
       const { totalBytes, freeBytes, totalFiles, freeFiles } = await a.disk.space(directory);
       ok(totalBytes > 0 && freeBytes > 0 && freeBytes <= totalBytes, `${freeBytes} of ${totalBytes} bytes`);
@@ -243,7 +243,7 @@ const diskCases: ContractCase[] = [
     },
   },
   {
-    name: "disk: a scratch file gives back what was appended, and leaves no name",
+    name: "disk: a scratch file reads back what was appended, and leaves no directory entry",
     async run({ a, directory }) {
       const scratch = a.disk.openScratch(directory);
       const [first, second] = [scratch.append(utf8("one and")), scratch.append(utf8("two"))];
@@ -388,7 +388,7 @@ const streamCases: ContractCase[] = [
   },
   {
     name:
-      "Streams.listen rejects with addressInUse while another has the address; what was accepted outlives stopAccepting",
+      "Streams.listen rejects with addressInUse while the address is taken; accepted connections outlive stopAccepting",
     async run(world) {
       const { streams } = world.b.network;
       const accepted = Promise.withResolvers<ByteConnection>();
@@ -730,7 +730,7 @@ const metricsCases: ContractCase[] = [
     },
   },
   {
-    name: "Metrics.onCollect is called before each text(), and Gauge.clear forgets what has gone",
+    name: "Metrics.onCollect is called before each text(), and Gauge.clear removes stale series",
     async run({ a }) {
       const zones = a.metrics.gauge("zones", "Nodes, by zone.");
       const nodes = new Map([["a", 2], ["b", 1]]);

@@ -12,7 +12,7 @@ function bitwise(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-Deno.test("crc32() gives the check value, and equals the bitwise twin at every length, in one piece and in two", () => {
+Deno.test("crc32() gives the standard check value, and equals a bitwise reference at every length, in one piece and in two", () => {
   equal(crc32(new TextEncoder().encode("123456789")), 0xcbf43926);
   const random = prng(7);
   for (let round = 0; round < 300; round++) {

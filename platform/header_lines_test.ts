@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { hasHeaderWithPrefix } from "./header_lines.ts";
 
-Deno.test("hasHeaderWithPrefix() finds a name by its beginning, in any case, and nothing else", () => {
+Deno.test("hasHeaderWithPrefix() matches header names by prefix, case-insensitively", () => {
   const headers = (...names: string[]) => new Headers(names.map((name): [string, string] => [name, "x"]));
   for (const name of ["x-remote-user", "X-REMOTE-Extra-a", "X-Remote-"]) {
     assert.ok(hasHeaderWithPrefix(headers("host", name), "x-remote-"), name);
@@ -19,7 +19,7 @@ Deno.test("hasHeaderWithPrefix() finds a name by its beginning, in any case, and
   );
 });
 
-Deno.test("hasHeaderWithPrefix() sorts and joins nothing", () => {
+Deno.test("hasHeaderWithPrefix() does not sort or join the headers", () => {
   class Watched extends Headers {
     override keys(): never {
       throw new Error("walked");

@@ -47,7 +47,7 @@ Deno.test("a lasting problem logs under 2 kB an hour, however its numbers and na
   }
 });
 
-Deno.test("lines about different things, changes back and forth, and debug lines are all written", () => {
+Deno.test("log deduplication keeps lines about different subjects, alternating states, and debug lines", () => {
   const { log, lines } = testLog();
   for (let i = 0; i < 1_000; i++) log.info("started", { pod: `web-${i}` });
   for (let i = 0; i < 1_000; i++) log.debug("polled");

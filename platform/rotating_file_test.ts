@@ -3,7 +3,7 @@ import { fromUtf8, utf8 } from "../base/bytes.ts";
 import { RotatingFile } from "./rotating_file.ts";
 import { createWorld } from "./sim/mod.ts";
 
-Deno.test("RotatingFile: goes on where it ended; grown too large it takes the place of the one put aside before", async () => {
+Deno.test("RotatingFile appends to an existing file, and replaces the previous rotated file when it grows too large", async () => {
   const world = createWorld({ seed: 1 });
   const { disk } = world.host("a").platform;
   const read = async (path: string) => fromUtf8(await world.complete(disk.readFile(path)));

@@ -26,7 +26,7 @@ function end(words: readonly string[], then: "silence" | "end" | "fault") {
   return { connection, heard, closed: closed.promise };
 }
 
-Deno.test("splice() until both have ended lets one side finish sending and still receive", async () => {
+Deno.test("splice() in half-close mode lets one side finish sending and still receive", async () => {
   const [client, server] = [end(["question"], "end"), end(["an", "swer"], "end")];
   let parts = 0;
   const options = { bufferBytes: 16, until: "both", onHeard: () => void parts++ } as const;
@@ -35,7 +35,7 @@ Deno.test("splice() until both have ended lets one side finish sending and still
   equal(parts, 2);
 });
 
-Deno.test("splice() closes both where either has broken, or has ended and that is enough", async () => {
+Deno.test("splice() closes both sides when either fails, or when one ends and half-close is off", async () => {
   for (const [then, until] of [["fault", "both"], ["end", "either"]] as const) {
     const [client, server] = [end(["bye"], then), end([], "silence")];
     await splice(client.connection, server.connection, { bufferBytes: 16, until });

@@ -14,7 +14,7 @@ for (const { name, run } of archivesCases) {
   });
 }
 
-Deno.test("deno: Archives.decompress reads zstd frame after frame, as layers in chunks have them", async () => {
+Deno.test("deno: Archives.decompress reads consecutive zstd frames, as chunked image layers have them", async () => {
   const frames = ["one, ", "two"].map((text) => new Uint8Array(zlib.zstdCompressSync(text)));
   const plain = await Array.fromAsync(archives.decompress(ReadableStream.from(frames), "zstd"));
   assert.equal(new TextDecoder().decode(Uint8Array.from(plain.flatMap((bytes) => [...bytes]))), "one, two");

@@ -5,7 +5,7 @@ import { createTestAuthority } from "./test_certificates.ts";
 const { network } = createDenoPlatform({ component: "test", logSink: () => {} });
 
 for (const http2 of [true, false]) {
-  Deno.test(`two authorities of one name, and without key identifiers, are told apart by their signatures, over HTTP/${http2 ? 2 : 1}`, async () => {
+  Deno.test(`two CAs with the same name and no key identifiers are distinguished by signature, over HTTP/${http2 ? 2 : 1}`, async () => {
     const [ca, proxyCa, stranger] = await Promise.all([1, 2, 3].map(() => createTestAuthority("same-name")));
     assert.ok(ca && proxyCa && stranger);
     const tls = { ...await ca.issue("server"), clientCertificates: true, proxyCa: proxyCa.ca };

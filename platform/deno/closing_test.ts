@@ -4,7 +4,7 @@ import { NetworkError } from "../mod.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
 
-Deno.test("a write that crosses its server's end is answered, or known not to have been carried out", async () => {
+Deno.test("a POST that races with server shutdown gets a response, or is reported as not processed", async () => {
   const { network } = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createTestAuthority("test-ca");
   const own = await authority.issue("server", { names: ["127.0.0.1"] });

@@ -65,7 +65,7 @@ function text(bytes: Uint8Array): string {
 
 const hasAnswer = (answer: Uint8Array) => text(answer).includes("\r\n\r\n");
 
-Deno.test("HTTP/1.1: requests that two parsers could read in two ways are refused, and the connection with them", async () => {
+Deno.test("HTTP/1.1: ambiguous requests that allow request smuggling are rejected, and their connection is closed", async () => {
   const head = "POST /a HTTP/1.1\r\nHost: x\r\n";
   const smuggled = "GET /smuggled HTTP/1.1\r\nHost: x\r\n\r\n";
   const cases = {
@@ -116,7 +116,7 @@ function framesOf(answer: Uint8Array): { types: number[]; goAway: number | null 
   return { types, goAway };
 }
 
-Deno.test("HTTP/2: streams that are opened and reset without end close the connection (CVE-2023-44487)", async () => {
+Deno.test("HTTP/2: a rapid reset flood closes the connection (CVE-2023-44487)", async () => {
   await withServer(async ({ handled, send }) => {
     const encoder = new HpackEncoder(4096);
     const flood = Array.from({ length: 5000 }, (_, i) => [
@@ -130,7 +130,7 @@ Deno.test("HTTP/2: streams that are opened and reset without end close the conne
   });
 });
 
-Deno.test("HTTP/2: a header block without an end closes the connection (CVE-2023-45288)", async () => {
+Deno.test("HTTP/2: an endless header block closes the connection (CVE-2023-45288)", async () => {
   await withServer(async ({ handled, send }) => {
     const begun = encodeFrame(frameType.headers, endStream, 1, requestHead(new HpackEncoder(4096), "/endless"));
     // Indexed fields (`:method: GET`), and nothing at all: each kind is held in its own way.
@@ -143,7 +143,7 @@ Deno.test("HTTP/2: a header block without an end closes the connection (CVE-2023
   });
 });
 
-Deno.test("HTTP/2: a connection has at most 200 open streams; what is over it is refused, untried", async () => {
+Deno.test("HTTP/2: a connection has at most 200 open streams, and further ones are refused unprocessed", async () => {
   await withServer(async ({ handled, send }) => {
     const encoder = new HpackEncoder(4096);
     const open = Array.from(
@@ -156,7 +156,7 @@ Deno.test("HTTP/2: a connection has at most 200 open streams; what is over it is
   });
 });
 
-Deno.test("HTTP/2: headers of a megabyte, and a body longer than it was announced, end their stream", async () => {
+Deno.test("HTTP/2: a megabyte of headers, or a body longer than its Content-Length, ends the stream", async () => {
   await withServer(async ({ handled, send }) => {
     const block = requestHead(
       new HpackEncoder(4096),

@@ -33,7 +33,7 @@ function pattern(length: number): Uint8Array<ArrayBuffer> {
   return Uint8Array.from({ length }, (_, i) => i * 7 + (i >> 8));
 }
 
-Deno.test("HTTP/2 requests carry method, target, headers and bodies of any size, announced or not", async () => {
+Deno.test("HTTP/2 requests carry method, target, headers and bodies of any size, with or without Content-Length", async () => {
   await withClient(async (request) => {
     const body = new Uint8Array(await request.arrayBuffer());
     const { pathname, search, host } = new URL(request.url);
@@ -61,7 +61,7 @@ Deno.test("HTTP/2 requests carry method, target, headers and bodies of any size,
   });
 });
 
-Deno.test("HTTP/2 answers without content have none, whole ones say their length, and a source that fails breaks off", async () => {
+Deno.test("HTTP/2 responses have no body when empty, a Content-Length when buffered, and abort when their source fails", async () => {
   const parts = Array.from({ length: 3_000 }, (_, i) => pattern(i % 700 === 0 ? 20_000 : i % 90));
   const handler: HttpHandler = ({ url, method }) => {
     if (url.endsWith("/none")) return new Response(null, { status: 204 });
@@ -98,7 +98,7 @@ Deno.test("HTTP/2 answers without content have none, whole ones say their length
   });
 });
 
-Deno.test("an HTTP/2 server that closes lets the answer under way go out, and ends streams", async () => {
+Deno.test("a closing HTTP/2 server completes the in-flight response, and ends streaming ones", async () => {
   const { promise: entered, resolve: enter } = Promise.withResolvers<void>();
   const { promise: mayAnswer, resolve: answer } = Promise.withResolvers<void>();
   let cancelled = false;
@@ -120,7 +120,7 @@ Deno.test("an HTTP/2 server that closes lets the answer under way go out, and en
   });
 });
 
-Deno.test("an HTTP/2 server that closes finishes a handshake under way, and says that it has looked at no request", async () => {
+Deno.test("a closing HTTP/2 server completes an in-flight handshake, and then sends GOAWAY", async () => {
   await withClient(() => new Response(null), async (client, listener, ca) => {
     const connected = await Deno.connect({ hostname: "127.0.0.1", port: Number(new URL(listener.url).port) });
     await (await client.fetch(listener.url)).arrayBuffer(); // connections are accepted in their order
@@ -139,7 +139,7 @@ Deno.test("an HTTP/2 server that closes finishes a handshake under way, and says
   });
 });
 
-Deno.test("HTTP/2 responses of one turn leave in one write, however many microtasks each takes", async () => {
+Deno.test("HTTP/2 responses of one event loop turn are sent in one write, however many microtasks each takes", async () => {
   let toServer = (_: Uint8Array) => {};
   let onEnd = () => {};
   let writes = 0;

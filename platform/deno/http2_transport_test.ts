@@ -13,7 +13,7 @@ const handler = grpcHandler(
   { timers: createTimers(), log },
 );
 
-Deno.test("serveHttp2() and dialHttp2() speak gRPC over mutual TLS, and nobody comes in without a certificate of the authority", async () => {
+Deno.test("serveHttp2() and dialHttp2() speak gRPC over mutual TLS, and reject clients without a certificate of the CA", async () => {
   const authority = await createTestAuthority("etcd-ca");
   const stranger = await createTestAuthority("another-ca");
   let subject = "";
@@ -71,6 +71,6 @@ Deno.test("serveHttp2() serves another implementation: node's HTTP/2 client, wit
   await server.close();
 });
 
-Deno.test("dialHttp2() says that nothing was sent when nobody listens", async () => {
+Deno.test("dialHttp2() reports notSent when no server listens", async () => {
   await assert.rejects(dialHttp2("tcp:127.0.0.1:1", {}), { name: "NetworkError", notSent: true });
 });

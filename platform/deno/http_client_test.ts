@@ -27,7 +27,7 @@ Deno.test("a streamed body breaks off when its signal aborts, also when fetch() 
   }
 });
 
-Deno.test("no proxy is asked for this machine's addresses", async () => {
+Deno.test("the HTTP client bypasses proxies for this machine's addresses", async () => {
   const asked: string[] = [];
   const quiet = { port: 0, onListen() {} };
   await using target = Deno.serve({ ...quiet, hostname: "127.0.0.5" }, () => new Response("target"));
@@ -58,7 +58,7 @@ Deno.test("no proxy is asked for this machine's addresses", async () => {
   }
 });
 
-Deno.test("first requests by HTTP/2 only share one connection, and where it is refused each is known as not sent", async () => {
+Deno.test("the first requests of an HTTP/2-only client share one connection, and all report notSent if it is refused", async () => {
   const tls = await (await createTestAuthority("test")).issue("server", { names: ["127.0.0.1"] });
   const server = Deno.serve(
     { ...tls, hostname: "127.0.0.1", port: 0, onListen() {} },
@@ -78,7 +78,7 @@ Deno.test("first requests by HTTP/2 only share one connection, and where it is r
   assert.deepEqual(await outcomes(), [true]);
 });
 
-Deno.test("by HTTP/2 only, nothing is sent to a server of another authority or another name", async () => {
+Deno.test("an HTTP/2-only client sends nothing to a server with the wrong CA or name", async () => {
   const [ours, other] = [await createTestAuthority("ours"), await createTestAuthority("other")];
   const misnamed = await ours.issue("server");
   for (const [hostname, tls] of [["127.0.0.2", misnamed], ["127.0.0.1", await other.issue("server")]] as const) {

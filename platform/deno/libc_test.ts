@@ -2,7 +2,7 @@ import { notStrictEqual as notEqual, strictEqual as equal } from "node:assert/st
 import { openLibc } from "./libc.ts";
 
 Deno.test({
-  name: "openLibc() loads the library once for all who have it open",
+  name: "openLibc() loads the library once for all concurrent users",
   ignore: Deno.build.os !== "linux",
   fn() {
     const [first, second] = [openLibc(), openLibc()];

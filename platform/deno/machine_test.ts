@@ -19,7 +19,7 @@ async function inDirectory(use: (directory: string) => Promise<void>): Promise<v
   }
 }
 
-Deno.test("Disk.watch() tells of what is written, renamed and removed in a directory, until it is closed", () =>
+Deno.test("Disk.watch() reports writes, renames and removals in a directory, until it is closed", () =>
   inDirectory(async (directory) => {
     const disk = createDisk();
     let told = Promise.withResolvers<void>();
@@ -40,7 +40,7 @@ Deno.test("Disk.watch() tells of what is written, renamed and removed in a direc
     throws(() => disk.watch?.(`${directory}/none`, () => {}), { name: "DiskError", kind: "notFound" });
   }));
 
-Deno.test("FrameReader gives back what FramePacker packed, however the bytes are cut", () => {
+Deno.test("FrameReader decodes what FramePacker packed, however the bytes are split", () => {
   const random = prng(3);
   const packer = new FramePacker(100);
   for (let round = 0; round < 100; round++) {
@@ -69,12 +69,12 @@ Deno.test("FrameReader gives back what FramePacker packed, however the bytes are
   }
 });
 
-Deno.test("FrameReader refuses a frame over the maximum before it takes memory for it", () => {
+Deno.test("FrameReader rejects an oversized frame before allocating memory for it", () => {
   const reader = new FrameReader(1000);
   throws(() => reader.push(new Uint8Array([0xff, 0, 0, 0]), () => {}), NetworkError);
 });
 
-Deno.test("Disk maps a full device to noSpace and makes files for their owner alone", async () => {
+Deno.test("Disk maps a full device to noSpace, and creates files with owner-only permissions", async () => {
   await inDirectory(async (directory) => {
     const disk = createDisk();
     if (Deno.build.os === "linux") {
@@ -93,7 +93,7 @@ Deno.test("Disk maps a full device to noSpace and makes files for their owner al
   });
 });
 
-Deno.test("Frames.listen makes a unix socket of mode 0600, and takes the place of one that nobody listens on", async () => {
+Deno.test("Frames.listen creates a unix socket of mode 0600, and replaces a stale one", async () => {
   await inDirectory(async (directory) => {
     const path = `${directory}/socket`;
     const killed = Deno.listen({ transport: "unix", path: `${path}-original` });
@@ -168,7 +168,7 @@ Deno.test("ChildProcess.kill reaches the grandchildren, and the exit code is 128
   await child.stderr.cancel();
 });
 
-Deno.test("ChildProcess.kill reaches a child without a group, and leaves what it started", async () => {
+Deno.test("ChildProcess.kill signals a child without a process group, but not that child's descendants", async () => {
   const options = {
     args: ["-c", "sleep 60 & echo $!; wait"],
     env: {},

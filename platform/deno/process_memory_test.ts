@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualTime } from "../testing.ts";
 import { releaseStartupMemory, startIdleGc } from "./process_memory.ts";
 
-Deno.test("releaseStartupMemory() collects once, when the process is idle; an engine that offers no collection goes on as it is", async () => {
+Deno.test("releaseStartupMemory() runs one GC when the process is idle, and does nothing if the engine exposes no GC", async () => {
   const time = new VirtualTime();
   const before = Reflect.get(globalThis, "gc");
   const calls: unknown[] = [];

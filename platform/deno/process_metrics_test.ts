@@ -3,7 +3,7 @@ import { createMetrics } from "../metrics.ts";
 import { checkMetrics } from "./metrics_testing.ts";
 import { collectProcess } from "./process_metrics.ts";
 
-Deno.test("collectProcess() shows what this process uses now, by the names of Prometheus's clients", async () => {
+Deno.test("collectProcess() reports current resource usage under the Prometheus client's metric names", async () => {
   const metrics = createMetrics();
   collectProcess(metrics);
   const before = await checkMetrics(metrics.text());

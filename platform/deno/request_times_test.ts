@@ -15,7 +15,7 @@ function timed() {
   return { times, time, late: () => late };
 }
 
-Deno.test("ConnectionTimeouts: a first head may take 32 s from the connection's beginning, however its bytes trickle", () => {
+Deno.test("ConnectionTimeouts allows 32 s from connecting for the first request's headers, however slowly they arrive", () => {
   const { times, time, late } = timed();
   for (let i = 0; i < 31; i++) {
     time.skip(1000);
@@ -28,7 +28,7 @@ Deno.test("ConnectionTimeouts: a first head may take 32 s from the connection's 
   assert.equal(time.pending, 0);
 });
 
-Deno.test("ConnectionTimeouts: 90 s between two requests, then 32 s from the first byte of the next head", () => {
+Deno.test("ConnectionTimeouts allows 90 s between requests, then 32 s from the first byte of the next headers", () => {
   const { times, time, late } = timed();
   times.begun();
   time.skip(10_000);
@@ -49,7 +49,7 @@ Deno.test("ConnectionTimeouts: 90 s between two requests, then 32 s from the fir
   assert.equal(idle.late(), 1);
 });
 
-Deno.test("ConnectionTimeouts: a request that is with its handler takes as long as it takes, and so does one who reads slowly", () => {
+Deno.test("ConnectionTimeouts sets no limit while a handler runs or a client reads slowly", () => {
   const { times, time, late } = timed();
   times.begun();
   time.skip(24 * 3600 * 1000);
@@ -65,7 +65,7 @@ Deno.test("ConnectionTimeouts: a request that is with its handler takes as long 
   assert.equal(late(), 1);
 });
 
-Deno.test("ConnectionTimeouts: pipelined requests count one by one; released times are never late", () => {
+Deno.test("ConnectionTimeouts counts pipelined requests individually, and never expires after its release", () => {
   const { times, time, late } = timed();
   times.begun();
   times.begun();
@@ -146,7 +146,7 @@ async function serving(handler: HttpHandler, use: (served: Served) => Promise<vo
 
 const head = "GET /a HTTP/1.1\r\nHost: x\r\n";
 
-Deno.test("a client whose first or second head stays half sent is cut off, and so is one that only stays", () =>
+Deno.test("the HTTP server closes a connection that is idle, or whose first or second request has incomplete headers", () =>
   serving(() => new Response("fine"), async ({ cutOff, open }) => {
     await cutOff(await open(head));
     const second = await open(`${head}\r\n${head}`);
@@ -157,7 +157,7 @@ Deno.test("a client whose first or second head stays half sent is cut off, and s
     await cutOff(idle);
   }));
 
-Deno.test("a watch, a body that is long under way and an upgraded WebSocket outlast every bound", () => {
+Deno.test("a watch, a slow body and an upgraded WebSocket are exempt from connection timeouts", () => {
   let push: (text: string) => void = () => {};
   const handler: HttpHandler = async (request, context) => {
     const { pathname } = new URL(request.url);

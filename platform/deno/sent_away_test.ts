@@ -46,12 +46,12 @@ async function post(sendsAway: number, onStream: (stream: Http2Stream, on: Http2
 
 const answer = (stream: Http2Stream) => stream.sendHeaders([[":status", "204"]], true);
 
-Deno.test("a write that is sent away unseen is sent again, and at last given up as not sent", async () => {
+Deno.test("a write that the server turned away unprocessed is retried, and finally reported as not sent", async () => {
   equal(await post(2, answer), 204); // fetch alone tries twice
   await rejects(post(Infinity, answer), { notSent: true });
 });
 
-Deno.test("a write that the server has seen before it went away is not sent again", async () => {
+Deno.test("a write that the server received before it went away is not retried", async () => {
   let seen = 0;
   function leave(_: Http2Stream, connection: Http2Connection): void {
     seen++;

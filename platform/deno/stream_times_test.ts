@@ -71,7 +71,7 @@ const goAways = ({ frames }: ReturnType<typeof serving>) =>
   frames.filter(({ type }) => type === frameType.goAway).map(({ code }) => code);
 const turn = () => new Promise((resolve) => setTimeout(resolve, 0));
 
-Deno.test("HTTP/2: a connection without requests is told to go after 90 s, one with a watch never", async () => {
+Deno.test("HTTP/2: an idle connection gets GOAWAY after 90 s, and one with an open watch never does", async () => {
   const idle = serving(() => new Response("fine"));
   idle.request(1, "/a");
   await turn();
@@ -111,7 +111,7 @@ Deno.test("HTTP/2: a connection without requests is told to go after 90 s, one w
   assert.equal(watch.time.pending, 0);
 });
 
-Deno.test("HTTP/2: requests that come and go between two looks keep a connection from being idle", async () => {
+Deno.test("HTTP/2: requests that start and finish between two idle checks keep a connection from being idle", async () => {
   const busy = serving(() => new Response("fine"));
   for (let i = 0; i < 20; i++) {
     busy.request(2 * i + 1, "/a");
@@ -123,7 +123,7 @@ Deno.test("HTTP/2: requests that come and go between two looks keep a connection
   busy.end();
 });
 
-Deno.test("HTTP/2: a short body that does not come is given up after 60 s; others of its connection go on", async () => {
+Deno.test("HTTP/2: a short body that never arrives times out after 60 s, without affecting other streams", async () => {
   const served = serving(() => new Response("fine"));
   served.request(1, "/slow", 10);
   served.data(1, utf8("12345"));
@@ -141,7 +141,7 @@ Deno.test("HTTP/2: a short body that does not come is given up after 60 s; other
   assert.equal(served.time.pending, 0);
 });
 
-Deno.test("HTTP/2: our client's requests that cross the word to go are sent again by themselves", async () => {
+Deno.test("HTTP/2: our client automatically retries requests that race with GOAWAY", async () => {
   const time = new VirtualTime();
   const authority = await createTestAuthority("cluster-ca");
   const log = createLog({ component: "test", level: "error", now: () => 0, sink: () => {} });

@@ -7,13 +7,13 @@ function after(...samplesMs: readonly number[]): FsyncLatencyTracker {
   return times;
 }
 
-Deno.test("a disk stays quick through single late syncs, and is slow after a stall or many slow ones", () => {
+Deno.test("a disk is rated fast despite isolated slow fsyncs, and slow after a stall or many slow ones", () => {
   ok(after(...Array.from({ length: 200 }, (_, i) => i % 20 === 0 ? 8 : 0.4)).isQuick);
   equal(after(40).isQuick, false);
   equal(after(...Array(10).fill(5)).isQuick, false);
 });
 
-Deno.test("a disk is quick again some 60 syncs after the longest stall", () => {
+Deno.test("a disk is rated fast again about 60 fsyncs after even the longest stall", () => {
   equal(after(60_000, ...Array(40).fill(0.4)).isQuick, false);
   ok(after(60_000, ...Array(64).fill(0.4)).isQuick);
 });

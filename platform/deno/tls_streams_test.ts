@@ -3,7 +3,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { selfSigned } from "./certificates.ts";
 import { tlsStreams } from "./tls_streams.ts";
 
-Deno.test("inspect() names a certificate's hosts, and says why a pair cannot be served", async () => {
+Deno.test("inspect() lists a certificate's hosts, and explains why a certificate and key cannot be served", async () => {
   const [pair, other] = [await selfSigned("Shop.test", 2), await selfSigned("other.test", 2)];
   const { names, notAfter } = tlsStreams.inspect(pair);
   assert.deepEqual([names, Math.round((notAfter - Date.now()) / 86_400_000)], [["shop.test"], 2]);

@@ -126,7 +126,7 @@ function listeningPorts(): number[] {
 }
 
 Deno.test({
-  name: "Http.serve with TLS refuses whoever dials the plain server behind it",
+  name: "Http.serve with TLS rejects direct connections to the plaintext server behind it",
   ignore: Deno.build.os !== "linux",
   async fn() {
     let handled = 0;
@@ -147,7 +147,7 @@ Deno.test({
   },
 });
 
-Deno.test("HttpClient opens another HTTP/2 connection before streams wait for one another: 300 watches all open", async () => {
+Deno.test("HttpClient opens another HTTP/2 connection before the stream limit blocks, so 300 watches all open", async () => {
   let cancelled = 0;
   await withServer(() => {
     const body = new ReadableStream<Uint8Array>({
@@ -170,7 +170,7 @@ Deno.test("HttpClient opens another HTTP/2 connection before streams wait for on
   });
 });
 
-Deno.test("Http.serve with TLS makes the source of a body wait for a reader that does not read", async () => {
+Deno.test("Http.serve with TLS applies backpressure to a response body when the client does not read", async () => {
   let produced = 0;
   await withServer(() => {
     const body = new ReadableStream<Uint8Array>({
@@ -195,7 +195,7 @@ Deno.test("Http.serve with TLS makes the source of a body wait for a reader that
   });
 });
 
-Deno.test("Http.serve with TLS shows a client that went away in the middle of an upload that had to wait", async () => {
+Deno.test("Http.serve with TLS reports a client that disconnects during an upload that is under backpressure", async () => {
   let goOn = (): void => {};
   const gone = new Promise<void>((resolve) => void (goOn = resolve));
   let outcome = "";
@@ -317,7 +317,7 @@ Deno.test("FrameConnection.close with TLS delivers what was sent before, from ei
   await listener.close();
 });
 
-Deno.test("Frames with TLS hand no connection over without a certificate of the right CA", async () => {
+Deno.test("Frames with TLS accept no connection without a certificate of the right CA", async () => {
   const { frames } = platform().network;
   const authority = await createTestAuthority("store-ca");
   const other = await (await createTestAuthority("other-ca")).issue("mallory");

@@ -46,7 +46,7 @@ async function readAll(connection: ByteConnection): Promise<string> {
   return fromUtf8(concatBytes(parts));
 }
 
-Deno.test("upgradeBytes() and HttpClient.upgrade() hand bytes over in both directions, with who is calling", () =>
+Deno.test("upgradeBytes() and HttpClient.upgrade() relay bytes in both directions, with the caller's identity", () =>
   serving((request, context) => {
     assert.ok(context.upgradeBytes !== undefined);
     assert.equal(request.headers.get("upgrade"), "SPDY/3.1");
@@ -69,7 +69,7 @@ Deno.test("upgradeBytes() and HttpClient.upgrade() hand bytes over in both direc
     answer.connection.close();
   }));
 
-Deno.test("HttpClient.upgrade() tells what a refusal says, and other requests of the server are served as ever", () =>
+Deno.test("HttpClient.upgrade() reports a refusal's response, and the server still serves other requests", () =>
   serving((request, context) => {
     if (request.headers.has("upgrade")) return new Response("no, because", { status: 403 });
     return new Response(`plain ${context.upgradeBytes === undefined}`);
@@ -79,7 +79,7 @@ Deno.test("HttpClient.upgrade() tells what a refusal says, and other requests of
     assert.equal(await (await client.fetch(url)).text(), "plain true");
   }));
 
-Deno.test("a server that does not read holds an upgraded client back", () =>
+Deno.test("a server that does not read applies backpressure to an upgraded client", () =>
   serving((_request, context) => {
     assert.ok(context.upgradeBytes !== undefined);
     const { response, connection } = context.upgradeBytes(new Headers({ connection: "Upgrade", upgrade: "x" }));
@@ -103,7 +103,7 @@ Deno.test("a server that does not read holds an upgraded client back", () =>
     await writing;
   }));
 
-Deno.test("upgradeHttps() dials elsewhere than to the name that it verifies, trusts one root alone, and shows who it is", async () => {
+Deno.test("upgradeHttps() dials an address other than the verified name, trusts only the given CA, and sends its client certificate", async () => {
   const authority = await createTestAuthority("extensions");
   const tls = { ...await authority.issue("server", { names: ["api.default.svc"] }), clientCertificates: true };
   const listener = await network.http.serve({
@@ -150,7 +150,7 @@ Deno.test("upgradeHttps() dials elsewhere than to the name that it verifies, tru
   }
 });
 
-Deno.test("a client of upgradeHttps() that does not read holds the server back", async () => {
+Deno.test("an upgradeHttps() client that does not read applies backpressure to the server", async () => {
   const authority = await createTestAuthority("extensions");
   let written = 0;
   const chunk = new Uint8Array(1024 * 1024);
@@ -187,7 +187,7 @@ Deno.test("a client of upgradeHttps() that does not read holds the server back",
   await listener.close();
 });
 
-Deno.test("ServerWebSocket echoes what the web's own client sends, and holds nothing but the message that is asked for", () =>
+Deno.test("ServerWebSocket echoes messages from the standard WebSocket client, and buffers only the requested message", () =>
   serving((request, context) => {
     assert.ok(context.upgradeBytes !== undefined);
     const accept = acceptKey(request.headers.get("sec-websocket-key") ?? "");
@@ -219,7 +219,7 @@ Deno.test("ServerWebSocket echoes what the web's own client sends, and holds not
     assert.equal(await closed, 1000);
   }));
 
-Deno.test("a head is read in one way only, and asks for an upgrade only where it brings no body", () => {
+Deno.test("request headers are parsed unambiguously, and only a request without a body can upgrade", () => {
   const head = (text: string) => {
     const bytes = utf8(text);
     const length = headLength(bytes);
@@ -241,7 +241,7 @@ Deno.test("a head is read in one way only, and asks for an upgrade only where it
   assert.equal(head(`${get} folded\r\n\r\n`), null);
 });
 
-Deno.test("a connection that has carried requests is upgraded once they are answered", async () => {
+Deno.test("a connection that has carried requests is upgraded after their responses are sent", async () => {
   const authority = await createTestAuthority("test");
   const listener = await network.http.serve({
     address: "tcp:127.0.0.1:0",

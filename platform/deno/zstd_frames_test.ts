@@ -35,7 +35,7 @@ Deno.test("decompress() reads any sequence of zstd frames, however it is cut int
   }
 });
 
-Deno.test("decompress() fails for a zstd stream that breaks off, and comes to an end for a damaged one", async () => {
+Deno.test("decompress() fails on a truncated zstd stream, and terminates on a corrupted one", async () => {
   const random = prng(2);
   for (let i = 0; i < 40; i++) {
     const { packed } = draw(random);

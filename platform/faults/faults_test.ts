@@ -40,7 +40,7 @@ async function connected(world: World) {
   return { faults, frames, client, server: server as FrameConnection, heardByA, heardByB, closed };
 }
 
-Deno.test("a cut link lets nothing through in either direction, not even the end, and gives all of it in order when healed", async () => {
+Deno.test("a cut link passes nothing in either direction, not even a close, and delivers everything in order when healed", async () => {
   const world = createWorld({ seed: 1 });
   const { faults, client, server, heardByA, heardByB, closed } = await connected(world);
   client.send(utf8("before"));
@@ -99,7 +99,7 @@ Deno.test("a slow link delays each frame and keeps their order; a lost segment c
   equal(heardByB.at(-1), "resent");
 });
 
-Deno.test("streams wait on a cut link and go on when it heals; whoever is no component is never disturbed", async () => {
+Deno.test("streams stall on a cut link and resume when it heals, and peers that are not components are unaffected", async () => {
   const world = createWorld({ seed: 4 });
   const a = world.host("a").platform;
   const faults = new LinkFaults({ self: "a", nameOf: (address) => address === "tcp:b:2" ? "b" : null }, a);
@@ -131,7 +131,7 @@ Deno.test("streams wait on a cut link and go on when it heals; whoever is no com
   equal(heard, "echo");
 });
 
-Deno.test("a full disk refuses what grows and takes what does not, until there is room again", async () => {
+Deno.test("a full-disk fault rejects writes that grow a file and allows others, until it is healed", async () => {
   const world = createWorld({ seed: 5 });
   const faults = new DiskFaults(world.host("a").platform);
   const disk = faultyDisk(world.host("a").platform.disk, faults);
@@ -154,7 +154,7 @@ Deno.test("a full disk refuses what grows and takes what does not, until there i
   })());
 });
 
-Deno.test("a lossy disk's file reads what was written and leaves the real one what was synced, unless the sync is skipped", async () => {
+Deno.test("a lossy disk reads back unsynced writes but persists only synced ones, and none if fsync is skipped", async () => {
   const world = createWorld({ seed: 6 });
   const { disk } = world.host("a").platform;
   await world.complete((async () => {

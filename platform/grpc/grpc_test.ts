@@ -63,7 +63,7 @@ async function failure(call: Promise<unknown>): Promise<[number, string]> {
   return [error.code, error.message];
 }
 
-Deno.test("GrpcClient.unary() gets the answer of a unary method, whatever its size, on one connection", async () => {
+Deno.test("GrpcClient.unary() receives responses of any size on one connection", async () => {
   const { grpc, server, client, dials } = start(methodsOf(["/t.S/Echo", echo]));
   assert.equal(fromUtf8(await grpc.unary("/t.S/Echo", utf8("hello"), 1000)), "hello");
   assert.equal((await grpc.unary("/t.S/Echo", new Uint8Array(0), 1000)).length, 0);
@@ -73,7 +73,7 @@ Deno.test("GrpcClient.unary() gets the answer of a unary method, whatever its si
   grpc.close();
 });
 
-Deno.test("grpcHandler() answers errors with their code and text, and unknown methods and services in grpc-go's words", async () => {
+Deno.test("grpcHandler() returns errors with their code and text, and grpc-go's messages for unknown methods and services", async () => {
   const refuse = () => Promise.reject(new GrpcError(grpcCode.outOfRange, "100 % zu groß"));
   const crash = () => Promise.reject(new TypeError("a bug"));
   const { grpc } = start(
@@ -88,7 +88,7 @@ Deno.test("grpcHandler() answers errors with their code and text, and unknown me
   grpc.close();
 });
 
-Deno.test("grpcHandler() refuses a message over the bound, a compressed one, and a unary call with two or none", async () => {
+Deno.test("grpcHandler() rejects an oversized message, a compressed one, and a unary call with two messages or none", async () => {
   const handler = grpcHandler(methodsOf(["/t.S/Echo", echo]), { timers: manualTimers().timers, log });
   const fields = [...requestFields.filter(([name]) => name !== ":path"), [":path", "/t.S/Echo"], [
     "content-type",
@@ -115,7 +115,7 @@ Deno.test("grpcHandler() refuses a message over the bound, a compressed one, and
   assert.deepEqual(answer, [[":status", "415"]]);
 });
 
-Deno.test("grpcHandler() ends a call at the client's deadline and tells its handler", async () => {
+Deno.test("grpcHandler() ends a call at the client's deadline and notifies its handler", async () => {
   let signal: AbortSignal | null = null;
   const hang: GrpcMethod = {
     kind: "unary",
@@ -167,7 +167,7 @@ Deno.test("GrpcClient.stream() carries messages both ways until either end is do
   grpc.close();
 });
 
-Deno.test("GrpcClient dials again after its connection was lost; what was under way is Unavailable, of unknown outcome", async () => {
+Deno.test("GrpcClient reconnects after a lost connection, and fails in-flight calls as Unavailable with an unknown outcome", async () => {
   const { grpc, ends, dials } = start(
     methodsOf(["/t.S/Echo", echo], ["/t.S/Hang", { kind: "unary", handle: () => new Promise(() => {}) }]),
   );
@@ -181,7 +181,7 @@ Deno.test("GrpcClient dials again after its connection was lost; what was under 
   grpc.close();
 });
 
-Deno.test("GrpcClient says `notSent` when it cannot connect", async () => {
+Deno.test("GrpcClient reports `notSent` when it cannot connect", async () => {
   const { timers } = manualTimers();
   const grpc = new GrpcClient({ address: "tcp:there:1" }, { timers, dial: () => Promise.reject(new Error("refused")) });
   const error = await grpc.unary("/t.S/Echo", utf8("x"), 100).catch((reason) => reason);
@@ -203,7 +203,7 @@ Deno.test("parseGrpcTimeout() reads every unit", () => {
   assert.deepEqual(["", "1", "m", "1x", "123456789m", "99999999H"].map(parseGrpcTimeout), Array(6).fill(undefined));
 });
 
-Deno.test("MessageReader.push() puts messages together however they are cut", () => {
+Deno.test("MessageReader.push() reassembles gRPC messages however they are split", () => {
   const all = [utf8("one"), utf8(""), utf8("three")];
   const bytes = Uint8Array.from(all.flatMap((message) => [...frameMessage(message)]));
   for (let size = 1; size <= bytes.length; size++) {

@@ -87,7 +87,7 @@ const cases: Record<string, [(client: RawClient) => unknown, string]> = {
   ],
 };
 
-Deno.test("Http2Connection.receive() answers what breaks RFC 9113 with the right error, and no bystander suffers", async (t) => {
+Deno.test("Http2Connection.receive() answers RFC 9113 violations with the right error, without affecting other streams", async (t) => {
   for (const [name, [act, expected]] of Object.entries(cases)) {
     await t.step(name, async () => {
       const client = new RawClient({ onStream: () => {} });
@@ -121,7 +121,7 @@ Deno.test("Http2Connection.receive() takes what RFC 9113 allows: padding, priori
   assert.equal(client.closed, false);
 });
 
-Deno.test("Http2Connection.receive() is the same however the bytes are cut", async () => {
+Deno.test("Http2Connection.receive() behaves the same however the bytes are split", async () => {
   const chunks: Uint8Array[] = [];
   const recorder = new RawClient();
   recorder.raw = (bytes) => {
@@ -156,7 +156,7 @@ Deno.test("Http2Connection bounds a block's CONTINUATIONs and the header list (C
   assert.deepEqual(await large.heard(), ["RST 1 11", "HEADERS 3"]);
 });
 
-Deno.test("Http2Connection ends a connection that opens and resets streams without end (CVE-2023-44487)", async () => {
+Deno.test("Http2Connection closes a connection under a rapid reset flood (CVE-2023-44487)", async () => {
   const client = new RawClient({ onStream: () => {} }).greet();
   for (let i = 0; i < http2Limits.nuisanceBurst; i++) client.request(2 * i + 1).frame(3, 0, 2 * i + 1, u32(8));
   assert.equal(client.closed, false);
@@ -170,14 +170,14 @@ Deno.test("Http2Connection ends a connection that opens and resets streams witho
   assert.equal(client.connection.streams, 0);
 });
 
-Deno.test("Http2Connection refuses the stream over the announced number, untried", async () => {
+Deno.test("Http2Connection refuses, unprocessed, a stream beyond its advertised concurrency limit", async () => {
   const client = new RawClient({ onStream: () => {}, concurrentStreamsMax: 2 }).greet();
   client.request(1).request(3).request(5);
   assert.deepEqual(await client.heard(), ["RST 5 7"]);
   assert.equal(client.connection.streams, 2);
 });
 
-Deno.test("Http2Stream.sendData() keeps within the windows of stream and connection, and goes on as they grow", async () => {
+Deno.test("Http2Stream.sendData() respects the stream and connection flow-control windows, and resumes as they grow", async () => {
   const client = new RawClient({
     onStream: (stream) => {
       stream.sendHeaders([[":status", "200"]]);
@@ -254,7 +254,7 @@ Deno.test("Http2Connection: client and server exchange bodies and trailers of an
   assert.deepEqual([client.streams, server.streams], [0, 0]);
 });
 
-Deno.test("Http2Connection.drain() finishes what runs, refuses what comes, and then closes both ends in order", async () => {
+Deno.test("Http2Connection.drain() finishes open streams, refuses new ones, and then closes both ends gracefully", async () => {
   const streams: Http2Stream[] = [];
   let serverEnd: Error | null | undefined;
   let clientEnd: Error | null | undefined;
@@ -280,7 +280,7 @@ Deno.test("Http2Connection.drain() finishes what runs, refuses what comes, and t
   assert.deepEqual([serverEnd, clientEnd], [null, null]);
 });
 
-Deno.test("Http2Connection.ended() tells every open stream", async () => {
+Deno.test("Http2Connection.ended() notifies every open stream", async () => {
   const { client, server } = connectedPair({ onStream: () => {} });
   await settle();
   const codes: number[] = [];

@@ -29,7 +29,7 @@ function answer(stream: Http2Stream, text = "ok"): void {
 
 const endless = (stream: Http2Stream) => stream.sendHeaders([[":status", "200"]]);
 
-Deno.test("a write is sent again when the server has not looked at it, and only then", async () => {
+Deno.test("the HTTP/2 client retries a write only when the server has not processed it", async () => {
   const { servers, streams, post } = served(answer);
   assert.equal(await (await post()).text(), "ok");
   servers[0]?.announceEnd();
@@ -42,7 +42,7 @@ Deno.test("a write is sent again when the server has not looked at it, and only 
   await assert.rejects(served((stream) => stream.reset(errorCode.refusedStream)).post(), { notSent: true });
 });
 
-Deno.test("half an answer is a failure, whether its length was announced or not", async () => {
+Deno.test("the HTTP/2 client fails on a truncated response, with or without Content-Length", async () => {
   for (const half of [(stream: Http2Stream) => answer(stream, "o"), endless]) {
     const { servers, post } = served(half);
     const failed = assert.rejects(post().then((it) => it.text()), { name: "NetworkError" });
@@ -52,7 +52,7 @@ Deno.test("half an answer is a failure, whether its length was announced or not"
   }
 });
 
-Deno.test("an abort ends a request while it dials, waits or is read, and the server hears of it", async () => {
+Deno.test("aborting an HTTP/2 request ends it while dialling, waiting or reading, and the server is notified", async () => {
   const abort = new AbortController();
   const [silent, streaming] = [served(() => {}), served(endless)];
   const calls = [
@@ -66,7 +66,7 @@ Deno.test("an abort ends a request while it dials, waits or is read, and the ser
   assert.deepEqual([...silent.streams, ...streaming.streams].map(({ closed }) => closed), [true, true]);
 });
 
-Deno.test("a body that is not read holds its server back", async () => {
+Deno.test("an unread HTTP/2 response body applies backpressure to the server", async () => {
   const { streams, post } = served(endless);
   const response = await post();
   await settle();
@@ -76,7 +76,7 @@ Deno.test("a body that is not read holds its server back", async () => {
   assert.equal((await response.bytes()).length, 2 * http2Limits.streamWindowBytes);
 });
 
-Deno.test("requests beyond what one connection carries get more, and close() ends all", async () => {
+Deno.test("the HTTP/2 client opens more connections beyond one connection's stream limit, and close() ends them all", async () => {
   const { servers, fetcher, post } = served(endless);
   await Promise.all(Array.from({ length: 2 * maxStreamsPerConnection + 1 }, () => post()));
   fetcher.close();

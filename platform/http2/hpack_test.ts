@@ -15,7 +15,7 @@ const request: Field[] = [
   [":authority", "www.example.com"],
 ];
 
-Deno.test("HpackDecoder.decode() reads the requests of RFC 7541 C.4, whose later blocks lean on the earlier ones' table", () => {
+Deno.test("HpackDecoder.decode() reads the requests of RFC 7541 C.4, whose later blocks use the dynamic table", () => {
   const decoder = new HpackDecoder(4096);
   assert.deepEqual(decoder.decode(hex("8286 8441 8cf1 e3c2 e5f2 3a6b a0ab 90f4 ff"), 1e6), request);
   const second = decoder.decode(hex("8286 84be 5886 a8eb 1064 9cbf"), 1e6);
@@ -54,7 +54,7 @@ Deno.test("HpackDecoder.decode() evicts as RFC 7541 C.6 does with a table of 256
   assert.deepEqual(third?.at(-1), ["set-cookie", "foo=ASDJKHQKBZXOQWEOPIUAXQWEOIU; max-age=3600; version=1"]);
 });
 
-Deno.test("HpackDecoder.decode() refuses what is no block", () => {
+Deno.test("HpackDecoder.decode() rejects malformed header blocks", () => {
   const bad = {
     "index 0": "80",
     "an index beyond both tables": "be",
@@ -72,14 +72,14 @@ Deno.test("HpackDecoder.decode() refuses what is no block", () => {
   }
 });
 
-Deno.test("HpackDecoder.decode() answers null for a list over the bound, and its table stays in step", () => {
+Deno.test("HpackDecoder.decode() returns null for an oversized header list, and keeps its table in sync", () => {
   const [encoder, decoder] = [new HpackEncoder(4096), new HpackDecoder(4096)];
   const long: Field[] = [["a", "x".repeat(100)], ["b", "y".repeat(100)]];
   assert.equal(decoder.decode(encoder.encode(long), 150), null);
   assert.deepEqual(decoder.decode(encoder.encode(long), 1e6), long);
 });
 
-Deno.test("HpackEncoder.encode() gives a repeated field one byte, and never lets a secret into a table", () => {
+Deno.test("HpackEncoder.encode() encodes a repeated field in one byte, and never indexes a sensitive field", () => {
   const encoder = new HpackEncoder(4096);
   encoder.encode([["content-type", "application/grpc"]]);
   assert.equal(encoder.encode([["content-type", "application/grpc"]]).length, 1);
@@ -108,7 +108,7 @@ Deno.test("HpackEncoder and HpackDecoder agree on any fields while the table's s
   }
 });
 
-Deno.test("decodeHuffman() gives back what encodeHuffman() made of any bytes", () => {
+Deno.test("decodeHuffman() reverses encodeHuffman() for any bytes", () => {
   const random = prng(3);
   const all = Uint8Array.from({ length: 256 }, (_, i) => i);
   assert.deepEqual(decodeHuffman(encodeHuffman(all)), all);
@@ -118,7 +118,7 @@ Deno.test("decodeHuffman() gives back what encodeHuffman() made of any bytes", (
   }
 });
 
-Deno.test("DynamicTable.add() keeps the size within its bound and tells what it evicts, by serial number", () => {
+Deno.test("DynamicTable.add() stays within its size limit, and reports evicted entries by serial number", () => {
   const evicted: number[] = [];
   const table = new DynamicTable(100, (_, serial) => evicted.push(serial));
   for (let i = 0; i < 4; i++) table.add(["n", String(i)]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { programFile } from "./mod.ts";
 
-Deno.test("programFile() finds TypeScript beside TypeScript, and what it was compiled to beside compiled modules", () => {
+Deno.test("programFile() resolves to the TypeScript source when run from source, and to compiled output otherwise", () => {
   assert.equal(programFile("entry/store.ts", "file:///a/platform/program/mod.ts"), "/a/entry/store.ts");
   assert.equal(programFile("entry/store.ts", "file:///a/platform/program/mod.js"), "/a/entry/store.js");
   assert.equal(programFile("deno.json", "file:///a/platform/program/mod.js"), "/a/deno.json");

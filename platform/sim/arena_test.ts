@@ -1,7 +1,7 @@
 import { strictEqual as equal } from "node:assert/strict";
 import { Arena } from "./arena.ts";
 
-Deno.test("Arena.copy() gives copies that change neither with their source nor with one another, whatever their sizes", () => {
+Deno.test("Arena.copy() returns copies of any size that are independent of their source and of each other", () => {
   const arena = new Arena();
   const source = new Uint8Array(20_000);
   const copies = Array.from({ length: 2000 }, (_, i) => {

@@ -12,7 +12,7 @@ async function hold(attempt: (timers: Timers, signal: AbortSignal, never: Promis
   await assertNoAsyncLeaks(world, () => world.run(world.nowMs + 10_000));
 }
 
-Deno.test("assertNoAsyncLeaks() passes a retry loop that cleans up, and names what one that does not leaves", async () => {
+Deno.test("assertNoAsyncLeaks() passes a retry loop that cleans up, and names the leaks of one that does not", async () => {
   await hold((timers, signal) => timers.sleep(5_000, signal));
   await rejects(hold((timers) => timers.schedule(3_600_000, () => {})), /^Error: timers grow [^;]+$/);
   await rejects(hold((_, signal) => signal.addEventListener("abort", () => {})), /^Error: listeners grow [^;]+$/);

@@ -61,7 +61,7 @@ Deno.test("World.traceHash is equal for equal seeds, twice over, and differs bet
   notEqual(await busyRun(12), first);
 });
 
-Deno.test("World.run lets chains of promises settle, however long, before time moves on", async () => {
+Deno.test("World.run settles promise chains of any length before it advances time", async () => {
   const world = createWorld({ seed: 1 });
   const { timers } = world.host("a").platform;
   const seen: string[] = [];
@@ -107,7 +107,7 @@ Deno.test("SimHost.crash keeps what was synced and loses, keeps or tears what wa
   deepEqual([...outcomes].sort(), ["kept", "lost", "prefix", "sectors"]);
 });
 
-Deno.test("SimHost.crash may take back a name that no syncDirectory made durable, and never one that it did", async () => {
+Deno.test("SimHost.crash may lose a directory entry that syncDirectory has not made durable, and never one that it has", async () => {
   let vanished = 0;
   for (let seed = 0; seed < 40; seed++) {
     const world = createWorld({ seed });
@@ -165,7 +165,7 @@ Deno.test("A sync that failed leaves earlier writes undurable, though readers se
   equal((await world.complete(host.restart().disk.readFile("f"))).length, 0);
 });
 
-Deno.test("DiskFaults: a full disk takes what fits and says noSpace; flipBit damages the stored byte", async () => {
+Deno.test("DiskFaults: a full disk writes what fits and reports noSpace; flipBit corrupts the stored byte", async () => {
   const world = createWorld({ seed: 4 });
   const host = world.host("a");
   const { disk } = host.platform;
@@ -267,7 +267,7 @@ Deno.test("partitionOneWay() stops one direction only", async () => {
   deepEqual(echoed, ["b got x", "a got x"]);
 });
 
-Deno.test("clog() delays what is sent until it ends; a stalled host receives nothing before it goes on", async () => {
+Deno.test("clog() delays traffic until it ends, and a stalled host receives nothing until it resumes", async () => {
   const world = createWorld({ seed: 1 });
   const { client, received } = await connect(world);
   world.network.clog("a", "b", 100);
@@ -325,7 +325,7 @@ Deno.test("A simulated fetch rejects when the server crashes before it answers; 
   equal(await world.complete(text), "NetworkError");
 });
 
-Deno.test("Simulated HTTP makes the source of a body wait for a reader that does not read", async () => {
+Deno.test("Simulated HTTP applies backpressure to a response body when the client does not read", async () => {
   const world = createWorld({ seed: 1 });
   let produced = 0;
   await world.complete(
@@ -414,7 +414,7 @@ Deno.test("Processes of the simulated world run registered functions, and end wi
   throws(() => processes.spawn("none", options), { name: "ProcessError", kind: "notFound" });
 });
 
-Deno.test("installTripwires() makes ambient time, chance, timers and fetch throw, and restore() puts them back", () => {
+Deno.test("installTripwires() makes the global clock, randomness, timers and fetch throw, and restore() undoes it", () => {
   const tripwires = installTripwires();
   try {
     const ambient = [
@@ -438,7 +438,7 @@ Deno.test("installTripwires() makes ambient time, chance, timers and fetch throw
   clearTimeout(setTimeout(() => {}, 0));
 });
 
-Deno.test("Timers.schedule() moves time on, however little is left of a delay", async () => {
+Deno.test("Timers.schedule() advances simulated time, however small the remaining delay", async () => {
   const world = createWorld({ seed: 1 });
   const { clock, timers } = world.host("a").platform;
   // Nothing beside the moment it is added to: this went round for ever at one and the same time.
@@ -453,7 +453,7 @@ Deno.test("Timers.schedule() moves time on, however little is left of a delay", 
   equal(await world.complete(due), 1);
 });
 
-Deno.test("a run fails when a component spins while no time passes, through timers or through promises", async () => {
+Deno.test("a simulation fails when a component busy-loops on timers or promises without time advancing", async () => {
   const spins = {
     timers: async ({ clock, timers }: Platform) => {
       for (;;) {

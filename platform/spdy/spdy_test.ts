@@ -101,7 +101,7 @@ Deno.test("SpdyConnection opens a stream as Go's client does, carries data both 
   await client.done;
 });
 
-Deno.test("SpdyConnection reads no further while a stream's reader is behind", async () => {
+Deno.test("SpdyConnection stops reading while a stream's reader is behind", async () => {
   const opened: SpdyStream[] = [];
   const client = new Client((stream) => opened.push(stream) > 0);
   client.open();
@@ -118,7 +118,7 @@ Deno.test("SpdyConnection reads no further while a stream's reader is behind", a
   await client.done;
 });
 
-Deno.test("SpdyConnection answers nonsense with GOAWAY and ends every stream", async () => {
+Deno.test("SpdyConnection answers malformed input with GOAWAY and ends every stream", async () => {
   const opened: SpdyStream[] = [];
   const client = new Client((stream) => opened.push(stream) > 0);
   client.open();
@@ -130,7 +130,7 @@ Deno.test("SpdyConnection answers nonsense with GOAWAY and ends every stream", a
   assert.ok(last?.kind === "control" && last.type === frameTypes.goaway);
 });
 
-Deno.test("SpdyConnection refuses streams beyond its bound, and those that nobody takes", async () => {
+Deno.test("SpdyConnection refuses streams beyond its limit, and those that are not accepted", async () => {
   const encoder = new HeaderEncoder();
   let count = 0;
   const client = new Client(() => ++count !== 2);

@@ -31,7 +31,7 @@ function scene() {
   return { tracer, spans, time, pass };
 }
 
-Deno.test("a span is written at its end, once, as OTLP's JSON has it: hexadecimal ids, numbers for kinds, texts for int64", () => {
+Deno.test("a span is written once, at its end, in OTLP JSON: hexadecimal ids, numeric kinds, int64 as strings", () => {
   const { tracer, spans, pass } = scene();
   const server = tracer.start("GET /x", "server", { parent: remote });
   const store = server.child("Get etcd3", "client");
@@ -73,7 +73,7 @@ Deno.test("a span is written at its end, once, as OTLP's JSON has it: hexadecima
   }]);
 });
 
-Deno.test("a trace of one's own has a fresh id, no parent, and may link to another", () => {
+Deno.test("a root span has a fresh trace id and no parent, and may link to another trace", () => {
   const { tracer, spans } = scene();
   const ids = new Set<string>();
   for (let i = 0; i < 100; i++) {
@@ -88,7 +88,7 @@ Deno.test("a trace of one's own has a fresh id, no parent, and may link to anoth
   assert.deepEqual(spans[0]?.links, [{ traceId: remote.traceId, spanId: remote.spanId }]);
 });
 
-Deno.test("a child lies inside its parent to the microsecond, though the wall clock says whole milliseconds", () => {
+Deno.test("a child span lies inside its parent to the microsecond, although the wall clock has millisecond resolution", () => {
   const { tracer, spans, time, pass } = scene();
   time.wall += 0.9; // the first look at the clocks is nearly a millisecond off
   for (let i = 0; i < 50; i++) {
@@ -109,7 +109,7 @@ Deno.test("a child lies inside its parent to the microsecond, though the wall cl
   assert.ok(Math.abs(off) < 0.25, `${off} ms off`);
 });
 
-Deno.test("the wall clock being set back or forth is followed", () => {
+Deno.test("span timestamps follow forward and backward steps of the wall clock", () => {
   const { tracer, spans, time, pass } = scene();
   for (const stepMs of [3_600_000, -7_200_000]) {
     time.wall += stepMs;
@@ -119,7 +119,7 @@ Deno.test("the wall clock being set back or forth is followed", () => {
   }
 });
 
-Deno.test("openTraceFile(): no file before a span; a batch a line, of one resource; what waits too long is counted as lost", async () => {
+Deno.test("openTraceFile() creates its file at the first span, writes one batch per line, and counts dropped spans", async () => {
   const world = createWorld({ seed: 5 });
   const { disk } = world.host("a").platform;
   const metrics = createMetrics();
@@ -145,7 +145,7 @@ Deno.test("openTraceFile(): no file before a span; a batch a line, of one resour
   assert.match(metrics.text(), /sauropod_trace_spans_lost_total 904/);
 });
 
-Deno.test("openTraceFile(): a disk that fails loses spans, not the component", async () => {
+Deno.test("openTraceFile() drops spans on a disk failure without crashing the component", async () => {
   const world = createWorld({ seed: 6 });
   const { disk } = world.host("a").platform;
   const metrics = createMetrics();

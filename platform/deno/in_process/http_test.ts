@@ -33,7 +33,7 @@ Deno.test("only a component with valid credentials bypasses the network, and onl
   equal(await get({ tls }), "network");
 });
 
-Deno.test("a client's backlog does not hold up another client", async () => {
+Deno.test("one client's backlog of in-process requests does not block another client", async () => {
   const order: string[] = [];
   const clientNamed = (name: string) => inProcessClient(() => (order.push(name), new Response()), peer, nextTurn);
   const [busy, quiet] = [clientNamed("busy"), clientNamed("quiet")];
@@ -64,7 +64,7 @@ Deno.test("an abort skips a queued request, and cancels the late response of a r
   ok(isCancelled);
 });
 
-Deno.test("a handler's exception is a failure with an unknown outcome", async () => {
+Deno.test("an exception in an in-process handler fails the request with an unknown outcome", async () => {
   const client = inProcessClient(() => Promise.reject(new Error("bug")), peer, nextTurn);
   await rejects(client.fetch(url), (error) => error instanceof NetworkError && !error.notSent);
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inProcessBusyMs } from "../../limits.ts";
 import { createNextTurn } from "./turns.ts";
 
-Deno.test("sockets are read while in-process work fills every turn", async () => {
+Deno.test("sockets are still read while in-process requests fill every event loop turn", async () => {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   using client = await Deno.connect({ hostname: "127.0.0.1", port: listener.addr.port });
   using server = await listener.accept();
