@@ -26,7 +26,7 @@ function reaches(client: Host, at: string, ...expected: (Host | "refused" | "clo
 const terminating = { conditions: { ready: false, serving: true, terminating: true } };
 
 const everywhere: Cases = {
-  async "a ClusterIP answers the machine, a neighbour, a far pod and the endpoint itself, at its port alone"(
+  async "a ClusterIP serves the host, local and remote pods and the endpoint itself, only at its port"(
     { world, machine, a, b, c },
   ) {
     const ip = world.addService([a]);
@@ -43,7 +43,7 @@ const everywhere: Cases = {
     const chiSquared = counts.reduce((sum, count) => sum + (count - 1_000 / 3) ** 2 / (1_000 / 3), 0);
     assert.ok(chiSquared < 27.6, `${counts}`); // two degrees of freedom, p = 1e-6
   },
-  async "connections follow the endpoints, then those that terminate, and are refused without any"({ world, a, b, c }) {
+  async "connections go to ready endpoints, then to terminating ones, and are refused without any"({ world, a, b, c }) {
     const ip = world.addService([]);
     for (const some of [[a], [a, b, c], [b, c], [a, c]]) {
       world.setEndpoints(ip, some);
@@ -56,7 +56,7 @@ const everywhere: Cases = {
     world.setEndpoints(ip, []);
     await reaches(b, ip, "refused");
   },
-  async "a UDP client that keeps its port finds the first endpoint, and leaves one that has gone"({ world, a, b, c }) {
+  async "a UDP client with a fixed port reaches the first endpoint, and moves when it is removed"({ world, a, b, c }) {
     const hostname = world.addService([]);
     const socket = b.udpSocket();
     let last = "";
@@ -69,7 +69,7 @@ const everywhere: Cases = {
     }
     socket.close();
   },
-  async "node ports and a balancer's address answer, until the Service goes"({ world, machine, a, b, c }) {
+  async "node ports and a load balancer IP serve traffic until the Service is deleted"({ world, machine, a, b, c }) {
     const ip = world.addService([a, c]);
     const balanced = { ...serviceAt(ip, {}, 30_001), status: { loadBalancer: { ingress: [{ ip: world.at("0.5") }] } } };
     world.objects.put(services, balanced);
@@ -78,7 +78,7 @@ const everywhere: Cases = {
     world.objects.clear(services);
     for (const at of [ip, ...addresses]) await reaches(machine, at, "refused");
   },
-  async "externalTrafficPolicy Local keeps to the node, and its health check says which has pods"(
+  async "externalTrafficPolicy Local stays on the node, and its health check shows which has pods"(
     { world, machine, a, b, c },
   ) {
     const ip = world.addService([a, b], { externalTrafficPolicy: "Local", healthCheckNodePort: 30_003 }, 30_002);
@@ -113,7 +113,7 @@ const everywhere: Cases = {
     machine.serve(8080);
     await reaches(a, world.addService([machine]), machine).finally(() => machine.close());
   },
-  async "an external address of the machine is the first Service's that names it"({ world, machine, a, b, c }) {
+  async "an external IP of the host belongs to the first Service that names it"({ world, machine, a, b, c }) {
     const spec = { externalIPs: [external] };
     const first = world.addService([a], spec);
     world.addService([c], spec);
@@ -150,7 +150,7 @@ const withPodNetwork: Cases = {
     world.setEndpoints(ip, [a, hinted(c, "west", { name: "n1" })]);
     await reaches(b, ip, a, c);
   },
-  async "an endpoint sees an address that it could answer from another machine: the client's, or a node's"(
+  async "an endpoint sees a source IP that is routable from other machines: the client's or a node's"(
     { world, machine, a, b, c },
   ) {
     const ip = world.addService([a]);
@@ -171,7 +171,7 @@ const external = "192.0.2.7";
 inOwnNetwork(import.meta.url, () => {
   new Deno.Command("ip", { args: ["address", "add", external, "dev", "lo"] }).outputSync();
   for (const [i, plane] of (["loopback", "userspace", "nft"] as const).entries()) {
-    Deno.test(`Services by ${plane}`, async (t) => {
+    Deno.test(`Services route traffic correctly with the ${plane} data plane`, async (t) => {
       await using world = await World.make(plane, 64 + i);
       const [a, b, c] = await Promise.all([world.addPod(1, 2), world.addPod(1, 3), world.addPod(2, 2)]);
       const first = await world.startProxy(1);
@@ -199,7 +199,7 @@ inOwnNetwork(import.meta.url, () => {
         await reaches(b, world.addService([c]), c);
         await reaches(b, ip, a);
       });
-      await t.step("the other proxy goes on when one ends", async () => {
+      await t.step("the other proxy keeps serving when one stops", async () => {
         const ip = world.addService([a]);
         await reaches(b, ip, a);
         await first.stop();

@@ -120,7 +120,7 @@ Deno.test("listenAddressesOf() lists one protocol's addresses and node ports", (
   ]);
 });
 
-Deno.test("listenAddressesOf() has nothing for who has no endpoints, and external addresses that are nobody else's", () => {
+Deno.test("listenAddressesOf() omits Services without endpoints, and external addresses that belong to something else", () => {
   const [http] = [{ name: "http", port: 80, protocol: "TCP" }];
   const greedy = service("a-greedy", {
     clusterIP: "127.9.240.7",
@@ -143,7 +143,7 @@ Deno.test("listenAddressesOf() has nothing for who has no endpoints, and externa
   ]);
 });
 
-Deno.test("hostPortRoutes() leads from the node's address to the pod that has it now", () => {
+Deno.test("hostPortRoutes() routes a host port on the node's address to the pod that currently has it", () => {
   const pod = (name: string, podIP: string, over: Partial<Pod> = {}): Pod => ({
     metadata: { name, namespace: "ns" },
     spec: {
@@ -220,7 +220,7 @@ Deno.test("chooseEndpoint() keeps a client with its endpoint until the timeout o
   assert.equal(affinity.entries.size, 2, "bounded");
 });
 
-Deno.test("chooseEndpoint() gives a client with affinity what any other proxy gives it, and spreads clients", () => {
+Deno.test("chooseEndpoint() picks the same endpoint as any other proxy for a client with affinity, and spreads clients", () => {
   const backends = Array.from({ length: 5 }, (_, i): Backend => [`127.9.1.${i + 1}`]);
   const affine = service("web", { sessionAffinity: "ClientIP" });
   const routes = [backends, backends.slice(1)].map((some) => onlyRoute([affine], [slice("web", some)]));

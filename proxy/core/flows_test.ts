@@ -19,7 +19,7 @@ Deno.test("FlowTable evicts the flow that was used least recently, and only beyo
   assert.equal(table.size, 2);
 });
 
-Deno.test("FlowTable.expire() takes what has been idle for the whole time, not what was used since", () => {
+Deno.test("FlowTable.expire() removes flows that were idle for the whole timeout, and keeps recently used ones", () => {
   const table = new FlowTable<Flow>(10, 1000);
   for (const [i, key] of ["a", "b", "c"].entries()) table.add(flow(key), i * 100);
   table.use("a", 500);
@@ -29,7 +29,7 @@ Deno.test("FlowTable.expire() takes what has been idle for the whole time, not w
   assert.equal(table.size, 0);
 });
 
-Deno.test("FlowTable.retain() takes out the flows of endpoints that have gone", () => {
+Deno.test("FlowTable.retain() removes the flows of deleted endpoints", () => {
   const table = new FlowTable<Flow>(10, 1000);
   table.add(flow("a", "127.9.1.1"), 0);
   table.add(flow("b", "127.9.1.2"), 0);

@@ -41,7 +41,7 @@ function admits(peer: NetworkPolicyPeer, from: string, ...others: Pod[]): boolea
   return permitsOf({ policies, pods, namespaces: [] })({ from, to: "10.9.1.2", protocol: "TCP", port: 80 });
 }
 
-Deno.test("compilePolicies() gives an address the rights of the pod that has it now", () => {
+Deno.test("compilePolicies() applies to an IP the policies of the pod that currently has it", () => {
   const [friends, ip] = [{ podSelector: { matchLabels: { app: "friend" } } }, "10.9.1.3"];
   const leaving = pod(ip, "friend", { metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } });
   assert.ok(admits(friends, ip, leaving));
@@ -51,7 +51,7 @@ Deno.test("compilePolicies() gives an address the rights of the pod that has it 
   assert.ok(!admits(friends, ip, pod(ip, "friend", { spec: { containers: [], hostNetwork: true } })));
 });
 
-Deno.test("a peer that can be nobody lets in the cluster's machines alone", () => {
+Deno.test("an invalid NetworkPolicy peer matches no pod, so that only the cluster's machines are admitted", () => {
   const unreadable = { podSelector: { matchExpressions: [{ key: "app", operator: "Like" }] } };
   for (
     const peer of [unreadable, ...["::/0", "10.9.1.3/33", "10.9.0.256/8", ""].map((cidr) => ({ ipBlock: { cidr } }))]

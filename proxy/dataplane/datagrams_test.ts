@@ -134,7 +134,7 @@ Deno.test("the UDP data plane moves a client when its endpoint has gone, and dro
   await world.complete(plane.stop());
 });
 
-Deno.test("the UDP data plane asks another endpoint what one that died has not answered, and repeats no stream", async () => {
+Deno.test("the UDP data plane resends a dead endpoint's unanswered queries to another endpoint, but never a stream", async () => {
   const { world, proxies, endpoints, client } = await scene();
   const plane = planeOf(proxies[0].platform);
   const dead = { ip: "127.246.1.3", port: 5300, node: "" };

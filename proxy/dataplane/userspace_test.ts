@@ -99,7 +99,7 @@ Deno.test("the userspace data plane tries another endpoint when one does not ans
     await one.listener.close();
   }));
 
-Deno.test("a new table concerns new connections; an open one keeps its endpoint", () =>
+Deno.test("a routing table update affects only new connections, and an open one keeps its endpoint", () =>
   withDataplane(async (dataplane) => {
     const [one, two] = [await backend("127.247.1.1"), await backend("127.247.1.2")];
     await dataplane.apply(table([one.endpoint]));
@@ -145,7 +145,7 @@ Deno.test("several proxies keep a client with one endpoint, also when the one th
     })
   ));
 
-Deno.test("a service without endpoints refuses connections, and those that are open go on", () =>
+Deno.test("a Service without endpoints refuses new connections, and open ones continue", () =>
   withDataplane(async (dataplane) => {
     const one = await backend("127.247.1.1");
     await dataplane.apply(table([one.endpoint]));

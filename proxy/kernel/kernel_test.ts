@@ -67,7 +67,7 @@ const fromFriends = {
 
 inOwnNetwork(import.meta.url, () => {
   for (const [i, plane] of (["userspace", "nft"] as const).entries()) {
-    Deno.test(`a pod's question for a name, asked before the API shows the pod, is answered then by ${plane}`, async () => {
+    Deno.test(`a DNS query that a pod sends before the API shows the pod is answered afterwards by ${plane}`, async () => {
       await using world = await World.make(plane, 70 + i);
       const [server, client] = await Promise.all([world.addPod(1, 2), world.addPod(1, 3)]);
       const ip = world.addService([server]);
@@ -110,7 +110,7 @@ inOwnNetwork(import.meta.url, () => {
     });
   }
 
-  Deno.test("the kernel's tables", async (t) => {
+  Deno.test("the proxy's nftables rules enforce NetworkPolicies and Services, and are restored when lost", async (t) => {
     await using world = await World.make("nft", 66);
     using ends = new DisposableStack();
     const socket = ends.adopt(openNetfilter(), (each) => each.close());
@@ -125,7 +125,7 @@ inOwnNetwork(import.meta.url, () => {
     show(world, a, "server");
     show(world, b, "friend");
 
-    await t.step("hold a pod back until the API shows it, and judge the machine's other addresses", async () => {
+    await t.step("the rules block a pod until the API shows it, and filter the host's other addresses", async () => {
       const outside = ends.adopt(new Host("192.0.2.7", "", null), (each) => each.close());
       addAddress(outside, outside.ip);
       outside.serve(8080);
@@ -136,13 +136,13 @@ inOwnNetwork(import.meta.url, () => {
       enact(world, { ...friends, egress: [{ to: [{ ipBlock: { cidr: "192.0.2.0/24" } }] }] });
       await holds([...toA(c, false), { client: c, to: outside.ip, isOpen: true }]);
     });
-    await t.step("follow a label, and always let the machine in", async () => {
+    await t.step("the rules follow a label change, and always admit the host", async () => {
       enact(world, fromFriends);
       await holds(toA(c, true));
       show(world, c, "stranger");
       await holds([...toA(c, false), ...toA(b, true), ...toA(world.machine, true)]);
     });
-    await t.step("drop what a pod sends with another's address", async () => {
+    await t.step("the rules drop packets that a pod sends with a spoofed source address", async () => {
       addAddress(c, b.ip);
       const inbox = ends.adopt(a.udpSocket(a.ip, 9), (each) => each.close());
       for (const [i, sender] of [c, b].entries()) {
@@ -150,7 +150,7 @@ inOwnNetwork(import.meta.url, () => {
       }
       assert.deepEqual([...(await inbox.receive())[0]], [1]);
     });
-    await t.step("take Services of many sizes, in several parts, and drop the maps that they leave", async () => {
+    await t.step("Services of many sizes are written in several batches, and unused maps are deleted", async () => {
       const unused = (length: number) =>
         Array.from({ length }, (_, i) => ({ addresses: [world.at(`${9 + (i >> 8)}.${i & 255}`)] }));
       const all = [2_000, ...Array(20).keys()].map((size) => world.addService(unused(size)));
@@ -158,13 +158,13 @@ inOwnNetwork(import.meta.url, () => {
       for (const ip of all) world.setEndpoints(ip, [a]);
       await holds(all.map((to) => ({ client: b, to, port: 80, isOpen: true })));
     });
-    await t.step("come back when somebody deletes them", async () => {
+    await t.step("the nftables tables are restored after another program deletes them", async () => {
       const tables = [["sauropod-66-services", "output"], ["sauropod-66-policies", "senders"]] as const;
       commit(socket, tables.flatMap(([table]) => dropTable(table)));
       await eventuallyEquals(() => tables.every(([table, chain]) => hasRules(socket, table, chain)), true);
       await holds([...toA(c, false), ...toA(b, true)]);
     });
-    await t.step("outlive their writer, whose successor knows what has changed since", async () => {
+    await t.step("the tables outlive their proxy, and its successor applies the changes since", async () => {
       await proxy.stop();
       world.objects.clear(networkPolicies);
       await holds([...toA(c, false), ...toA(b, true)]);
@@ -174,7 +174,7 @@ inOwnNetwork(import.meta.url, () => {
     assert.deepEqual(world.problems, []);
   });
 
-  Deno.test("a proxy that may not read policies says so, and starts all the same", async () => {
+  Deno.test("a proxy that may not read NetworkPolicies reports it, and still starts", async () => {
     await using world = await World.make("userspace", 68);
     world.objects.forbidden.add(networkPolicies);
     await world.startProxy(1);
@@ -182,7 +182,7 @@ inOwnNetwork(import.meta.url, () => {
     await eventuallyEquals(() => world.problems, ["NetworkPolicies are not enforced: forbidden", ""]);
   });
 
-  Deno.test("a kernel that cannot be written to is reported, but only when a policy needs it", async () => {
+  Deno.test("a failure to write kernel rules is reported only when a NetworkPolicy needs them", async () => {
     await using world = await World.make("userspace", 67);
     const refuse = () => Promise.reject(new Error("no netlink"));
     await (await world.startProxy(1, refuse)).stop();
