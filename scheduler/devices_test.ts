@@ -51,7 +51,7 @@ async function withDevices(byNode: Record<string, Device[]>, features = defaultF
   };
 }
 
-Deno.test("pods that come at once never get the same device, share a claim, and take over what is freed", async () => {
+Deno.test("concurrently scheduled pods never get the same device, can share a ResourceClaim, and reuse freed devices", async () => {
   await using it = await withDevices({ n1: [{ name: "d1" }], n2: [{ name: "d2" }] });
   await it.ask("a", asking(), ["a1", "a2"]);
   await it.ask("b");
@@ -71,7 +71,7 @@ Deno.test("pods that come at once never get the same device, share a claim, and 
   assert.equal(await it.devicesOf("c"), b);
 });
 
-Deno.test("a pod is bound when its device says so, and its claim starts anew when the device fails", async () => {
+Deno.test("a pod is bound when its device's binding conditions are met, and its claim is reallocated when the device fails", async () => {
   await using it = await withDevices({
     n1: [{ name: "d", bindingConditions: ["Attached"], bindingFailureConditions: ["Broken"] }],
   });
@@ -91,7 +91,7 @@ Deno.test("a pod is bound when its device says so, and its claim starts anew whe
   assert.equal(await it.where("a"), "n1");
 });
 
-Deno.test("a claim with a wrong selector, or whose search would not end, is told so and holds nobody up", async () => {
+Deno.test("a ResourceClaim with an invalid selector or an unbounded search gets an error, and blocks no other pod", async () => {
   const devices = Array.from({ length: 60 }, (_, i) => ({ name: `d${i}`, attributes: { bus: { int: i % 15 } } }));
   await using it = await withDevices({ n1: devices });
   await it.ask("wrong", asking({ selectors: [{ cel: { expression: `device.attributes["other"].size > 1` } }] }));
@@ -103,7 +103,7 @@ Deno.test("a claim with a wrong selector, or whose search would not end, is told
   assert.equal(await it.where("easy"), "n1");
 });
 
-Deno.test("slices that the API took and that lack fields do not keep a claim from other devices", async () => {
+Deno.test("stored ResourceSlices with missing fields do not keep a claim from other devices", async () => {
   await using it = await withDevices({ n1: [{ name: "good", capacity: { m: { value: "9" } } }] });
   const devices = [{ name: "x", capacity: { m: {} } }, {
     name: "y",

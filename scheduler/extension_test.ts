@@ -46,7 +46,7 @@ function withExtender(settings: Partial<ExtenderSettings>, answer: (verb: string
   });
 }
 
-Deno.test("a user's plugin meets a pod at each point in order, and is told when the pod does not come", async () => {
+Deno.test("a user's scheduler plugin is called at each extension point in order, and is notified when the pod is not bound", async () => {
   const calls: string[] = [];
   const note = <T>(point: string, answer: T) => (calls.at(-1) === point || calls.push(point), answer);
   await using it = await withPlugin(
@@ -76,7 +76,7 @@ Deno.test("a user's plugin meets a pod at each point in order, and is told when 
   assert.equal(it.said("unwanted"), 'running Permit plugin "Mine": not you');
 });
 
-Deno.test("pods that wait for a permit hold nobody up, and one that is gone meanwhile is not bound", async () => {
+Deno.test("pods waiting in Permit block no other pod, and one that is deleted meanwhile is not bound", async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   await using it = await withPlugin(
     { permit: ({ metadata }) => metadata?.name === "quick" ? null : promise } satisfies SchedulerPlugin,
@@ -90,7 +90,7 @@ Deno.test("pods that wait for a permit hold nobody up, and one that is gone mean
   assert.equal(it.binds.length, limits.maxConcurrentBinds + 1);
 });
 
-Deno.test("a plugin that throws or answers nonsense is named and left out", async () => {
+Deno.test("a scheduler plugin that throws or returns invalid results is reported and skipped", async () => {
   const cases = [
     [{ filter: () => assert.fail("oops") }, /filter: oops/],
     [{ filter: () => Promise.reject() }, /filter: it answered \[object Promise\]/],

@@ -33,7 +33,7 @@ async function threeSeats() {
   };
 }
 
-Deno.test("a gang waits for its PodGroup and for room for enough of it, and holds none meanwhile", async () => {
+Deno.test("a gang waits for its PodGroup and for capacity for its minimum size, and reserves nothing meanwhile", async () => {
   await using it = await threeSeats();
   await it.join("a1 b1 a2 b2 b3");
   assert.equal(await it.bound(), "");
@@ -51,7 +51,7 @@ Deno.test("a gang waits for its PodGroup and for room for enough of it, and hold
   assert.equal(await it.bound(), "b1 b2 b3");
 });
 
-Deno.test("a gang preempts only where enough of it gets room, and keeps that room", async () => {
+Deno.test("a gang preempts only if its minimum size then fits, and keeps the freed capacity", async () => {
   await using it = await threeSeats();
   for (const name of ["weak1", "weak2"]) await it.addPod(name);
   await it.group("a", 4);

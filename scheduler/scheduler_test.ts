@@ -47,7 +47,7 @@ Deno.test("startScheduler() binds waiting pods, records Scheduled, and sees only
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() says why a pod fits nowhere in Event and condition, and binds it once a node has room", async () => {
+Deno.test("startScheduler() explains an unschedulable pod in an Event and a condition, and binds it once a node has room", async () => {
   const { time, start, addNode, addPod, getPod, where, eventsOf, metrics, stop } = setUp();
   const scheduler = start();
   await addPod("big", { requests: { cpu: "6" } });
@@ -71,7 +71,7 @@ Deno.test("startScheduler() says why a pod fits nowhere in Event and condition, 
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() never gives a node more than it has while binds are under way", async () => {
+Deno.test("startScheduler() never overcommits a node while binds are in flight", async () => {
   const { time, start, addNode, addPod, api, stop } = setUp();
   for (let i = 0; i < 3; i++) await addNode(`n${i}`, { allocatable: { cpu: "2" } });
   for (let i = 0; i < 20; i++) await addPod(`p${i}`, { requests: { cpu: "500m" } });
@@ -91,7 +91,7 @@ Deno.test("startScheduler() never gives a node more than it has while binds are 
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() frees what a failed bind held, tells, backs off and tries again", async () => {
+Deno.test("startScheduler() releases the resources of a failed bind, reports it, backs off and retries", async () => {
   const refused = new Error("the server is out of order");
   const { time, start, addNode, addPod, binds, where, eventsOf, metrics, stop } = setUp((_bind, tries) => {
     if (tries === 1) throw new TransportError("notSent", refused.message);
@@ -111,7 +111,7 @@ Deno.test("startScheduler() frees what a failed bind held, tells, backs off and 
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() takes a bind whose answer was lost for done when the pod has the node", async () => {
+Deno.test("startScheduler() treats a bind with a lost response as successful once the pod has the node", async () => {
   const { time, start, addNode, addPod, binds, where, eventsOf, stop } = setUp(() =>
     new TransportError("unknown", "connection reset")
   );
@@ -145,7 +145,7 @@ Deno.test("startScheduler() of a standby is warm: it binds within a retry period
   await stop(b);
 });
 
-Deno.test("startScheduler() of a new leader asks how far it must have come before it decides", async () => {
+Deno.test("startScheduler() of a new leader waits for its cache to reach the current revision before it schedules", async () => {
   const asked: number[] = [];
   const questions = () => api.calls.filter((call) => call === "list pods").length;
   const { api, time, start, addNode, addPod, where, stop } = setUp(() => {
@@ -180,7 +180,7 @@ Deno.test("startScheduler() survives a pod deleted and made anew under its name 
   await set.stop(scheduler);
 });
 
-Deno.test("startScheduler() leaves gated and dying pods alone, and follows taints", async () => {
+Deno.test("startScheduler() skips gated and terminating pods, and honours taints", async () => {
   const { time, start, addNode, addPod, where, api, stop } = setUp();
   const tainted = await addNode("n1", { taints: [{ key: "k", effect: "NoSchedule" }] });
   const scheduler = start();
@@ -210,7 +210,7 @@ Deno.test("startScheduler().stop() before any answer of the server ends everythi
   assert.equal(time.pending, 0);
 });
 
-Deno.test("a plugin takes part in scheduling by being listed: it filters, is named as the reason, and hints", async () => {
+Deno.test("a listed scheduler plugin filters, is named as the failure reason, and provides queueing hints", async () => {
   /** Pods that say so run only on nodes of their colour. */
   const colour: Plugin = {
     name: "Colour",
@@ -238,7 +238,7 @@ Deno.test("a plugin takes part in scheduling by being listed: it filters, is nam
   await stop(scheduler);
 });
 
-Deno.test("startScheduler(): a pod whose claim is missing waits, and others like it do not, whichever comes first", async () => {
+Deno.test("startScheduler() holds back a pod whose PVC is missing, but not similar pods, in either order", async () => {
   const { time, start, addNode, addPod, where, stop } = setUp();
   await addNode("n1");
   const scheduler = start();
@@ -251,7 +251,7 @@ Deno.test("startScheduler(): a pod whose claim is missing waits, and others like
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() tells each of a hundred pods at once why it waits", async () => {
+Deno.test("startScheduler() reports the reason for each of a hundred simultaneously unschedulable pods", async () => {
   const { time, start, addPod, api, stop } = setUp();
   for (let i = 0; i < 100; i++) await addPod(`p${i}`);
   const scheduler = start();
@@ -263,7 +263,7 @@ Deno.test("startScheduler() tells each of a hundred pods at once why it waits", 
   await stop(scheduler);
 });
 
-Deno.test("a new reason is recorded however often the old one was", async () => {
+Deno.test("a new scheduling failure reason is recorded however often the old one was", async () => {
   const it = setUp();
   await it.addNode("a");
   const scheduler = it.start();

@@ -40,7 +40,7 @@ async function withClass(storageClass: object) {
   };
 }
 
-Deno.test("a free volume is reserved for one claim", async () => {
+Deno.test("the scheduler reserves a free PV for only one PVC", async () => {
   await using it = await withClass({ provisioner: "kubernetes.io/no-provisioner" });
   await it.create(resources.persistentVolumes, "only", {
     spec: { storageClassName: "disk", capacity: { storage: "1Gi" } },
@@ -52,7 +52,7 @@ Deno.test("a free volume is reserved for one claim", async () => {
   assert.match(await it.verdict("second"), /2 node\(s\) didn't find available persistent volumes/);
 });
 
-Deno.test("a volume is made where its class allows, up to the node's limit", async () => {
+Deno.test("the scheduler provisions a volume only where its StorageClass allows, up to the node's volume limit", async () => {
   await using it = await withClass({ allowedTopologies: [{ matchLabelExpressions: [{ key: host, values: ["b"] }] }] });
   await it.create(resources.csiNodes, "b", {
     spec: { drivers: [{ name: "csi", nodeID: "b", allocatable: { count: 2 } }] },
@@ -61,7 +61,7 @@ Deno.test("a volume is made where its class allows, up to the node's limit", asy
   assert.match(await it.verdict("third"), /1 node\(s\) didn't find available .* 1 node\(s\) exceed max volume count/);
 });
 
-Deno.test("a volume is made where its driver has room", async () => {
+Deno.test("the scheduler provisions a volume only where its CSI driver has capacity", async () => {
   await using it = await withClass({});
   const offer = (name: string, capacity: string) =>
     it.create(resources.csiStorageCapacities, name, {
@@ -76,7 +76,7 @@ Deno.test("a volume is made where its driver has room", async () => {
   assert.equal(await it.verdict("second"), "a");
 });
 
-Deno.test("topologies that the API took and that make no sense match no node", async () => {
+Deno.test("stored volume topologies that are invalid match no node", async () => {
   await using lacking = await withClass({ allowedTopologies: [{ matchLabelExpressions: [{ key: host }] }] });
   assert.match(await lacking.verdict("p"), /didn't find available/);
   await using odd = await withClass({});
@@ -86,7 +86,7 @@ Deno.test("topologies that the API took and that make no sense match no node", a
   assert.match(await odd.verdict("p"), /did not have enough free storage/);
 });
 
-Deno.test("a pod that waits for its volume shows where it will run", async () => {
+Deno.test("a pod that waits for its volume has its node in nominatedNodeName", async () => {
   await using it = await withClass({});
   const node = await it.verdict("p");
   await it.time.advance(2_000);

@@ -24,11 +24,11 @@ function message(decision: Decision): string {
   return decision.message;
 }
 
-Deno.test("decide() with no nodes says so in upstream's words", () => {
+Deno.test("selectNode() with no nodes returns upstream's message", () => {
   assert.equal(message(world().decide()), "no nodes available to schedule pods");
 });
 
-Deno.test("decide() counts reasons over nodes, sorts them, and says that preemption would find no victim", () => {
+Deno.test("selectNode() counts and sorts failure reasons over nodes, and reports that preemption would find no victim", () => {
   const { decide } = world(
     node("a", { allocatable: { cpu: "1" } }),
     node("b", { taints: [{ key: "k", effect: "NoSchedule" }] }),
@@ -45,7 +45,7 @@ Deno.test("decide() counts reasons over nodes, sorts them, and says that preempt
   assert.deepEqual(decision.nodes[0], { node: "a", reasons: ["Insufficient cpu"] });
 });
 
-Deno.test("decide() counts each short resource of a node, and nodes that are merely full as without victims", () => {
+Deno.test("selectNode() counts each insufficient resource of a node, and reports full nodes as having no victims", () => {
   const { snapshot, decide } = world(
     node("a", { allocatable: { cpu: "2", memory: "2Gi" } }),
     node("b", { unschedulable: true }),
@@ -59,7 +59,7 @@ Deno.test("decide() counts each short resource of a node, and nodes that are mer
   );
 });
 
-Deno.test("decide() says nothing about preemption where upstream would preempt, and why it may not", () => {
+Deno.test("selectNode() omits the preemption message where upstream would preempt, and reports why a pod may not preempt", () => {
   const { snapshot, decide } = world(node("a", { allocatable: { cpu: "1" } }));
   snapshot.setPod(podInfo(pod("x", { requests: { cpu: "1" } })), "a");
   assert.equal(
@@ -72,7 +72,7 @@ Deno.test("decide() says nothing about preemption where upstream would preempt, 
   );
 });
 
-Deno.test("decide() words a pod pinned by node names as upstream's PreFilter does", () => {
+Deno.test("selectNode() reports a pod pinned by node names as upstream's PreFilter does", () => {
   const pinned = (...names: string[][]): PodOptions => ({
     requests: { cpu: "8" },
     spec: {
@@ -100,14 +100,14 @@ Deno.test("decide() words a pod pinned by node names as upstream's PreFilter doe
   );
 });
 
-Deno.test("decide() counts extended resources beyond the sixteenth by their own names", () => {
+Deno.test("selectNode() counts extended resources beyond the sixteenth by their own names", () => {
   const requests: Record<string, string> = {};
   for (let i = 10; i < 30; i++) requests[`r.io/${i}`] = i === 28 ? "1" : "0";
   const { decide } = world(node("a"), node("b", { allocatable: { "r.io/28": "0" } }));
   assert.match(message(decide({ requests })), /^0\/2 nodes are available: 2 Insufficient r\.io\/28\. /);
 });
 
-Deno.test("decide() prefers the emptier node and shows the scores that made it win", () => {
+Deno.test("selectNode() prefers the emptier node, and reports the winning scores", () => {
   const { snapshot, decide } = world(node("a"), node("b"));
   snapshot.setPod(podInfo(pod("x", { requests: { cpu: "2", memory: "4Gi" } })), "a");
   const decision = decide({ requests: { cpu: "1", memory: "2Gi" } });
@@ -128,7 +128,7 @@ Deno.test("decide() prefers the emptier node and shows the scores that made it w
   ]);
 });
 
-Deno.test("decide() spreads ties evenly, and the same seed chooses the same nodes", () => {
+Deno.test("selectNode() breaks ties evenly, and deterministically for a seed", () => {
   const choose = (seed: number) => {
     const { snapshot } = world(...Array.from({ length: 4 }, (_, i) => node(`n${i}`)));
     const deps = { evaluator: createFastEvaluator(defaultProfile), random: prng(seed) };
@@ -145,7 +145,7 @@ Deno.test("decide() spreads ties evenly, and the same seed chooses the same node
   }
 });
 
-Deno.test("decide()'s explanation of 500 random decisions adds up to the score that won, best first", () => {
+Deno.test("the score explanations of 500 random scheduling decisions add up to the winning score, best node first", () => {
   const random = prng(21);
   let checked = 0;
   for (let round = 0; round < 25; round++) {

@@ -39,7 +39,7 @@ Deno.test("SchedulingQueue pops by priority, then by time, then by arrival", () 
   assert.equal(queue.counts().inFlight, 4);
 });
 
-Deno.test("SchedulingQueue lets an unschedulable pod sleep until an event its plugin finds helpful", () => {
+Deno.test("SchedulingQueue parks an unschedulable pod until a queueing hint of its plugin fires", () => {
   const queue = new SchedulingQueue(config, rules, 0);
   const big = info("big", { requests: { cpu: "2" } });
   queue.set(big, 0);
@@ -51,7 +51,7 @@ Deno.test("SchedulingQueue lets an unschedulable pod sleep until an event its pl
   assert.deepEqual(popAll(queue, 20_000), ["big"]);
 });
 
-Deno.test("SchedulingQueue doubles the backoff of a woken pod from 1 s to 10 s, yet takes it when nothing else waits", () => {
+Deno.test("SchedulingQueue doubles a requeued pod's backoff from 1 s to 10 s, but pops it early when nothing else waits", () => {
   const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
@@ -119,7 +119,7 @@ Deno.test("SchedulingQueue holds a gated pod back until its last gate goes", () 
   assert.deepEqual(popAll(queue, 2), ["g"]);
 });
 
-Deno.test("SchedulingQueue loses no pod and doubles none through 20,000 random calls", () => {
+Deno.test("SchedulingQueue loses and duplicates no pod over 20,000 random calls", () => {
   const random = prng(5);
   const queue = new SchedulingQueue(config, rules, 0);
   const known = new Map<string, "waiting" | "inFlight">();
@@ -166,7 +166,7 @@ Deno.test("SchedulingQueue loses no pod and doubles none through 20,000 random c
   assert.equal(popAll(queue, now + 400_000).length, known.size);
 });
 
-Deno.test("SchedulingQueue counts who came to which place, and why, by upstream's names", () => {
+Deno.test("SchedulingQueue counts incoming pods by queue and event, under upstream's names", () => {
   const queue = new SchedulingQueue(config, rules, 0);
   const [a, gated] = [info("a"), info("gated", { spec: { schedulingGates: [{ name: "g" }] } })];
   queue.set(a, 0);

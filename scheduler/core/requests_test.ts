@@ -14,7 +14,7 @@ function withContainers(containers: Partial<Container>[], spec: Partial<Pod["spe
   };
 }
 
-Deno.test("requestOf() counts 100m and 200Mi for what a container does not name, in scores only", () => {
+Deno.test("requestOf() defaults missing requests to 100m and 200Mi, for scoring only", () => {
   const request = requestOf(withContainers([{}, { resources: { requests: { cpu: "250m" } } }]));
   assert.deepEqual(request, {
     cpu: 250,
@@ -62,7 +62,7 @@ Deno.test("requestOf() lists extended resources by name, also those asked for wi
   assert.equal(request.any, true);
 });
 
-Deno.test("requestOf()'s quick way equals its exact way for 2,000 random pods", () => {
+Deno.test("requestOf()'s fast path equals its exact path for 2,000 random pods", () => {
   const random = prng(11);
   const cpus = ["1", "250m", "0", "12", "1999m"];
   const sizes = ["1Gi", "64Mi", "100M", "123456789", "5k", "0", "7Ki"];

@@ -49,7 +49,7 @@ const claim: PersistentVolumeClaim = {
 };
 const lazy = { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" };
 
-Deno.test("a pod waits for claims that are not there, on their way out, or without a volume", () => {
+Deno.test("a pod is unschedulable while its PVCs are missing, terminating or unbound", () => {
   const reason = (claim?: PersistentVolumeClaim) => volumeNeeds(info, sources(claim)).reason;
   assert.equal(reason(), 'persistentvolumeclaim "data" not found');
   assert.equal(reason(claim), "pod has unbound immediate PersistentVolumeClaims");
@@ -57,7 +57,7 @@ Deno.test("a pod waits for claims that are not there, on their way out, or witho
   assert.equal(reason(leaving), 'persistentvolumeclaim "data" is being deleted');
 });
 
-Deno.test("a pod fits where its volume is reached from, whether it has it or would get it there", () => {
+Deno.test("a pod fits only on nodes that can reach its volume, whether that is bound or still to be bound", () => {
   const conflicts = (claim: PersistentVolumeClaim, name: string) =>
     volumeConflicts(volumeNeeds(info, sources(claim, [near], lazy)), node(name));
   const bound: PersistentVolumeClaim = {

@@ -131,7 +131,7 @@ Deno.test("createFastEvaluator rescoring only what changed, for runs of like pod
   }
 });
 
-Deno.test("createFastEvaluator keeps answering right when more signatures are used than it has slots", () => {
+Deno.test("createFastEvaluator stays correct with more pod signatures than cache slots", () => {
   const random = prng(7);
   const snapshot = new Snapshot();
   for (let i = 0; i < 9; i++) snapshot.setNode(randomNode(random, `n${i}`));
@@ -196,7 +196,7 @@ Deno.test("asm/layout.ts, asm/assembly/layout.ts and plugins/shortages.ts agree 
   assert.deepEqual(Object.fromEntries(stated), expected);
 });
 
-Deno.test("Profile.texts() gives upstream's words for every insufficient resource of a node at once", () => {
+Deno.test("Profile.texts() gives upstream's message for every insufficient resource of a node at once", () => {
   const snapshot = new Snapshot();
   snapshot.setNode(node("n", { allocatable: { cpu: "1", memory: "1Gi", pods: "0" } }));
   const info = podInfo(pod("p", { requests: { cpu: "2", memory: "2Gi", "example.com/gpu": "1" } }));

@@ -50,7 +50,7 @@ Deno.test("PodTopologySpread filters as the API's own examples say, and by the p
   assert.deepEqual(world([0])(spread({ topologyKey: "constructor" })).fits, []);
 });
 
-Deno.test("PodTopologySpread scores by count * ln(domains + 2) + maxSkew - 1, also pods of a controller that say nothing", () => {
+Deno.test("PodTopologySpread scores by count * ln(domains + 2) + maxSkew - 1, also for controller-owned pods without constraints", () => {
   // 4, 2, 0, 5 of at most 5; weight 2.
   assert.deepEqual(world([2, 1, 0, 3])(spread({ whenUnsatisfiable: "ScheduleAnyway" })).by("PodTopologySpread"), [
     40,
@@ -67,7 +67,7 @@ Deno.test("PodTopologySpread scores by count * ln(domains + 2) + maxSkew - 1, al
   ]);
 });
 
-Deno.test("InterPodAffinity scores the pod's own wishes and those of others, and finds namespaces by their labels", () => {
+Deno.test("InterPodAffinity scores the preferences of the pod and of existing pods, and selects namespaces by label", () => {
   const rather = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 5, podAffinityTerm: web }] };
   const must = (term: PodAffinityTerm) => ({
     affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
@@ -133,7 +133,7 @@ function obviousObjectors({ nodes }: Snapshot, wanted: Pod, here: Node): string[
   return [...isEven ? [] : ["PodTopologySpread"], ...isContent && !isShunned ? [] : ["InterPodAffinity"]];
 }
 
-Deno.test("both filter as an obvious model does, while pods and nodes come, change and go under counts that are kept", () => {
+Deno.test("PodTopologySpread and InterPodAffinity filter like a naive model while pods and nodes change under cached counts", () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
     const random = prng(seed);

@@ -43,21 +43,21 @@ function victims(
     : decision.remedy.message;
 }
 
-Deno.test("DefaultPreemption spares whom it can: first by budget, then by priority, then by age", () => {
+Deno.test("DefaultPreemption reprieves as many victims as possible: first by PDB, then by priority, then by age", () => {
   assert.equal(victims([[["a", 1, 1], ["b", 2, 2], ["c", 1, 3]]], 2), "b");
   assert.equal(victims([[["old", 2, 1, 5], ["young", 2, 1, 6]]], 2), "young");
   assert.equal(victims([[["a", 2, 1], ["b", 2, 2]]], 2, { guarded: "a" }), "b");
   assert.equal(victims([[["a", 4, 1]]], 2, { guarded: "a" }), "a", "a budget is a wish");
 });
 
-Deno.test("DefaultPreemption takes the node by broken budgets, highest victim, sum of priorities, and latest start", () => {
+Deno.test("DefaultPreemption picks the node by PDB violations, highest victim priority, sum of priorities, and latest start", () => {
   assert.equal(victims([[["a", 4, 1]], [["b", 4, 5]]], 4, { guarded: "a" }), "b");
   assert.equal(victims([[["a", 2, 4], ["b", 2, 4]], [["c", 4, 5]]], 4), "a,b");
   assert.equal(victims([[["a", 2, 4], ["b", 2, -9]], [["c", 4, 4]]], 4), "c");
   assert.equal(victims([[["a", 4, 1, 1]], [["b", 4, 1, 3]], [["c", 4, 1, 2]]], 4), "b");
 });
 
-Deno.test("DefaultPreemption ends who is in the way of anti-affinity, and nobody in vain", () => {
+Deno.test("DefaultPreemption evicts the pods that violate anti-affinity, and no pod needlessly", () => {
   const term = { labelSelector: { matchLabels: { name: "b" } }, topologyKey: "kubernetes.io/hostname" };
   const rules = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
   assert.equal(victims([[["a", 1, 1], ["b", 1, 2]]], 1, { spec: { affinity: { podAntiAffinity: rules } } }), "b");
@@ -68,7 +68,7 @@ Deno.test("DefaultPreemption ends who is in the way of anti-affinity, and nobody
   );
 });
 
-Deno.test("DefaultPreemption chooses by sums alone what it chooses by asking every filter", () => {
+Deno.test("DefaultPreemption's fast path on resource sums chooses the same victims as running every filter", () => {
   // A filter that is not compiled may read anything, so it rules the sums out.
   const asking = new Profile([...plugins, { name: "Passes", filter: { reject: () => [] } }]);
   let preemptions = 0;

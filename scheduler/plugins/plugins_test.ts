@@ -132,7 +132,7 @@ Deno.test("NodePorts: same port and protocol conflict on the same or on any addr
   assert.deepEqual(nodePorts.filter.reject(podInfo(porting("127.0.0.1", "UDP", "p")), onNode), []);
 });
 
-Deno.test("NodeResourcesFit names every short resource in upstream's order", () => {
+Deno.test("NodeResourcesFit names every insufficient resource in upstream's order", () => {
   const full = occupied(
     node("a", { allocatable: { cpu: "2", memory: "1Gi", pods: "1" } }),
     pod("x", { requests: { cpu: "1500m" } }),
@@ -161,7 +161,7 @@ Deno.test("NodeResourcesFit lets a pod that asks for nothing onto an overcommitt
   assert.deepEqual(nodeResourcesFit.filter.reject(want({}, { memory: "1" }), over), []);
 });
 
-Deno.test("NodeResourcesFit hints on room for the pod, not on any change", () => {
+Deno.test("NodeResourcesFit's queueing hint fires only when the pod would fit, not on every change", () => {
   const info = want({}, { cpu: "2" });
   const small = node("a", { allocatable: { cpu: "1" } });
   const big = node("a", { allocatable: { cpu: "4" } });

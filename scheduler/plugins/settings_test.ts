@@ -29,7 +29,7 @@ function verdicts(settings: Omit<ProfileSettings, "schedulerName">, volumes: Par
   };
 }
 
-Deno.test("profileOf() scores by the strategy, resources and weight that it is told", () => {
+Deno.test("profileOf() scores by the configured strategy, resources and weight", () => {
   const resources = [{ name: "cpu", weight: 3 }, { name: "memory", weight: 1 }, { name: "example.com/gpu", weight: 9 }];
   const shape = [{ utilization: 0, score: 10 }, { utilization: 50, score: 4 }];
   const scores = (["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"] as const)
@@ -40,14 +40,14 @@ Deno.test("profileOf() scores by the strategy, resources and weight that it is t
   assert.deepEqual(scores, [370, 620, 480]);
 });
 
-Deno.test("profileOf() leaves out what is off, and adds its affinity to every pod's", () => {
+Deno.test("profileOf() omits disabled plugins, and adds the profile's node affinity to every pod's", () => {
   assert.deepEqual(verdicts({ off: { filter: ["NodeUnschedulable"] } }).refused, []);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: zone, operator: "DoesNotExist" }] }];
   const addedAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
   assert.deepEqual(verdicts({ args: { addedAffinity } }).refused, ["a NodeAffinity", "b NodeUnschedulable"]);
 });
 
-Deno.test("the default profile counts images by their spread, and minds zones of volumes and claims for one pod", () => {
+Deno.test("the default profile scores ImageLocality by image spread, and applies VolumeZone and VolumeRestrictions", () => {
   assert.equal(verdicts({}).scores?.ImageLocality, 23); // (500 / 2 - 23) / (1000 - 23)
   const inZones = (zones: string) => verdicts({}, { bound: [{ metadata: { labels: { [zone]: zones } } }] }).refused;
   assert.deepEqual([inZones("z2__z1"), inZones("z2")], [["b NodeUnschedulable"], [
