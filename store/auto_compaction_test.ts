@@ -19,7 +19,7 @@ function scene(policy: CompactionPolicy) {
   return { world, state, asked, compaction, fail: (on: boolean) => void (failing = on) };
 }
 
-Deno.test("periodic compaction keeps all of the last period, and no more than a step beyond it", async () => {
+Deno.test("periodic compaction keeps the history of the last period, and at most one step more", async () => {
   const { world, state, asked, compaction } = scene({ mode: "periodic", keepMs: hourMs });
   compaction.setLeading(true);
   const revisionAt = (ms: number) => 1 + Math.floor(ms / 60_000);
@@ -44,7 +44,7 @@ Deno.test("periodic compaction keeps all of the last period, and no more than a 
   assert.deepEqual([asked.length, settled > before], [settled, true], "and then asks for nothing");
 });
 
-Deno.test("periodic compaction: a new leader waits a whole period, a deposed one asks for nothing, a failure is made good", async () => {
+Deno.test("periodic compaction waits a full period under a new leader, stops on a deposed one, and retries after a failure", async () => {
   const { world, state, asked, compaction, fail } = scene({ mode: "periodic", keepMs: hourMs });
   state.revision = 50;
   compaction.setLeading(true);
@@ -64,7 +64,7 @@ Deno.test("periodic compaction: a new leader waits a whole period, a deposed one
   compaction.setLeading(false);
 });
 
-Deno.test("compaction by revision keeps the newest so many, looks at most once an interval, and needs writes to act", async () => {
+Deno.test("revision-based compaction keeps the newest N revisions, checks at most once per interval, and only after writes", async () => {
   const { world, state, asked, compaction } = scene({ mode: "revision", keepRevisions: 100 });
   compaction.setLeading(true);
   state.revision = 90;
@@ -79,7 +79,7 @@ Deno.test("compaction by revision keeps the newest so many, looks at most once a
   assert.deepEqual(asked, [190]);
 });
 
-Deno.test("compaction that is off asks for nothing, however much there is", async () => {
+Deno.test("disabled auto-compaction never compacts, however long the history is", async () => {
   const { world, state, asked, compaction } = scene({ mode: "off" });
   compaction.setLeading(true);
   for (let hour = 1; hour <= 10; hour++) {

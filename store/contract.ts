@@ -134,7 +134,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.ok(revision >= second.revision);
     assert.equal(kv?.lease, 0n);
   },
-  "a range has a limit, more, an order, bounds and the past": async (scene) => {
+  "a range read honours limit, order, bounds and a past revision, and sets more": async (scene) => {
     const { revision } = await scene.run([scene.put("c")]);
     await scene.run([scene.put("a")]);
     const last = await scene.run([scene.put("b")]);
@@ -152,7 +152,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     const bare = await scene.store.range({ ...scene.all, keysOnly: true });
     assert.ok(bare.kvs.length === 3 && bare.kvs.every((kv) => kv.value.length === 0));
   },
-  "a transaction compares, then does one branch as one revision": async (scene) => {
+  "a transaction compares, then runs one branch as one revision": async (scene) => {
     const create: TxnRequest = {
       compare: [{ key: scene.key("a"), op: "=", target: "mod", value: 0 }],
       success: [scene.put("a", "1"), scene.put("b", "2")],
@@ -187,7 +187,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     const read = nested.responses[0]?.kind === "range" ? nested.responses[0].response : assert.fail("no read");
     assert.deepEqual([nested.succeeded, read.kvs.length, nested.responses[1]?.kind], [true, 1, "put"]);
   },
-  "a delete says how many and what": async (scene) => {
+  "a delete returns the count and the deleted pairs": async (scene) => {
     await scene.run([scene.put("a"), scene.put("b")]);
     const { responses: [answer] } = await scene.run([{ kind: "delete", ...scene.all, prevKv: true }]);
     assert.deepEqual(answer?.kind === "delete" && [answer.deleted, answer.prevKvs.length], [2, 2]);
@@ -195,7 +195,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     const { responses: [none] } = await scene.run([{ kind: "delete", key: scene.key("a") }]);
     assert.equal(none?.kind === "delete" && none.deleted, 0);
   },
-  "what cannot be done is refused with its code": async (scene) => {
+  "an invalid operation is refused with its error code": async (scene) => {
     const { revision } = await scene.run([scene.put("a")]);
     await expectError(scene.store.range({ key: new Uint8Array(0) }), "InvalidArgument");
     await expectError(scene.store.range({ ...scene.all, revision: revision + 100_000 }), "FutureRevision");
@@ -208,7 +208,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     await expectError(scene.store.leaseRevoke(12345n), "LeaseNotFound");
     await expectError(scene.store.leaseKeepAlive(12345n), "LeaseNotFound");
   },
-  "a watch delivers from a past revision on, each revision's events together, with the pairs before": async (scene) => {
+  "a watch delivers from a past revision on, each revision's events together, with previous values": async (scene) => {
     const first = await scene.run([scene.put("a", "1")]);
     await scene.run([scene.put("a", "2"), scene.put("b")]);
     const watch = scene.watch({ startRevision: first.revision, prevKv: true });
@@ -224,7 +224,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.ok(watch.calls.every((revision, i) => i === 0 || revision > (watch.calls[i - 1] as number)));
     watch.cancel();
   },
-  "a watch without a start sees what comes after it was created": async (scene) => {
+  "a watch without a start revision sees only changes after its creation": async (scene) => {
     await scene.run([scene.put("before")]);
     const watch = scene.watch();
     await watch.until(() => watch.created() !== null);
@@ -233,7 +233,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.equal(fromUtf8(watch.events[0]?.kv.key ?? utf8("")), `${scene.prefix}after`);
     watch.cancel();
   },
-  "a watch leaves out puts or deletes, whether it catches up or is up to date": async (scene) => {
+  "a watch filters out puts or deletes, whether it is catching up or up to date": async (scene) => {
     const { revision } = await scene.run([scene.put("a"), scene.put("b")]);
     await scene.run([{ kind: "delete", key: scene.key("a") }]);
     const [puts, deletes, neither] = [
@@ -257,7 +257,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.equal(neither.events.length, 0);
     for (const watch of [puts, deletes, neither]) watch.cancel();
   },
-  "a cancelled watch is silent; others on the same store go on": async (scene) => {
+  "a cancelled watch gets no more events, and other watches continue": async (scene) => {
     const [one, two] = [scene.watch(), scene.watch()];
     await one.until(() => one.created() !== null);
     await two.until(() => two.created() !== null);
@@ -268,7 +268,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.equal(one.closed(), undefined);
     two.cancel();
   },
-  "a lease carries its keys, is renewed, told of, and takes its keys with it": async (scene) => {
+  "a lease tracks its keys, can be renewed and inspected, and deletes its keys when it ends": async (scene) => {
     const { id, ttlSeconds } = await scene.store.leaseGrant(60);
     assert.equal(ttlSeconds, 60);
     await scene.run([scene.put("a", "v", { lease: id })]);
@@ -283,7 +283,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.equal(await scene.names(), "");
     assert.equal((await scene.store.leaseTimeToLive(id)).ttlSeconds, -1);
   },
-  "status, hash and members tell of the cluster": async (scene) => {
+  "status, hash and members describe the cluster": async (scene) => {
     const { revision } = await scene.run([scene.put("a")]);
     const status = await scene.store.status();
     assert.ok(status.leaderId !== "" && status.term >= 1 && status.databaseBytes > 0);
@@ -295,7 +295,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.ok(members.length >= 1 && members.some((member) => member.id === status.leaderId));
     assert.deepEqual(await scene.store.alarm({ action: "list" }), []);
   },
-  "a defragmentation answers, and what is kept is there as before": async (scene) => {
+  "a defragmentation succeeds and keeps all data": async (scene) => {
     for (let i = 0; i < 5; i++) await scene.run([scene.put("a")]);
     await scene.store.compact((await scene.run([scene.put("b")])).revision);
     const { revision } = await scene.run([scene.put("b")]);
@@ -305,7 +305,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     assert.ok(databaseBytes > 0 && allocatedBytes >= databaseBytes, `${databaseBytes} of ${allocatedBytes}`);
     assert.equal((await scene.store.hashKv(revision)).hash, before.hash);
   },
-  "a progress request is answered behind everything before it, or not at all": async (scene) => {
+  "a progress request is answered after all earlier events, or not at all": async (scene) => {
     const watch = scene.watch();
     await watch.until(() => watch.created() !== null);
     const { revision } = await scene.run([scene.put("a")]);
@@ -315,7 +315,7 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     watch.cancel();
   },
   // This test runs last, because it compacts the history of the others.
-  "what was compacted is refused, and a watch from there ends with the oldest revision kept": async (scene) => {
+  "a compacted revision is refused, and a watch from there ends with the oldest kept revision": async (scene) => {
     const first = await scene.run([scene.put("a", "1")]);
     const second = await scene.run([scene.put("a", "2")]);
     await scene.store.compact(second.revision);

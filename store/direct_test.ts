@@ -20,7 +20,7 @@ function openStore() {
   return { time, access, put };
 }
 
-Deno.test("a direct watch gets a long history in portions, as over a connection", async () => {
+Deno.test("a direct in-process watch gets a long history in batches, as a remote one does", async () => {
   const { time, access, put } = openStore();
   const bytes = storeLimits.connectionCongestedBytes / 8;
   for (let i = 0; i < 30; i++) await put(bytes);

@@ -39,7 +39,7 @@ Deno.test("a full disk raises NoSpace: puts are refused, reads, deletes and comp
   await world.complete(member.stop());
 });
 
-Deno.test("a follower's full disk raises NoSpace through the leader, and the follower lives on", async () => {
+Deno.test("a follower's full disk raises NoSpace through the leader, and the follower keeps running", async () => {
   const world = createWorld({ seed: 2 });
   const ids = ["m1", "m2", "m3"];
   const places = ids.map((id) => ({ id, peerAddress: `tcp:${id}:1`, clientAddress: `tcp:${id}:2` }));
@@ -87,7 +87,7 @@ Deno.test("a follower's full disk raises NoSpace through the leader, and the fol
   await world.complete(Promise.all(members.map((member) => member.stop())));
 });
 
-Deno.test("once a full disk has room, its alarm ends by itself, also after a restart", async () => {
+Deno.test("the NoSpace alarm clears itself once the disk has room, also after a restart", async () => {
   const world = createWorld({ seed: 3 });
   const host = world.host("m1");
   const members = [{ id: "m1", peerAddress: "tcp:m1:1", clientAddress: "tcp:m1:2" }];

@@ -90,7 +90,7 @@ class Scene {
 
 const put = (key: string, value = "v"): Operation => ({ kind: "put", key: utf8(key), value: utf8(value) });
 
-Deno.test("a member whose data differ is named within one period, leader or follower; nothing is served until disarmed", async () => {
+Deno.test("the hash check names a diverged leader or follower within one period, and nothing is served until the alarm is disarmed", async () => {
   for (const [seed, which] of [[1, "follower"], [2, "leader"], [3, "follower"]] as const) {
     const scene = new Scene(seed);
     await scene.start();
@@ -113,7 +113,7 @@ Deno.test("a member whose data differ is named within one period, leader or foll
   }
 });
 
-Deno.test("when no majority says who is wrong, the alarm names nobody", async () => {
+Deno.test("the Corrupt alarm names no member when no majority of hashes agrees", async () => {
   const scene = new Scene(4, 2);
   await scene.start();
   await scene.run(put("k"));
@@ -124,7 +124,7 @@ Deno.test("when no majority says who is wrong, the alarm names nobody", async ()
   await scene.stop();
 });
 
-Deno.test("a store of several stretches is seen whole, while another member is down", async () => {
+Deno.test("the hash check covers a store of several key ranges completely, while another member is down", async () => {
   const scene = new Scene(5);
   await scene.start();
   for (let i = 0; i < 8; i++) await scene.run(put(`k${i}`, "v".repeat(400_000)));
@@ -137,7 +137,7 @@ Deno.test("a store of several stretches is seen whole, while another member is d
   await scene.stop();
 });
 
-Deno.test("healthy members never raise it: across compactions, restarts, snapshots and leases, under steady writes", async () => {
+Deno.test("healthy members never raise the Corrupt alarm across compactions, restarts, snapshots and leases, under steady writes", async () => {
   for (let seed = 10; seed < 13; seed++) {
     const random = prng(seed);
     const scene = new Scene(seed);
@@ -175,7 +175,7 @@ Deno.test("healthy members never raise it: across compactions, restarts, snapsho
   }
 });
 
-Deno.test("an answer to a question of an earlier life, which counted from one as well, accuses nobody", () => {
+Deno.test("the hash check ignores a reply to a request from before a restart, even with the same request number", () => {
   const mvcc = new Mvcc();
   const due: (() => void)[] = [];
   const asked: (readonly unknown[])[] = [];
@@ -208,7 +208,7 @@ Deno.test("an answer to a question of an earlier life, which counted from one as
   check.close();
 });
 
-Deno.test("members that are told to compare nothing every 0 ms do not look, and see no difference", async () => {
+Deno.test("a hash check interval of 0 disables the check, so diverged data raises no alarm", async () => {
   const scene = new Scene(7, 3, 0);
   await scene.start();
   await scene.run(put("k"));

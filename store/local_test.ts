@@ -59,7 +59,7 @@ Deno.test("createLocalStore() compacts what is beyond the retention and frees it
   }, { compaction: { mode: "revision", keepRevisions: 1_000 } });
 });
 
-Deno.test("createLocalStore() delivers what is written right after watch(), and numbers it above onCreated()", async () => {
+Deno.test("createLocalStore() delivers a write made right after watch(), at a revision above that of onCreated()", async () => {
   await withStore(async (store) => {
     const calls: string[] = [];
     store.watch(all, {
@@ -90,7 +90,7 @@ Deno.test("createLocalStore() wakes a congested watch again without another writ
   });
 });
 
-Deno.test("createLocalStore() tells an idle watch its progress at the interval, when it asked for it", async () => {
+Deno.test("createLocalStore() sends periodic progress notifications to an idle watch that requested them", async () => {
   await withStore(async (store, world) => {
     const progress: number[] = [];
     const sink = { onEvents: () => {}, onProgress: (revision: number) => progress.push(revision), onClose: () => {} };
@@ -110,7 +110,7 @@ Deno.test("createLocalStore() refuses an empty key in a watch", async () => {
   });
 });
 
-Deno.test("createLocalStore() tells what a lease has left, its keys, and which leases there are", async () => {
+Deno.test("createLocalStore() reports a lease's remaining TTL and keys, and lists all leases", async () => {
   await withStore(async (store, world) => {
     const [first, second] = [await store.leaseGrant(10, 7n), await store.leaseGrant(60, 3n)];
     await put(store, "k2", first.id);
@@ -129,7 +129,7 @@ Deno.test("createLocalStore() tells what a lease has left, its keys, and which l
   });
 });
 
-Deno.test("createLocalStore() over its quota refuses puts and raises NoSpace until room was made and it is disarmed", async () => {
+Deno.test("createLocalStore() over its quota refuses puts and raises NoSpace until space is freed and the alarm is disarmed", async () => {
   await withStore(async (store) => {
     while ((await store.status()).databaseBytes <= 2_000) await put(store, "k");
     await assert.rejects(put(store, "k"), { code: "NoSpace" });
@@ -144,7 +144,7 @@ Deno.test("createLocalStore() over its quota refuses puts and raises NoSpace unt
   }, { quotaBytes: 2_000, compaction: { mode: "off" } });
 });
 
-Deno.test("createLocalStore() hashes at a revision, and refuses one that is compacted or yet to come", async () => {
+Deno.test("createLocalStore() hashes at a revision, and refuses a compacted or future one", async () => {
   await withStore(async (store) => {
     for (let i = 0; i < 5; i++) await put(store, "k");
     const now = await store.hashKv();

@@ -45,7 +45,7 @@ async function startTrio() {
   return { world, running, store, disk, start, kill, put, wait, follower };
 }
 
-Deno.test("members that have lost their data refuse to start, so two of them cannot found an empty cluster", async () => {
+Deno.test("members that have lost their data refuse to start, so two of them cannot bootstrap an empty cluster", async () => {
   const { world, disk, start, kill } = await startTrio();
   for (const id of ids) kill(id);
   for (const id of ["m1", "m2"]) {
@@ -72,7 +72,7 @@ Deno.test("a member refuses a log that was rolled back, and starts again once th
   await start("m1");
 });
 
-Deno.test("a rollback that includes the watermark is found by the leader, and the member stays out from then on", async () => {
+Deno.test("the leader detects a member's rollback that includes the watermark, and the member stays out from then on", async () => {
   const { world, running, disk, start, kill, put, wait, follower } = await startTrio();
   await wait(600);
   for (const path of [directory, "/members"]) await world.complete(copy(disk(follower), path, `${path}.old`));

@@ -84,7 +84,7 @@ function put(store: Store, key: string, value: string, more: object = {}) {
 
 const everything = { key: utf8("k"), rangeEnd: prefixEnd(utf8("k")) };
 
-Deno.test("startMember() x3: writes go through any client, linearizable reads see them on every member", async () => {
+Deno.test("a three-member store accepts writes through any client, and linearizable reads see them on every member", async () => {
   const world = createWorld({ seed: 1 });
   const trio = new Trio(world);
   await trio.start();
@@ -102,7 +102,7 @@ Deno.test("startMember() x3: writes go through any client, linearizable reads se
   await trio.stop();
 });
 
-Deno.test("startMember(): every member shows by etcd's names who leads, how far it is, and what it holds", async () => {
+Deno.test("every store member exports leader, progress and size metrics under etcd's names", async () => {
   const trio = new Trio(createWorld({ seed: 1 }));
   await trio.start();
   await trio.settled();
@@ -118,7 +118,7 @@ Deno.test("startMember(): every member shows by etcd's names who leads, how far 
   await trio.stop();
 });
 
-Deno.test("startMember(): killing the leader loses no acknowledged write and stops a client for under two elections", async () => {
+Deno.test("killing the store leader loses no acknowledged write, and blocks a client for less than two elections", async () => {
   const world = createWorld({ seed: 2 });
   const trio = new Trio(world);
   await trio.start();
@@ -148,7 +148,7 @@ Deno.test("startMember(): killing the leader loses no acknowledged write and sto
   await trio.stop();
 });
 
-Deno.test("txn() with a trace: the leader, and nobody else, writes one span under the caller's, with the entry's index and term", async () => {
+Deno.test("a traced txn() gets one child span, written only by the leader, with the entry's index and term", async () => {
   const world = createWorld({ seed: 4 });
   const trio = new Trio(world);
   await trio.start();
@@ -183,7 +183,7 @@ function unavailable(error: unknown): void {
   assert.ok(error instanceof StoreError && ["Unavailable", "NoLeader"].includes(error.code), String(error));
 }
 
-Deno.test("startMember(): all three killed at once come back with every acknowledged write, revision and lease", async () => {
+Deno.test("three store members killed at once restart with every acknowledged write, revision and lease", async () => {
   const world = createWorld({ seed: 3 });
   // Few entries a snapshot: the restart reads snapshot and log.
   const trio = new Trio(world, { snapshotEntries: 20 });
@@ -206,7 +206,7 @@ Deno.test("startMember(): all three killed at once come back with every acknowle
   await trio.stop();
 });
 
-Deno.test("startMember(): a lease ends once, some time after its TTL, though the leader that granted it died", async () => {
+Deno.test("a store lease expires exactly once after its TTL, even if the leader that granted it died", async () => {
   const world = createWorld({ seed: 4 });
   const trio = new Trio(world);
   await trio.start();
@@ -258,7 +258,7 @@ class Follower {
   }
 }
 
-Deno.test("startMember(): under kills, partitions and loss no acknowledged write is lost and watches see all, 6 seeds", async () => {
+Deno.test("under kills, partitions and packet loss the store loses no acknowledged write and watches miss no event (6 seeds)", async () => {
   let cuts = 0;
   for (let seed = 1; seed <= 6; seed++) {
     const world = createWorld({ seed });
@@ -307,7 +307,7 @@ Deno.test("startMember(): under kills, partitions and loss no acknowledged write
   assert.ok(cuts > 0, "no watch was ever cut off");
 });
 
-Deno.test("startMember(): a member that has lost the others ends its watches, so that they move", async () => {
+Deno.test("an isolated store member closes its watches, so that clients move to another member", async () => {
   const world = createWorld({ seed: 5 });
   const trio = new Trio(world);
   await trio.start();
@@ -335,7 +335,7 @@ Deno.test("startMember(): a member that has lost the others ends its watches, so
   await trio.stop();
 });
 
-Deno.test("a new leader gives leases their whole TTL again; with checkpoints what was left, through restarts too, until renewed", async () => {
+Deno.test("a new leader resets leases to their full TTL, or with checkpoints to the remaining TTL, also across restarts", async () => {
   for (const checkpointed of [false, true]) {
     const world = createWorld({ seed: 11 });
     const more = checkpointed ? { leaseCheckpointIntervalMs: 5_000, snapshotEntries: 4 } : {};
@@ -373,7 +373,7 @@ Deno.test("a new leader gives leases their whole TTL again; with checkpoints wha
   }
 });
 
-Deno.test("defragment(): a member gives back files and log while all write on; it restarts from what that leaves", async () => {
+Deno.test("defragment() frees a member's files and log during writes, and the member restarts from the result", async () => {
   const world = createWorld({ seed: 8 });
   const trio = new Trio(world, { historyResidentBytes: 0, segmentBytes: 32 * 1024, compaction: { mode: "off" } });
   await trio.start();

@@ -121,7 +121,7 @@ Deno.test("a live cluster grows from 1 to 3 to 5 members and shrinks to 3, its l
   await crowd.stop();
 });
 
-Deno.test("a dead member is removed and another takes its place, caught up by a snapshot that says who the members are", async () => {
+Deno.test("a dead member is replaced, and the new one catches up from a snapshot that includes the membership", async () => {
   const crowd = new Crowd(2);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first, { snapshotEntries: 20 });
@@ -142,7 +142,7 @@ Deno.test("a dead member is removed and another takes its place, caught up by a 
   await crowd.stop();
 });
 
-Deno.test("members are known by id: a stopped cluster starts on other ports and serves what it held", async () => {
+Deno.test("members are identified by id, so a stopped store restarts on other ports with its data", async () => {
   const crowd = new Crowd(3);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);
@@ -160,7 +160,7 @@ Deno.test("members are known by id: a stopped cluster starts on other ports and 
   await crowd.stop();
 });
 
-Deno.test("membership refuses, in the store's closed set: unknown, doubled, too many learners, not caught up, too few up", async () => {
+Deno.test("membership changes fail with typed errors: unknown or duplicate member, too many learners, not caught up, too few up", async () => {
   const crowd = new Crowd(4);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);
@@ -190,7 +190,7 @@ Deno.test("membership refuses, in the store's closed set: unknown, doubled, too 
   await crowd.stop();
 });
 
-Deno.test("membership.moveLeader() hands the lead to the voter that was named, and update() keeps its address", async () => {
+Deno.test("membership.moveLeader() transfers leadership to the named voter, and update() keeps its address", async () => {
   const crowd = new Crowd(5);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);
@@ -207,7 +207,7 @@ Deno.test("membership.moveLeader() hands the lead to the voter that was named, a
   await crowd.stop();
 });
 
-Deno.test("a removed member stops, and does not start again on what it kept", async () => {
+Deno.test("a removed member stops, and does not restart from its old data", async () => {
   const crowd = new Crowd(6);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first, { snapshotEntries: 4 });
@@ -226,7 +226,7 @@ Deno.test("a removed member stops, and does not start again on what it kept", as
   await crowd.stop();
 });
 
-Deno.test("a member that was away while another was added catches up though that one leads, whom it has never heard of", async () => {
+Deno.test("a member that missed another's addition catches up even when that unknown member is the leader", async () => {
   const crowd = new Crowd(7);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);
@@ -243,7 +243,7 @@ Deno.test("a member that was away while another was added catches up though that
   await crowd.stop();
 });
 
-Deno.test("a client that knows the first members only finds one that was added once that one leads", async () => {
+Deno.test("a client configured with only the original members finds an added member once it is the leader", async () => {
   const crowd = new Crowd(8);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);

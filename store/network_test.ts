@@ -78,7 +78,7 @@ class Machines {
   }
 }
 
-Deno.test("a member is back within 2 s after a partition of 3 minutes", async () => {
+Deno.test("a store member rejoins within 2 s after a partition of 3 minutes", async () => {
   const machines = new Machines();
   const { leader } = await machines.startAll();
   const rest = ids.filter((id) => id !== leader);
@@ -102,7 +102,7 @@ Deno.test("no election is held at a round trip of 20 ms and 1 % loss", async () 
   deepEqual(ids.map((id) => machines.status(id).term), [term, term, term]);
 });
 
-Deno.test("a snapshot over 10 Mbit/s leaves its receiver the leader's heartbeats", async () => {
+Deno.test("a snapshot transfer over 10 Mbit/s does not starve its receiver of the leader's heartbeats", async () => {
   const machines = new Machines();
   const config = { snapshotEntries: 4 };
   const { leader, follower } = await machines.startAll(config);
@@ -118,7 +118,7 @@ Deno.test("a snapshot over 10 Mbit/s leaves its receiver the leader's heartbeats
   deepEqual(leaders, [leader]);
 });
 
-Deno.test("a peer whose certificate has another name is refused, and is told so once", async () => {
+Deno.test("a peer whose certificate has another name is refused, and is notified once", async () => {
   const machines = new Machines();
   await machines.start("a");
   await machines.start("b");
@@ -133,7 +133,7 @@ Deno.test("a peer whose certificate has another name is refused, and is told so 
   match(machines.said("c")[0] ?? "", /its certificate names root, not c/);
 });
 
-Deno.test("a store on unix sockets goes over to TLS by a rolling restart, and publishes only TLS addresses", async () => {
+Deno.test("a store on unix sockets migrates to TLS by a rolling restart, and publishes only TLS addresses", async () => {
   const machines = new Machines();
   for (const id of ids) await machines.start(id, { members: ids.map(sockets) }, { secured: false });
   const local = machines.client({ endpoints: ids.map((id) => sockets(id).clientAddress) });
@@ -155,7 +155,7 @@ Deno.test("a store on unix sockets goes over to TLS by a rolling restart, and pu
   deepEqual(listed.map((member) => member.peerAddress), [...ids, "d", "e"].map((id) => `tcp:${id}:1`));
 });
 
-Deno.test("a restart with a stale configuration does not undo a member's move", async () => {
+Deno.test("a restart with a stale configuration does not undo a member's address change", async () => {
   const machines = new Machines();
   await machines.startAll();
   const store = machines.client();
@@ -167,7 +167,7 @@ Deno.test("a restart with a stale configuration does not undo a member's move", 
   deepEqual((await machines.world.complete(store.membership.list())).at(-1), { ...moved, isLearner: false });
 });
 
-Deno.test("a member that dials from a new address is answered there", async () => {
+Deno.test("a member that dials from a new address gets its replies at that address", async () => {
   const machines = new Machines();
   await machines.startAll();
   await machines.start("c", { members: [published("a"), published("b"), published("c", "elsewhere")] });
@@ -176,7 +176,7 @@ Deno.test("a member that dials from a new address is answered there", async () =
   await machines.agree();
 });
 
-Deno.test("members from before a recovery stop and say why, and clients of the new store ignore them", async () => {
+Deno.test("members from before a recovery stop with an explanation, and clients of the new store ignore them", async () => {
   const machines = new Machines();
   await machines.startAll();
   const recovered = { clusterId: "second", formerClusterIds: ["first"], dataDirectory: "/new" };

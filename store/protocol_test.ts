@@ -222,7 +222,7 @@ function wire(note: (line: string) => void): [client: FrameConnection, server: F
   return [client, server];
 }
 
-Deno.test("a session with every method sends the bytes that version 1 sent, and is understood", async () => {
+Deno.test("the store protocol sends the same bytes as version 1 for every method, and the server understands them", async () => {
   const lines: string[] = [];
   const [client, server] = wire((line) => lines.push(line));
   // Nothing of the session waits: a timer would be a beat, or the end of patience.
@@ -255,7 +255,7 @@ Deno.test("a session with every method sends the bytes that version 1 sent, and 
   assert.equal(text, await Deno.readTextFile(recording));
 });
 
-Deno.test("a status is read from a member that says less, and from one that says more", () => {
+Deno.test("the store client reads a status with fewer or more fields than it knows", () => {
   const { encode, decode } = methods.status.answers;
   const fields = encode(status) as unknown[]; // a list, as the recording shows
   const earlier = { ...status, allocatedBytes: status.databaseBytes, quotaBytes: null };

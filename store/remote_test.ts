@@ -129,7 +129,7 @@ function recorder(): WatchSink & { readonly calls: string[] } {
   };
 }
 
-Deno.test("connectStore() carries every call and every refusal of the store", async () => {
+Deno.test("connectStore() forwards every store call and every error", async () => {
   await scene(1, async ({ store, settle }) => {
     const lease = await settle(store.leaseGrant(60));
     assert.ok(lease.id > 0n && lease.ttlSeconds === 60);
@@ -161,7 +161,7 @@ Deno.test("connectStore() carries every call and every refusal of the store", as
   });
 });
 
-Deno.test("connectStore() carries lease times, filters, hashes, alarms and changes of membership", async () => {
+Deno.test("connectStore() forwards lease TTLs, filters, hashes, alarms and membership changes", async () => {
   await scene(1, async ({ store, settle, cluster }) => {
     await settle(store.leaseGrant(60, 5n));
     await settle(write(store, put("k1", "a", { lease: 5n })));
@@ -182,7 +182,7 @@ Deno.test("connectStore() carries lease times, filters, hashes, alarms and chang
   });
 });
 
-Deno.test("connectStore() carries an answer of many megabytes and a transaction at the size limit", async () => {
+Deno.test("connectStore() transfers a response of many megabytes and a transaction at the size limit", async () => {
   await scene(2, async ({ store, settle }) => {
     const value = new Uint8Array(1024 ** 2).fill(3);
     for (let i = 0; i < 12; i++) await settle(write(store, put(`k${i}`, value)));
@@ -195,7 +195,7 @@ Deno.test("connectStore() carries an answer of many megabytes and a transaction 
   });
 });
 
-Deno.test("connectStore() sends a write refused untried to the new leader at once, and waits for one to appear", async () => {
+Deno.test("connectStore() immediately resends a write that was rejected unprocessed to the new leader, waiting for one if needed", async () => {
   await scene(3, async ({ world, cluster, store, settle, pass }) => {
     await settle(write(store, put("k1", "a")));
     cluster.elect(2);
@@ -225,7 +225,7 @@ Deno.test("connectStore() rejects with NoLeader at the deadline when there is no
   });
 });
 
-Deno.test("connectStore() reports a write whose answer was lost as Unavailable and never repeats it; a read it repeats", async () => {
+Deno.test("connectStore() reports a write with a lost response as Unavailable and never retries it, but retries a read", async () => {
   await scene(5, async ({ cluster, store, settle, pass }) => {
     await settle(write(store, put("k1", "a")));
     cluster.answers = false;
@@ -298,7 +298,7 @@ Deno.test("a remote watch from a compacted revision closes with Compacted and th
   });
 });
 
-Deno.test("a silent member is taken for dead: its watch closes within the bound and its link is dialled again", async () => {
+Deno.test("connectStore() treats a silent member as dead: its watch closes in time and the connection is redialled", async () => {
   await scene(9, async ({ cluster, store, pass }) => {
     const sink = recorder();
     store.watch(all, sink);
@@ -331,7 +331,7 @@ Deno.test("a client that stops reading holds back only its own watch, and then g
   });
 });
 
-Deno.test("connectStore() watches at whoever leads, at any other member while none does, and at the first when told so", async () => {
+Deno.test("connectStore() watches at the leader, at any member while there is none, and at the first endpoint if configured so", async () => {
   await scene(11, async ({ world, cluster, store, pass }) => {
     const watches = () => cluster.machines.map(({ hub }) => hub.size);
     cluster.elect(2);
@@ -355,7 +355,7 @@ Deno.test("connectStore() watches at whoever leads, at any other member while no
   });
 });
 
-Deno.test("a watch at a leader that hangs ends soon after another leads; at one that handed over it goes on", async () => {
+Deno.test("a watch at a hung leader ends soon after a new one is elected, but continues after a leadership transfer", async () => {
   for (const hangs of [true, false]) {
     await scene(12, async ({ cluster, store, pass }) => {
       const sink = recorder();

@@ -63,7 +63,7 @@ class Cluster {
   }
 }
 
-Deno.test("an idle store does less than a quarter of the work when it rests, and keeps its leader", async () => {
+Deno.test("an idle store with quiescence (rest) does less than a quarter of the work, and keeps its leader", async () => {
   const tasks: number[] = [];
   for (const timers of [plain, fast]) {
     const cluster = await Cluster.start(timers);
@@ -78,7 +78,7 @@ Deno.test("an idle store does less than a quarter of the work when it rests, and
 
 for (const fault of ["killed", "paused"] as const) {
   for (const before of ["at rest", "under load"] as const) {
-    Deno.test(`a leader that is ${fault} ${before} is replaced as soon as without rest and batches`, async () => {
+    Deno.test(`a leader that is ${fault} ${before} is replaced as fast as without quiescence and batched appends`, async () => {
       const meansMs: number[] = [];
       for (const timers of [plain, fast]) {
         let sumMs = 0;
@@ -104,7 +104,7 @@ for (const fault of ["killed", "paused"] as const) {
   }
 }
 
-Deno.test("a silent leader is replaced within a second though no client asks for anything", async () => {
+Deno.test("a silent leader is replaced within a second even without client requests", async () => {
   const cluster = await Cluster.start(fast);
   const { leader } = cluster;
   cluster.world.host(leader).stall(60_000);
@@ -112,7 +112,7 @@ Deno.test("a silent leader is replaced within a second though no client asks for
   ok(cluster.statuses().some(({ memberId, leaderId }) => memberId === leaderId && memberId !== leader));
 });
 
-Deno.test("a resting leader that is cut off from its followers steps down", async () => {
+Deno.test("a quiescent leader that is cut off from its followers steps down", async () => {
   const cluster = await Cluster.start(fast);
   const { leader } = cluster;
   cluster.world.network.partition([leader], ids.filter((id) => id !== leader));
@@ -120,7 +120,7 @@ Deno.test("a resting leader that is cut off from its followers steps down", asyn
   equal(cluster.members.get(leader)?.status().leaderId, "");
 });
 
-Deno.test("under load one follower saves in batches, and has every write a tick later", async () => {
+Deno.test("under load one follower persists in batches, and has every write a tick later", async () => {
   const cluster = await Cluster.start(fast);
   await cluster.write(4, (count) => count > 50);
   cluster.saves.clear();
@@ -144,7 +144,7 @@ Deno.test("a follower that stalls delays no write by more than a tick", async ()
   }
 });
 
-Deno.test("resting followers apply a write within a tick, for those who read there", async () => {
+Deno.test("quiescent followers apply a write within a tick, so that local reads see it", async () => {
   const cluster = await Cluster.start(fast);
   for (let i = 0; i < 4; i++) {
     await cluster.write(fast.tickMs, (count) => count > 0);

@@ -108,7 +108,7 @@ Deno.test("decodeCommand() undoes encodeCommand() for 2,000 random commands", ()
   }
 });
 
-Deno.test("ranges, their answers and events survive the wire", () => {
+Deno.test("range requests, their responses and events round-trip through the wire format", () => {
   const random = prng(12);
   for (let i = 0; i < 500; i++) {
     const request = range(random);
@@ -139,7 +139,7 @@ Deno.test("decodeCommand() throws nothing but WireError for 5,000 damaged comman
   assert.ok(refused > 1_000);
 });
 
-Deno.test("a transaction nested as deep as the limit allows survives the wire", () => {
+Deno.test("a transaction at the nesting limit round-trips through the wire format", () => {
   let request: TxnRequest = { compare: [], success: [], failure: [] };
   for (let i = 0; i < storeLimits.txnOperationsMax; i++) {
     request = { compare: [], success: [{ kind: "txn", request }], failure: [] };
@@ -147,7 +147,7 @@ Deno.test("a transaction nested as deep as the limit allows survives the wire", 
   assert.deepEqual(decodeCommand(encodeCommand({ kind: "txn", request })), { kind: "txn", request });
 });
 
-Deno.test("MessageReader.push() puts a message of several frames together", () => {
+Deno.test("MessageReader.push() reassembles a message of several frames", () => {
   const message = pack([new Uint8Array(storeLimits.fragmentBytesMax * 2 + 17).fill(7)]);
   const frames: Uint8Array[] = [];
   sendMessage({ send: (frame) => frames.push(frame) }, message);

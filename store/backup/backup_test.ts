@@ -96,7 +96,7 @@ function sink(handlers: Partial<WatchSink>): WatchSink {
   return { onEvents: () => {}, onClose: () => {}, ...handlers };
 }
 
-Deno.test("saveBackup() reads one revision although writes and a compaction go on", async () => {
+Deno.test("saveBackup() reads one consistent revision despite concurrent writes and a compaction", async () => {
   const world = createWorld({ seed: 1 });
   const { platform, store } = await world.complete(saved(world));
   let pages = 0;
@@ -135,7 +135,7 @@ function storeOf(store: Store): Store {
   return { ...store, ...Object.fromEntries(names.map((name) => [name, bound(name)])) };
 }
 
-Deno.test("a backup that is torn, damaged, foreign or already there is refused, and says why", async () => {
+Deno.test("a truncated, damaged or foreign store backup, or an existing target, is refused with the reason", async () => {
   const world = createWorld({ seed: 2 });
   const { platform, store, summary } = await world.complete(saved(world));
   const { disk } = platform;
@@ -170,7 +170,7 @@ Deno.test("a backup that is torn, damaged, foreign or already there is refused, 
   store.close();
 });
 
-Deno.test("readBackupState() makes the snapshot that the restored state would make of itself, in parts, and as often as it is asked", async () => {
+Deno.test("readBackupState() repeatably yields, in parts, the snapshot that the restored state would produce", async () => {
   const world = createWorld({ seed: 4 });
   const { platform, store } = await world.complete(saved(world));
   for (let i = 0; i < 8; i++) await put(store, `large-${i}`, "x".repeat(100_000));

@@ -7,7 +7,7 @@ import { compactRevKey, startCompactor } from "./compactor.ts";
 
 const intervalMs = 300_000;
 
-Deno.test("startCompactor(): of three apiservers one wins each round, and the last interval's history is kept", async () => {
+Deno.test("startCompactor() lets one of three apiservers compact per round, and keeps the last interval's history", async () => {
   const world = createWorld({ seed: 1 });
   const store = createLocalStore(world.host("etcd").platform);
   const compacted: number[] = [];
@@ -48,7 +48,7 @@ Deno.test("startCompactor(): of three apiservers one wins each round, and the la
   store.close();
 });
 
-Deno.test("startCompactor() goes on after rounds that failed", async () => {
+Deno.test("startCompactor() continues after failed rounds", async () => {
   const world = createWorld({ seed: 1 });
   const { timers, log } = world.host("a").platform;
   const store = createLocalStore(world.host("etcd").platform);

@@ -53,7 +53,7 @@ async function bytesUnder(directory: string): Promise<number> {
 }
 
 Deno.test({
-  name: "etcdctl: over the quota, compact, defrag, disarm, and all is well; DB SIZE says so" +
+  name: "etcdctl compact, defrag and alarm disarm recover a store that is over its quota, as DB SIZE shows" +
     (missing === null ? "" : ` (skipped: ${missing})`),
   ignore: missing !== null,
   async fn() {

@@ -26,7 +26,7 @@ const optimisticPut = (key: string, modRevision: number, value: string): Message
   ...(modRevision === 0 ? {} : { failure: [{ request_range: { key: utf8(key) } }] }),
 });
 
-Deno.test("the gateway answers the writes of a kube-apiserver: create once, update at the revision seen, delete, else what is there", async () => {
+Deno.test("the etcd gateway serves kube-apiserver's create, update and delete transactions, and returns the current value on conflict", async () => {
   await withGateway(async (bench) => {
     const created = await txn(bench, optimisticPut("/registry/a", 0, "one"));
     assert.deepEqual([created.succeeded, created.header?.revision], [true, 2]);
@@ -45,7 +45,7 @@ Deno.test("the gateway answers the writes of a kube-apiserver: create once, upda
   });
 });
 
-Deno.test("the gateway answers the reads of a kube-apiserver: count is the whole range's, more says that there is more, keys in order", async () => {
+Deno.test("the etcd gateway serves kube-apiserver's range reads with the total count, the more flag and ordered keys", async () => {
   await withGateway(async (bench) => {
     for (const name of ["c", "a", "b"]) await put(bench, `/registry/${name}`);
     const page = await range(bench, { ...all, limit: 2 });
@@ -60,7 +60,7 @@ Deno.test("the gateway answers the reads of a kube-apiserver: count is the whole
   });
 });
 
-Deno.test("the gateway sorts and filters as etcd does: a target without an order ascends, filters leave count alone", async () => {
+Deno.test("the etcd gateway sorts and filters like etcd: ascending by default, and filters do not change count", async () => {
   await withGateway(async (bench) => {
     for (const name of ["c", "a", "b"]) await put(bench, `/registry/${name}`, name);
     const by = async (request: MessageInput<"RangeRequest">) => keys(await range(bench, { ...all, ...request })).join();
@@ -73,7 +73,7 @@ Deno.test("the gateway sorts and filters as etcd does: a target without an order
   });
 });
 
-Deno.test("the gateway refuses in etcd's own words and codes", async () => {
+Deno.test("the etcd gateway returns etcd's error messages and codes", async () => {
   await withGateway(async (bench) => {
     await put(bench, "/registry/a");
     await put(bench, "/registry/a");
@@ -115,7 +115,7 @@ Deno.test("the gateway refuses in etcd's own words and codes", async () => {
   });
 });
 
-Deno.test("Watch: created comes first, then each revision's events together, with what was there before, until it is cancelled", async () => {
+Deno.test("etcd Watch sends created first, then each revision's events together with their previous values, until cancelled", async () => {
   await withGateway(async (bench) => {
     const call = await bench.open(watchPath, watchTypes);
     await call.send({ create_request: { ...all, start_revision: 2, prev_kv: true } });
@@ -150,7 +150,7 @@ Deno.test("Watch: created comes first, then each revision's events together, wit
   });
 });
 
-Deno.test("Watch: from a compacted revision it is created and cancelled with the compact revision and etcd's reason", async () => {
+Deno.test("etcd Watch from a compacted revision is created, then cancelled with the compact revision and etcd's reason", async () => {
   await withGateway(async (bench) => {
     for (let i = 0; i < 5; i++) await put(bench, "/registry/a");
     await bench.store.compact(5);
@@ -170,7 +170,7 @@ Deno.test("Watch: from a compacted revision it is created and cancelled with the
   });
 });
 
-Deno.test("Watch: a progress request is answered once for the whole stream, with watch id -1, behind all events before it", async () => {
+Deno.test("etcd Watch answers a progress request once per stream, with watch id -1, after all earlier events", async () => {
   await withGateway(async (bench) => {
     const call = await bench.open(watchPath, watchTypes);
     await call.send({ create_request: { ...all, start_revision: 1 } });
@@ -186,7 +186,7 @@ Deno.test("Watch: a progress request is answered once for the whole stream, with
   });
 });
 
-Deno.test("Watch: ids are the client's or counted from 0, twice the same is refused; filters drop what they name", async () => {
+Deno.test("etcd Watch uses the client's ids or counts from 0, rejects a duplicate id, and applies event filters", async () => {
   await withGateway(async (bench) => {
     const call = await bench.open(watchPath, watchTypes);
     await call.send({ create_request: { ...all, watch_id: 7, filters: [0] } });
@@ -208,7 +208,7 @@ Deno.test("Watch: ids are the client's or counted from 0, twice the same is refu
   });
 });
 
-Deno.test("Watch: with `fragment`, an answer too large comes in parts, the last one without the mark", async () => {
+Deno.test("etcd Watch with `fragment` splits a large response, and leaves the flag off the last part", async () => {
   await withGateway(async (bench) => {
     const both = (letter: string) => {
       const value = utf8(letter.repeat(700_000));
@@ -228,7 +228,7 @@ Deno.test("Watch: with `fragment`, an answer too large comes in parts, the last 
   });
 });
 
-Deno.test("Watch: when the store ends it, the gateway goes on from the next revision and the client misses nothing; with hasleader it ends when nobody is back", async () => {
+Deno.test("etcd Watch resumes without a gap when the store closes it, and with hasleader ends if no leader returns", async () => {
   const lose: (() => void)[] = [];
   const starts: (number | undefined)[] = [];
   let isGone = false;
@@ -287,7 +287,7 @@ function recording<T extends Store>(
   });
 }
 
-Deno.test("Lease: granted, renewed, looked at, revoked; one that is gone answers TTL 0 to a renewal and -1 to a look", async () => {
+Deno.test("etcd leases are granted, renewed, inspected and revoked; a missing one has TTL 0 on KeepAlive and -1 on TimeToLive", async () => {
   await withGateway(async (bench) => {
     const path = (name: string) => `/etcdserverpb.Lease/${name}`;
     const { ID, TTL } = await bench.call(path("LeaseGrant"), ["LeaseGrantRequest", "LeaseGrantResponse"], { TTL: 30 });
@@ -314,7 +314,7 @@ Deno.test("Lease: granted, renewed, looked at, revoked; one that is gone answers
   });
 });
 
-Deno.test("Lock: the second waits for the first, and whoever gives up waiting leaves no key behind", async () => {
+Deno.test("etcd Lock makes a second client wait for the first, and a cancelled waiter leaves no key", async () => {
   await withGateway(async (bench) => {
     const lock = () => bench.call("/v3lockpb.Lock/Lock", ["LockRequest", "LockResponse"], { name: utf8("l") });
     const first = await lock();
@@ -334,7 +334,7 @@ Deno.test("Lock: the second waits for the first, and whoever gives up waiting le
   });
 });
 
-Deno.test("Election: a leader proclaims and resigns, the next takes over, an observer sees every value in order", async () => {
+Deno.test("etcd Election supports proclaim, resign and takeover, and an observer sees every value in order", async () => {
   await withGateway(async (bench) => {
     const path = (name: string) => `/v3electionpb.Election/${name}`;
     const campaign = (value: string) =>
@@ -360,7 +360,7 @@ Deno.test("Election: a leader proclaims and resigns, the next takes over, an obs
   });
 });
 
-Deno.test("Maintenance: Status announces a version whose progress requests a kube-apiserver trusts; HashKV says -1 before any compaction", async () => {
+Deno.test("etcd Status reports a version whose progress requests kube-apiserver trusts; HashKV reports -1 before any compaction", async () => {
   await withGateway(async (bench) => {
     const path = (name: string) => `/etcdserverpb.Maintenance/${name}`;
     await put(bench, "/registry/a");

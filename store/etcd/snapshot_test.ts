@@ -76,7 +76,7 @@ Deno.test({
   },
 });
 
-Deno.test("boltDatabase() makes whole pages, in order, whatever the sizes", () => {
+Deno.test("boltDatabase() writes whole pages in order, for any data size", () => {
   for (const count of [0, 1, 30, 5000]) {
     const pairs = Array.from(
       { length: count },
@@ -167,7 +167,7 @@ interface SnapshotScene {
   readonly open: () => number;
 }
 
-Deno.test("Snapshot waits for a client that does not read, with a few megabytes for it, and goes on where it was", async () => {
+Deno.test("etcd Snapshot buffers only a few megabytes for a client that does not read, and then resumes", async () => {
   await withSnapshots(async ({ world, ask, open }) => {
     const client = ask();
     let over: GrpcError | "ok" | null = null;
@@ -185,7 +185,7 @@ Deno.test("Snapshot waits for a client that does not read, with a few megabytes 
   });
 });
 
-Deno.test("Snapshot: who goes away takes its scratch file along; more than a few at once are refused", async () => {
+Deno.test("etcd Snapshot deletes its scratch file when the client disconnects, and limits concurrent snapshots", async () => {
   await withSnapshots(async ({ world, ask, open }) => {
     const clients = Array.from({ length: etcdLimits.snapshotsMax }, ask);
     await world.run(world.nowMs + 1_000);

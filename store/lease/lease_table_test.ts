@@ -13,7 +13,7 @@ Deno.test("LeaseTable expires nothing until promoted, then after TTL plus extens
   assert.deepEqual(table.expire(20_000, 10), [2n, 1n]);
 });
 
-Deno.test("LeaseTable.renew() moves the end, but not once the end was proposed", () => {
+Deno.test("LeaseTable.renew() extends a lease, but not once its expiry was proposed", () => {
   const table = new LeaseTable();
   table.grant(1n, 10);
   table.start(1n, 0);
@@ -24,7 +24,7 @@ Deno.test("LeaseTable.renew() moves the end, but not once the end was proposed",
   assert.equal(table.renew(5n, 0), undefined);
 });
 
-Deno.test("LeaseTable gives every lease its whole TTL again when the leader changes, even one about to end", () => {
+Deno.test("LeaseTable resets every lease to its full TTL on a leader change, even one about to expire", () => {
   const table = new LeaseTable();
   table.grant(1n, 10);
   table.promote(0, 0);
@@ -52,7 +52,7 @@ Deno.test("LeaseTable.attach() moves a key to its newest lease only", () => {
   assert.deepEqual(table.keys(1n), ["a"]);
 });
 
-Deno.test("LeaseTable.dueCheckpoints() tells what is left of long leases that nobody renews, once an interval", () => {
+Deno.test("LeaseTable.dueCheckpoints() reports the remaining TTL of long, unrenewed leases once per interval", () => {
   const table = new LeaseTable();
   for (const [id, ttlSeconds] of [[1n, 1000], [2n, 300], [3n, 1000]] as const) {
     table.grant(id, ttlSeconds);

@@ -10,7 +10,7 @@ function version(modRevision: number): KeyValue {
   return { key: bytes, value: bytes, createRevision: revision, modRevision: revision, version: 1, lease: 0n };
 }
 
-Deno.test("History: indexOf finds the first entry of a revision, whatever the gaps and however many share one", () => {
+Deno.test("History.indexOf() finds the first entry of a revision, despite gaps and entries that share a revision", () => {
   const random = prng(7);
   for (let round = 0; round < 200; round++) {
     const history = new History();

@@ -50,7 +50,7 @@ function filled(): Mvcc {
 
 const underP = { rangeEnd: prefixEnd(utf8("p/")) };
 
-Deno.test("Mvcc.range() counts the whole range whatever the limit, and says when there is more", () => {
+Deno.test("Mvcc.range() counts the whole range regardless of the limit, and sets more", () => {
   const mvcc = filled();
   assert.deepEqual(range(mvcc, "p/", underP), { keys: ["p/a", "p/b", "p/c"], count: 3, more: false, revision: 5 });
   assert.deepEqual(range(mvcc, "p/", { ...underP, limit: 2 }), {
@@ -228,7 +228,7 @@ Deno.test("Mvcc.apply() keeps copies: the caller may reuse the bytes it passed",
   assert.equal(fromUtf8(result.response.kvs[0]?.value ?? operation.value), "value");
 });
 
-Deno.test("a snapshot leaves out what the compaction made unreadable, freed or not", () => {
+Deno.test("an Mvcc snapshot omits compacted versions, whether or not they were freed", () => {
   const [mvcc, small, copy] = [new Mvcc(), new Mvcc(), new Mvcc()];
   run(mvcc, [put("k", "old")]);
   run(mvcc, [put("k", "new")]);
@@ -239,7 +239,7 @@ Deno.test("a snapshot leaves out what the compaction made unreadable, freed or n
   assert.deepEqual([copy.revision, copy.compactRevision, copy.history.size], [3, 3, 1]);
 });
 
-Deno.test("Mvcc.apply() with the NoSpace alarm refuses what adds data and goes on with deletes, compaction and reads", () => {
+Deno.test("Mvcc.apply() with the NoSpace alarm refuses writes that add data, and allows deletes, compaction and reads", () => {
   const mvcc = filled();
   const alarm = { kind: "alarm", memberId: "m1", alarm: "NoSpace" } as const;
   assert.deepEqual(mvcc.apply({ ...alarm, action: "activate" }).result, {
@@ -280,7 +280,7 @@ Deno.test("Mvcc with the Corrupt alarm serves nothing until it is disarmed", () 
   run(mvcc, [remove("q")]);
 });
 
-Deno.test("hashKv() is the same whatever was freed when, and another after any change", () => {
+Deno.test("hashKv() does not depend on when compacted versions were freed, and changes with any write", () => {
   const mvcc = filled();
   run(mvcc, [put("p/a", "new"), remove("q")]);
   const twin = new Mvcc();
@@ -297,7 +297,7 @@ Deno.test("hashKv() is the same whatever was freed when, and another after any c
   assert.equal(hashes.has(hashKv(mvcc, mvcc.revision)), false, "a compaction changes what is hashed");
 });
 
-Deno.test("Mvcc keeps a key that was written again while the writes of its former life are still being freed", () => {
+Deno.test("Mvcc keeps a recreated key while the versions from before its deletion are still being freed", () => {
   const mvcc = new Mvcc();
   run(mvcc, [put("k", "1")]);
   for (let i = 0; i < storeLimits.compactionStepEntries; i++) run(mvcc, [put("other", "1")]);

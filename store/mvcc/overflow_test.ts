@@ -32,7 +32,7 @@ function overflown(mvcc: Mvcc): number {
 
 const value = (revision: number) => `value ${revision}`.padEnd(100, ".");
 
-Deno.test("Mvcc keeps living values and the newest history in memory; the rest is read back, and given back when compacted", () => {
+Deno.test("Mvcc keeps live values and recent history in memory, reads older history from disk, and frees it on compaction", () => {
   const overflow = new TestSpillStore(5_000);
   const memory = { slabs: new SlabAllocator(), overflow: overflow.overflow, residentBytes: 1_000, valueBytesMin: 10 };
   const mvcc = new Mvcc(undefined, memory);
@@ -63,7 +63,7 @@ Deno.test("Mvcc keeps living values and the newest history in memory; the rest i
   assert.equal(valueAt(mvcc, "key-0", 320), value(320));
 });
 
-Deno.test("Mvcc moves no version out that compaction has dropped, though the history still names it", () => {
+Deno.test("Mvcc does not spill a compacted version to disk, even if the history still references it", () => {
   const memory = {
     slabs: new SlabAllocator(),
     overflow: new TestSpillStore(50_000).overflow,
@@ -79,7 +79,7 @@ Deno.test("Mvcc moves no version out that compaction has dropped, though the his
   for (let i = 0; i < 500; i++) assert.equal(valueAt(mvcc, `other-${i}`, 0), value(i));
 });
 
-Deno.test("Mvcc keeps in memory what the disk does not take", () => {
+Deno.test("Mvcc keeps values in memory when spilling to disk fails", () => {
   const overflow = new TestSpillStore(500);
   const memory = { slabs: new SlabAllocator(), overflow: overflow.overflow, residentBytes: 0, valueBytesMin: 10 };
   const mvcc = new Mvcc(undefined, memory);
@@ -92,7 +92,7 @@ Deno.test("Mvcc keeps in memory what the disk does not take", () => {
   }
 });
 
-Deno.test("MvccSnapshot is the state at its beginning, though writes, deletes and compactions go on between its parts", () => {
+Deno.test("MvccSnapshot yields the state at its start despite writes, deletes and compactions between its parts", () => {
   const overflow = new TestSpillStore(100_000);
   const memory = { slabs: new SlabAllocator(), overflow: overflow.overflow, residentBytes: 20_000, valueBytesMin: 10 };
   const mvcc = new Mvcc(undefined, memory);
@@ -139,7 +139,7 @@ Deno.test("MvccSnapshot throws when it is closed between its parts, and then hol
   assert.equal(mvcc.pins, 0);
 });
 
-Deno.test("a file of old values is given back with its last one; closeGaps() moves the few that keep others", () => {
+Deno.test("an overflow file is deleted with its last value, and closeGaps() moves values out of sparse files", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const random = prng(seed);
     const overflow = new TestSpillStore(200_000);
@@ -188,7 +188,7 @@ Deno.test("a file of old values is given back with its last one; closeGaps() mov
   }
 });
 
-Deno.test("closeGaps() leaves values where they are while the disk takes nothing, and goes nowhere near a restored store", () => {
+Deno.test("closeGaps() moves no value while disk writes fail, and does not touch a restored store", () => {
   const overflow = new TestSpillStore(2_000);
   const mvcc = new Mvcc(undefined, {
     slabs: new SlabAllocator(),

@@ -82,7 +82,7 @@ const ignoredEvents: TransportEvents = {
   loadSnapshot: () => Promise.resolve(null),
 };
 
-Deno.test("decodePeerFrame() gives back every kind of frame that encodePeerFrame() writes", () => {
+Deno.test("decodePeerFrame() round-trips every kind of frame that encodePeerFrame() writes", () => {
   for (const frame of frames) {
     const { entries = [] } = frame.kind === "message" && frame.message.kind === "append" ? frame.message : {};
     const got = decodePeerFrame(encodePeerFrame(frame), link);
@@ -90,7 +90,7 @@ Deno.test("decodePeerFrame() gives back every kind of frame that encodePeerFrame
   }
 });
 
-Deno.test("decodePeerFrame() answers null to what is cut short, longer, or random, and never throws", () => {
+Deno.test("decodePeerFrame() returns null for truncated, overlong or random bytes, and never throws", () => {
   const random = prng(5);
   for (const frame of frames) {
     const bytes = encodePeerFrame(frame);
@@ -148,7 +148,7 @@ Deno.test("SnapshotReceiver refuses a chunk out of order; SnapshotSender stalls 
   equal(sender.stalled, true);
 });
 
-Deno.test("Transport refuses strangers: another cluster, another addressee, no member, no hello at all", async () => {
+Deno.test("Transport refuses strangers: a wrong cluster, a wrong addressee, a non-member, or a missing hello", async () => {
   const world = createWorld({ seed: 1 });
   const seen: Message[] = [];
   const events: TransportEvents = {
@@ -201,7 +201,7 @@ Deno.test("Transport refuses strangers: another cluster, another addressee, no m
   await world.complete(transport.close());
 });
 
-Deno.test("Transport takes in a bounded number of members that it has not heard of, and talks back to them for a while", async () => {
+Deno.test("Transport accepts a bounded number of unknown members, and replies to them for a limited time", async () => {
   const world = createWorld({ seed: 1 });
   const [seen, dialled]: [string[], string[]] = [[], []];
   const events: TransportEvents = {
@@ -273,7 +273,7 @@ Deno.test("a peer of version 4 gets only frames that it can decode, and keeps it
   deepEqual(codes, [hello, chunkAck]);
 });
 
-Deno.test("only a peer that has agreed on version 6 is told of a rest or its end", async () => {
+Deno.test("the start and end of Raft quiescence (rest) are sent only to peers that negotiated protocol version 6", async () => {
   for (const version of [5, 6]) {
     const world = createWorld({ seed: 1 });
     const received: (string | undefined)[] = [];

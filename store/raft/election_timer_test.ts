@@ -6,7 +6,7 @@ function silence(electionTimer: ElectionTimer, ticks: number): void {
   for (let i = 0; i < ticks; i++) electionTimer.tick();
 }
 
-Deno.test("ElectionTimer grows with the silences that ended, not with the one that did not, and is forgotten", () => {
+Deno.test("ElectionTimer adapts its timeout to leader silences that ended, ignores one that did not, and decays back", () => {
   const electionTimer = new ElectionTimer(6);
   equal(electionTimer.limitTicks, 6);
   for (let i = 0; i < 10; i++) {
@@ -33,7 +33,7 @@ Deno.test("ElectionTimer grows with the silences that ended, not with the one th
   equal(electionTimer.limitTicks, 6);
 });
 
-Deno.test("ElectionTimer learns from one that was given up in vain, and nothing from one that was replaced", () => {
+Deno.test("ElectionTimer lengthens its timeout when a suspected leader returns, but not when it was replaced", () => {
   const electionTimer = new ElectionTimer(6);
   silence(electionTimer, 8);
   electionTimer.begin();

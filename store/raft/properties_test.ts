@@ -10,13 +10,13 @@ import { RaftLog } from "./log.ts";
 import { majorityQuorum } from "./quorum.ts";
 import { Raft } from "./raft.ts";
 
-Deno.test("the properties of paper figure 3 hold while members are added, promoted, demoted and removed at random", () => {
+Deno.test("the Raft safety properties (figure 3) hold while members are added, promoted, demoted and removed at random", () => {
   let changes = 0;
   for (let seed = 1; seed <= 120; seed++) changes += explore({ seed, initial: 1 + (seed % 3) * 2, joiners: 3 }).changes;
   ok(changes > 300, `${changes} changes`);
 });
 
-Deno.test("the properties of paper figure 3 hold in 400 random runs of 3 and 5 members, and quiet brings agreement", () => {
+Deno.test("the Raft safety properties (figure 3) hold in 400 random runs of 3 and 5 members, which converge once faults stop", () => {
   let commands = 0;
   let terms = 0;
   let reads = 0;
@@ -30,7 +30,7 @@ Deno.test("the properties of paper figure 3 hold in 400 random runs of 3 and 5 m
   ok(commands > 400 * 5 && terms > 400 * 2 && reads > 400 * 2, `the runs did something: ${did}`);
 });
 
-Deno.test("a quorum that is wrong on purpose is caught by the same checks", () => {
+Deno.test("the Raft property checks detect a deliberately wrong quorum", () => {
   const broken = { ...majorityQuorum, committed: (matches: readonly number[]) => Math.max(...matches) };
   const cluster = new TestCluster({ members: ["1", "2", "3"], quorum: broken });
   cluster.member("1").raft.campaign();
@@ -147,7 +147,7 @@ Deno.test("a vote is refused to a candidate whose log is older (§5.4.1)", () =>
   equal(granted(5, 2, 2), true, "equal");
 });
 
-Deno.test("the vote and the term leave only with the save that holds them (paper figure 2, persistent state)", () => {
+Deno.test("a vote and its term are sent only after they are persisted (paper figure 2, persistent state)", () => {
   const raft = single();
   raft.step({ kind: "vote", from: "2", to: "1", term: 7, lastIndex: 0, lastTerm: 0, transfer: false });
   const { messages, save } = raft.ready();
@@ -156,7 +156,7 @@ Deno.test("the vote and the term leave only with the save that holds them (paper
   equal(save?.messages.length, 1);
 });
 
-Deno.test("propose() is refused beyond the uncommitted bounds, and taken again once they commit", () => {
+Deno.test("propose() is refused beyond the limit of uncommitted entries, and accepted again once they commit", () => {
   const cluster = new TestCluster({ members: ["1", "2", "3"], limits: { maxUncommittedBytes: 10 } });
   cluster.member("1").raft.campaign();
   cluster.stabilize();
@@ -179,7 +179,7 @@ Deno.test("entries that a newer leader replaced before they were saved are not a
   deepEqual(accepted?.map(({ to, term, match }) => `${to} ${term} ${match}`), ["3 4 1"]);
 });
 
-Deno.test("RaftLog keeps the newest data in memory; older entries read the same from the overflow, and are given back", () => {
+Deno.test("RaftLog keeps the newest entries in memory, reads older ones unchanged from overflow storage, and frees them", () => {
   const files = new TestSpillStore(400);
   const log = new RaftLog({ index: 0, term: 0 }, [], 0, { overflow: files.overflow, residentBytes: 100 });
   const dataOf = (index: number) => `command ${index}`.padEnd(20, ".");

@@ -62,7 +62,7 @@ async function elected(world: World, members: Map<string, Running>): Promise<voi
   equal(await world.runUntil(() => [...members.values()].some(isLeader), world.nowMs + 5000), true);
 }
 
-Deno.test("propose() resolves with the machine's answer, and every member applies the command", async () => {
+Deno.test("propose() resolves with the state machine's result, and every member applies the command", async () => {
   const world = createWorld({ seed: 1 });
   const members = await startAll(world);
   const [, { replica }] = leaderOf(members);
@@ -145,7 +145,7 @@ Deno.test("a member that missed more than the log keeps catches up by a snapshot
   }
 });
 
-Deno.test("stop() hands leadership over, so that writes go on at once", async () => {
+Deno.test("stop() transfers leadership, so that writes continue immediately", async () => {
   const world = createWorld({ seed: 7 });
   const members = await startAll(world);
   const [leader, { replica }] = leaderOf(members);
@@ -158,7 +158,7 @@ Deno.test("stop() hands leadership over, so that writes go on at once", async ()
   equal(await world.complete(leaderOf(members)[1].replica.propose(utf8("b"))), 2);
 });
 
-Deno.test("a failed sync stops the member: what it was asked is unknown, what follows is refused", async () => {
+Deno.test("a failed fsync stops the member: pending requests have an unknown outcome, and later ones are refused", async () => {
   const world = createWorld({ seed: 8 });
   const members = await startAll(world);
   const [leader, { replica }] = leaderOf(members);
@@ -173,7 +173,7 @@ Deno.test("a failed sync stops the member: what it was asked is unknown, what fo
   await elected(world, members);
 });
 
-Deno.test("a group of one commits with its own sync alone", async () => {
+Deno.test("a single-member Raft group commits after its own fsync", async () => {
   const world = createWorld({ seed: 9 });
   const machine = new ListMachine();
   const alone = configFor("s1", {
@@ -186,7 +186,7 @@ Deno.test("a group of one commits with its own sync alone", async () => {
   await world.complete(replica.stop());
 });
 
-Deno.test("members that wait for their disks sit out a leader's stall; those with quick disks replace it", async () => {
+Deno.test("members with slow disks tolerate a leader's stall, and those with fast disks elect a new leader", async () => {
   for (
     const [syncMs, laterMs, elections] of [[0, 0, 1], [50, 0, 0], [50, 20_000, 1], [120, 20_000, 0], [
       120,

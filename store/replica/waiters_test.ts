@@ -27,7 +27,7 @@ Deno.test("ProposalWaiters resolves a proposal by (index, term), and refuses one
   assert.equal(waiters.size, 0);
 });
 
-Deno.test("ProposalWaiters.add() cannot tell what becomes of a proposal whose entry was only cut from this log", () => {
+Deno.test("ProposalWaiters.add() reports an unknown outcome for a proposal whose entry was truncated from the local log", () => {
   const waiters = new ProposalWaiters<number>();
   const [cut, next] = [waiter(2), waiter(4)];
   waiters.add(7, cut.proposal);

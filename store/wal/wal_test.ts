@@ -43,7 +43,7 @@ async function refused(world: World, host: SimHost, saying: RegExp): Promise<voi
   );
 }
 
-Deno.test("openStorage() gives back what append() made durable, across segments and power losses", async () => {
+Deno.test("openStorage() recovers what append() made durable, across segments and power losses", async () => {
   const world = createWorld({ seed: 1 });
   const host = world.host("s1");
   let storage = await world.complete(open(host));
@@ -81,7 +81,7 @@ Deno.test("append() in one call is one sync, however many records it holds", asy
   ok(world.nowMs - beganMs < 1.5, "a write of 0.1 ms and a sync of 0.5 ms");
 });
 
-Deno.test("a write that a crash tears is cut off, and the log goes on behind the last good frame, in 200 crashes", async () => {
+Deno.test("a torn WAL write is truncated, and the log continues after the last good frame, in 200 crashes", async () => {
   let torn = 0;
   for (let seed = 1; seed <= 200; seed++) {
     const world = createWorld({ seed });
@@ -106,7 +106,7 @@ Deno.test("a write that a crash tears is cut off, and the log goes on behind the
   ok(torn > 20, `${torn} torn writes`);
 });
 
-Deno.test("a flipped bit in what was synced is refused as Corrupt, never repaired by forgetting", async () => {
+Deno.test("a flipped bit in synced WAL data is reported as Corrupt, and never repaired by truncation", async () => {
   const random = prng(3);
   let refusedCount = 0;
   for (let round = 0; round < 60; round++) {
@@ -174,7 +174,7 @@ Deno.test("a power loss during release() leaves no hole among the segments, in 4
   ok(interrupted > 10, `${interrupted} crashes came between two removals`);
 });
 
-Deno.test("a snapshot counts only with its mark; older segments and snapshots go after the mark, two snapshots stay", async () => {
+Deno.test("a snapshot is valid only with its WAL marker, after which older segments and all but two snapshots are deleted", async () => {
   const world = createWorld({ seed: 5 });
   const host = world.host("s1");
   let storage = await world.complete(open(host));
@@ -215,7 +215,7 @@ async function recycledLog(world: World, host: SimHost): Promise<{ storage: Stor
   return { storage, last };
 }
 
-Deno.test("segments are written again, and what they held before is neither read nor taken for damage, in 100 crashes", async () => {
+Deno.test("the old content of a recycled WAL segment is neither replayed nor mistaken for corruption, in 100 crashes", async () => {
   let stale = 0;
   for (let seed = 1; seed <= 100; seed++) {
     const world = createWorld({ seed });
@@ -243,7 +243,7 @@ Deno.test("segments are written again, and what they held before is neither read
   ok(stale > 20, `${stale} segments ended in frames of their former life`);
 });
 
-Deno.test("a flipped bit in a segment that was written again is refused where it was synced, and nowhere else", async () => {
+Deno.test("a flipped bit in a recycled WAL segment is reported only if it is in the synced part", async () => {
   const random = prng(8);
   let refusals = 0;
   for (let seed = 1; seed <= 120; seed++) {
@@ -275,7 +275,7 @@ Deno.test("a flipped bit in a segment that was written again is refused where it
   ok(refusals > 30, `${refusals} refused`);
 });
 
-Deno.test("a damaged newest snapshot is passed over for the one before it, whose log is still there", async () => {
+Deno.test("recovery falls back from a damaged newest snapshot to the previous one, whose log is still there", async () => {
   const world = createWorld({ seed: 6 });
   const host = world.host("s1");
   const { wal, snapshots } = await world.complete(open(host));
@@ -315,14 +315,14 @@ Deno.test("LogReplay lets later entries replace earlier ones from their index on
   equal(span(replay.entriesAfter({ index: 0, term: 0 }) ?? []), "1@1 2@1 3@2 4@2");
 });
 
-Deno.test("LogReplay takes a log whose oldest segment begins with entries replaced from further back", () => {
+Deno.test("LogReplay accepts a log whose oldest segment begins with entries that are later replaced from an earlier index", () => {
   const mark: WalRecord = { kind: "snapshotMark", point: { index: 76, term: 2 } };
   const replay = replayOf([entries(75, 75, 1), entries(74, 78, 2), mark]);
   equal(replay.problem, null);
   equal(span(replay.entriesAfter({ index: 76, term: 2 }) ?? []), "77@2 78@2");
 });
 
-Deno.test("LogReplay drops the log for a leader's snapshot beyond it, and refuses a hole or a step back behind it", () => {
+Deno.test("LogReplay discards the log for a newer leader snapshot, and rejects a gap or a lower index after it", () => {
   const mark = (index: number, term: number): WalRecord => ({ kind: "snapshotMark", point: { index, term } });
   const replaced = replayOf([entries(1, 5, 1), mark(9, 3), entries(10, 11, 3)]);
   equal(span(replaced.entriesAfter({ index: 9, term: 3 }) ?? []), "10@3 11@3");
@@ -336,7 +336,7 @@ Deno.test("LogReplay drops the log for a leader's snapshot beyond it, and refuse
   );
 });
 
-Deno.test("decodeSegment() gives back what encodeFrame() wrote, and finds every single flipped bit", () => {
+Deno.test("decodeSegment() round-trips what encodeFrame() wrote, and detects every single flipped bit", () => {
   const records: WalRecord[] = [hardState(7, "s3", 12), entries(13, 15, 7), {
     kind: "snapshotMark",
     point: { index: 9, term: 6 },
@@ -360,7 +360,7 @@ Deno.test("decodeSegment() gives back what encodeFrame() wrote, and finds every 
   deepEqual([decodeSegment(torn, chainStart).tail, decodeSegment(torn, chainStart).end], ["torn", first.bytes.length]);
 });
 
-Deno.test("decodeSegment() reads what was written with a CRC-32C, and goes on behind it", () => {
+Deno.test("decodeSegment() reads frames with a CRC-32C checksum, and the frames that follow them", () => {
   const old = encodeFrame(chainStart, [hardState(7, "s3", 12)]).bytes.slice();
   const view = new DataView(old.buffer);
   view.setUint32(0, 0x53577231);
@@ -371,7 +371,7 @@ Deno.test("decodeSegment() reads what was written with a CRC-32C, and goes on be
   deepEqual([content.tail, content.frames], ["clean", [[hardState(7, "s3", 12)], [hardState(8, null, 15)]]]);
 });
 
-Deno.test("decodeSnapshot() reads one with a CRC-32C", () => {
+Deno.test("decodeSnapshot() reads a snapshot with a CRC-32C checksum", () => {
   const data = utf8("the state of the machine");
   const header = encodeSnapshotHeader({ index: 5, term: 2 }, data.length, 0);
   const view = new DataView(header.buffer, header.byteOffset);

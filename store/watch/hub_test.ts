@@ -57,7 +57,7 @@ class Recorder implements WatchSink {
 
 const underA = { key: utf8("a/"), rangeEnd: prefixEnd(utf8("a/")) };
 
-Deno.test("WatchHub delivers from the next write on, one call a revision, only keys in the range, with what was before", () => {
+Deno.test("WatchHub delivers keys in range from the next write on, one call per revision, with their previous values", () => {
   const { hub, machine } = start();
   put(machine, ["a/1", "old"]);
   const sink = new Recorder();
@@ -69,7 +69,7 @@ Deno.test("WatchHub delivers from the next write on, one call a revision, only k
   assert.deepEqual(sink.take(), ["created 2", "p:a/1<old@3 p:a/2@3 to 3", "d:a/1<new@5 to 5"]);
 });
 
-Deno.test("WatchHub serves a start in the past from history, one in the future from there on", () => {
+Deno.test("WatchHub serves a past start revision from history, and a future one once it is reached", () => {
   const { hub, machine } = start();
   put(machine, ["a/1", "1"]);
   put(machine, ["b", "1"]);
@@ -100,7 +100,7 @@ Deno.test("WatchHub closes a watch below the compact revision with Compacted, an
   assert.deepEqual(at.take(), ["created 4", "d:a/1@3 p:a/2@4 to 4"]);
 });
 
-Deno.test("WatchHub.restored() keeps a watch that had nothing to see for longer than the history reaches back", () => {
+Deno.test("WatchHub keeps a watch across a restore, even if it saw no event for longer than the history covers", () => {
   const { hub, machine } = start();
   const sink = new Recorder();
   hub.watch(underA, sink);
@@ -148,7 +148,7 @@ Deno.test("WatchHub parks a congested watch, delays nobody else, and resumes it 
   assert.deepEqual(slow.take(), ["p:a/1@3 p:a/1@4 to 4", "progress 4", "p:a/1@5 to 5"]);
 });
 
-Deno.test("WatchHub.requestProgress() is answered only when all was delivered, never while a revision is handed round", () => {
+Deno.test("WatchHub.requestProgress() is answered only after all events were delivered, never in the middle of a revision", () => {
   const { hub, machine } = start();
   const asker = new Recorder();
   let watcher: ReturnType<WatchHub["watch"]> | null = null;
@@ -162,7 +162,7 @@ Deno.test("WatchHub.requestProgress() is answered only when all was delivered, n
   assert.deepEqual(asker.take(), ["created 1", "progress 1", "p:a/1@2 to 2", "progress 2"]);
 });
 
-Deno.test("WatchHub.progressRound() tells idle watches that asked for it, and says whether any did", () => {
+Deno.test("WatchHub.progressRound() notifies idle watches that requested progress, and returns whether any did", () => {
   const { hub, machine } = start();
   assert.equal(hub.progressRound(), false);
   const sink = new Recorder();
@@ -178,7 +178,7 @@ Deno.test("WatchHub.progressRound() tells idle watches that asked for it, and sa
   assert.equal(hub.progressRound(), false);
 });
 
-Deno.test("WatchHub.publish() finishes a revision for everyone before one that a sink wrote meanwhile", () => {
+Deno.test("WatchHub delivers a revision to all watches before one that a watch's sink wrote meanwhile", () => {
   const { hub, machine } = start();
   let wrote = false;
   const sink = new Recorder();
@@ -197,7 +197,7 @@ Deno.test("WatchHub.publish() finishes a revision for everyone before one that a
   assert.deepEqual(sink.take(), ["created 1", "p:a/1@2 to 2", "p:a/2@3 to 3"]);
 });
 
-Deno.test("WatchHub.cancel() from inside a delivery ends the watch there and then", () => {
+Deno.test("WatchHub.cancel() from inside a delivery ends the watch immediately", () => {
   const { hub, machine } = start();
   const sink = new Recorder();
   const watcher = hub.watch(underA, sink);
