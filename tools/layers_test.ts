@@ -41,7 +41,7 @@ Deno.test("layers reports file, import and rule of each forbidden edge of a repo
   });
 });
 
-Deno.test("folderCycles() finds folders of a package that need each other at run time, by the shortest way round", async () => {
+Deno.test("folderCycles() finds run-time import cycles between a package's folders, and reports the shortest one", async () => {
   const files = {
     "shop/till/open.ts": `import "../stock/count.ts"; export const open = 1;`,
     "shop/stock/count.ts": `import "../order.ts"; export interface Count { n: number }`,
@@ -70,7 +70,7 @@ Deno.test("folderCycles() finds folders of a package that need each other at run
   });
 });
 
-Deno.test("violatedImportRule() follows the table of who may import whom", () => {
+Deno.test("violatedImportRule() enforces the table of allowed imports", () => {
   const allowed: [string, string][] = [
     ["store/mvcc/index.ts", "base/bytes.ts"],
     ["store/mvcc/index.ts", "store/types.ts"],

@@ -6,7 +6,7 @@ function found(path: string, source: string): string[] {
   return Deno.lint.runPlugin(plugin, path, source).map(({ id }) => id.replace("sauropod/", ""));
 }
 
-Deno.test("no-ambient-effect reports clocks and chance in cores and base, and leaves their pure neighbours alone", () => {
+Deno.test("no-ambient-effect reports clocks and randomness in cores and base, and allows similar pure calls", () => {
   for (
     const source of ["Date.now()", "new Date()", "Date()", "Math.random()", `Math["random"]()`, "performance.now()"]
   ) {
@@ -52,7 +52,7 @@ Deno.test("no-module-state reports a let at the top of a module, not a const nor
   deepEqual(found("client/rest.ts", "const table = 1; function f() { let x = 1; }"), []);
 });
 
-Deno.test("no-retired-name reports identifiers, and leaves texts alone", () => {
+Deno.test("no-retired-name reports identifiers, and ignores strings and comments", () => {
   deepEqual(found("store/a.ts", "class Patience {}"), ["no-retired-name"]);
   deepEqual(found("store/a.ts", 'const word = "Patience"; // Patience'), []);
 });

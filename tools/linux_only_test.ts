@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { linuxOnlyImportChains } from "./linux_only.ts";
 
-Deno.test("linuxOnlyImportChains() shows the way from what starts anywhere to what only Linux has, unless it is loaded on demand", () => {
+Deno.test("linuxOnlyImportChains() reports import chains from portable entry points to Linux-only modules, except dynamic imports", () => {
   const edges = [
     { from: "mod.ts", to: "cluster/mod.ts" },
     { from: "cluster/mod.ts", to: "containers/launch/launcher.ts", dynamic: true },

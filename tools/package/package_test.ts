@@ -24,7 +24,7 @@ Deno.test("stripTypes() takes types away and leaves every other character where 
   ]);
 });
 
-Deno.test("filesOf() follows what runs, dynamic imports too, and neither types nor packages", () => {
+Deno.test("filesOf() follows run-time imports, dynamic ones too, but neither type imports nor packages", () => {
   const edges = [
     { from: "mod.ts", to: "a.ts" },
     { from: "mod.ts", to: "types.ts", typeOnly: true },
@@ -44,7 +44,7 @@ Deno.test("package.json needs the version of deno.json, and its pins of what the
   assert.equal(packageProblems(wrong, settings, edges).length, 4);
 });
 
-Deno.test("declarationsOf() follows what declarations mention, and wants the types of what is exported", async () => {
+Deno.test("declarationsOf() follows the types that declarations reference, and requires explicit types on exports", async () => {
   const files: Record<string, string> = {
     "mod.ts":
       `import { inner } from "./used/inner.ts"; import type { A } from "./used/a.ts"; export const a = (): A => inner();`,
