@@ -23,7 +23,7 @@ const live: ReadonlySet<string> = new Set([
   ...Object.keys(timedWebhookChecks),
 ]);
 
-Deno.test("the catalogue names every behaviour once, and every check belongs to one", () => {
+Deno.test("the conformance catalogue lists every behaviour once, and every check belongs to one", () => {
   const names = behaviours.map(([name]) => name);
   assert.equal(new Set(names).size, names.length);
   const used = new Set(behaviours.map(([, check]) => check));
@@ -31,7 +31,7 @@ Deno.test("the catalogue names every behaviour once, and every check belongs to 
   for (const check of Object.keys(checks)) assert.ok(used.has(check), `${check} stands for a behaviour`);
 });
 
-Deno.test("the catalogue passes against an apiserver and a controller manager in this process", async () => {
+Deno.test("the conformance catalogue passes against an in-process apiserver and controller manager", async () => {
   const time = new VirtualTime();
   // Watches flush and controllers wait on this clock.
   let running = true;

@@ -17,7 +17,7 @@ function plantedChanges(ours: string): string[] {
   return changes;
 }
 
-Deno.test("each known difference excuses its recorded example, and no change that is planted in our side of it", () => {
+Deno.test("each known deviation from kube-apiserver matches its recorded example, but not a mutation of our response", () => {
   deepEqual(Object.keys(recorded).filter((key) => !deviations.some(({ reason }) => reason === key)), []);
   for (const { reason, kubernetesVersion, normalize } of deviations) {
     const example = recorded[reason]?.example;
@@ -33,7 +33,7 @@ Deno.test("each known difference excuses its recorded example, and no change tha
   }
 });
 
-Deno.test("1.33's syntax for values is excused, and another value, field or reason is not", () => {
+Deno.test("the known deviation for 1.33's value syntax does not match a different value, field or reason", () => {
   const excuses = (theirs: string, ours: string) =>
     isExcused({ group: "Pod", name: "a", category: "message", detail: theirs + separator + ours }, {}, "1.33");
   const inGo = 'spec.a: Invalid value: core.A{Name:"x", Port:80, Mode:0x1a4, On:true, Next:(*int32)(nil)}: is wrong';

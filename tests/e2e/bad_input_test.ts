@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { TestHome } from "./harness.ts";
 
-Deno.test("cluster: bad input gets one clear sentence, the right exit code, and makes nothing", async (t) => {
+Deno.test("cluster: bad input gets a one-sentence error and the right exit code, and creates nothing", async (t) => {
   await using test = await TestHome.make();
   const nothingMade = () => {
     const entries = [...Deno.readDirSync(test.home)].map((entry) => entry.name);
@@ -101,7 +101,7 @@ Deno.test("cluster: bad input gets one clear sentence, the right exit code, and 
       nothingMade();
     });
   }
-  await t.step("port in use", async () => {
+  await t.step("up on a port in use fails with exit code 1 and creates nothing", async () => {
     using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
     const { port } = listener.addr as Deno.NetAddr; // a TCP listener's address
     const ran = await test.cluster(["up", "--port", String(port)]);
@@ -109,7 +109,7 @@ Deno.test("cluster: bad input gets one clear sentence, the right exit code, and 
     assert.equal(ran.code, 1);
     nothingMade();
   });
-  await t.step("down of nothing is fine", async () => {
+  await t.step("down succeeds when no cluster exists", async () => {
     assert.equal((await test.cluster(["down"])).code, 0);
   });
 });

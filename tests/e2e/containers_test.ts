@@ -76,7 +76,7 @@ async function links(): Promise<string> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("images run, are reached, limited, adopted, restarted, and leave nothing", async (t) => {
+  Deno.test("containers run from images, are reached, limited, adopted and restarted, and are cleaned up", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const before = await links();
     const archive = await makeImage(test.home);
@@ -94,7 +94,7 @@ asRootInOwnNetwork(import.meta.url, () => {
 
     await isolationSteps(t, test, image);
 
-    await t.step("kubectl run, and the pod answers at its address, by its Service, and forwarded", async () => {
+    await t.step("a pod from kubectl run responds at its IP, through its Service and by port-forward", async () => {
       // It is to outlast its kubelet, however long a busy machine takes to start the next.
       const patient = '--overrides={"spec":{"tolerations":[{"operator":"Exists","effect":"NoExecute"}]}}';
       await test.ok("run", "web", `--image=${image}`, "--port=80", patient);
@@ -114,7 +114,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       );
     });
 
-    await t.step("pods find each other by name, also after a pod of the DNS has died", async () => {
+    await t.step("pods resolve each other by name, also after a DNS pod has died", async () => {
       const wget = ["exec", "parts", "-c", "web", "--", "wget", "-qO-", "http://web"];
       await test.ok("-n", "kube-system", "rollout", "status", "deployment/coredns", "--timeout=60s");
       await test.until("web has a name", () => test.ok(...wget).then((text) => text === page, () => false));
@@ -127,7 +127,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.doesNotMatch(await test.ok("get", "events"), /MissingClusterDNS/);
     });
 
-    await t.step("what a pod may do is what it asked for", async () => {
+    await t.step("a pod's security context and memory limit are enforced", async () => {
       await test.until("modest has ended", async () => await phase("modest") === "Succeeded");
       const said = await test.ok("logs", "modest");
       assert.match(said, /^1000\n2000 3000\n/);
@@ -141,7 +141,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       });
     });
 
-    await t.step("kubectl cp, and a terminal of its own", async () => {
+    await t.step("kubectl cp copies files, and a container gets its own TTY", async () => {
       await Deno.writeTextFile(`${test.home}/note`, "by kubectl cp");
       await test.ok("cp", `${test.home}/note`, "web:/www/note");
       assert.equal(await test.ok("exec", "web", "--", "cat", "/www/note"), "by kubectl cp");
@@ -150,7 +150,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.match(ran, /\/dev\/pts\/0\r?\n42/);
     });
 
-    await t.step("what a container has written is shown, and becomes an image", async () => {
+    await t.step("a container's file changes are listed, and can be saved as an image", async () => {
       await test.ok("exec", "web", "--", "rm", "/www/index.html");
       const diff = await test.cluster(["container", "diff", "web"]);
       assert.deepEqual(
@@ -178,7 +178,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.equal(await field("web", ".status.containerStatuses[0].containerID"), id);
     });
 
-    await t.step("after stop and start the pods are back", async () => {
+    await t.step("pods run again after cluster stop and start", async () => {
       assert.equal((await test.cluster(["stop"])).code, 0);
       assert.equal((await test.cluster(["start"], { timeoutMs: 120_000 })).code, 0);
       await test.until("web answers", async () => {

@@ -65,7 +65,7 @@ Deno.test("cluster: a copy of a home does not touch the original, and a moved on
 Deno.test("cluster: a cluster is still found without its run directory, and in a home that was moved and then deleted", async (t) => {
   await using test = await TestHome.make();
   await test.clusterOk("up", ...small);
-  await t.step("without run/", async () => {
+  await t.step("a running cluster is found after its run/ directory was deleted", async () => {
     await Deno.remove(`${test.home}/clusters/default/run`, { recursive: true });
     for (const verb of ["status", "doctor"]) {
       assert.match(
@@ -74,7 +74,7 @@ Deno.test("cluster: a cluster is still found without its run directory, and in a
       );
     }
   });
-  await t.step("moved and deleted", async () => {
+  await t.step("down ends a cluster whose home was moved and then deleted", async () => {
     const moved = `${test.home}/moved`;
     await Deno.rename(`${test.home}/clusters`, moved);
     await Deno.remove(moved, { recursive: true });

@@ -9,7 +9,7 @@ import { cliFlags, processesUnder, run, succeeded, TestHome } from "./harness.ts
 // node:child_process closes its pipes after the test.
 const withChild = { sanitizeOps: false, sanitizeResources: false };
 
-Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async (t) => {
+Deno.test("the etcd and kube-apiserver stand-ins start with the arguments that envtest passes", async (t) => {
   await using test = await TestHome.make();
   const directory = `${test.home}/it's here`;
   const printed = await test.clusterOk("envtest", "--dir", directory);
@@ -41,13 +41,13 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
     },
   );
 
-  await t.step("they end when their parent is killed", async () => {
+  await t.step("the stand-ins exit when their parent is killed", async () => {
     const script = `"$0" --listen-client-urls=http://127.0.0.1:0 >/dev/null 2>&1 & sleep 1; kill -9 $$`;
     await run("sh", ["-c", script, `${directory}/etcd`], { cwd: directory });
     await test.until("the stand-in has ended", async () => (await processesUnder(directory)).length === 0);
   });
 
-  await t.step("a command's exit code and the stand-ins' complaints reach the user", async () => {
+  await t.step("a command's exit code and the stand-ins' warnings reach the user", async () => {
     const { code, stderr } = await test.cluster([
       "envtest",
       "--",
@@ -59,7 +59,7 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
     assert.match(stderr, /warning: kube-apiserver: cannot start: Cannot read --tls-cert-file/);
   });
 
-  await t.step("a command that succeeds without starting the apiserver has not passed", async () => {
+  await t.step("a command that never starts the apiserver is not reported as passed", async () => {
     const { code, stdout, stderr } = await test.cluster(["envtest", "--kubernetes-version", "1.34,1.36", "--", "true"]);
     assert.deepEqual([code, stdout.includes("passed")], [0, false]);
     assert.match(stderr, /never started/);
@@ -72,7 +72,7 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
   });
 });
 
-Deno.test("cleanup mode collects garbage and deletes namespaces, and does nothing else", withChild, async () => {
+Deno.test("envtest's cleanup mode only collects garbage and deletes namespaces", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "cleanup" });
   const { client } = cluster;
@@ -93,7 +93,7 @@ Deno.test("cleanup mode collects garbage and deletes namespaces, and does nothin
   await assert.rejects(Deno.stat(cluster.kubeconfig));
 });
 
-Deno.test("in full mode pods are scheduled, and obey their annotations", withChild, async () => {
+Deno.test("envtest's full mode schedules pods, which follow their annotations", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "full" });
   const { client } = cluster;

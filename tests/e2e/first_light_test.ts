@@ -13,10 +13,10 @@ interface PodList {
 
 const helloManifest = "examples/hello.yaml";
 
-Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every kill, and leaves nothing", async (t) => {
+Deno.test("a cluster of 3 control planes and 3 workers runs basic kubectl workflows, survives kills, and is removed cleanly", async (t) => {
   await using test = await TestHome.make();
 
-  await t.step("up, and status at once: every component and node is Ready", async () => {
+  await t.step("status right after up shows every component and node Ready", async () => {
     const ran = await test.cluster(["up", "--wait", "90s"], { timeoutMs: 120_000 });
     assert.equal(ran.code, 0, ran.stderr);
     assert.match(ran.stderr, /store-0 .* ms/);
@@ -30,13 +30,13 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
     assert.equal(status.components.filter((each) => each.kind === "store" && each.role === "leader").length, 1);
   });
 
-  await t.step("kubectl get nodes: three Ready, with an address each", async () => {
+  await t.step("kubectl get nodes shows three Ready nodes, each with an address", async () => {
     const out = await test.ok("get", "nodes", "-o", "wide");
     assert.equal(out.match(/ Ready /g)?.length, 3, out);
     assert.match(out, /v1\.36\.0/);
   });
 
-  await t.step("kubectl apply, rollout status, get pods, logs, exec", async () => {
+  await t.step("kubectl apply, rollout status, get pods, logs and exec succeed", async () => {
     await test.ok("apply", "-f", helloManifest);
     await test.ok("rollout", "status", "deploy/hello", "--timeout=60s");
     const wide = await test.ok("get", "pods", "-l", "app=hello", "-o", "wide");
@@ -74,7 +74,7 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
     }, 20_000);
   });
 
-  await t.step("kubectl scale, rolling update, undo", async () => {
+  await t.step("kubectl scale, a rolling update and rollout undo succeed", async () => {
     await test.ok("scale", "deploy/hello", "--replicas=5");
     await test.ok("rollout", "status", "deploy/hello", "--timeout=60s");
     await test.ok("set", "env", "deploy/hello", "GREETING=second");
@@ -86,7 +86,7 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
       (await test.ok("get", "pods", "-l", "app=hello", "-o", "name")).trim().split("\n").length === 3);
   });
 
-  await t.step("bad manifests: a clear error each, nothing changed", async () => {
+  await t.step("each bad manifest gets a clear error and changes nothing", async () => {
     const apply = (yaml: string) => test.kubectl(["apply", "-f", "-"], { stdin: yaml });
     const unknown = await apply("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: typo}\ndatta: {a: b}\n");
     assert.notEqual(unknown.code, 0);
@@ -112,7 +112,7 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
   const acknowledged = new Set<string>();
   let unknown = 0;
   await t.step(
-    "SIGKILL of each leader and an apiserver while ConfigMaps are written: none acknowledged is lost",
+    "no acknowledged write is lost when each leader and an apiserver get SIGKILL",
     async () => {
       let writing = true;
       const writer = (async () => {
@@ -160,7 +160,7 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
       (await test.status()).components.every((each) => each.ready));
   });
 
-  await t.step("SIGKILL of everything, then start: same objects, no resourceVersion gone back", async () => {
+  await t.step("start after SIGKILL of every process keeps all objects and resourceVersions", async () => {
     const list = async () => JSON.parse(await test.ok("get", "configmaps,deployments", "-o", "json")) as PodList;
     const before = await list();
     const revision = await currentRevision(test);
@@ -185,7 +185,7 @@ Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every k
     await test.ok("rollout", "status", "deploy/hello", "--timeout=60s");
   });
 
-  await t.step("kubectl delete; stop, start, down", async () => {
+  await t.step("kubectl delete, and cluster stop, start and down succeed", async () => {
     await test.ok("delete", "-f", helloManifest);
     await test.until("the pods are gone", async () =>
       (await test.ok("get", "pods", "-l", "app=hello", "-o", "name")).trim() === "");

@@ -14,7 +14,7 @@ function job(name: string, command: string, spec: Partial<JobSpec> = {}): string
   });
 }
 
-Deno.test("Jobs run to their end, fail, count by index, pause, and go when their time has come", async (t) => {
+Deno.test("Jobs complete, fail, run indexed, suspend, and are deleted after their TTL", async (t) => {
   await using test = await TestHome.make();
   const up = await test.cluster(
     ["up", "--all-in-one", "--workers", "1", "--control-planes", "1", "--runtime", "process", "--wait", "90s"],
@@ -28,7 +28,7 @@ Deno.test("Jobs run to their end, fail, count by index, pause, and go when their
   }
   const read = async (name: string) => JSON.parse(await test.ok("get", "job", name, "-o", "json")) as Job;
 
-  await t.step("kubectl create job, wait, logs, get", async () => {
+  await t.step("kubectl creates a Job, waits for it, and shows its logs and status", async () => {
     await test.ok("create", "job", "hello", "--image=sauropod.dev/host:1", "--", "sh", "-c", "echo hello from a job");
     await test.ok("wait", "--for=condition=complete", "job/hello", "--timeout=60s");
     assert.match(await test.ok("logs", "job/hello"), /hello from a job/);
@@ -65,7 +65,7 @@ Deno.test("Jobs run to their end, fail, count by index, pause, and go when their
     assert.match(logs, /index 2 on each-2/);
   });
 
-  await t.step("a suspended Job has no pods until it is resumed; the finished one goes after its time", async () => {
+  await t.step("a suspended Job has no pods until resumed; a finished Job is deleted after its TTL", async () => {
     await create(job("later", "true", { suspend: true, ttlSecondsAfterFinished: 1 }));
     await test.ok("wait", "--for=condition=suspended", "job/later", "--timeout=60s");
     assert.equal(await test.ok("get", "pods", "-l", "job-name=later", "-o", "name"), "");
@@ -75,7 +75,7 @@ Deno.test("Jobs run to their end, fail, count by index, pause, and go when their
       await test.ok("get", "pods", "-l", "job-name=later", "-o", "name") === "");
   });
 
-  await t.step("kubectl delete job takes its pods along", async () => {
+  await t.step("kubectl delete job also deletes the Job's pods", async () => {
     await create(job("long", "sleep 600"));
     await test.ok("wait", "--for=jsonpath={.status.ready}=1", "job/long", "--timeout=60s");
     await test.ok("delete", "job", "long", "--timeout=60s");
@@ -83,7 +83,7 @@ Deno.test("Jobs run to their end, fail, count by index, pause, and go when their
       await test.ok("get", "pods", "-l", "job-name=long", "-o", "name") === "");
   });
 
-  await t.step("a CronJob starts Jobs by its schedule, and kubectl makes one of it by hand", async () => {
+  await t.step("a CronJob starts Jobs on schedule, and kubectl creates a Job from it manually", async () => {
     const program = ["--", "sh", "-c", "date"];
     await test.ok("create", "cronjob", "tick", "--image=sauropod.dev/host:1", "--schedule=@every 1s", ...program);
     const last = "{.items[0].status.lastSuccessfulTime}";

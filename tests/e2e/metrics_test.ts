@@ -65,7 +65,7 @@ const everywhere = ["start_time_seconds", "resident_memory_bytes", "cpu_seconds_
   .map((name) => `process_${name}`).concat("kubernetes_build_info");
 
 for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]]) {
-  Deno.test(`every component of a cluster (up ${flags.join(" ")}) can be scraped by whoever may, and by nobody else`, async () => {
+  Deno.test(`every component of a cluster (up ${flags.join(" ")}) serves metrics only to authorized users`, async () => {
     await using test = await TestHome.make();
     const up = await test.cluster(["up", "--control-planes", "1", ...flags, "--wait", "90s"], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
@@ -110,7 +110,7 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
   });
 }
 
-Deno.test(skipIf(requires("promtool"), "the example configuration is one that Prometheus takes"), async () => {
+Deno.test(skipIf(requires("promtool"), "Prometheus accepts the example configuration"), async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-prometheus-" });
   try {
     for (const file of ["prometheus.yml", "alerts.yml"]) {

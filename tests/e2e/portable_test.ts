@@ -65,7 +65,7 @@ Deno.test(skipIf(reasonToSkip, "a control plane needs only 127.0.0.1 and ports")
   const kubectl = async (...args: string[]) => succeeded(await machine.run(kubectlPath, ...args));
   const status = async (): Promise<ClusterStatus> => JSON.parse(await cluster("status", "-o", "json"));
 
-  await t.step("up refuses the process runtime, and otherwise says that it simulates nodes", async () => {
+  await t.step("up refuses the process runtime, and otherwise reports that nodes are simulated", async () => {
     const refused = await machine.cluster("up", "--runtime", "process");
     assert.equal(refused.code, 1);
     assert.match(
@@ -94,7 +94,7 @@ Deno.test(skipIf(reasonToSkip, "a control plane needs only 127.0.0.1 and ports")
     assert.match(succeeded(ran), /20 pods on 5 nodes.*CPU is not measured/s);
   });
 
-  await t.step("stop ends the components of a killed supervisor, and no stranger that has a recorded pid", async () => {
+  await t.step("stop ends a killed supervisor's components, but no process that reuses a pid", async () => {
     const { components } = await status();
     const supervisor = JSON.parse(await Deno.readTextFile(`${directory}/run/supervisor.pid`));
     Deno.kill(supervisor.pid, "SIGKILL");

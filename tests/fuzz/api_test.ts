@@ -58,7 +58,7 @@ async function readSome(response: Response): Promise<string> {
   return new TextDecoder().decode(value);
 }
 
-Deno.test(`fuzz, ${runs} inputs from seed ${seed}: creating, updating and patching spoiled objects of every kind`, async () => {
+Deno.test(`fuzz, ${runs} inputs from seed ${seed}: the apiserver handles create, update and patch of corrupted objects of every kind`, async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "f" } });
   const input = fc.tuple(
@@ -79,7 +79,7 @@ Deno.test(`fuzz, ${runs} inputs from seed ${seed}: creating, updating and patchi
   ok(codes.size > 2, `every answer was the same: ${[...codes.keys()]}`);
 });
 
-Deno.test(`fuzz, ${runs} inputs from seed ${seed}: spoiled custom resources`, async () => {
+Deno.test(`fuzz, ${runs} inputs from seed ${seed}: the apiserver handles corrupted custom resources`, async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "f" } });
   await server.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", widgets);
@@ -122,7 +122,7 @@ function send(server: TestServer, info: ResourceInfo, object: unknown, how: stri
   }
 }
 
-Deno.test(`fuzz, ${runs} inputs from seed ${seed}: paths, queries and methods`, async () => {
+Deno.test(`fuzz, ${runs} inputs from seed ${seed}: the apiserver handles random paths, queries and methods`, async () => {
   await using server = await start();
   const paths = textOf([
     "/api",

@@ -3,7 +3,7 @@ import { secrets } from "../../api/resources.ts";
 import { until } from "../../apiserver/testing.ts";
 import { World } from "./controllers_world.ts";
 
-Deno.test("a Secret that asks for an account's token gets one that works, and goes with the account", async () => {
+Deno.test("a ServiceAccount token Secret gets a working token, and is deleted with its ServiceAccount", async () => {
   await using world = await World.begin();
   const { server } = world;
   const base = "/api/v1/namespaces/default";
@@ -23,7 +23,7 @@ Deno.test("a Secret that asks for an account's token gets one that works, and go
   await until(look, ({ code }) => code === 404);
 });
 
-Deno.test("a listed token that nobody uses is refused after a year and deleted after two; the others stay", async () => {
+Deno.test("an unused legacy ServiceAccount token is invalidated after a year and deleted after two; other tokens stay", async () => {
   await using world = await World.begin();
   const { server } = world;
   const base = "/api/v1/namespaces/default";

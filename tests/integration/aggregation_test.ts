@@ -34,7 +34,7 @@ async function checked(server: TestServer, afterMs: number, status: string): Pro
   return available(await until(() => server.get(sample), (it) => available(it)?.status === status));
 }
 
-Deno.test("every group version that the server serves itself has an APIService that is Local, and definitions' come and go", async () => {
+Deno.test("every built-in group version has a Local APIService, and a CRD's APIService is created and deleted with it", async () => {
   await using server = await start();
   const { body } = await server.get(services);
   const core = body.items.find((it: AnyJson) => it.metadata.name === "v1.");
@@ -66,7 +66,7 @@ Deno.test("every group version that the server serves itself has an APIService t
   await until(() => server.get(`${services}/v1.example.com`), ({ code }) => code === 404);
 });
 
-Deno.test("an extension apiserver's objects are served through the front proxy, which says who asks and lets nobody else say it", async () => {
+Deno.test("the aggregator proxies to an extension apiserver with the caller's identity, which clients cannot spoof", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
@@ -103,7 +103,7 @@ Deno.test("an extension apiserver's objects are served through the front proxy, 
   assert.equal(config.body.data["requestheader-username-headers"], '["X-Remote-User"]');
 });
 
-Deno.test("names of users reach an extension apiserver in UTF-8, extra keys percent-encoded, and read the same there", async () => {
+Deno.test("user names reach an extension apiserver in UTF-8 and extra keys percent-encoded, and both decode unchanged", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
@@ -125,7 +125,7 @@ Deno.test("names of users reach an extension apiserver in UTF-8, extra keys perc
   assert.deepEqual(said(extra[0] ?? ""), ["à"]);
 });
 
-Deno.test("a watch on an extension apiserver streams, and ends there when the client goes", async () => {
+Deno.test("a watch on an extension apiserver streams, and is closed there when the client disconnects", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
@@ -138,7 +138,7 @@ Deno.test("a watch on an extension apiserver streams, and ends there when the cl
   await until(() => server.get(flunders), () => api.watches === 0);
 });
 
-Deno.test("discovery and OpenAPI name what extension apiservers serve, by priority; one that fails is Stale", async () => {
+Deno.test("discovery and OpenAPI list the APIs of extension apiservers by priority, and mark a failing one Stale", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
@@ -175,7 +175,7 @@ Deno.test("discovery and OpenAPI name what extension apiservers serve, by priori
   assert.equal((await server.get(flunders)).code, 404);
 });
 
-Deno.test("an older extension apiserver's discovery is made of its resource list", async () => {
+Deno.test("discovery for an older extension apiserver is built from its resource list", async () => {
   await using api = await SampleApiServer.open();
   api.aggregated = false;
   await using server = await startWith(api);
@@ -192,7 +192,7 @@ Deno.test("an older extension apiserver's discovery is made of its resource list
   ]);
 });
 
-Deno.test("availability says what is missing, in upstream's words; until it is there requests are answered 503", async () => {
+Deno.test("an unavailable APIService reports the reason in upstream's wording, and its requests get 503", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   const [service, slice, registration] = api.manifests();
@@ -223,7 +223,7 @@ Deno.test("availability says what is missing, in upstream's words; until it is t
   assert.equal((await server.get(flunders)).code, 200);
 });
 
-Deno.test("a server whose certificate the bundle did not sign gets no user's request", async () => {
+Deno.test("an extension apiserver whose certificate is not signed by the caBundle gets no user request", async () => {
   await using api = await SampleApiServer.open();
   await using other = await SampleApiServer.open();
   await using server = await startWith(api);
@@ -239,7 +239,7 @@ Deno.test("a server whose certificate the bundle did not sign gets no user's req
   assert.equal(api.asked.filter(({ path }) => path === flunders).length, count);
 });
 
-Deno.test("APIServices are refused in upstream's words", async () => {
+Deno.test("invalid APIServices are rejected with upstream's messages", async () => {
   await using server = await start();
   const refused = async (spec: AnyJson, name = "v1.example.com") => {
     const answer = await server.post(services, { metadata: { name }, spec });
@@ -294,7 +294,7 @@ async function readAll(connection: ByteConnection): Promise<string> {
   return all;
 }
 
-Deno.test("upgrades reach an extension apiserver as bytes, with who asks and without the client's credentials", async () => {
+Deno.test("upgraded connections are proxied to an extension apiserver with the caller's identity but not its credentials", async () => {
   await using api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);
@@ -340,7 +340,7 @@ Deno.test("upgrades reach an extension apiserver as bytes, with who asks and wit
   });
 });
 
-Deno.test("an extension apiserver that refuses an upgrade is heard, and one that is gone is 503", async () => {
+Deno.test("an extension apiserver's refusal of an upgrade reaches the client, and an unreachable one gives 503", async () => {
   const api = await SampleApiServer.open();
   await using server = await startWith(api);
   await register(server, api);

@@ -3,7 +3,7 @@ import type { V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { deployments, horizontalPodAutoscalers as autoscalers, pods } from "../../api/resources.ts";
 import { web, World } from "./controllers_world.ts";
 
-Deno.test("an autoscaler asks the right API for each type of metric, resizes its target, and says what hinders it", async () => {
+Deno.test("an HPA queries the right API for each metric type, scales its target, and reports what prevents scaling", async () => {
   await using world = await World.begin();
   const { client, served } = world;
   const metric = { name: "load", selector: { matchLabels: { a: "b" } } };

@@ -111,7 +111,7 @@ async function certificateOf(server: TestServer, name: string): Promise<x509.X50
   return new x509.X509Certificate(atob((await server.get(`${requests}/${name}`)).body.status.certificate));
 }
 
-Deno.test("kubectl certificate approve has a request of an RSA key signed, with its subject, names, usages and time", () =>
+Deno.test("kubectl certificate approve gets an RSA CSR signed with its subject, SANs, usages and duration", () =>
   withKubectl(async (kubectl: Kubectl, server, home) => {
     const controllers = startControllers(server);
     try {
@@ -158,7 +158,7 @@ Deno.test("kubectl certificate approve has a request of an RSA key signed, with 
     }
   }, { certificates }));
 
-Deno.test("a bootstrap token's request for a kubelet certificate is approved unasked where RBAC says so, others wait", async () => {
+Deno.test("a bootstrap token's kubelet CSR is auto-approved where RBAC allows it, and other CSRs stay pending", async () => {
   await using server = await start({ certificates });
   const controllers = startControllers(server);
   try {
@@ -219,7 +219,7 @@ Deno.test("a bootstrap token's request for a kubelet certificate is approved una
   }
 });
 
-Deno.test("a request that is unsigned, asks for superusers, or has an unknown usage is refused in upstream's words", async () => {
+Deno.test("a CSR that is unsigned, requests system:masters, or has an unknown usage is rejected with upstream's message", async () => {
   await using server = await start({ certificates });
   const pem = await requestPem({ name: "jane" });
   const post = async (more: Partial<Manifest>) => {
@@ -260,7 +260,7 @@ Deno.test("a request that is unsigned, asks for superusers, or has an unknown us
   assert.match(await post({ signerName: "kubernetes.io/legacy-unknown" }), /the legacy signerName is not allowed/);
 });
 
-Deno.test("who may approve or sign for which signer is a right of its own; verdicts and certificates stay", async () => {
+Deno.test("approving and signing CSRs are authorized per signer, and decisions and certificates are immutable", async () => {
   await using server = await start({ certificates });
   const pem = await requestPem({ name: "jane" });
   await server.post(requests, manifest({ name: "r", pem, signerName: "example.com/fun", usages: ["client auth"] }));
@@ -312,7 +312,7 @@ Deno.test("who may approve or sign for which signer is a right of its own; verdi
   );
 });
 
-Deno.test("cluster-info is signed by each bootstrap token that may, as a detached JWS", async () => {
+Deno.test("cluster-info gets a detached JWS signature from each bootstrap token with signing usage", async () => {
   await using server = await start();
   const controllers = startControllers(server);
   try {

@@ -62,7 +62,7 @@ function marks({ actions }: AutoscalerPlan): string[] {
   );
 }
 
-Deno.test("planAutoscaling() packs Pending pods beside daemons, by the scheduler's filters, and counts machines that are coming", () => {
+Deno.test("planAutoscaling() packs Pending pods beside DaemonSet pods by the scheduler's filters, and counts upcoming nodes", () => {
   const mixed = [...pods(3, "300m"), ...pods(3, "700m")];
   assert.deepEqual(plan({ pods: mixed }).growth.added, ["n0", "n1", "n2"]);
   assert.deepEqual(plan({ pods: mixed }, { size: 2 }).growth.added, ["n2"]);
@@ -95,7 +95,7 @@ Deno.test("planAutoscaling() does not try each of 5,000 pods on each of 100 node
   assert.ok(tries < 10_000, `${tries} tries`);
 });
 
-Deno.test("planAutoscaling() keeps a node for each of upstream's reasons", () => {
+Deno.test("planAutoscaling() keeps a node for each of upstream's reasons that block scale-down", () => {
   const stateOf = (own: Pod[], more: Partial<AutoscalerInput> = {}) =>
     plan({ nodes: [node("n0"), node("n1")], pods: [...pods(1, "600m", { nodeName: "n0" }), ...own], ...more })
       .states["n1"] ?? "";
@@ -117,7 +117,7 @@ Deno.test("planAutoscaling() keeps a node for each of upstream's reasons", () =>
   assert.match(stateOf([], { nodes: [node("n0"), pinned] }), /disabled/);
 });
 
-Deno.test("planAutoscaling() marks one of two nodes that could take each other's pods, waits, empties it, or gives up", () => {
+Deno.test("planAutoscaling() marks one of two interchangeable nodes for scale-down, waits, then drains it or gives up", () => {
   const both = ["n0", "n1"].flatMap((nodeName) => pods(1, "100m", { nodeName }));
   const after = (taint?: Taint, seconds = 0, left = both) =>
     plan({ nodes: [node("n0"), node("n1", taint, seconds)], pods: left });
@@ -129,7 +129,7 @@ Deno.test("planAutoscaling() marks one of two nodes that could take each other's
   assert.deepEqual(marks(after(toBeDeletedTaint, 60)), ["n1 "]);
 });
 
-Deno.test("savedNodeTemplate() reads what writeStatus() wrote, and nothing that was spoilt", () => {
+Deno.test("savedNodeTemplate() reads what writeStatus() wrote, and ignores corrupted data", () => {
   const [written] = writeStatus(undefined, { min: 0, max: 1, instances: [], vacancies: [], template }, {});
   assert.ok(written?.kind === "create");
   assert.deepEqual(savedNodeTemplate(written.object), template);

@@ -11,7 +11,7 @@ function eventually(world: World, text: string): Promise<void> {
   return world.until(async () => (await world.list<EventObject>(events)).some((it) => line(it).includes(text)), text);
 }
 
-Deno.test("a quota counts custom resources, also those that are defined after it", async () => {
+Deno.test("a ResourceQuota counts custom resources, also those whose CRD is created later", async () => {
   await using world = await World.begin();
   const { server } = world;
   const name = "count/things.example.com";
@@ -41,7 +41,7 @@ Deno.test("a quota counts custom resources, also those that are defined after it
   await uses("0");
 });
 
-Deno.test("a token Secret that is deleted is taken off its account's list", async () => {
+Deno.test("a deleted token Secret is removed from its ServiceAccount's secrets", async () => {
   await using world = await World.begin();
   const { server } = world;
   await server.post(`${base}/serviceaccounts`, {
@@ -57,7 +57,7 @@ Deno.test("a token Secret that is deleted is taken off its account's list", asyn
   await world.until(async () => (await server.get(`${base}/serviceaccounts/robot`)).body.secrets.length === 1, "one");
 });
 
-Deno.test("a claim that names a volume hears that another claim has taken it", async () => {
+Deno.test("a PVC that names a volume is resynced when another PVC binds that volume", async () => {
   await using world = await World.begin();
   const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
   const claim = (name: string, storage: string) =>
@@ -75,7 +75,7 @@ Deno.test("a claim that names a volume hears that another claim has taken it", a
   await eventually(world, "already bound to a different claim");
 });
 
-Deno.test("Events tell of a node that comes and goes, and of an eviction that is called off", async () => {
+Deno.test("Events are recorded for a node's registration and removal, and for a cancelled eviction", async () => {
   await using world = await World.begin();
   const { server } = world;
   await world.addNode("n");
@@ -95,7 +95,7 @@ Deno.test("Events tell of a node that comes and goes, and of an eviction that is
   await eventually(world, "RemovingNode");
 });
 
-Deno.test("a namespace that is held by another finalizer says that its content is gone", async () => {
+Deno.test("a terminating namespace held by another finalizer reports that its content is deleted", async () => {
   await using world = await World.begin();
   const { server } = world;
   const metadata = { name: "held", finalizers: ["example.com/hold"] };

@@ -78,7 +78,7 @@ Deno.test("controllers make a Deployment's pods, roll a new template out, scale,
   assert.deepEqual((await world.list(pods)).length, 0);
 });
 
-Deno.test("a Deployment counts revisions beyond what a float holds", async () => {
+Deno.test("a Deployment counts revisions beyond the precision of a double", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");
@@ -111,7 +111,7 @@ Deno.test("controllers write nothing while nothing changes, but for the leader's
   assert.ok(world.writes.length > 20, "the Lease is renewed");
 });
 
-Deno.test("a Deployment of 500 replicas is made with one create a pod, and few other writes", async () => {
+Deno.test("a Deployment of 500 replicas needs one create per pod, and few other writes", async () => {
   await using world = await World.begin();
   await world.addNode("n1");
   await world.client.create<Deployment>(deployments, web(500));
@@ -121,7 +121,7 @@ Deno.test("a Deployment of 500 replicas is made with one create a pod, and few o
   assert.ok(of(/replicasets|deployments/) < 100, `${of(/replicasets|deployments/)} writes to the owners`);
 });
 
-Deno.test("a Deployment deleted in the foreground goes after its dependents", async () => {
+Deno.test("a Deployment deleted in the foreground is removed after its dependents", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");
@@ -158,7 +158,7 @@ Deno.test("a Deployment deleted with orphaned dependents leaves its ReplicaSet a
   assert.equal(only?.metadata?.ownerReferences?.[0]?.uid, adopted.metadata?.uid);
 });
 
-Deno.test("a node that stops posting becomes Unknown and tainted, and its pods are replaced on others", async () => {
+Deno.test("a node that stops sending heartbeats becomes Unknown and tainted, and its pods are replaced on other nodes", async () => {
   await using world = await World.begin();
   const { client } = world;
   for (const name of ["n1", "n2", "n3"]) await world.addNode(name);
@@ -313,7 +313,7 @@ Deno.test("another controller-manager takes over when the leader is cut off, and
   assert.equal(leader.role, "standby");
 });
 
-Deno.test("view, edit and admin are put together from what is labelled for them, as it comes and goes", async () => {
+Deno.test("the ClusterRoles view, edit and admin aggregate labelled roles as those are added and removed", async () => {
   await using world = await World.begin();
   const verbsOn = async (name: string, resource: string): Promise<string[]> => {
     const role = await world.client.get<ClusterRole>(clusterRoles, name);
@@ -332,7 +332,7 @@ Deno.test("view, edit and admin are put together from what is labelled for them,
   await world.until(async () => (await verbsOn("admin", "widgets")).length === 0, "the rule went with its role");
 });
 
-Deno.test("a ResourceQuota holds a Deployment back, is recounted as pods go, and a budget follows what is ready", async () => {
+Deno.test("a ResourceQuota limits a Deployment and is recounted as pods are deleted, and a PDB tracks ready pods", async () => {
   await using world = await World.begin();
   await world.addNode("n1");
   const quota = { metadata: { name: "q", namespace: "default" }, spec: { hard: { pods: "2" } } };
@@ -363,7 +363,7 @@ Deno.test("a ResourceQuota holds a Deployment back, is recounted as pods go, and
   }, "the quota gives back what went");
 });
 
-Deno.test("a DaemonSet follows nodes and quotas, replaces failed pods ever later, and writes nothing when all is well", async () => {
+Deno.test("a DaemonSet follows nodes and quotas, replaces failed pods with back-off, and writes nothing in steady state", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");
@@ -426,7 +426,7 @@ Deno.test("a DaemonSet follows nodes and quotas, replaces failed pods ever later
   }, "it goes after its pods");
 });
 
-Deno.test("a budget expects what the Deployment says while it rolls out, and what a custom resource's scale says", async () => {
+Deno.test("a PDB takes its expected pod count from the Deployment during a rollout, and from a custom resource's scale", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");
@@ -471,7 +471,7 @@ Deno.test("a budget expects what the Deployment says while it rolls out, and wha
   await world.until(async () => await expected("crew") === 7, "as many as the scale says");
 });
 
-Deno.test("a Deployment whose ReplicaSet is refused says so, in its condition and in an event", async () => {
+Deno.test("a Deployment whose ReplicaSet is rejected reports it in a condition and an Event", async () => {
   await using world = await World.begin();
   const { client } = world;
   await client.create<ResourceQuota>(resourceQuotas, {
@@ -495,7 +495,7 @@ Deno.test("a Deployment whose ReplicaSet is refused says so, in its condition an
   );
 });
 
-Deno.test("a simulated node that beats slowly has a longer grace than the real one beside it", async () => {
+Deno.test("a simulated node with slow heartbeats gets a longer grace period than a real node in the same cluster", async () => {
   await using world = await World.begin();
   for (const name of ["hollow", "real", "well"]) await world.addNode(name);
   await world.client.patch(nodes, { name: "hollow" }, "merge", {

@@ -66,7 +66,7 @@ const host = (name: string, hostPort: string): AnyJson => ({
 
 const names = (list: TestResponse): string[] => list.body.items.map((it: AnyJson) => it.metadata.name);
 
-Deno.test("a conversion webhook shows an object in every version, whichever it was written in", async () => {
+Deno.test("a conversion webhook serves an object in every version, whichever it was written in", async () => {
   await using server = await start({ postHttps });
   await using hook = await openHook();
   await define(server, definition(hook, "v1"));
@@ -93,7 +93,7 @@ Deno.test("a conversion webhook shows an object in every version, whichever it w
   assert.equal((await server.delete(`${v2}/b`)).code, 200);
 });
 
-Deno.test("lists in one version hold objects stored in both, are converted once, and are selected by what is served", async () => {
+Deno.test("a list converts objects of both stored versions once, and applies selectors to the served version", async () => {
   await using server = await start({ postHttps });
   await using hook = await openHook();
   const it = definition(hook, "v1");
@@ -116,7 +116,7 @@ Deno.test("lists in one version hold objects stored in both, are converted once,
   assert.equal(hook.asked.length, before, "what was converted is remembered");
 });
 
-Deno.test("a watch sees changes in its own version, in order", async () => {
+Deno.test("a watch of a converted custom resource gets changes in its requested version, in order", async () => {
   await using server = await start({ postHttps });
   await using hook = await openHook();
   await define(server, definition(hook, "v1"));
@@ -136,7 +136,7 @@ Deno.test("a watch sees changes in its own version, in order", async () => {
   await watch.cancel();
 });
 
-Deno.test("an object stored under an old version is stored anew by a write that changes nothing", async () => {
+Deno.test("a no-op write migrates a custom resource from an old storage version", async () => {
   await using server = await start({ postHttps });
   const { store } = server;
   await using hook = await openHook();
@@ -156,7 +156,7 @@ Deno.test("an object stored under an old version is stored anew by a write that 
   }, ({ code }) => code === 200 && now === "example.com/v2");
 });
 
-Deno.test("a webhook's failures are told in upstream's words; a watch ends with them", async () => {
+Deno.test("conversion webhook failures are reported with upstream's messages, and end a watch", async () => {
   await using server = await start({ postHttps });
   const answers: { change: (it: AnyJson[]) => AnyJson[]; words: RegExp }[] = [
     {

@@ -13,7 +13,7 @@ import { connectStore, startMember } from "../../store/mod.ts";
 const missing = requires("etcd", "etcdctl");
 
 Deno.test({
-  name: "etcdctl says the same of our store as of a real etcd" + (missing === null ? "" : ` (skipped: ${missing})`),
+  name: "etcdctl prints the same for our store as for a real etcd" + (missing === null ? "" : ` (skipped: ${missing})`),
   ignore: missing !== null,
   async fn() {
     const [theirs, ours] = await Promise.all([startEtcd(3), startOurs()]);

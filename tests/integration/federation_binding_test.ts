@@ -9,7 +9,7 @@ import { silentLog, testRandom } from "../../client/testing.ts";
 import * as federation from "../../federation/mod.ts";
 import { inProcess } from "./in_process.ts";
 
-Deno.test("a binding that is younger than the orphaning of its template gets no Work", async () => {
+Deno.test("a federation binding created after its template was orphaned gets no Work", async () => {
   await Promise.all([loadParser(), loadRegexEngine()]);
   await using server = await start();
   const { time } = server;

@@ -17,7 +17,7 @@ const lacking = (resource: string) => new RegExp(`rights that its author lacks: 
 const deployment = { apiVersion: "apps/v1", kind: "Deployment" };
 const quota = { apiVersion: "v1", kind: "ResourceQuota" };
 
-Deno.test("a hub does nothing for a user that the user may not do", async (t) => {
+Deno.test("a federation hub does not let a user escalate privileges through its controllers", async (t) => {
   await Promise.all([loadParser(), loadRegexEngine()]);
   await using server = await start({ config: { isHub: true } });
   const options = { encoding: "json", userAgent: "test" } as const;
@@ -52,7 +52,7 @@ Deno.test("a hub does nothing for a user that the user may not do", async (t) =>
     });
   const dev = await user("dev", "deployments", "rolebindings");
 
-  await t.step("a policy selects only kinds that its author may write, and takes along only those", async () => {
+  await t.step("a policy selects and propagates only kinds that its author may write", async () => {
     await write(dev, propagationPolicies, { resourceSelectors: [deployment], suspension: { dispatching: true } });
     await assert.rejects(
       write(dev, propagationPolicies, { resourceSelectors: [deployment, quota] }),
@@ -108,7 +108,7 @@ Deno.test("a hub does nothing for a user that the user may not do", async (t) =>
     );
   });
 
-  await t.step("overrides, bindings, Works and rebalancers are checked too", async () => {
+  await t.step("overrides, bindings, Works and rebalancers are authorized against their author too", async () => {
     await write(dev, overridePolicies, { resourceSelectors: [deployment] });
     await assert.rejects(write(dev, overridePolicies, {}), lacking("\\*"));
     const roleBinding = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "RoleBinding" };

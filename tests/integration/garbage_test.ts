@@ -78,7 +78,7 @@ class Team implements AsyncDisposable {
   }
 }
 
-Deno.test("custom resources end with their owner, and what they own ends with them", async () => {
+Deno.test("the garbage collector deletes custom resources with their owner, and their dependents with them", async () => {
   await using team = await Team.begin();
   const owner = await team.make(widgets, "owner");
   await team.make(widgets, "owned", [owner]);
@@ -89,7 +89,7 @@ Deno.test("custom resources end with their owner, and what they own ends with th
   await team.left(configMaps, [], "built-in kinds too");
 });
 
-Deno.test("a namespace that holds custom resources ends, and they with it", async () => {
+Deno.test("deleting a namespace deletes its custom resources, and completes", async () => {
   await using team = await Team.begin();
   await team.make(widgets, "one");
   await team.world.client.delete(namespaces, "team");
@@ -98,7 +98,7 @@ Deno.test("a namespace that holds custom resources ends, and they with it", asyn
   assert.deepEqual(await team.names(widgets), []);
 });
 
-Deno.test("a custom resource deleted in the foreground goes after its dependents, of whatever kind", async () => {
+Deno.test("a custom resource deleted in the foreground is removed after its dependents of any kind", async () => {
   await using team = await Team.begin();
   const owner = await team.make(widgets, "front");
   await team.make<Role>(roles, "of-front", [owner], { rules: [] });
@@ -122,7 +122,7 @@ Deno.test("dependents of a custom resource that is deleted with the orphan polic
   }
 });
 
-Deno.test("kinds that no controller reads are owners and dependents like all others", async () => {
+Deno.test("the garbage collector handles owners and dependents of kinds that no controller watches", async () => {
   await using team = await Team.begin();
   const spec = { defaultBackend: { service: { name: "web", port: { number: 80 } } } };
   const owner = await team.make<Ingress>(ingresses, "web", [], { spec });
@@ -134,14 +134,14 @@ Deno.test("kinds that no controller reads are owners and dependents like all oth
   await team.left(roles, [], "what it owned goes");
 });
 
-Deno.test("what was owned by objects of a kind that is no longer defined goes with the definition", async () => {
+Deno.test("deleting a CRD garbage-collects the dependents of its custom resources", async () => {
   await using team = await Team.begin();
   await team.make<ConfigMap>(configMaps, "of-widget", [await team.make(widgets, "owner")]);
   await team.world.client.delete(customResourceDefinitions, "widgets.example.com");
   await team.left(configMaps, [], "the owner went with its kind");
 });
 
-Deno.test("an owner that went while its kind was not defined yet is noticed when it is", async () => {
+Deno.test("the garbage collector notices a missing owner once the owner's CRD is created", async () => {
   await using team = await Team.begin();
   const owner = { apiVersion: "example.com/v1", kind: "Gear", name: "g", uid: "gone" };
   await team.make<ConfigMap>(configMaps, "of-gear", [owner]);
@@ -154,7 +154,7 @@ Deno.test("an owner that went while its kind was not defined yet is noticed when
   await team.left(configMaps, [], "its owner is not there");
 });
 
-Deno.test("a namespace ends with the objects that an extension API server keeps in it, and waits while that is silent", async () => {
+Deno.test("namespace deletion removes an extension apiserver's objects, and waits while that server is unavailable", async () => {
   await using api = await SampleApiServer.open();
   await using world = await World.begin({ callHttps, upgradeHttps, config: { frontProxy: api.frontProxy } });
   const { client, server } = world;
@@ -182,7 +182,7 @@ Deno.test("a namespace ends with the objects that an extension API server keeps 
   assert.ok(api.asked.some(({ method, path }) => method === "DELETE" && path === `${flunders}/a`));
 });
 
-Deno.test("a dependent that is seen only after its owner's kind has gone is collected", async () => {
+Deno.test("a dependent first seen after its owner's CRD was deleted is garbage-collected", async () => {
   await using team = await Team.begin();
   const owner = await team.make(widgets, "owner");
   await team.world.client.delete(customResourceDefinitions, "widgets.example.com");
@@ -193,7 +193,7 @@ Deno.test("a dependent that is seen only after its owner's kind has gone is coll
   await team.left(configMaps, [], "no Widget is left to own anything");
 });
 
-Deno.test("a reference with an owner's uid but another name or namespace costs the owner none of its dependents", async () => {
+Deno.test("an ownerReference with the right uid but a wrong name or namespace does not get the owner's dependents deleted", async () => {
   await using team = await Team.begin();
   const owner = await team.make(configMaps, "owner");
   await team.make(configMaps, "misnamed", [{ ...owner, name: "other" }]);

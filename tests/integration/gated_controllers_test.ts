@@ -24,7 +24,7 @@ async function conditionOf(world: World, info: r.ResourceInfo, name: string, typ
   );
 }
 
-Deno.test("an autoscaler scales to zero and back, and leaves alone a zero that a user has set", async () => {
+Deno.test("an HPA scales to zero and back, and leaves alone a zero that a user has set", async () => {
   await using world = await begin();
   const { client } = world;
   await world.addNode("n");
@@ -79,7 +79,7 @@ Deno.test("a StatefulSet replaces maxUnavailable pods at a time, and an unavaila
   assert.deepEqual(await terminating(), ["web-0", "web-3", "web-4"]);
 });
 
-Deno.test("a bound claim says whether an unfinished pod names it", async () => {
+Deno.test("a bound PVC reports whether an unfinished pod references it", async () => {
   await using world = await begin();
   const { client } = world;
   const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };

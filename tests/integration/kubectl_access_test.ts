@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { withKubectl } from "./kubectl.ts";
 
-Deno.test("kubectl auth can-i, can-i --list, whoami and --as say what RBAC grants", () =>
+Deno.test("kubectl auth can-i, can-i --list, whoami and --as report what RBAC grants", () =>
   withKubectl(async (kubectl) => {
     const out = async (...args: string[]) => (await kubectl(...args)).stdout.trim();
     assert.match(

@@ -41,7 +41,7 @@ Deno.test("startKubelet() registers its node and renews its lease", () =>
     await kubelet.stop();
   }));
 
-Deno.test("a pod of the echo image becomes Ready, answers on its address, shows its log, and goes when deleted", () =>
+Deno.test("a pod of the echo image becomes Ready, responds on its IP, serves its log, and is removed when deleted", () =>
   withWorld(async (world) => {
     const kubelet = kubeletIn(world);
     await kubelet.ready;
@@ -86,7 +86,7 @@ Deno.test("a pod of the echo image becomes Ready, answers on its address, shows 
     await kubelet.stop();
   }));
 
-Deno.test("a crashing container restarts with back-off; a missing image says what to use; init containers run first", () =>
+Deno.test("a crashing container restarts with back-off; a missing image's error suggests alternatives; init containers run first", () =>
   withWorld(async (world) => {
     const kubelet = kubeletIn(world);
     await kubelet.ready;
@@ -213,7 +213,7 @@ Deno.test("startHollowNodes() runs pods of any image on many nodes; their logs s
     await hollow.stop();
   }));
 
-Deno.test("startProxy() makes a ClusterIP answer from a ready endpoint, passing over one that is dead", () =>
+Deno.test("startProxy() routes a ClusterIP to a ready endpoint, skipping a dead one", () =>
   withWorld(async (world) => {
     const backend = Deno.serve({ hostname: "127.249.16.9", port: 8080, onListen() {} }, () => new Response("hello"));
     const service = await world.client.create<Service & KubeObject>(services, {

@@ -3,7 +3,7 @@ import type { CoreV1Event, Service, ServiceSpec } from "../../api/gen/types.ts";
 import { events, services } from "../../api/resources.ts";
 import { World } from "./controllers_world.ts";
 
-Deno.test("LoadBalancer Services share out a range of two addresses: by wish, in turn, and never one twice", async () => {
+Deno.test("LoadBalancer Services get requested or free IPs from a range of two, wait when it is full, and never share one", async () => {
   await using world = await World.begin();
   const { client } = world;
   const namespace = "default";

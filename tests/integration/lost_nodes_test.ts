@@ -50,7 +50,7 @@ async function notReady(world: World): Promise<string[]> {
   return all.flatMap((node) => hasCondition(node, "Ready") ? [] : node.metadata?.name ?? "");
 }
 
-Deno.test("a node is not called NotReady while only the controller's watch misses its heartbeats", async () => {
+Deno.test("a node is not marked NotReady when only the controller's watch misses its heartbeats", async () => {
   await using world = await World.begin();
   for (const name of ["n1", "n2", "n3"]) await world.addNode(name);
   await world.pass(1_000);
@@ -62,7 +62,7 @@ Deno.test("a node is not called NotReady while only the controller's watch misse
   assert.deepEqual(await notReady(world), ["n1"]);
 });
 
-Deno.test("after an outage of the API, nodes get their whole grace to be heard again", async () => {
+Deno.test("after an API outage, nodes get a full grace period to send a heartbeat", async () => {
   await using world = await World.begin();
   const names = ["n1", "n2", "n3"];
   for (const name of names) await world.addNode(name);

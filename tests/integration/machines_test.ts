@@ -44,7 +44,7 @@ async function gone(client: RestClient, timers: Pick<Timers, "sleep">): Promise<
   while (await client.get(nodes, "far").then(() => true, () => false)) await timers.sleep(100);
 }
 
-Deno.test("a token brings a machine its certificates and a range for its pods; later it renews them for the same keys", async () => {
+Deno.test("a join token gets a machine its certificates and a pod CIDR; later it renews them for the same keys", async () => {
   const anonymous = { enabled: true, paths: [clusterInfoPath], health: true } as const;
   await using server = await start({ certificates, config: { authentication: { anonymous } } });
   const { time } = server;

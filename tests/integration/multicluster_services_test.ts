@@ -34,7 +34,7 @@ async function readyAddresses(cluster: RestClient, service: string): Promise<str
     .flatMap(({ addresses }) => addresses).sort();
 }
 
-Deno.test("exports become imports in every member, outlast a silent member and a new leader, and go with it", async (t) => {
+Deno.test("ServiceExports become ServiceImports in every member, survive an outage and a failover, and leave with their member", async (t) => {
   await using hubServer = await start();
   const { time } = hubServer;
   await using east = await start({ time, seed: 2 });
@@ -79,7 +79,7 @@ Deno.test("exports become imports in every member, outlast a silent member and a
   }
   await pass(1_500);
 
-  await t.step("one export is imported by both, and then nothing is written", async () => {
+  await t.step("one export is imported by both members, with no further writes", async () => {
     await exportWeb(inEast, "10.1.0.2");
     await hub.create<Service>(services, {
       metadata: { name: "web", namespace },
@@ -99,7 +99,7 @@ Deno.test("exports become imports in every member, outlast a silent member and a
     assert.equal(writes, before);
   });
 
-  await t.step("a namespace that comes later gets its imports", async () => {
+  await t.step("a namespace that is created later gets its ServiceImports", async () => {
     const metadata = { name: "late", namespace: "late" };
     await inEast.create(namespaces, { metadata: { name: "late" } });
     await inEast.create<Service>(services, { metadata, spec: { clusterIP: "None" } });
@@ -123,7 +123,7 @@ Deno.test("exports become imports in every member, outlast a silent member and a
     assert.deepEqual(await webImport(inWest), before);
   });
 
-  await t.step("the others go on meanwhile, and the member catches up when it returns", async () => {
+  await t.step("other members keep syncing during an outage, and the member catches up on return", async () => {
     await exportWeb(inWest, "10.2.0.2");
     await pass(500);
     assert.deepEqual(await readyAddresses(hub, "web"), ["10.2.0.2"]);
@@ -134,7 +134,7 @@ Deno.test("exports become imports in every member, outlast a silent member and a
     assert.deepEqual((await webImport(inEast)).status?.clusters, [{ cluster: "east" }, { cluster: "west" }]);
   });
 
-  await t.step("a member that leaves takes its exports along, and removeImports() spares what is its own", async () => {
+  await t.step("a leaving member's exports are withdrawn, and removeImports() keeps its own objects", async () => {
     await hub.delete(clusters, "east");
     await pass(500);
     assert.deepEqual((await inWest.list(serviceImports)).items.map(({ metadata }) => metadata?.name), ["web"]);

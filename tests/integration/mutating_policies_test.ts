@@ -33,7 +33,7 @@ const apply = (expression: string) => ({ patchType: "ApplyConfiguration", applyC
 const json = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
 const config = (name: string, data: AnyJson = {}, more: AnyJson = {}) => ({ metadata: { name, ...more }, data });
 
-Deno.test("an ApplyConfiguration is merged as server-side apply merges, with variables and conditions", async () => {
+Deno.test("a MutatingAdmissionPolicy merges an ApplyConfiguration like server-side apply, with variables and conditions", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   await policy(server, "a", {
@@ -65,7 +65,7 @@ Deno.test("an ApplyConfiguration is merged as server-side apply merges, with var
   assert.equal((await server.post(maps, config("untouched"))).body.metadata.labels, undefined);
 });
 
-Deno.test("a JSONPatch is a list that an expression makes; a test that fails makes it do nothing", async () => {
+Deno.test("a MutatingAdmissionPolicy applies the JSONPatch of its expression, and a failed test operation makes it a no-op", async () => {
   await using server = await start();
   await policy(server, "j", {
     mutations: [
@@ -84,7 +84,7 @@ Deno.test("a JSONPatch is a list that an expression makes; a test that fails mak
   assert.deepEqual([no.code, no.body.metadata.annotations], [201, undefined]);
 });
 
-Deno.test("policies run by their bindings' names; IfNeeded ones once more when a later one changed something", async () => {
+Deno.test("mutating policies run in order of binding name, and IfNeeded ones are reinvoked after a later change", async () => {
   await using server = await start();
   const count = (name: string) =>
     apply(`Object{data: {"${name}": string((has(object.data.${name}) ? int(object.data.${name}) : 0) + 1)}}`);
@@ -94,7 +94,7 @@ Deno.test("policies run by their bindings' names; IfNeeded ones once more when a
   assert.deepEqual(made.body.data, { own: "0", first: "2", second: "1" });
 });
 
-Deno.test("parameters select what is set, one call for each; a missing one denies or is let pass", async () => {
+Deno.test("a mutating policy runs once per parameter object, and a missing one denies or allows as configured", async () => {
   await using server = await start();
   await policy(server, "p", {
     paramKind: { apiVersion: "v1", kind: "ConfigMap" },
@@ -113,7 +113,7 @@ Deno.test("parameters select what is set, one call for each; a missing one denie
   );
 });
 
-Deno.test("what a mutation may not do is refused in upstream's words, or ignored where the policy says so", async () => {
+Deno.test("a forbidden policy mutation is rejected with upstream's message, or ignored if the policy so specifies", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   const bad: [string, AnyJson, RegExp][] = [
@@ -156,7 +156,7 @@ Deno.test("what a mutation may not do is refused in upstream's words, or ignored
   );
 });
 
-Deno.test("policies that cannot be read are not stored; expressions ask the authorizer", async () => {
+Deno.test("malformed mutating policies are rejected, and their expressions can call the authorizer", async () => {
   await using server = await start();
   const refused = async (spec: AnyJson) => {
     const answer = await server.post(`${group}/mutatingadmissionpolicies`, {

@@ -5,7 +5,7 @@ import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
 
-const name = "the client's objects, leader election, informer and work queue do on Node what they do on Deno";
+const name = "the client's objects, leader election, informer and work queue behave the same on Node as on Deno";
 
 Deno.test(skipIf(requires("node"), name), async () => {
   const home = await Deno.makeTempDir({ prefix: "sauropod-node-client-" });

@@ -28,7 +28,7 @@ const source = {
   maxExpirationSeconds: 3600,
 };
 
-Deno.test("trust bundles and pods' certificates", async (t) => {
+Deno.test("ClusterTrustBundles and PodCertificateRequests are validated, published, signed and cleaned up", async (t) => {
   using tracked = trackCrypto();
   await using server = await start({ certificates, config: { features } });
   const { time } = server;
@@ -105,7 +105,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
   const web = await podWith("web", { podCertificate: source });
 
   await t.step(
-    "a bundle holds authorities only, is named after its signer, and needs the right to attest",
+    "a trust bundle holds only CAs, is named after its signer, and needs the attest verb",
     async () => {
       const bundle = (name: string, trustBundle: string, by = client) =>
         make(r.clusterTrustBundles, "", { metadata: { name }, spec: { signerName: "a.io/b", trustBundle } }, by);
@@ -136,7 +136,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
     },
   );
 
-  await t.step("the API server's authority is published, and again when it is deleted", async () => {
+  await t.step("the apiserver's CA is published as a trust bundle, and again after its deletion", async () => {
     for (let round = 0; round < 2; round++) {
       await client.deleteCollection(r.clusterTrustBundles, {});
       assert.equal(await eventually(() => anchors("kubernetes.io/kube-apiserver-serving")), authority.cert);
@@ -144,7 +144,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
   });
 
   await t.step(
-    "a pod is certified as its account and its Services, by an authority that is not the cluster's",
+    "a pod's certificate names its ServiceAccount and Services, and has a separate CA",
     async () => {
       for (const app of ["web", "other"]) {
         await make(r.services, app, {
@@ -172,7 +172,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
   );
 
   await t.step(
-    "a kubelet asks only for what its pods mount, and a signer answers once, with what was asked",
+    "a kubelet may request only certificates that its pods mount, and each is signed once",
     async () => {
       const foreign = { ...source, signerName: "a.io/b" };
       await assert.rejects(kubelet.get(web, "foreign", foreign), /mounts no podCertificate of the signer/);
@@ -247,7 +247,7 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
     },
   );
 
-  await t.step("requests are removed after a quarter of an hour", async () => {
+  await t.step("PodCertificateRequests are deleted after 15 minutes", async () => {
     await time.advance(hourMs / 4);
     await eventually(async () => assert.deepEqual((await client.list(r.podCertificateRequests)).items, []));
   });

@@ -26,7 +26,7 @@ async function policy(server: TestServer, spec: AnyJson, binding: AnyJson = {}):
 
 const config = (name: string, data: AnyJson = {}, labels: AnyJson = {}) => ({ metadata: { name, labels }, data });
 
-Deno.test("a policy denies in upstream's words, with its variables and messages", async () => {
+Deno.test("a ValidatingAdmissionPolicy denies in upstream's wording, using its variables and messages", async () => {
   await using server = await start();
   assert.equal((await server.post(maps, config("before", { n: "9" }))).code, 201);
   await policy(server, {
@@ -55,7 +55,7 @@ Deno.test("a policy denies in upstream's words, with its variables and messages"
   );
 });
 
-Deno.test("parameters, match conditions, bindings and warnings", async () => {
+Deno.test("a ValidatingAdmissionPolicy honours parameters, match conditions, bindings and the Warn action", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "params" } });
   await policy(server, {
@@ -82,7 +82,7 @@ Deno.test("parameters, match conditions, bindings and warnings", async () => {
   );
 });
 
-Deno.test("expressions that name what does not exist are refused with the policy or webhook that holds them", async () => {
+Deno.test("a policy or webhook whose CEL expression has an undeclared reference is rejected", async () => {
   await using server = await start();
   const refused = await server.post(`${group}/validatingadmissionpolicies`, {
     metadata: { name: "p" },
@@ -103,7 +103,7 @@ Deno.test("expressions that name what does not exist are refused with the policy
   assert.match(hook.body.message, /webhooks\[0\].matchConditions\[0\].expression: .*compilation failed/);
 });
 
-Deno.test("types are checked once for each generation; the status says what cannot be right", async () => {
+Deno.test("a ValidatingAdmissionPolicy is type-checked once per generation, and its status lists the warnings", async () => {
   await using server = await start();
   const path = `${group}/validatingadmissionpolicies/p`;
   const warnings = async (generation: number) =>
@@ -138,7 +138,7 @@ Deno.test("types are checked once for each generation; the status says what cann
   assert.equal(await warnings(2), undefined);
 });
 
-Deno.test("what policies note reaches the audit log: annotations, and validations that only audit", async () => {
+Deno.test("a policy's audit annotations and audit-only validation failures reach the audit log", async () => {
   const events: AnyJson[] = [];
   const log = { write: (event: AnyJson) => void events.push(event) };
   const rules = parseAuditPolicy({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] });

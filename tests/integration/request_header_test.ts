@@ -57,7 +57,7 @@ async function cluster() {
   return { ca, proxyCa, platform, server, store };
 }
 
-Deno.test("over TLS, only the front proxy's own authority and name let a client say who asks, and neither makes it a user", async () => {
+Deno.test("over TLS, identity headers need the front proxy's CA and name, and its certificate authenticates no user", async () => {
   const { ca, proxyCa, platform, server, store } = await cluster();
   const ask = async (identity: KeyPair | null, headers: Lines) => {
     const answer = await callHttps({
@@ -111,7 +111,7 @@ Deno.test("over TLS, only the front proxy's own authority and name let a client 
   }
 });
 
-Deno.test("a server that is to trust one authority for users and for front proxies alike does not start", async () => {
+Deno.test("an apiserver configured with the same CA for users and front proxies does not start", async () => {
   const authority = await createAuthority("both");
   const serving = await authority.issue({ commonName: "kube-apiserver", names: ["127.0.0.1"], usage: "server" });
   const { network } = createDenoPlatform({ component: "test", logSink: () => {} });

@@ -146,7 +146,7 @@ async function runScenario(path: RequestPath) {
   return { results, storeBytes, posts, requestCount: httpRequests.length };
 }
 
-Deno.test("every path gives the same objects, managedFields, Events, refusals and audit records", async () => {
+Deno.test("ordinary, batched and streamed requests give the same objects, managedFields, Events, errors and audit records", async () => {
   const ordinary = await runScenario("ordinary");
   const { refusals, pods, audit } = ordinary.results;
   match(refusals[0] ?? "", /denied request: system:kube-scheduler/);

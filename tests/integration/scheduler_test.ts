@@ -138,7 +138,7 @@ Deno.test("the scheduler binds pods through a real apiserver, sets PodScheduled 
   });
 });
 
-Deno.test("the scheduler writes the reason of a pod that fits nowhere and binds it once the taint goes", async () => {
+Deno.test("the scheduler records why a pod is unschedulable, and binds it once the taint is removed", async () => {
   await withWorld(async ({ client, start, until }) => {
     const tainted = await addNode(client, "n1", "4", { spec: { taints: [{ key: "k", effect: "NoSchedule" }] } });
     await addNode(client, "n2", "1");
@@ -160,7 +160,7 @@ Deno.test("the scheduler writes the reason of a pod that fits nowhere and binds 
   });
 });
 
-Deno.test("three schedulers under cuts and a change of leader bind 200 pods once each and overfill no node", async () => {
+Deno.test("three schedulers under partitions and a leader change bind 200 pods once each and overcommit no node", async () => {
   await withWorld(async ({ client, start, until, cut }) => {
     for (let i = 0; i < 10; i++) await addNode(client, `n${i}`, "2");
     const candidates = ["a", "b", "c"].map(start);
@@ -198,7 +198,7 @@ Deno.test("a second binding of a pod is refused with 409", async () => {
   });
 });
 
-Deno.test("a stronger pod ends a weaker one, and its room is kept through the victim's grace and a change of leaders", async () => {
+Deno.test("a higher-priority pod preempts a lower one, and keeps its nomination through the grace period and a leader change", async () => {
   await withWorld(async ({ client, start, until }) => {
     const when = (name: string, holds: (pod: Pod) => unknown) =>
       until(

@@ -17,7 +17,7 @@ import { World } from "./controllers_world.ts";
 
 const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
 
-Deno.test("a claim gets a volume of the default class, keeps it while a pod uses it, and takes it along", async () => {
+Deno.test("a PVC gets a volume of the default class, is protected while a pod uses it, and deletes the volume with it", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");

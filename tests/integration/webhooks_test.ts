@@ -31,7 +31,7 @@ function patch(...operations: AnyJson[]): AnyJson {
 
 const config = (name: string, data: AnyJson = {}, labels: AnyJson = {}) => ({ metadata: { name, labels }, data });
 
-Deno.test("mutating webhooks change what is stored, in order, and see what was changed before", async () => {
+Deno.test("mutating webhooks run in order, see earlier mutations, and change the stored object", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open((it) =>
     new URL(hook.asked.at(-1).url).pathname === "/one"
@@ -53,7 +53,7 @@ Deno.test("mutating webhooks change what is stored, in order, and see what was c
   assert.equal(hook.asked.at(-1).oldObject.data.own, "0");
 });
 
-Deno.test("a webhook's request leaves out what is empty, as Go's types do, and says null for objects that are not there", async () => {
+Deno.test("an AdmissionReview omits empty fields as Go does, and has null for absent objects", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open(() => ({ allowed: true }));
   await configure(server, "validating", "v", webhook(hook.client()));
@@ -69,7 +69,7 @@ Deno.test("a webhook's request leaves out what is empty, as Go's types do, and s
   assert.equal(deleted.object, null);
 });
 
-Deno.test("validating webhooks refuse in their own words; deletions are asked about; warnings reach the client", async () => {
+Deno.test("validating webhooks deny with their own messages, are called for deletes, and pass warnings to the client", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open((it) => {
     const bad = it.operation === "DELETE" || it.object.data?.bad !== undefined;
@@ -91,7 +91,7 @@ Deno.test("validating webhooks refuse in their own words; deletions are asked ab
   assert.equal((await server.delete(`${maps}/good`)).code, 200);
 });
 
-Deno.test("a refusal keeps its details, by which kubectl names the field", async () => {
+Deno.test("a webhook's denial keeps its status details, from which kubectl names the field", async () => {
   await using server = await start({ postHttps });
   const details = {
     name: "x",
@@ -104,7 +104,7 @@ Deno.test("a refusal keeps its details, by which kubectl names the field", async
   assert.deepEqual((await server.post(maps, config("x"))).body.details, details);
 });
 
-Deno.test("who is to be asked of deployments/scale is shown the Scale; who is of deployments alone is not asked", async () => {
+Deno.test("a webhook for deployments/scale receives the Scale, and one for deployments only is not called", async () => {
   await using server = await start({ postHttps });
   const deployments = "/apis/apps/v1/namespaces/default/deployments";
   const labels = { app: "web" };
@@ -132,7 +132,7 @@ Deno.test("who is to be asked of deployments/scale is shown the Scale; who is of
   assert.deepEqual([object.kind, oldObject.kind, oldObject.spec.replicas], ["Scale", "Scale", 9]);
 });
 
-Deno.test("only what rules, selectors and conditions match is asked about", async () => {
+Deno.test("a webhook is called only for requests that match its rules, selectors and conditions", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open(() => ({ allowed: false }));
   await configure(
@@ -160,7 +160,7 @@ Deno.test("only what rules, selectors and conditions match is asked about", asyn
   assert.equal(refused.body.message, 'admission webhook "a.hook.test" denied the request without explanation');
 });
 
-Deno.test("a webhook that cannot be asked: failurePolicy decides; no strange root, redirect or answer is trusted", async () => {
+Deno.test("failurePolicy decides when a webhook call fails; untrusted CAs, redirects and invalid responses are failures", async () => {
   await using server = await start({ postHttps });
   let answer: () => AnyJson | Response = () => ({ allowed: true });
   await using hook = await Hook.open(() => answer());
@@ -223,7 +223,7 @@ Deno.test("a webhook behind a Service is reached at a ready endpoint, under the 
   assert.equal(hook.asked[0].url, "https://hook.default.svc/check?timeout=10s");
 });
 
-Deno.test("webhook configurations are refused in upstream's words", async () => {
+Deno.test("invalid webhook configurations are rejected with upstream's messages", async () => {
   await using server = await start({ postHttps });
   const path = `${group}/validatingwebhookconfigurations`;
   const refused = async (clientConfig: AnyJson, more: AnyJson = {}) => {
@@ -241,7 +241,7 @@ Deno.test("webhook configurations are refused in upstream's words", async () => 
   ]);
 });
 
-Deno.test("attach and exec are asked about as CONNECT, with the connection's options", async () => {
+Deno.test("attach and exec reach admission webhooks as CONNECT, with the connection's options", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open((it) =>
     it.object.container === "forbidden"
@@ -283,7 +283,7 @@ Deno.test("attach and exec are asked about as CONNECT, with the connection's opt
   assert.deepEqual(hook.asked.at(-1).object.command, ["sh", "-c"]);
 });
 
-Deno.test("a webhook for one version sees writes of an equivalent one, as that version; an Exact one does not", async () => {
+Deno.test("an Equivalent webhook receives writes of another version converted to its own; an Exact one is not called", async () => {
   await using server = await start({ postHttps });
   await using hook = await Hook.open((it) => patch({ op: "add", path: "/seen", value: it.kind.version }));
   const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };

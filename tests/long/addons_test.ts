@@ -48,7 +48,7 @@ async function curl(...args: string[]): Promise<string> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("add-ons come and go on a running cluster, route requests and measure pods", async (t) => {
+  Deno.test("add-ons are enabled and disabled on a running cluster, route requests and measure pods", async (t) => {
     await using test = await TestHome.make();
     async function cluster(line: string): Promise<string> {
       const ran = await test.cluster(line.split(" "), { timeoutMs: 150_000 });
@@ -82,7 +82,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.match((await test.cluster(["open", "helo"])).stderr, /No Service "helo".*it has: hello/s);
     });
 
-    await t.step("a rolling update under load fails no request, of those that cannot be repeated either", async () => {
+    await t.step("a rolling update under load fails no request, not even non-idempotent ones", async () => {
       await shows("get deployment hello", /3\/3/);
       const old = await test.podFields("app=hello", ".metadata.name");
       const outcomes = new Set<string>();
@@ -118,7 +118,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       }
     });
 
-    await t.step("what is wrong is told in events and conditions, and other routes are untouched", async () => {
+    await t.step("an invalid route is reported in Events and conditions, and other routes still work", async () => {
       const listeners = [{
         name: "https",
         protocol: "HTTPS",
@@ -167,7 +167,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       await assert.rejects(apply(route("relative", "hello", "hello")), /must be an absolute path/);
     });
 
-    await t.step("kubectl top, history and a pod's own metrics answer, and only those who may", async () => {
+    await t.step("kubectl top, history and a pod's own metrics are served only to authorized users", async () => {
       await shows("top nodes", /worker-1 +\d+m +\d+% +[1-9]\d*Mi/, /hollow-1 +250m/);
       await shows("top pods", /exporter +\d+m +[1-9]\d*Mi/, /simulated +250m +1024Mi/);
       await shows("get --raw /apis/metrics.k8s.io/v1beta1/namespaces/default/pods/exporter/history", /"memory":"[1-9]/);
@@ -184,7 +184,7 @@ asRootInOwnNetwork(import.meta.url, () => {
     });
 
     await t.step(
-      "disabling takes the add-on's objects away, the Gateways' Services too, and leaves the user's",
+      "disabling an add-on deletes its objects and the Gateways' Services, not the user's",
       async () => {
         await cluster("addons disable ingress");
         assert.match(await cluster("addons list"), /ingress +disabled.*\nmetrics +ready/);

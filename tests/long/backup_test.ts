@@ -34,7 +34,7 @@ spec: { restartPolicy: Never, containers: [{ name: c, image: "busybox:test", com
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("cluster backup: a running cluster comes back whole, in place and on an empty machine", async (t) => {
+  Deno.test("cluster backup: a running cluster is fully restored, in place and on an empty machine", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await using other = await TestHome.make();
     const [file, root] = [`${test.home}/prepared.backup`, `${test.home}/clusters/default`];
@@ -70,7 +70,7 @@ asRootInOwnNetwork(import.meta.url, () => {
     await test.ok("create", "configmap", "later");
     await Deno.writeTextFile(`${root}/${volume}/later`, "");
 
-    await t.step("a restore whose cluster does not start goes back", async () => {
+    await t.step("a restore whose cluster does not start is rolled back", async () => {
       const { code, stderr } = await test.cluster(["backup", "restore", file, "--wait", "1ms"]);
       assert.equal(code, 3, stderr);
       assert.match(stderr, /going back/);

@@ -15,7 +15,7 @@ async function bench<T>(line: string): Promise<T> {
   return JSON.parse(stdout);
 }
 
-const name = "bench cluster measures somebody's cluster beside ours, and deletes what it made there";
+const name = "bench cluster measures an external cluster beside ours, and deletes what it created there";
 
 Deno.test(skipIf(upstreamMissing(), name), async () => {
   await using upstream = await startUpstream();
@@ -35,13 +35,13 @@ Deno.test(skipIf(upstreamMissing(), name), async () => {
   assert.deepEqual(made.map(({ metadata }) => typeof metadata?.deletionTimestamp), ["string", "string"]);
 });
 
-Deno.test("bench scale has every figure at both sizes", async () => {
+Deno.test("bench scale reports every metric at both cluster sizes", async () => {
   const { sizes } = await bench<{ sizes: Record<string, number>[] }>("scale --nodes=200 --pods=200");
   assert.deepEqual(sizes.map((size) => size["pods"]), [20, 200]);
   for (const size of sizes) assert.deepEqual(Object.keys(size).filter((row) => !size[row]), ["elections so far"]);
 });
 
-Deno.test("bench endurance takes pods through their lives, round after round", async () => {
+Deno.test("bench endurance runs repeated rounds of the pod lifecycle", async () => {
   const { pods, stretches } = await bench<{ pods: number; stretches: IntervalFigures[] }>(
     "endurance --seconds=9 --nodes=1 --concurrency=32",
   );

@@ -90,7 +90,7 @@ Deno.test({
   },
 });
 
-Deno.test("bench account counts every process of a cluster and of the floor", async () => {
+Deno.test("bench account measures every process of a cluster and of the baseline", async () => {
   const ran = await bench(
     ...["account", "--only", "write,pod,floor-pod", "--rate", "20", "--seconds", "1", "--control-planes", "1"],
     ...["--nodes", "5", "--warm-up", "5", "-o", "json"],

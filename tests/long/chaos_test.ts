@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Report } from "../../experiments/consistency/analysis.ts";
 import { TestHome } from "../e2e/harness.ts";
 
-Deno.test("chaos run leader-kill --repeat 2 makes a cluster, kills its leader twice, is green and leaves nothing", async () => {
+Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader twice, passes and cleans up", async () => {
   await using test = await TestHome.make();
   const file = `${test.home}/report.html`;
   const ran = await test.cluster(
@@ -21,7 +21,7 @@ Deno.test("chaos run leader-kill --repeat 2 makes a cluster, kills its leader tw
   assert.equal((await test.cluster(["list", "-o", "json"])).stdout.trim(), "[]", "the temporary cluster is gone");
 });
 
-Deno.test("chaos run power-loss --bug skip-fsync is red: acknowledged writes are gone, and the shortest failing part is drawn", async () => {
+Deno.test("chaos run power-loss --bug skip-fsync fails on lost acknowledged writes, and draws the shortest failing history", async () => {
   await using test = await TestHome.make();
   const ran = await test.cluster(
     ["chaos", "run", "power-loss", "--bug", "skip-fsync", "--repeat", "1", "--load", "150rps", "-o", "json"],

@@ -60,7 +60,7 @@ asRootInOwnNetwork(import.meta.url, () => {
     await test.ok("wait", "--for=condition=Ready", "pod/client", "--timeout=55s");
     await system("wait", "--for=condition=Ready", "pods", "--all", "--timeout=55s");
 
-    await t.step("each component answers at its pod's address, and asks for what upstream's asks for", async () => {
+    await t.step("each component serves at its pod's IP, and requires the same authorization as upstream", async () => {
       const token = (await test.ok("create", "token", "prometheus", "--namespace", "monitoring")).trim();
       const anonymous = { "kube-apiserver": "401", "kube-scheduler": "403", "kube-controller-manager": "403" };
       for (const [pod, refusal] of [...Object.entries(anonymous), ["etcd", ""], ["kube-proxy", ""]] as const) {
@@ -112,7 +112,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.equal(await field("etcd", ".status.containerStatuses[0].restartCount"), "0");
     });
 
-    await t.step("an egress policy is judged by the address that the API shows", async () => {
+    await t.step("an egress policy is evaluated against the address that the API shows", async () => {
       const address = await endpoint();
       await apply(denyEgress.replace("ADDRESS", address));
       const isDenied = async () => await status(`https://${address}:10259/healthz`) === "000";

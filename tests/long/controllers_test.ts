@@ -3,7 +3,7 @@ import { TestHome } from "../e2e/harness.ts";
 
 const patienceMs = 180_000;
 
-Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
+Deno.test("autoscalers, drain and node CIDR allocation work through kubectl in a cluster with a cloud provider", async (t) => {
   await using home = await TestHome.make();
   const kubectl = (line: string, ...more: string[]) => home.ok(...line.split(" "), ...more);
   const shows = (line: string, wanted: RegExp) =>
@@ -21,7 +21,7 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
   await kubectl("create deployment web --image=sauropod.dev/echo:1");
 
   await t.step(
-    "a Pending pod gets a worker in the zone that it asks for, and the next one is told of the limit",
+    "a Pending pod gets a new worker in its zone, and the next one reports the size limit",
     async () => {
       for (const zone of ["c", "b"]) {
         const overrides = JSON.stringify({ spec: { nodeSelector: { "topology.kubernetes.io/zone": `sky-${zone}` } } });
@@ -38,7 +38,7 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
     },
   );
 
-  await t.step("top, autoscale and a VerticalPodAutoscaler go by what pods really use", async () => {
+  await t.step("top, autoscale and a VerticalPodAutoscaler use the pods' real resource usage", async () => {
     await kubectl("set resources deployment web --requests=cpu=10m");
     await kubectl("rollout status deployment web");
     await kubectl("autoscale deployment web --max=2");
@@ -54,14 +54,14 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
     await kubectl("delete hpa web");
   });
 
-  await t.step("the idle worker goes with its processes", async () => {
+  await t.step("an idle worker is scaled down, and its processes end", async () => {
     await shows("get configmap -n kube-system cluster-autoscaler-status -o yaml", /size: 1 /);
     const kubelets = (await home.status()).components.filter(({ kind }) => kind === "kubelet");
     assert.equal(kubelets.length, 1);
     assert.equal(await kubectl("get nodes -o name"), `node/${kubelets[0]?.node}\n`);
   });
 
-  await t.step("drain stops at a budget, and the evicted pods get a new worker", async () => {
+  await t.step("drain respects a PodDisruptionBudget, and the evicted pods get a new worker", async () => {
     await kubectl("scale deployment web --replicas=1");
     await kubectl("create pdb web --selector=app=web --min-available=1");
     await shows("get pods -l app=web --no-headers", /^\S+ +1\/1 +Running.*\n$/);
@@ -75,7 +75,7 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
     await shows("get pods -l app=web -o wide", /Running.* worker-2 /);
   });
 
-  await t.step("a Node of the user's gets a range", async () => {
+  await t.step("a user-created Node gets a pod CIDR", async () => {
     await home.apply(JSON.stringify({ apiVersion: "v1", kind: "Node", metadata: { name: "bare" } }));
     await shows("get node bare -o jsonpath={.spec.podCIDR}", /^100\.96\.0\.0\/24$/);
   });

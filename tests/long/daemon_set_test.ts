@@ -37,7 +37,7 @@ metadata: { name: late }
 status: { capacity: { pods: "10", cpu: "1", memory: 1Gi } }
 `;
 
-Deno.test("a DaemonSet with real kubectl: a pod a node, nodes that come and go, rollout, history, undo, drain, delete", async () => {
+Deno.test("a DaemonSet runs one pod per node as nodes change, and supports kubectl rollout, history, undo, drain and delete", async () => {
   await using test = await TestHome.make();
   const up = await test.cluster([
     ..."up --control-planes 1 --workers 0 --hollow-nodes 3 --runtime hollow".split(" "),

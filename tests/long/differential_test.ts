@@ -35,7 +35,7 @@ for (const [title, target, names] of runs) {
 }
 
 Deno.test(
-  skipIf(upstreamMissing("1.34"), "deno task differential finds the objects of Kubernetes 1.34 alike"),
+  skipIf(upstreamMissing("1.34"), "deno task differential finds no difference from the objects of Kubernetes 1.34"),
   async () => {
     const args = ["task", "--quiet", "differential", "objects", "--slice", "--kubernetes-version", "1.34"];
     assert.match(succeeded(await run(Deno.execPath(), args, { timeoutMs: 590_000 })), /^[1-9]\d* passed, 0 failed$/m);

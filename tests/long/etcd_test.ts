@@ -8,7 +8,7 @@ const skipped = missing === null ? "" : ` (skipped: ${missing})`;
 const small = ["--control-planes", "1", "--workers", "1", "--wait", "90s"];
 
 Deno.test({
-  name: `a cluster's store answers etcdctl over mutual TLS, and nobody without its certificate${skipped}`,
+  name: `a cluster's store serves etcdctl over mutual TLS, and nobody without its certificate${skipped}`,
   ignore: missing !== null,
   async fn() {
     await using test = await TestHome.make();
@@ -99,7 +99,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: `a member that etcdctl removes from a cluster of one process does not take the others along${skipped}`,
+  name: `removing a member with etcdctl from a single-process cluster does not stop the other members${skipped}`,
   ignore: missing !== null,
   async fn() {
     await using test = await TestHome.make();
@@ -122,7 +122,7 @@ Deno.test({
 
 Deno.test({
   name:
-    `up takes etcd's flags for the store, and start keeps them: a quota is met, room is made, history is short${skipped}`,
+    `up passes etcd's quota and compaction flags to the store, where they take effect and persist across start${skipped}`,
   ignore: missing !== null,
   async fn() {
     await using test = await TestHome.make();
@@ -164,7 +164,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: `up --store etcd:// runs a cluster on a real etcd, where its objects then are${skipped}`,
+  name: `up --store etcd:// runs a cluster that stores its objects in a real etcd${skipped}`,
   ignore: missing !== null,
   async fn() {
     await using test = await TestHome.make();

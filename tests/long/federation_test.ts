@@ -36,7 +36,7 @@ function everywhere(kind: string, apiVersion: string, name: string, namespace = 
   });
 }
 
-Deno.test("federation: it makes, restarts and deletes its own clusters, and no other", async (t) => {
+Deno.test("federation commands create, restart and delete only the federation's own clusters", async (t) => {
   await using test = await TestHome.make(simulated);
   const lab = ["--name", "lab"];
   const federation = (...args: string[]) => test.cluster(["federation", ...args, ...lab], { timeoutMs: 180_000 });
@@ -182,7 +182,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
       (await federation("get", "deploy/web", "--member", "member1")).code === 0);
   });
 
-  await t.step("a dead member holds up no other, can leave, and stays out", async () => {
+  await t.step("a dead member blocks no other member, can leave, and does not rejoin", async () => {
     await test.clusterOk("chaos", "pause", "all-in-one", "--name", "lab-member2");
     const { code, stdout, stderr } = await federation("get", "deployments");
     assert.deepEqual([code, stdout.match(/^member\d/gm)], [3, ["member1", "member3"]]);
@@ -193,7 +193,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assert.deepEqual(await memberStates(test), ["member1 Ready", "member3 Ready"]);
   });
 
-  await t.step("`down` leaves a joined cluster its objects, and takes the hub's account out of it", async () => {
+  await t.step("`down` keeps a joined cluster's objects, and removes the hub's account from it", async () => {
     assert.equal((await accounts()).length, 1);
     await federationOk("down");
     assert.deepEqual(await clusterNames(test), ["member1"]);
@@ -203,7 +203,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
   });
 });
 
-Deno.test("federation: a cluster is called its own, or said to stay, by what it is and not by its name", async (t) => {
+Deno.test("federation commands identify their own clusters by identity, not by name", async (t) => {
   await using test = await TestHome.make(simulated);
   const federationOk = (...args: string[]) => test.clusterOk("federation", ...args);
   const kubeconfigOf = (name: string) => `${test.home}/clusters/${name}/kubeconfig`;
@@ -216,12 +216,12 @@ Deno.test("federation: a cluster is called its own, or said to stay, by what it 
     assert.ok(authority !== undefined && !(await federationOk("kubeconfig")).includes(authority));
   });
 
-  await t.step("nor does `status` name it, or `leave` suggest deleting it", async () => {
+  await t.step("`status` does not name that cluster, and `leave` does not suggest deleting it", async () => {
     assert.deepEqual((await statusOf(test)).members.map(({ cluster }) => cluster), [null, "member2"]);
     assert.doesNotMatch(await federationOk("leave", "member1"), /deletes the cluster/);
   });
 
-  await t.step("`down` does not say that a member stays which `up` made and which was joined again", async () => {
+  await t.step("`down` does not report as kept a member that `up` created and that was rejoined", async () => {
     assert.match(await federationOk("leave", "member2"), /and so does federation down/);
     await federationOk("join", "again", "--kubeconfig", kubeconfigOf("member2"));
     assert.doesNotMatch(await federationOk("down"), /stays/);

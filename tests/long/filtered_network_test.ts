@@ -43,7 +43,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   });
 
   Deno.test(
-    skipIf(requires("nft", "iptables"), "two machines that share a cgroup tree and a cluster name"),
+    skipIf(requires("nft", "iptables"), "two machines that share a cgroup tree and a cluster name do not interfere"),
     async (t) => {
       await using network = await makeNetwork();
       const [a, b] = [await network.add("twin"), (await network.add("twin-b")).withCluster("twin")];
@@ -59,7 +59,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       await client.create<NetworkPolicy>(networkPolicies, { metadata, spec: denyAll });
       assert.doesNotMatch(await b.join([...await a.invite(), "--wait", "3m"]), /VXLAN/);
 
-      await t.step("both notice that one does not forward new connections from the other", async () => {
+      await t.step("status on both machines detects that one drops the other's new connections", async () => {
         await on(a, "iptables -A FORWARD -i cable -m conntrack --ctstate NEW -j DROP");
         const results = await Promise.all([a.run(["status"]), b.run(["status"])]);
         await on(a, "iptables -F FORWARD");

@@ -78,7 +78,7 @@ async function pidsOf(podUid: string): Promise<number[]> {
   return found;
 }
 
-Deno.test("the guestbook runs, its frontends share the requests, and losing one costs at most 1 %, then none", async (t) => {
+Deno.test("the guestbook runs, its frontends share the requests, and losing one fails at most 1 % of them, then none", async (t) => {
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--wait", "90s"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);
@@ -86,7 +86,7 @@ Deno.test("the guestbook runs, its frontends share the requests, and losing one 
     (JSON.parse(await test.ok("get", "pods", "-l", "app=guestbook,tier=frontend", "-o", "json")) as PodList).items;
   let clusterUrl = "";
 
-  await t.step("kubectl apply, rollout status", async () => {
+  await t.step("kubectl apply creates the guestbook, and its rollouts complete", async () => {
     await test.ok("apply", "-f", manifest);
     for (const name of ["guestbook-leader", "guestbook-follower", "guestbook"]) {
       await test.ok("rollout", "status", `deploy/${name}`, "--timeout=60s");
@@ -170,11 +170,11 @@ Deno.test("the guestbook runs, its frontends share the requests, and losing one 
   }
 
   await t.step(
-    "a frontend is deleted under load",
+    "the guestbook keeps serving when a frontend pod is deleted under load",
     () => underLoad("delete", ({ metadata }) => test.ok("delete", "pod", metadata.name, "--timeout=30s")),
   );
 
-  await t.step("the process of a frontend is killed under load", () =>
+  await t.step("the guestbook survives a killed frontend process", () =>
     underLoad("SIGKILL", async ({ metadata }) => {
       const pids = await pidsOf(metadata.uid);
       assert.ok(pids.length > 0, "its process is found");
@@ -185,7 +185,7 @@ Deno.test("the guestbook runs, its frontends share the requests, and losing one 
       });
     }));
 
-  await t.step("kubectl delete", async () => {
+  await t.step("kubectl delete removes the guestbook", async () => {
     await test.ok("delete", "-f", manifest, "--timeout=30s");
     await test.until("the pods are gone", async () =>
       (await test.ok("get", "pods", "-l", "app=guestbook", "-o", "name")).trim() === "");

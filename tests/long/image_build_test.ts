@@ -43,13 +43,13 @@ asRootInOwnNetwork(import.meta.url, () => {
     await Deno.writeTextFile(`${context}/package.json`, "{}");
     await Deno.writeTextFile(`${context}/page.html`, "made by NAME\n");
 
-    await t.step("it is built", async () => {
+    await t.step("the two-stage Dockerfile builds", async () => {
       for (const [directory, name] of [[root, "shop/busybox:1"], [context, "shop/app:1"]] as const) {
         const built = await test.cluster(["image", "build", directory, "-t", name]);
         assert.equal(built.code, 0, built.stderr);
       }
     });
-    await t.step("it runs", async () => {
+    await t.step("the built image runs in a pod and responds", async () => {
       const flags = ["--control-planes", "1", "--workers", "1", "--registry", "5000", "--wait", "90s"];
       const up = await test.cluster(["up", ...flags], { timeoutMs: 120_000 });
       assert.equal(up.code, 0, up.stderr);
@@ -62,7 +62,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       });
       assert.equal(await test.ok("exec", "app", "--", "id", "-u"), "101\n");
     });
-    await t.step("it is pushed, and a pod has its files as a volume, pulled by name", async () => {
+    await t.step("the image is pushed, then pulled by name as a pod's image volume", async () => {
       const name = "localhost:5000/app:1";
       for (const args of [["tag", "shop/app:1", name], ["push", name], ["rm", name]]) {
         const ran = await test.cluster(["image", ...args]);
@@ -77,7 +77,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.equal(await test.ok("logs", "reader"), "made by sauropod\n");
     });
     await t.step({
-      ...skipIf(requires("skopeo", "umoci"), "skopeo and umoci read it"),
+      ...skipIf(requires("skopeo", "umoci"), "skopeo and umoci read the built image"),
       async fn() {
         const archive = `${test.home}/app.tar`;
         assert.equal((await test.cluster(["image", "save", archive, "shop/app:1"])).code, 0);

@@ -112,7 +112,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       },
     );
 
-    await t.step("nothing is on the host, and down leaves nothing", async () => {
+    await t.step("isolated nodes put nothing on the host, and down leaves nothing", async () => {
       await assert.rejects(Deno.stat(path), Deno.errors.NotFound);
       assert.notEqual((await clients["the host"]("http://127.0.0.1:19100")).code, 0);
       assert.equal((await test.cluster(["down"])).code, 0);

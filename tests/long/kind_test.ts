@@ -22,7 +22,7 @@ esac
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("cluster kind answers as kind does", async (t) => {
+  Deno.test("cluster kind behaves like the kind CLI", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "" });
     const engine = `${test.home}/docker`;
     await Deno.writeTextFile(engine, docker(await busyboxArchive(test.home)), { mode: 0o755 });
@@ -50,7 +50,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.match(again.stderr, /^ERROR: failed to create cluster: node\(s\) already exist/);
     });
 
-    await t.step("it has the objects that tools look for", async () => {
+    await t.step("the cluster has the objects that tools expect of a kind cluster", async () => {
       const hosting = ["get", "-n", "kube-public", "configmap/local-registry-hosting", "-o", "jsonpath={.data.*}"];
       assert.equal(await test.ok(...hosting), 'host: "localhost:5001"\n');
       await test.ok("wait", "-n", "kube-system", "--for=condition=Ready", "pods", "--all", "--timeout=50s");
@@ -111,7 +111,7 @@ spec:
       await Deno.stat(`${logs}/${nodes[0]}/kubelet.log`);
     });
 
-    await t.step("its kubeconfigs work, and --quiet is silent", async () => {
+    await t.step("kind's kubeconfigs work, and --quiet prints nothing", async () => {
       const [printed, exported] = [`${test.home}/printed`, `${test.home}/exported`];
       await Deno.writeTextFile(printed, (await kind("get", "kubeconfig")).stdout);
       assert.deepEqual(await kind("-q", "export", "kubeconfig", "--kubeconfig", exported), {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { run, succeeded } from "../e2e/harness.ts";
 import { normalise, parseSession, rewritten } from "../e2e/kubectl_suite.ts";
 
-Deno.test("the suite's sessions are read, rewritten and normalised as they are written", () => {
+Deno.test("the kubectl suite's session files are parsed, rewritten and normalised correctly", () => {
   const text = "## Title\n$ a\nb\n----\nout\n\n$1.32 c\n----\n[exit 1]\n\n## More\n$ d\n----\n\n";
   const steps = parseSession(text);
   assert.deepEqual(steps.map(({ version, command, expected }) => [version, command, expected]), [
@@ -18,7 +18,7 @@ Deno.test("the suite's sessions are read, rewritten and normalised as they are w
 /** `deno task test` runs this slice with the older kubectl; `deno task suite` runs everything with both. */
 const olderSlice = ["apply", "rollout", "streams"];
 
-Deno.test("kubectl 1.35 and 1.32 are answered as by Kubernetes 1.36, command by command", async () => {
+Deno.test("kubectl 1.35 and 1.32 get the same responses as from Kubernetes 1.36, command by command", async () => {
   const args = ["task", "--quiet", "suite", "--only-older", olderSlice.join()];
   const output = succeeded(await run(Deno.execPath(), args, { timeoutMs: 590_000 }));
   const counts = [...output.matchAll(/^kubectl 1\.3[52]: (\d+) commands$/gm)].map(([, count]) => Number(count));

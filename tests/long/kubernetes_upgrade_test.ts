@@ -144,7 +144,7 @@ Deno.test("a backup is restored at its version of Kubernetes, which ac49c45b ref
   await test.clusterOk("backup", "restore", backup);
   assert.equal(JSON.parse(await test.ok("get", "--raw", "/version")).gitVersion, "v1.33.0");
   await t.step({
-    ...skipIf(missing, "ac49c45b refuses to start it"),
+    ...skipIf(missing, "ac49c45b refuses to start the restored 1.33 cluster"),
     async fn() {
       await test.clusterOk("stop");
       await assert.rejects((await releasedCli(test, "ac49c45b"))("start"), /not a cluster of this version/);

@@ -92,7 +92,7 @@ async function withoutFailedWrite(
   }
 }
 
-Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, and has its objects", async (t) => {
+Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks and a year of downtime", async (t) => {
   await using test = await TestHome.make();
   const first = { cwd: await releasedProgram(test.home), env: test.env, timeoutMs: 180_000 };
   succeeded(await run(Deno.execPath(), ["task", "cluster", "up", "--workers", "1", "--wait", "120s"], first));
@@ -126,12 +126,12 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     },
   );
 
-  await step("a process that the new supervisor has inherited comes back too", async () => {
+  await step("a process inherited by the new supervisor is restarted too", async () => {
     await test.clusterOk("chaos", "kill", "balancer");
     await test.until("the API answers", async () => (await test.kubectl(["get", "nodes"])).code === 0);
   });
 
-  await step("control planes go and come without a failed write", async () => {
+  await step("control planes are removed and added without a failed write", async () => {
     assert.match((await test.cluster(["scale", "control-planes", "2"])).stderr, /use 1 or 3/);
     await withoutFailedWrite(test, "fewer", () => test.clusterOk("scale", "control-planes", "1"));
     assert.deepEqual([await names("store"), await names("apiserver")], [["store-0"], ["apiserver-0"]]);
@@ -140,7 +140,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     assert.deepEqual(await names("store"), ["store-0", "store-3", "store-4"]);
   });
 
-  await step("the new control planes carry the cluster without the first", async () => {
+  await step("the new control planes keep the cluster available without the first", async () => {
     for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "pause", name);
     const pod = ["run", "single", "--image=sauropod.dev/pause:1", '--overrides={"spec":{"nodeName":"worker-2"}}'];
     await test.until("a pod runs on the new worker", async () => {
@@ -150,7 +150,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "resume", name);
   });
 
-  await step("a worker goes only when its pods may, and they move", async () => {
+  await step("a worker is removed only when its pods can be evicted, and they are rescheduled", async () => {
     assert.match((await test.cluster(["node", "remove", "worker-7"])).stderr, /it has worker-1, worker-2/);
     assert.match((await test.cluster(["node", "remove", "worker-2"])).stderr, /No controller .* default\/single/);
     await test.ok("create", "poddisruptionbudget", "web", "--selector=app=web", "--min-available=2");

@@ -74,14 +74,14 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
   });
 
   const [podIP = "", nodeIP = ""] = (await field("member1", "pod/web", ".status['podIP','hostIP']")).split(" ");
-  await t.step("it reaches that member's pods, but not its node", async () => {
+  await t.step("a pod reaches another member's pods, but not its node", async () => {
     assert.match(await ask(podIP), /^member1/);
     const probe = (node: string) => inPod(`timeout 10 wget -qO- http://${node}:10249/metrics | head -n 1`);
     assert.match(await probe(await field("member2", "pod/web", ".status.hostIP")), /^#/);
     assert.equal(await probe(nodeIP), "");
   });
 
-  await t.step("NetworkPolicies judge both paths", async () => {
+  await t.step("NetworkPolicies apply to both paths between members", async () => {
     await apply("member1", policy([]));
     for (const host of [web, sticky]) await eventually(() => ask(host, 2), /^$/);
     const cidr = (await field("member2", "pod/web", ".status.podIP")).replace(/\d+\.\d+$/, "0.0/16");
@@ -107,7 +107,7 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
     for (const member of [/^member1/, /^member2/]) await eventually(fromHost, member);
   });
 
-  await t.step("a member that leaves is closed again, and loses its imports", async () => {
+  await t.step("a member that leaves becomes unreachable again, and loses its imports", async () => {
     await cluster("federation", "leave", "member1");
     await eventually(() => ask(podIP, 2), /^$/);
     assert.equal(await field("member1", "serviceimports", ".items[*].metadata.name"), "");
@@ -117,12 +117,12 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("root's members reach one another's Services", async (t) => {
+  Deno.test("members of a federation run by root reach each other's Services", async (t) => {
     await using home = await TestHome.make();
     await tryFederation(t, home);
   });
 
-  Deno.test("an ordinary user's members reach one another's Services", async (t) => {
+  Deno.test("members of a rootless federation reach each other's Services", async (t) => {
     const user = await ordinaryUser(54_322, 710_000_000);
     try {
       await tryFederation(t, { ...user, kubectl: (args) => user.run(user.kubectl, args) });

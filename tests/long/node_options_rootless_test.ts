@@ -3,7 +3,7 @@ import { checkNodeOptions } from "./node_options.ts";
 import { ordinaryUser } from "./ordinary_user.ts";
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("an ordinary user's nodes have mounts, sizes and ports", async (t) => {
+  Deno.test("nodes of a rootless cluster honour their mounts, sizes and port mappings", async (t) => {
     const id = 54_327;
     const user = await ordinaryUser(id, 706_000_000);
     try {

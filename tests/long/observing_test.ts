@@ -6,13 +6,13 @@ import { loggingSteps, runLogClients } from "./observing/logging.ts";
 import { prometheusSteps } from "./observing/prometheus.ts";
 
 // First, since the test's own network has no way to a registry.
-Deno.test("the outside clients can be loaded", async () => {
+Deno.test("kubectl and the third-party log clients can be loaded", async () => {
   await findKubectl();
   succeeded(await runLogClients());
 });
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("a cluster's logs, usage and alerts, as outside programs see them", async (t) => {
+  Deno.test("third-party tools can read a cluster's logs, resource usage and alerts", async (t) => {
     await using test = await TestHome.make();
     const cluster = (line: string) => test.clusterOk(...line.split(" "));
     const kubectl = (line: string) => test.ok(...line.split(" "));
@@ -29,7 +29,7 @@ asRootInOwnNetwork(import.meta.url, () => {
 
     await loggingSteps(t, test);
 
-    await t.step("top and Heapster's model API show what a function says that a simulated pod uses", async () => {
+    await t.step("top and Heapster's model API show the usage that a function assigns to a simulated pod", async () => {
       const path =
         "/api/v1/namespaces/kube-system/services/heapster/proxy/api/v1/model/namespaces/default/pods/tide/metrics/memory/usage";
       await test.until("Heapster", async () =>

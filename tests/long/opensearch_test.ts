@@ -16,7 +16,7 @@ Deno.test(
     await using stack = new AsyncDisposableStack();
     const theirs = await startOpenSearch(stack, ["-Xms512m", "-Xmx512m", "-XX:TieredStopAtLevel=1"]);
 
-    await t.step(`the log store answers ${sampleSearches.length} searches as it does`, async () => {
+    await t.step(`the log store answers ${sampleSearches.length} searches like OpenSearch`, async () => {
       await using ours = await testStore({ maxBytes: 1024 ** 2 });
       for (const { ask } of [ours, theirs]) {
         await ask("PUT /_index_template/t", { index_patterns: ["sample"], template: { mappings: sampleMappings } });
@@ -40,7 +40,7 @@ Deno.test(
       assert.ok(differences.length === 0, differences.join("\n"));
     });
 
-    await t.step("it has the collector's lines once, also those whose fields it refuses", async () => {
+    await t.step("OpenSearch gets each collected line once, even if it rejects the line's fields", async () => {
       const platform = cliPlatform();
       const transport = stack.adopt(
         createTransport({ endpoints: [theirs.url], http2: false }, platform),

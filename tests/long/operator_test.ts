@@ -6,7 +6,7 @@ import { kubernetesVersions } from "../../api/versions/mod.ts";
 const cwd = `${root}examples/operator`;
 const timeoutMs = 600_000;
 
-Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on controller-runtime"), async (t) => {
+Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "envtest and explore run a real operator"), async (t) => {
   await using test = await TestHome.make();
   const [operator, suite, saved] = [`${test.home}/operator`, `${test.home}/suite`, `${test.home}/failure.json`];
   succeeded(await run("go", ["build", "-o", operator, "."], { cwd, timeoutMs }));
@@ -26,7 +26,7 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
       ...args,
     ], { cwd, timeoutMs });
 
-  await t.step("passes its envtest suite on the real binaries and on the stand-ins", async () => {
+  await t.step("the operator passes its envtest suite on the real binaries and on the stand-ins", async () => {
     const env = {
       TEST_ASSET_ETCD: findTool("etcd") ?? "",
       TEST_ASSET_KUBE_APISERVER: findTool("kube-apiserver") ?? "",
@@ -43,7 +43,7 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
     }
   });
 
-  await t.step("passes its envtest suite on every version of Kubernetes", async () => {
+  await t.step("the operator passes its envtest suite on every version of Kubernetes", async () => {
     const ran = await test.cluster(["envtest", "--kubernetes-version", "all", "--", suite, "-test.v"], {
       cwd,
       timeoutMs,
@@ -53,7 +53,7 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
     assert.doesNotMatch(ran.stderr, /warning:/);
   });
 
-  await t.step("has no bug that explore finds", async () => {
+  await t.step("explore finds no bug in the correct operator", async () => {
     succeeded(await explore(["--runs", "10", "--settle", "20s", "--junit", `${test.home}/junit.xml`]));
     assert.match(await Deno.readTextFile(`${test.home}/junit.xml`), /failures="0".*explore\.seeded/s);
   });
@@ -66,13 +66,13 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
     "crash-between-writes": /Secret default\/blog-token is missing.*Faults: kill at write \d in step 1\./s,
   };
   for (const [bug, story] of Object.entries(planted)) {
-    await t.step(`has the planted bug ${bug} found`, async () => {
+    await t.step(`explore finds the planted bug ${bug}`, async () => {
       const { code, stdout, stderr } = await explore(["--runs", "200", "--settle", "3s"], "--bug", bug);
       assert.deepEqual([code, story.test(stdout)], [4, true], stdout + stderr);
     });
   }
 
-  await t.step("shows the last of them again from the saved file", async () => {
+  await t.step("explore --replay reproduces the last planted bug from the saved file", async () => {
     assert.equal((await explore(["--replay", saved, "--settle", "3s"], "--bug", "crash-between-writes")).code, 4);
   });
 });

@@ -46,7 +46,7 @@ async function processesOfUser(): Promise<string[]> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("an ordinary user's containers are isolated, reached through the API, and leave nothing", async (t) => {
+  Deno.test("rootless containers are isolated, reachable through the API, and cleaned up", async (t) => {
     const user = await ordinaryUser(Number(id), 700_000_000);
     const { home, kubectl, run: as } = user;
     // Installed, and stopped by a security policy.
@@ -98,7 +98,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         assert.match(await ok("exec", "web", "--", "wget", "-qO-", `http://${store}:2381/metrics`), /has_leader 1/);
       });
 
-      await t.step("a port of the machine leads to a Service's NodePort, as kind's file says", async () => {
+      await t.step("a host port maps to a Service's NodePort, as the kind config specifies", async () => {
         const spec = { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] };
         await ok("patch", "service", "web", "-p", JSON.stringify({ spec }));
         await until(async () =>
@@ -107,7 +107,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       });
 
       await t.step(
-        "pods find Services by their names: the cluster's DNS is a program of this machine in a container",
+        "pods resolve Services by name through the cluster's DNS container",
         async () => {
           await until(async () =>
             (await as(kubectl, ["exec", "web", "--", "wget", "-qO-", "http://web/"])).stdout === page
@@ -161,7 +161,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         assert.equal(await container(), before);
       });
 
-      await t.step("a pod reaches other networks by TCP, and the gate comes back when it dies", async () => {
+      await t.step("a pod reaches other networks by TCP, also after the gate process is killed", async () => {
         const server = Deno.serve({ hostname: elsewhere, port: 8080, onListen() {} }, () => new Response("elsewhere"));
         const ask = () => as(kubectl, ["exec", "web", "--", "wget", "-qO-", `http://${elsewhere}:8080/`]);
         try {
@@ -200,7 +200,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       });
 
       await t.step(
-        "a NetworkPolicy keeps a pod from Services and from other networks, each by its own rule",
+        "a NetworkPolicy blocks a pod's egress to Services and to other networks separately",
         async () => {
           await using _ = Deno.serve(
             { hostname: elsewhere, port: 8081, onListen() {} },
@@ -240,7 +240,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         await assert.rejects(Deno.stat(`${home}/.sauropod/default/restore`), Deno.errors.NotFound);
       });
 
-      await t.step("after stop and start it is back", async () => {
+      await t.step("the rootless cluster works again after stop and start", async () => {
         await cluster("stop");
         assert.deepEqual(await processesOfUser(), []);
         await cluster("start");

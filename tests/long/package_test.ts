@@ -36,7 +36,7 @@ import { test } from "node:test";
 import { Cluster, resources } from "sauropod";
 const up = () => Cluster.up({ allInOne: true, controlPlanes: 1, workers: 0, hollowNodes: 3 });
 for (const start of [() => Cluster.envtest({ mode: "full" }), up]) {
-  await test("a cluster comes and goes", async () => {
+  await test("a cluster starts with three nodes, and stop removes its kubeconfig", async () => {
     const cluster = await start();
     assert.equal((await cluster.client.list(resources.nodes)).items.length, 3);
     assert.ok(existsSync(cluster.kubeconfig));
@@ -79,7 +79,7 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
   const [file] = /sauropod-[\d.]+\.tgz/.exec(packed) ?? [];
   const project = await install("from a file", `${repository}/${file}`);
 
-  await t.step("from its file, without a download", async () => {
+  await t.step("the package installed from its tarball runs a cluster without a download", async () => {
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
     await runPod("first");
     const profiles = `${test.home}/scheduler.yaml`;
@@ -91,23 +91,23 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
-  await t.step("it has the version of the checkout that it was built from", async () => {
+  await t.step("the package has the version of the checkout that it was built from", async () => {
     assert.equal(JSON.parse(await sauropod(project, "version", "-o", "json")).client.sauropod, ownVersion());
     assert.ok(packed.includes(ownVersion()), packed);
   });
 
-  await t.step("it reads a descriptor with a low number, as zsh makes for -f <(...)", async () => {
+  await t.step("the packaged CLI reads a low-numbered descriptor, as zsh passes for -f <(...)", async () => {
     const script = `printf 'kind: Cluster\\napiVersion: kind.x-k8s.io/v1alpha4\\nname: piped\\n' |
       node_modules/.bin/sauropod config view -f /dev/fd/9 9<&0 </dev/null`;
     assert.match(await inside(project, "sh", "-c", script), /piped/);
   });
 
-  await t.step("its dashboard has its page", async () => {
+  await t.step("the package serves the dashboard page", async () => {
     await using dashboard = await serveDashboard([], offline, [`${project}/node_modules/.bin/sauropod`]);
     assert.match(await (await fetch(new URL("main.js", dashboard.link))).text(), /Live map/);
   });
 
-  await t.step("a program on Node imports the client, one on Deno all of it, with types", async () => {
+  await t.step("Node imports the package's client, and Deno the whole package, with types", async () => {
     await Deno.writeTextFile(`${project}/on_node.js`, onNode);
     assert.equal(await inside(project, "node", "on_node.js"), "Running\n");
     await Deno.writeTextFile(`${project}/on_deno.ts`, onDeno);
@@ -127,7 +127,7 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.match(succeeded(ran), /^# pass 3$/m);
   });
 
-  await t.step("the GitHub Action installs it as kind, and creates a cluster", async () => {
+  await t.step("the GitHub Action installs the package as kind, and creates a cluster", async () => {
     const inputs = { package: `${repository}/${file}`, kubeconfig: "of the job", prepare_host: "false" };
     const written = await runAction(inputs, { cwd: test.home, env });
     assert.equal(written.GITHUB_ENV, `KUBECONFIG=${test.home}/of the job`);
@@ -138,13 +138,13 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
 
   await sauropod(project, "envtest", "--dir", `${test.home}/envtest`);
 
-  await t.step("from a repository; it takes over a cluster whose own package is gone", async () => {
+  await t.step("the package installed from git upgrades a cluster whose own package is gone", async () => {
     await Deno.remove(project, { recursive: true });
     await sauropod(await install("from git", `git+file://${repository}`), "upgrade");
     await runPod("second");
   });
 
-  await t.step("envtest's stand-ins outlive their package too", async () => {
+  await t.step("envtest's stand-ins still work after their package is deleted", async () => {
     await using driver = new EnvtestDriver();
     const client = await driver.writeKeys();
     await driver.startApiServer(`${test.home}/envtest/kube-apiserver`);

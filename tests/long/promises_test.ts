@@ -4,7 +4,7 @@ import { exists } from "../../cluster/system/files.ts";
 import { assertIntact, inputs, populate } from "../commands/fixture.ts";
 import { TestHome } from "../e2e/harness.ts";
 
-Deno.test("commands keep what the manual says that they keep", async (t) => {
+Deno.test("cluster commands preserve the files and objects that the manual promises to keep", async (t) => {
   await using test = await TestHome.make();
   await populate(test);
   const [files, root] = [inputs(test), `${test.home}/clusters/default`];

@@ -43,7 +43,7 @@ async function refusal(test: TestHome): Promise<string> {
   return stderr;
 }
 
-Deno.test("two members of a cluster of 45ffbc4 have lost their data: they found nothing, and recover keeps the rest", async () => {
+Deno.test("two members of a cluster of 45ffbc4 that lost their data bootstrap no new store, and recover keeps the rest", async () => {
   await using test = await TestHome.make();
   const directory = await madeBy(test, "45ffbc4");
   const data = `${directory}/data`;

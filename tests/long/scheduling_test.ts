@@ -19,7 +19,7 @@ function affinity(kind: string, app: string): string {
   return `affinity: { ${kind}: { requiredDuringSchedulingIgnoredDuringExecution: [${term}] } }`;
 }
 
-Deno.test("pods keep together and apart, cluster why says why, and a profile packs", async (t) => {
+Deno.test("pod affinity and anti-affinity hold, cluster why explains decisions, and a profile bin-packs", async (t) => {
   await using test = await TestHome.make();
   await test.clusterOk(
     "up",
@@ -34,7 +34,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
   );
   const nodesOf = (app: string) => test.podFields(`app=${app}`, ".spec.nodeName");
 
-  await t.step("a pod waits for the one that it wants to be with", async () => {
+  await t.step("a pod with required affinity stays Pending until its partner pod exists", async () => {
     await test.ok("taint", "node", "hollow-3", "reserved=:NoSchedule");
     await test.apply(deployment("cache", 1, affinity("podAffinity", "db")));
     await test.until("cache waits", async () =>
@@ -44,7 +44,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     await test.until("two of three run", async () => `${await nodesOf("db")}` === "hollow-1,hollow-2");
   });
 
-  await t.step("why names what stands in the way, and the scores of a decision", async () => {
+  await t.step("cluster why shows what blocks a pod, and the scores of a decision", async () => {
     const named = async (selector: string) => (await test.ok("get", "pods", selector, "-o", "name")).trim();
     await test.until("the third is there", async () => await named("--field-selector=spec.nodeName=") !== "");
     const pending = await named("--field-selector=spec.nodeName=");
@@ -63,7 +63,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     assert.match((await test.cluster(["why", "nobody"])).stderr, /There is no pod nobody in namespace default/);
   });
 
-  await t.step("a replay decides the same, and otherwise without a node", async () => {
+  await t.step("cluster replay repeats the placements, and changes them with --without-nodes", async () => {
     assert.match(await test.clusterOk("replay"), /: 0 of 4 pods would go elsewhere/);
     assert.match(
       await test.clusterOk("replay", "--without-nodes", "hollow-3"),
@@ -72,7 +72,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     assert.match((await test.cluster(["replay", "--without-nodes", "holow"])).stderr, /there was no node holow/);
   });
 
-  await t.step("a gang runs once it is whole", async () => {
+  await t.step("a gang is scheduled once all its pods exist", async () => {
     const spec = "{ schedulingPolicy: { gang: { minCount: 2 } } }";
     await test.apply(`apiVersion: scheduling.k8s.io/v1alpha2\nkind: PodGroup\nmetadata: { name: pair }\nspec: ${spec}`);
     const member = "{ containers: [{ name: c, image: nginx }], schedulingGroup: { podGroupName: pair } }";
@@ -96,7 +96,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
   });
 
   await t.step(
-    "a plugin of the user's is loaded, loaded again when it is saved, and left out when it loops",
+    "a user's scheduler plugin is loaded, reloaded on save, and skipped when it loops",
     async () => {
       await test.runs("cp", "-r", "examples/scheduler-plugin", test.home);
       const folder = `${test.home}/scheduler-plugin`;
@@ -119,7 +119,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     },
   );
 
-  await t.step("a workload of scheduler_perf runs by a kubeconfig, and takes away what it made", async () => {
+  await t.step("a scheduler_perf workload runs through a kubeconfig, and deletes what it created", async () => {
     const objects = () => test.ok("get", "nodes,pods,namespaces,priorityclasses", "-A", "-o", "name");
     const before = await objects();
     const workload = ["--workload", "bench/workloads/testdata/config.yaml", "--only", "2Nodes"];

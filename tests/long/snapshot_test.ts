@@ -29,7 +29,7 @@ async function informerOn(directory: string) {
 }
 
 Deno.test({
-  name: "snapshot save and restore: objects are back, old revisions answer 410, informers list again, any size will do",
+  name: "snapshot restore brings objects back at any cluster size; old revisions answer 410, and informers relist",
   fn: async () => {
     await using test = await TestHome.make();
     const file = `${test.home}/monday.snap`;
@@ -132,7 +132,7 @@ Deno.test("a copy from a snapshot gets empty volumes of its own, and a second re
   }
 });
 
-Deno.test("a volume, a snapshot and a backup of ac49c45b open whole, also in another home", async () => {
+Deno.test("a volume, a snapshot and a backup of ac49c45b are read intact, also in another home", async () => {
   await using test = await TestHome.make();
   await using other = await TestHome.make();
   const [snapshot, backup] = [`${test.home}/old.snap`, `${test.home}/old.backup`];
@@ -157,7 +157,7 @@ Deno.test("a volume, a snapshot and a backup of ac49c45b open whole, also in ano
   assert.equal(starts(test), 2);
 });
 
-Deno.test("what cannot be restored is not saved over a good backup, and what cannot be decrypted is not restored", async () => {
+Deno.test("an unrestorable save does not overwrite a good backup, and an undecryptable backup is not restored", async () => {
   await using test = await TestHome.make();
   const [directory, snapshot, backup, keys] = ["clusters/default", "snap", "backup", "keys"]
     .map((name) => `${test.home}/${name}`) as [string, string, string, string];

@@ -56,7 +56,7 @@ metadata: { name: web }
 spec: { maxUnavailable: 34%, selector: { matchLabels: { app: web } } }
 `;
 
-Deno.test("a StatefulSet with real kubectl: order, scale, partition, undo, names that stay, claims, orphans", async () => {
+Deno.test("a StatefulSet keeps pod order, stable names and PVCs through kubectl scale, partition, undo and orphaning", async () => {
   await using test = await TestHome.make();
   const up = await test.cluster([
     ..."up --control-planes 1 --workers 0 --hollow-nodes 3 --runtime hollow".split(" "),

@@ -48,7 +48,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       updatesShow = await checkVolumeBehaviours(user);
     });
 
-    await t.step("the default class restores what a snapshot saw, and clones what is there now", async () => {
+    await t.step("the default StorageClass restores a VolumeSnapshot, and clones a volume's current data", async () => {
       await user.apply(claim("data"), pod("writer", { data: "data" }));
       await user.sh("writer", "echo monday >/data/day; chown 70:71 /data/day; chmod 640 /data/day");
       await user.apply(snapshot("monday", { persistentVolumeClaimName: "data" }));
@@ -140,7 +140,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       },
     );
 
-    await t.step("a new kubelet grows what the old one mounted, and releases what lost its pod meanwhile", async () => {
+    await t.step("a restarted kubelet expands mounted volumes, and releases those of deleted pods", async () => {
       const uid = await user.field("pod/second", ".metadata.uid");
       // secrets-store-csi-driver finds an inline volume in the pod's spec by this part of its path.
       assert.equal((await mounts(`/csi/pods/${uid}/volumes/kubernetes.io~csi/own/mount`)).length, 1);

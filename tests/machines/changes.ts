@@ -44,7 +44,7 @@ export async function assertSecrets(machines: readonly Machine[], names: readonl
 }
 
 export function defineChangeTests(): void {
-  Deno.test("addresses: one of three control planes moves, and then all at once", async () => {
+  Deno.test("addresses: the cluster recovers when one of three control planes changes its IP, and when all do", async () => {
     await using network = await makeNetwork();
     const machines = await network.addCluster(...small);
     const [a, b, c] = machines;
@@ -65,7 +65,7 @@ export function defineChangeTests(): void {
     await untilWhole();
   });
 
-  Deno.test("addresses: a worker moves, and then the only control plane", async () => {
+  Deno.test("addresses: the cluster recovers when a worker changes its IP, and when the only control plane does", async () => {
     await using network = await makeNetwork();
     const [a, w] = [await network.add("a"), await network.add("w")];
     await a.up(...small);

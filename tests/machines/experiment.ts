@@ -6,7 +6,7 @@ import { until } from "../../platform/deno/test_wait.ts";
 import { processesUnder, TestHome } from "../e2e/harness.ts";
 
 export function defineExperimentTests(): void {
-  Deno.test("experiment: machine-loss is green, and leaves nothing however it ends", async (t) => {
+  Deno.test("experiment: machine-loss passes, and cleans up however it ends", async (t) => {
     await using test = await TestHome.make();
     const directory = `${test.home}/clusters/.machine-loss`;
     const command = ["chaos", "run", "machine-loss", "--repeat", "1", "--load", "20"];
@@ -15,7 +15,7 @@ export function defineExperimentTests(): void {
       until(() => exists(`${directory}/${name}/clusters/${name}/run/state.json`), waiting);
     const untilClean = () =>
       until(async () => !exists(directory) && (await processesUnder(test.home)).length === 0, waiting);
-    await t.step("Ctrl-C, beside a second run that is refused", async () => {
+    await t.step("a second concurrent run is refused, and Ctrl-C cleans up", async () => {
       const running = test.start(command);
       await untilRuns("b");
       assert.match((await test.cluster(command)).stderr, /Another machine-loss experiment is running/);
@@ -23,14 +23,14 @@ export function defineExperimentTests(): void {
       assert.equal((await running.status).code, 130);
       assert.deepEqual([await listDirectory(directory), await processesUnder(test.home)], [null, []]);
     });
-    await t.step("the command is killed", async () => {
+    await t.step("the experiment is cleaned up after its command is killed", async () => {
       const running = test.start(command);
       await untilRuns("a");
       running.kill("SIGKILL");
       await running.status;
       await untilClean();
     });
-    await t.step("both its processes are killed, and the next run cleans up", async () => {
+    await t.step("the next run cleans up after both of the experiment's processes are killed", async () => {
       const running = test.start(command);
       await untilRuns("a");
       running.kill("SIGSTOP");

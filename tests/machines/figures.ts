@@ -49,7 +49,7 @@ async function delayCables(machines: readonly Machine[], delayMs: number): Promi
 
 export function defineFigureTests(): void {
   Deno.test(
-    skipIf(requires("curl"), "figures: joins under load, losses of the leader's machine, a partition"),
+    skipIf(requires("curl"), "figures: no write is lost in joins, leader machine losses and a partition"),
     async (t) => {
       await using network = await makeNetwork();
       const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;

@@ -31,7 +31,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   defineChangeTests();
 
   Deno.test(
-    skipIf(requires("curl"), "replacement: every machine in turn, the first one first, then a worker joins"),
+    skipIf(requires("curl"), "replacement: every machine is replaced in turn, then a worker joins"),
     async () => {
       await using network = await makeNetwork();
       const [a, b, c] = await network.addCluster(...lean, "--encrypt-secrets", "--tls-san", "api.example.org");
@@ -85,7 +85,7 @@ asRootInOwnNetwork(import.meta.url, () => {
     },
   );
 
-  Deno.test("power: all three off and on in every order, and a rolling upgrade", async () => {
+  Deno.test("power: the cluster survives all three machines off and on in every order, and a rolling upgrade", async () => {
     await using network = await makeNetwork();
     const [a, b, c] = await network.addCluster(...lean);
     using client = a.client();
@@ -115,7 +115,7 @@ asRootInOwnNetwork(import.meta.url, () => {
     );
   });
 
-  Deno.test("recovery: two are lost, return and are refused; a backup is restored on an empty machine", async () => {
+  Deno.test("recovery: two lost machines are refused when they return; a backup is restored on an empty machine", async () => {
     await using network = await makeNetwork();
     const [a, b, c] = await network.addCluster(...lean);
     using client = c.client();
@@ -286,14 +286,14 @@ asRootInOwnNetwork(import.meta.url, () => {
         );
         await asBefore();
       };
-      await t.step("a wrong token or key, a worker's token, a clock that is off", async () => {
+      await t.step("a join is refused for a wrong token or key, a worker's token, or a clock that is off", async () => {
         await refused(command.with(3, "abcdef.0123456789abcdef"), /knows no token abcdef/);
         await refused(command.with(-1, "0".repeat(64)), /--certificate-key is not the one/);
         await refused([...worker, ...command.slice(-3)], /admits workers, and no control plane/);
         const clock = { LD_PRELOAD: faketime, FAKETIME: "-1h", FAKETIME_DONT_FAKE_MONOTONIC: "1" };
         await refused(command, /clock is 3\d\d\d s behind/, clock);
       });
-      await t.step("another version", async () => {
+      await t.step("a join from another version is refused", async () => {
         const target = { name: "sauropod-machines", namespace: "kube-system" };
         const { data = {} } = await client.get<ConfigMap>(configMaps, target.name, target.namespace);
         const write = (roster = "") => client.patch(configMaps, target, "merge", { data: { roster } });
@@ -301,7 +301,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         await refused(command, /control planes run 9\.9\.9/);
         await write(data["roster"]);
       });
-      await t.step("a closed port on either side", async () => {
+      await t.step("a join is refused if a port is closed on either side", async () => {
         for (
           const [machine, sentence] of [[a, /Cannot connect to machine .* port 2391/], [
             b,
@@ -325,7 +325,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         "its kubelet has started": exists("logs/kubelet-237.log"),
       };
       for (const [step, hasReached] of Object.entries(steps)) {
-        await t.step(`a join is killed when ${step}`, async () => {
+        await t.step(`a join killed when ${step} loses no write`, async () => {
           await using writer = new Writer(client);
           const joining = b.run([...command, "--node-name", "b", "--wait", "10s"]);
           await until(hasReached, { description: step, intervalMs: 10 });
@@ -338,7 +338,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         });
       }
       assert.match(await b.join(command), /votes once a third/);
-      await t.step("the keys go with their token, and settings reach the other machine", async () => {
+      await t.step("deleting a token deletes its keys, and settings reach the other machine", async () => {
         const hasKeys = async () =>
           (await client.list(secrets, { namespace: "kube-system" })).items.some(({ metadata }) =>
             metadata?.name?.startsWith("sauropod-keys-")

@@ -19,7 +19,7 @@ Deno.test("coveringRows() covers every pair that a valid row has, with few rows 
   }
 });
 
-Deno.test("every value of every factor is one that up accepts", async () => {
+Deno.test("every value in the pairwise option matrix is one that up accepts", async () => {
   const factors = Object.entries(clusterFactors());
   const plain = Object.fromEntries(factors.map(([name, values]) => [name, values[0]]));
   for (const [name, values] of factors) {
@@ -27,7 +27,7 @@ Deno.test("every value of every factor is one that up accepts", async () => {
   }
 });
 
-Deno.test("a new option joins the pairs by itself, or says that it needs values", () => {
+Deno.test("a new cluster option joins the pairwise matrix automatically, or an error asks for its values", () => {
   const added = {
     on: { help: "" },
     mode: { help: "", value: "<m>", choices: ["a", "b"] },

@@ -18,7 +18,7 @@ export const promises: Readonly<Record<string, string>> = {
     refused, as in Kubernetes => api/feature_gates_test.ts => refuses an unknown, removed or locked gate
   `,
   "macos.md": `
-    signal only processes that hold => tests/e2e/portable_test.ts => no stranger that has a recorded pid
+    signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
   `,
   "nodes.md": `
@@ -37,7 +37,7 @@ export const promises: Readonly<Record<string, string>> = {
     volumes of claims, static pod manifests => tests/long/promises_test.ts => node remove keeps volumes
     your objects, and the CRDs that it installed => tests/long/promises_test.ts => addons disable leaves the user's object
     the store's former content, once the new one is complete => tests/commands/interruptions.ts => snapshot restore --replace
-    if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start goes back
+    if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start is rolled back
     a cluster that the backup was not taken of, without --replace => tests/long/backup_test.ts => is replaced only with --replace
     any other file of that name => cluster/operations/backup/save_test.ts => refuses another file
     other files in their directory => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
@@ -63,7 +63,7 @@ export const promises: Readonly<Record<string, string>> = {
     waits for a disk | 4 s | never => cluster/host/supervisor/watchdog_test.ts => never kills it
     says paused | never => cluster/host/supervisor/watchdog_test.ts => unless it is paused on purpose
     it gets Kubernetes's own 50 s instead => tests/busy/busy_machine.ts => makes no node NotReady
-    another encoding is refused with its line => base/text_file_test.ts => refuses what is no certain text
+    another encoding is refused with its line => base/text_file_test.ts => decodeTextFile() rejects ambiguous or invalid text, with the line and a fix
     characters in whatever the CLI prints => cli/output_test.ts => escapes control characters
   `,
   "recovery.md": `
@@ -88,7 +88,7 @@ export const promises: Readonly<Record<string, string>> = {
     a symbolic link is an error => cluster/operations/backup/archive_test.ts => a symbolic link outside the volumes
     checks the whole file first => cluster/operations/backup/archive_test.ts => cut, changed or extended anywhere
     it exits with 3 and the cluster stays => tests/long/promises_test.ts => exits with 3, and keeps the cluster
-    it goes back to the former one => tests/long/backup_test.ts => goes back
+    it goes back to the former one => tests/long/backup_test.ts => a restore whose cluster does not start is rolled back
     is refused while another cluster has them => tests/long/backup_test.ts => addresses that are in use are refused
     drops a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
     removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
@@ -113,19 +113,19 @@ export const promises: Readonly<Record<string, string>> = {
     join compares versions => tests/machines/soak.ts => another version
     clocks within a minute => tests/machines/soak.ts => a clock that is off
     at most 24 => tests/long/machines_test.ts => at most 24h
-    and only then sends the token => cluster/operations/machines/machines_test.ts => shows nobody the token
+    and only then sends the token => cluster/operations/machines/machines_test.ts => discoverCa() trusts a CA that is signed with the token and matches the hash, and never sends the token
     Their keys never leave the machine => tests/integration/machines_test.ts => renews them for the same keys
     other sources are blocked => tests/long/pod_network_test.ts => from other machines too
-    Only that token can read the Secret, which is deleted with it => tests/machines/soak.ts => the keys go with their token
+    Only that token can read the Secret, which is deleted with it => tests/machines/soak.ts => deleting a token deletes its keys, and settings reach the other machine
     members come and go with machines => tests/long/machines_test.ts => come and go with its machines
-    The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => lets the second machine only learn
+    The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => planMembership() makes the second machine a learner, and gives each of three machines one voter
     A failed join is rolled back => tests/machines/soak.ts => refusals and killed joins change nothing
     is dropped by the cluster after twice its --wait => cluster/operations/machines/membership_plan_test.ts => drops it at its deadline
     up refuses an address outside the subnet => tests/machines/soak.ts => it is refused where unusable
     join refuses it as the server => tests/machines/soak.ts => is the cluster's virtual IP
     refuses to break the quorum => tests/long/machines_test.ts => the store would have no quorum
     or delete local volumes => tests/e2e/second_machine.ts => data of local volumes are on this machine
-    start on each, in any order => tests/machines/soak.ts => all three off and on in every order
+    start on each, in any order => tests/machines/soak.ts => power: the cluster survives all three machines off and on in every order, and a rolling upgrade
     lets one machine restart at a time => tests/machines/soak.ts => a rolling upgrade
     renew their own certificates => tests/machines/soak.ts => renew their certificates in turn
     It refuses while another machine answers => tests/machines/soak.ts => still runs, and may have newer data
@@ -157,7 +157,7 @@ export const promises: Readonly<Record<string, string>> = {
     stop the routes between other machines => cluster/operations/machines/machines_test.ts => would harm the other machines
     only health and version allow anonymous requests => apiserver/tests/token_test.ts => anonymous requests come to the configured paths alone
     encrypted values as they are => apiserver/tests/encryption_test.ts => without a word of plain text
-    approved automatically where RBAC grants => tests/integration/certificates_test.ts => approved unasked where RBAC says so, others wait
+    approved automatically where RBAC grants => tests/integration/certificates_test.ts => a bootstrap token's kubelet CSR is auto-approved where RBAC allows it, and other CSRs stay pending
     are exempt whatever is stored => apiserver/tests/flow_control_test.ts => exempt whatever flow control is stored
   `,
 };

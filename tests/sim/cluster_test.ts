@@ -12,7 +12,7 @@ import { deployment, runStory } from "./cluster_story.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 
-Deno.test("a simulated cluster replaces a dead node's pods after its store leader and an apiserver died; the same seed does the same", async () => {
+Deno.test("a simulated cluster replaces a dead node's pods after its store leader and an apiserver died, deterministically", async () => {
   const first = await runStory(7);
   const onOthers = first.placed.filter((placed) => !placed.endsWith(` on ${first.lostNode}`));
   equal(onOthers.length, 3);
@@ -32,7 +32,7 @@ Deno.test("the trace hash of a simulated cluster is the same in another process"
   equal(new TextDecoder().decode(other.stdout).trim(), (await runStory(9)).traceHash);
 });
 
-Deno.test("SimCluster.client answers calls made side by side, watches, and fails when time runs out", async () => {
+Deno.test("SimCluster.client serves concurrent calls and watches, and fails on a timeout", async () => {
   await using cluster = await startSimCluster({ seed: 3, controlPlanes: 1, workers: 1 });
   const { client, clock } = cluster;
   const names = ["a", "b", "c"];
@@ -82,7 +82,7 @@ Deno.test("SimChaos.kill() finds leaders, and a restarted machine serves again",
   await cluster.ready("deploy/hello", { within: "30s" });
 });
 
-Deno.test("a simulated cluster is restarted, scaled, joined and upgraded without losing a write; the same seed does the same", async () => {
+Deno.test("a simulated cluster is restarted, scaled, joined and upgraded without losing a write, deterministically", async () => {
   deepEqual(await runOperationsSeed(1), await runOperationsSeed(1));
 });
 
@@ -94,7 +94,7 @@ Deno.test("the supervisor of a simulated cluster releases a crashed leader's Lea
   await cluster.until(leads, { within: "300ms" });
 });
 
-Deno.test("machines lose power and are cut off: no write is lost, and no healthy node is called NotReady", async () => {
+Deno.test("power loss and partitions of simulated machines lose no write, and mark no healthy node NotReady", async () => {
   // One machine loses power, one is cut off, and the quorum goes.
   for (const seed of [3, 7]) await runMachinesSeed(seed);
 });

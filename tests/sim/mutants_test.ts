@@ -4,7 +4,7 @@ import { mutantNames } from "./mutants.ts";
 
 for (const mutant of mutantNames) {
   const [seeds, saying] = simBounds[mutant];
-  Deno.test(`the checkers catch members with ${mutant} within ${seeds} seeds`, async () => {
+  Deno.test(`the store simulator's checkers detect the mutant ${mutant} within ${seeds} seeds`, async () => {
     const caught = await catchInSimulator(mutant);
     notEqual(caught.by, null, `${mutant} survived`);
     match(caught.saying, saying);
@@ -12,7 +12,7 @@ for (const mutant of mutantNames) {
 }
 
 for (const rule of coreRules) {
-  Deno.test(`a core without the rule ${rule[0]} is caught`, () => {
+  Deno.test(`the simulator detects a Raft core without the rule ${rule[0]}`, () => {
     notEqual(catchInCore(rule).by, null);
   });
 }

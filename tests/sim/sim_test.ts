@@ -4,13 +4,13 @@ import { testSeeds } from "./seed_range.ts";
 
 testSeeds(1, 100);
 
-Deno.test("runSeed() does the same for the same seed, to the last task, and something else for another", async () => {
+Deno.test("runSeed() gives an identical run for the same seed, and a different one for another seed", async () => {
   const first = await runSeed(17);
   deepEqual(await runSeed(17), first);
   notEqual((await runSeed(18)).traceHash, first.traceHash);
 });
 
-Deno.test("runSeed() does the same in another process", async () => {
+Deno.test("runSeed() gives an identical run in another process", async () => {
   const main = new URL("main.ts", import.meta.url).pathname;
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "--allow-all", "--quiet", "--no-check", main, "--seed", "19"],

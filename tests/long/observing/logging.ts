@@ -34,7 +34,7 @@ export async function loggingSteps(t: Deno.TestContext, test: TestHome): Promise
   const counts = (query: string, least: number) =>
     proxy.until(async () => (await ask(`GET /_count?q=${query}`)).count >= least);
 
-  await t.step("logs --query finds lines of a pod that is gone, and RBAC decides who else does", async () => {
+  await t.step("logs --query finds lines of a deleted pod, and RBAC controls who may read them", async () => {
     await start("web", "gone", `echo INFO fine; printf 'ERROR \\033[2J\\n%040000d\\n' 0; ${lingering}`);
     await start("default", "other", `echo ERROR elsewhere; ${lingering}`);
     await counts("pod:(gone+OR+other)", 4);

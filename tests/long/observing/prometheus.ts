@@ -6,7 +6,7 @@ const examples = `${root}examples/prometheus`;
 
 /** examples/prometheus in a real Prometheus. It leaves the cluster's store without a majority. */
 export async function prometheusSteps(t: Deno.TestContext, test: TestHome): Promise<void> {
-  await t.step("the alerts keep to their thresholds and their times", () => checkThresholds(test.home));
+  await t.step("alerts fire at their thresholds and after their durations", () => checkThresholds(test.home));
 
   await using prometheus = await startPrometheus(test);
   async function query(expression: string): Promise<{ metric: Record<string, string> }[]> {
@@ -34,7 +34,7 @@ export async function prometheusSteps(t: Deno.TestContext, test: TestHome): Prom
     }
   });
 
-  await t.step("alerts fire for a pod without a node, a member that is away, and a lost leader", async () => {
+  await t.step("alerts fire for an unscheduled pod, a store member that is down, and a lost leader", async () => {
     await fire();
     await test.ok("run", "nowhere", "--image", "any", "--overrides", '{"spec":{"nodeSelector":{"no":"such"}}}');
     await test.clusterOk("chaos", "pause", "store-1");

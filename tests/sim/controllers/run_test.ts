@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { runControllersSeed, storyNames } from "./run.ts";
 
-Deno.test("under faults the controllers keep every invariant and reach each story's end, the same way for the same seed", async () => {
+Deno.test("under faults the controllers keep every invariant and complete each scenario, deterministically per seed", async () => {
   const reports = [];
   for (let seed = 1; seed <= storyNames.length; seed++) reports.push(await runControllersSeed(seed));
   assert.deepEqual(new Set(reports.flatMap((report) => report.stories)), new Set(storyNames));

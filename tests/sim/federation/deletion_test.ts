@@ -25,7 +25,7 @@ const { clusterPropagationPolicies, propagationPolicies, resourceBindings, works
 const application = [[deployments, "web"], [configMaps, "settings"], [persistentVolumeClaims, "data"]] as const;
 
 /** Each step has a namespace of its own. */
-Deno.test("an object leaves a member only on a user's intent", async (t) => {
+Deno.test("a federation deletes an object from a member only when a user asked for it", async (t) => {
   await using world = await FederationWorld.start({ seed: 3, members: 1, isNodeless: true });
   const { hub } = world;
   const member = world.member("member1").client;
@@ -81,7 +81,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
   const gone = (info: ResourceInfo, name: string, namespace?: string) =>
     hub.until(async () => await live(info, name, namespace) === undefined, { within: "20s" });
 
-  await t.step("deleted bindings delete nothing, with their policy or without", async () => {
+  await t.step("deleting bindings, with or without their policy, deletes nothing in members", async () => {
     const before = await deploy("bindings");
     await hub.client.deleteCollection(resourceBindings, { namespace: "bindings" });
     await hub.clock.advance("3s");
@@ -114,7 +114,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
     },
   );
 
-  await t.step("an orphaned workload keeps what it took along", async () => {
+  await t.step("an orphaned workload keeps its propagated dependencies", async () => {
     const before = await deploy("workload");
     await hub.client.delete(deployments, "web", "workload", { propagationPolicy: "Orphan" });
     await hub.clock.advance("4s");
@@ -122,7 +122,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
     deepEqual(await unaccounted("workload"), ["ConfigMap settings for Deployment workload/web"]);
   });
 
-  await t.step("a template that vanished without a witness stays in the member, and is reported", async () => {
+  await t.step("a template that vanished without an observed deletion stays in the member, reported", async () => {
     const before = await deploy("witness");
     await unseen(async () => {
       await forceBindingsOut("witness");
@@ -148,7 +148,7 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
   });
 
   await t.step(
-    "a CRD takes along the hub's custom resources, unless it is orphaned, and never a member's own",
+    "deleting a CRD deletes the hub's custom resources unless orphaned, never a member's",
     async () => {
       await policy("", customResourceDefinitions, widgetDefinitionName, { conflictResolution: "Overwrite" });
       await policy("default", widgets, "w");

@@ -14,7 +14,7 @@ import { deployment } from "../cluster_story.ts";
 import { runFederationSeed } from "./run.ts";
 import { divided, FederationWorld, namespace, selecting } from "./world.ts";
 
-Deno.test("a hub and three members keep their invariants under deaths and partitions; the same seed does the same", async () => {
+Deno.test("a hub and three members keep their invariants under crashes and partitions, deterministically", async () => {
   deepEqual(await runFederationSeed(5), await runFederationSeed(5));
 });
 
@@ -25,7 +25,7 @@ Deno.test("replicas move between members as their policies say", async (t) => {
   const clusterAffinities = ["member1", "member2"].map((name) => ({ affinityName: name, clusterNames: [name] }));
 
   await t.step(
-    "a silent member's workloads go to the backup with their Service, unless they have state or no place",
+    "an unreachable member's workloads and Service fail over, unless stateful or unplaceable",
     async () => {
       for (const [name, moveStateful] of [["db", false], ["cache", true]] as const) {
         const { metadata, spec } = deployment(name, 1);
@@ -64,7 +64,7 @@ Deno.test("replicas move between members as their policies say", async (t) => {
     },
   );
 
-  await t.step("a failover outlasts the death of the hub at any of its stages", async () => {
+  await t.step("a failover completes despite a crash of the hub at any stage", async () => {
     for (const afterMs of [4_000, 5_150, 5_400]) {
       federation.cutOff(["member1"]);
       await hub.clock.advance(afterMs);
@@ -136,7 +136,7 @@ Deno.test("replicas move between members as their policies say", async (t) => {
     await world.settles("picky", [0, 1]);
   });
 
-  await t.step("dynamic weights follow the members' room, and wait for it", async () => {
+  await t.step("dynamic weights follow the members' free capacity, and wait until there is some", async () => {
     await hub.apply(deployment("big", 1_000));
     await world.policy("big", {
       placement: { replicaScheduling: { weightPreference: { dynamicWeight: "AvailableReplicas" } } },

@@ -79,7 +79,7 @@ Deno.test("a federation keeps the promises of its manual", async (t) => {
     equal((await hub.client.get(configMaps, "unmet", namespace)).metadata?.labels, undefined);
   });
 
-  await t.step("an override that does not apply leaves the member what it has", async () => {
+  await t.step("an override that fails to apply leaves the member's object unchanged", async () => {
     await propagate("overridden");
     const overriders = { plaintext: [{ path: "/no/such", operator: "replace" as const, value: "" }] };
     await hub.client.create<federation.OverridePolicy>(overridePolicies, {
@@ -124,7 +124,7 @@ Deno.test("a federation keeps the promises of its manual", async (t) => {
     await becomes("suspended", [undefined, undefined]);
   });
 
-  await t.step("when its policy is deleted, another that selects the template takes over", async () => {
+  await t.step("when a template's policy is deleted, another matching policy takes over", async () => {
     await propagate("inherited");
     await world.policy("heir", { resourceSelectors: [selecting(configMaps, "inherited")], placement: on("member2") });
     await hub.clock.advance("500ms");
@@ -133,7 +133,7 @@ Deno.test("a federation keeps the promises of its manual", async (t) => {
     await becomes("inherited", [undefined, "1"]);
   });
 
-  await t.step("an edited Work is put right", async () => {
+  await t.step("a manually edited Work is reverted", async () => {
     await propagate("edited", { placement: on("member1") });
     const { items } = await hub.client.list<federation.Work>(works, { namespace: "karmada-es-member1" });
     const work = items.find(({ metadata }) => metadata?.name?.startsWith("edited"));
@@ -143,7 +143,7 @@ Deno.test("a federation keeps the promises of its manual", async (t) => {
     await becomes("edited", ["2", undefined]);
   });
 
-  await t.step("a silent member gets nothing new, and loses a deleted object when it returns", async () => {
+  await t.step("an unreachable member gets nothing new, and applies a deletion when it returns", async () => {
     await propagate("late");
     world.federation.cutOff(["member2"]);
     await world.condition(clusters, "member2", "Ready", "ClusterNotReachable");
@@ -155,7 +155,7 @@ Deno.test("a federation keeps the promises of its manual", async (t) => {
     await becomes("late", [undefined, undefined]);
   });
 
-  await t.step("every field that is not served is refused by name", async () => {
+  await t.step("every unsupported field is rejected by name", async () => {
     const resourceSelectors = [selecting(configMaps, "none")];
     const cluster = {
       syncMode: "Push",

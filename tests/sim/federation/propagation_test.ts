@@ -62,7 +62,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
   const first = world.member("member1");
   const dataIn = async (member: string, name: string) => (await world.find<ConfigMap>(member, configMaps, name))?.data;
 
-  await t.step("replicas are divided by weight, overridden, summed, put right after drift, and deleted", async () => {
+  await t.step("replicas are divided by weight, overridden, summed, corrected after drift, and deleted", async () => {
     const staticWeightList = [1, 2].map((weight) => ({ targetCluster: { clusterNames: [`member${weight}`] }, weight }));
     await hub.client.create<OverridePolicy>(overridePolicies, {
       metadata: { name: "web", namespace },
@@ -96,7 +96,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     await hub.until(async () => (await hub.client.list(works)).items.length === 0);
   });
 
-  await t.step("what a member had is overwritten only when asked, and is never deleted unless it was", async () => {
+  await t.step("a member's existing object is overwritten only on request, and otherwise never deleted", async () => {
     for (const name of ["theirs", "taken"]) {
       await first.apply(configMap(name, { owner: "member" }));
       await hub.apply(configMap(name, { owner: "hub" }));
@@ -168,7 +168,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     await hub.until(async () => await world.find("member2", persistentVolumeClaims, "app") === undefined);
   });
 
-  await t.step("a member allots a Service's address and ports, except a port that the user chose", async () => {
+  await t.step("a member allocates a Service's IP and ports, except a port that the user chose", async () => {
     const ports = [{ name: "chosen", port: 80, nodePort: 30_080 }, { name: "any", port: 81 }];
     await hub.client.create<Service>(services, {
       metadata: { name: "ports", namespace },
@@ -314,7 +314,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     deepEqual([await secretsOf("member1"), await secretsOf("member2")], [[], ["default/plain"]]);
   });
 
-  await t.step("a policy that cannot be met says why", async () => {
+  await t.step("an unsatisfiable policy reports the reason", async () => {
     await hub.apply(deployment("wide", 1));
     await world.policy("wide", {
       placement: { ...on("member1", "member9"), spreadConstraints: [{ spreadByField: "zone", minGroups: 2 }] },
@@ -336,7 +336,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     await hub.client.delete(jobs, "once", namespace, { propagationPolicy: "Background" });
   });
 
-  await t.step("an item that is added to one of the hub's lists is taken out again", async () => {
+  await t.step("an item that is added in a member to a list of the hub's is removed again", async () => {
     const subjects = [{ kind: "User", name: "a" }];
     const roleRef = { apiGroup: roleBindings.group, kind: "ClusterRole", name: "view" };
     await hub.client.create<RoleBinding>(roleBindings, { metadata: { name: "viewers", namespace }, roleRef, subjects });
@@ -361,7 +361,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     },
   );
 
-  await t.step("a policy for all ClusterRoles takes over none that every cluster has", async () => {
+  await t.step("a policy for all ClusterRoles does not take over the built-in ones", async () => {
     await hub.client.create(clusterRoles, { metadata: { name: "own" } });
     const resourceSelectors = [{ apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole" }];
     await hub.client.create<PropagationPolicy>(clusterPropagationPolicies, {

@@ -2,14 +2,14 @@ import { deepStrictEqual as deepEqual, ok, rejects } from "node:assert/strict";
 import { plantedFaults } from "./planted_faults.ts";
 import { runUsersSeed } from "./users_run.ts";
 
-Deno.test("nothing disappears from a member unasked while users delete, orphan and edit; the same seed does the same", async () => {
+Deno.test("no object vanishes from a member unrequested while users delete, orphan and edit, deterministically", async () => {
   const report = await runUsersSeed(4);
   ok(report.deletions > 0);
   deepEqual(await runUsersSeed(4), report);
 });
 
 for (const { name, plant, seed, symptom } of plantedFaults) {
-  Deno.test(`the users' world catches a hub that ${name}`, async () => {
+  Deno.test(`the federation user simulation detects a hub that ${name}`, async () => {
     using _fault = plant();
     // The later seeds are there for a change of the code that shifts the timing.
     await rejects(async () => {
