@@ -89,7 +89,7 @@ Deno.test("an autoscaler's CPU target is a field of autoscaling/v1, and its othe
   deepEqual(toV2Autoscaler(toV1Autoscaler(all)), all);
 });
 
-Deno.test("behavior, conditions and measured metrics go through autoscaling/v1 and back", () => {
+Deno.test("an HPA's behavior, conditions and current metrics round-trip through autoscaling/v1", () => {
   const conditions = [{
     type: "AbleToScale",
     status: "True",

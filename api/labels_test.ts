@@ -84,7 +84,7 @@ Deno.test("matchesLabelSelector() picks nothing when absent, everything when emp
   });
 });
 
-Deno.test("validateLabels() and validateLabelSelector() name the path and use upstream's words", () => {
+Deno.test("validateLabels() and validateLabelSelector() name the path and use upstream's messages", () => {
   deepEqual(validateLabels({ "a b": "c" }, "metadata.labels").map((e) => [e.reason, e.field]), [
     ["FieldValueInvalid", "metadata.labels"],
   ]);

@@ -63,7 +63,7 @@ Deno.test("podTemplateHash() ignores key order, sees every change, and moves wit
   notEqual(podTemplateHash({}, 1), podTemplateHash({}, 2));
 });
 
-Deno.test("isPodAvailable() waits for minReadySeconds; scaledValue() rounds as told", () => {
+Deno.test("isPodAvailable() waits for minReadySeconds, and scaledValue() rounds in the requested direction", () => {
   const ready = { type: "Ready", status: "True", lastTransitionTime: "2023-11-14T22:13:20Z" };
   const pod: Pod = { status: { conditions: [ready] } };
   equal(isPodAvailable(pod, 10, 1_700_000_009_000), false);

@@ -114,7 +114,7 @@ const diskCases: ContractCase[] = [
     },
   },
   {
-    name: "DiskFile.writeAt writes all of a large buffer, and close() lets what is under way finish",
+    name: "DiskFile.writeAt writes all of a large buffer, and close() lets pending writes finish",
     async run({ a, directory }) {
       const bytes = pattern(3_000_000);
       const file = await a.disk.open(`${directory}/large`, { create: true });

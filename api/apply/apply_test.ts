@@ -64,7 +64,7 @@ Deno.test("fieldSetOf() claims leaves, items of keyed lists and map keys, and ta
   ]);
 });
 
-Deno.test("managersAfterUpdate() of a create writes what kubectl create leaves behind", () => {
+Deno.test("managersAfterUpdate() on a create writes the same managedFields as kubectl create", () => {
   const object = web({
     replicas: 1,
     strategy: { rollingUpdate: { maxSurge: 1 } },

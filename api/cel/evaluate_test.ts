@@ -20,7 +20,7 @@ function run(text: string, budget = 1_000_000): Value {
   return evaluate(parse(text), scopeOf({ self }), new CostBudget(budget), engine);
 }
 
-Deno.test("evaluate() gives what cel-go gives", () => {
+Deno.test("evaluate() returns the same results as cel-go", () => {
   const cases: readonly (readonly [string, unknown])[] = [
     ["1 + 2 * 3 == 7 && !(2 > 3)", true],
     ["self.n in self.list && !(9 in self.list)", true],

@@ -242,7 +242,7 @@ Deno.test("a pod update may change only images, the deadline and added toleratio
   ]);
 });
 
-Deno.test("a pod's status update keeps its spec, and a finished container does not come back", () => {
+Deno.test("a pod's status update keeps its spec, and cannot restart a finished container", () => {
   const old = made(resources.pods, pod({ containers: [box()], restartPolicy: "Never" }));
   (old as Json).status = {
     phase: "Running",

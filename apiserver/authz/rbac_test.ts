@@ -224,7 +224,7 @@ function teamDev(): Subject {
   return { kind: "Group", name: "dev", namespace: "" };
 }
 
-Deno.test("escalationText() lists what is missing as upstream does", () => {
+Deno.test("escalationText() lists the missing RBAC rules as upstream does", () => {
   const wanted = [rule({ verbs: ["list", "get"], apiGroups: [""], resources: ["secrets", "pods"] })];
   const held = [rule({ verbs: ["get"], apiGroups: [""], resources: ["pods"] })];
   assert.equal(

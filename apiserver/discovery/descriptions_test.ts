@@ -48,7 +48,7 @@ Deno.test("OpenAPI v3 carries descriptions, and its hash does not depend on them
   assert.equal(pod.properties.status.description, undefined);
 });
 
-Deno.test("OpenAPI v3 says that descriptions are missing, and has another URL once they have been downloaded", async () => {
+Deno.test("OpenAPI v3 notes that descriptions are missing, and gets a new URL once they are downloaded", async () => {
   const declarations = new Map<string, string>();
   await using server = await start({ config: { declarationOf: (name) => declarations.get(name) } });
   async function read() {

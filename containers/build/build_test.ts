@@ -280,7 +280,7 @@ END
 );
 
 rootTest(
-  "several files go to a directory that exists, also without a slash after its name",
+  "COPY of several files uses an existing directory, also without a trailing slash",
   () =>
     withBuilds(async (builds) => {
       await builds.write({ "a.json": "a", "b.json": "b" });

@@ -111,7 +111,7 @@ containerTest(
 );
 
 containerTest(
-  "a container with a terminal writes to one file, reads what is typed, and is told the size",
+  "a container with a TTY writes to one file, reads typed input, and gets resizes",
   async (world) => {
     const script = "tty; read line; stty size; echo got $line >/dev/console; echo no >&2";
     const spec = world.spec(script, { stdin: true, terminal: true });

@@ -77,7 +77,7 @@ Deno.test("reconcileEndpoints() marks headless Services, which may have no ports
   assert.deepEqual(subsets, [{ addresses: [address(1)] }]);
 });
 
-Deno.test("reconcileEndpoints() writes what has changed, and nothing else", () => {
+Deno.test("reconcileEndpoints() writes only when the Endpoints have changed", () => {
   const current = made([pod(1), pod(2)]);
   assert.deepEqual(decideOn([pod(2), pod(1)], service(), current), []);
   const [fewer] = decideOn([pod(1)], service(), current);

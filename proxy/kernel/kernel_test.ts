@@ -80,7 +80,7 @@ inOwnNetwork(import.meta.url, () => {
       assert.equal((await answer).by, server.ip);
     });
 
-    Deno.test(`3 x 3 pods reach each other as the evaluator says, directly and by Services of ${plane}`, async (t) => {
+    Deno.test(`3 x 3 pods reach each other as the policy evaluator predicts, directly and by Services of ${plane}`, async (t) => {
       await using world = await World.make(plane, 64 + i);
       const hosts = await Promise.all(Array.from({ length: 9 }, (_, n) => world.addPod(1 + n % 2, 2 + n)));
       for (const host of hosts) host.serve(8081);

@@ -111,7 +111,7 @@ function compare(profile: Profile): void {
   assert.ok(ties > 50, `there must be ties, were ${ties}`);
 }
 
-Deno.test("createFastEvaluator rescoring only what changed, for runs of like pods, equals evaluation from scratch", () => {
+Deno.test("createFastEvaluator's incremental rescoring for runs of similar pods equals evaluation from scratch", () => {
   for (let seed = 1; seed <= seeds / 10; seed++) {
     const random = prng(seed);
     const snapshot = new Snapshot();

@@ -175,9 +175,9 @@ Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks a
     await test.until("a write", write);
   });
 
-  if (noFaketime !== null) await t.step({ ...skipIf(noFaketime, "it starts 400 days later"), fn() {} });
+  if (noFaketime !== null) await t.step({ ...skipIf(noFaketime, "the cluster starts 400 days later"), fn() {} });
   await step(
-    `it starts ${noFaketime === null ? "400 days later" : "again"}`,
+    `the cluster starts ${noFaketime === null ? "400 days later" : "again"}`,
     async () => {
       await test.clusterOk("stop");
       const env = { LD_PRELOAD: faketime, FAKETIME: "+400d", FAKETIME_DONT_FAKE_MONOTONIC: "1" };

@@ -35,7 +35,7 @@ Deno.test("filesOf() follows run-time imports, dynamic ones too, but neither typ
   assert.deepEqual(filesOf(["mod.ts"], edges), ["a.ts", "b.js", "mod.ts"]);
 });
 
-Deno.test("package.json needs the version of deno.json, and its pins of what the package's modules import", () => {
+Deno.test("package.json has the version of deno.json, and its pinned versions of the imported dependencies", () => {
   const settings = { version: "1.0.0", imports: { "yaml": "npm:yaml@2.9.1", "@a/b/c.js": "npm:@a/b@1.0.0/c.js" } };
   const edges = [{ from: "mod.ts", to: "npm:@a/b@1.0.0/c.js" }, { from: "mod.ts", to: "npm:/yaml@2.9.1" }];
   const right = { version: "1.0.0", dependencies: { "@a/b": "1.0.0", yaml: "2.9.1" } };

@@ -30,7 +30,7 @@ Deno.test("readSchedulerFormat() lets an extension point override multiPoint, an
   assert.deepEqual([score.includes("NodeAffinity"), score.includes("ImageLocality")], [false, true]);
 });
 
-Deno.test("readSchedulerFormat() names what is wrong by line and path", () => {
+Deno.test("readSchedulerFormat() reports each error with its line and path", () => {
   const cases: [string, RegExp][] = [
     [
       "plugins: { score: { enabled: [name: NodeAfinity] } }",

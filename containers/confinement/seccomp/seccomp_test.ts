@@ -180,7 +180,7 @@ Deno.test("readSeccompProfile() names the field that is wrong", () => {
   );
 });
 
-Deno.test("seccompFilter() says which file cannot be loaded, and why", async () => {
+Deno.test("seccompFilter() reports which profile file cannot be loaded, and why", async () => {
   const disk = createDisk();
   equal(await seccompFilter({ type: "Unconfined" }, disk, plain), null);
   ok((await seccompFilter({ type: "RuntimeDefault" }, disk, plain))?.length);

@@ -20,7 +20,7 @@ Deno.test("parseNetworkConfig() reads lists, single plug-ins of older files, and
   ]);
 });
 
-Deno.test("parseNetworkConfig() refuses what cannot work, with the file and the reason", () => {
+Deno.test("parseNetworkConfig() rejects an unusable CNI configuration, with the file and the reason", () => {
   const refuses = (value: unknown, why: RegExp) => throws(() => parse(value), { name: "CniError", message: why });
   throws(() => parseNetworkConfig("{", "/a.conf"), /configuration \/a\.conf is refused: it is no JSON object/);
   refuses([], /10-pods\.conflist is refused: it is no JSON object/);

@@ -18,7 +18,7 @@ Deno.test("a hub and three members keep their invariants under crashes and parti
   deepEqual(await runFederationSeed(5), await runFederationSeed(5));
 });
 
-Deno.test("replicas move between members as their policies say", async (t) => {
+Deno.test("replicas fail over between members according to their policies", async (t) => {
   await using world = await FederationWorld.start({ seed: 2, members: 2 });
   const { hub, federation } = world;
   const failover = { cluster: { failbackAfterSeconds: 1 } };
