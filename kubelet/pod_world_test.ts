@@ -105,7 +105,7 @@ async function explore(seed: number): Promise<string[]> {
     for (const each of deletions.values()) each.endMs = Math.max(each.endMs, now() + each.graceMs);
   }
   function remove(name: string): void {
-    const graceMs = pick(0, 3_000, 20_000, 200_000);
+    const graceMs = pick(0, 0, 3_000, 20_000, 200_000);
     const known = deletions.get(name) ?? { graceMs: Infinity, endMs: Infinity };
     if (graceMs < known.graceMs) deletions.set(name, { graceMs, endMs: Math.min(known.endMs, now() + graceMs) });
     node.delete(name, graceMs / 1000);
@@ -126,17 +126,25 @@ async function explore(seed: number): Promise<string[]> {
     disturbed.add(name);
     node.runtime.killContainers(name);
   }
+  async function pass(ms: number): Promise<void> {
+    for (let leftMs = ms; leftMs > 0; leftMs -= 2_000) {
+      await node.pass(Math.min(leftMs, 2_000));
+      for (const [name, { endMs }] of deletions) {
+        const running = now() > endMs + overrunMs ? await node.running(name) : [];
+        if (running.length > 0) violations.push(`${name}/${running} outlived its grace period`);
+      }
+    }
+  }
   for (const name of names) node.put(randomPod(name, pick));
   for (let turn = 0; turn < 12; turn++) {
-    await node.pass(pick(1, 2, 500, 2_500, 8_000, 25_000));
-    for (const [name, { endMs }] of deletions) {
-      const running = now() > endMs + overrunMs ? await node.running(name) : [];
-      if (running.length > 0) violations.push(`${name}/${running} outlived its grace period`);
-    }
+    await pass(pick(1, 2, 500, 2_500, 8_000, 25_000));
     const restart = () => restartKubelet();
-    pick<(name: string) => void>(restart, restart, restart, losePower, crash, resize, resize, remove)(pick(...names));
+    pick<(name: string) => void>(restart, restart, restart, losePower, crash, resize, resize, remove, remove)(
+      pick(...names),
+    );
   }
-  await node.pass(400_000);
+  await pass(40_000);
+  await node.pass(360_000);
   for (const name of names) {
     const pod = node.pods.get(name);
     const isSettled = deletions.has(name)

@@ -568,3 +568,23 @@ Deno.test("step() says once what of the host a container failed for, also when i
   const said = () => step(input, memory).effects.flatMap((each) => each.kind === "event" ? [each.message] : []);
   assert.deepEqual([said(), said()], [["Container c failed: this cluster has one user"], []]);
 });
+
+Deno.test("step() stops a container that outlived its sandbox before it makes a new one", () => {
+  const memory = createPodWorkerState(start);
+  const effectsWith = (only: ObservedContainer) => {
+    const observed: ObservedPod = { sandboxes: [{ ...sandbox, state: "notReady" }], containers: [only] };
+    return kinds(step(inputOf(podOf(), [], { observed }), memory).effects);
+  };
+  assert.deepEqual(effectsWith(container()), ["killContainer"]);
+  assert.deepEqual(effectsWith(container(ended)), ["runSandbox"]);
+});
+
+Deno.test("step() restarts a container that it stopped for a resize, even if it exits with 0 under OnFailure", () => {
+  const memory = createPodWorkerState(start);
+  const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
+  const sized = (cpu: string) =>
+    podOf({ restartPolicy: "OnFailure", containers: [{ name: "c", resizePolicy, resources: { requests: { cpu } } }] });
+  for (const cpu of ["1", "2"]) step(inputOf(sized(cpu), [container()]), memory);
+  const result = step(inputOf(sized("2"), [container({ ...ended, exitCode: 0 })]), memory);
+  assert.deepEqual([result.status?.phase, kinds(result.effects)], ["Running", ["resize", "start c/1"]]);
+});
