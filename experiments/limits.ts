@@ -19,3 +19,5 @@ export const quietMs = 5_000;
 export const recoveryMarginMs = 60_000;
 /** How long a modelled proxy takes to follow an EndpointSlice. */
 export const endpointLagMs = 200;
+/** The connections that traffic with `keepAlive` uses in turn. A single one would meet only one pod. */
+export const keptConnections = 16;

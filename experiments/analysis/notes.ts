@@ -10,6 +10,9 @@ export const modelNote =
   "Requests to simulated pods are modelled. The model knows Kubernetes's reactions, and not the " +
   "application's code, its dependencies, image pulls, volume attachment, load balancers or the Ingress controller.";
 
+const sharedNote = "The runs shared a cluster, so each met the pods where the last had left them. A target such as " +
+  "node-of/deployment/NAME follows them, and a cluster in the file makes the runs independent.";
+
 /** The waits that an event shows a run to have met, with the timer of each. */
 const waits: readonly (readonly [what: string, timer: TimerName, isShownBy: (event: TimelineEvent) => boolean])[] = [
   ["before a lost node is NotReady", "nodeMonitorGrace", ({ event }) => event === "last heartbeat"],
@@ -31,7 +34,12 @@ export function notesOf(runs: readonly RunResult[]): string[] {
     (setup.runtime === "simulated" || setup.hollowNodes > 0) && traffic.some(({ history }) => history === undefined)
   );
   const byVariant = [...Map.groupBy(runs, ({ variant }) => variant).values()];
-  return [...isModelled ? [modelNote] : [], ...new Set(byVariant.flatMap(upstreamNote))];
+  const isShared = runs.length > 1 && runs.some(({ setup }) => setup.isShared);
+  return [
+    ...isModelled ? [modelNote] : [],
+    ...isShared ? [sharedNote] : [],
+    ...new Set(byVariant.flatMap(upstreamNote)),
+  ];
 }
 
 /** Says what the defaults of Kubernetes would add to the waits of one variant's runs. */

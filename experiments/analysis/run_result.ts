@@ -69,7 +69,7 @@ function trafficResult(
     requests: requests.length,
     failed: failures.length,
     outageMs: Math.round((failures.at(-1)?.dueMs ?? 0) - (failures[0]?.dueMs ?? 0)),
-    hasRecovered: !isFailing,
+    hasRecovered: !isFailing || failures.length === 0,
     gapMs: Math.round(longestGap(requests, durationMs)),
     latencyMs: supportedOnly(percentiles(requests.map(({ latencyMs }) => latencyMs))),
     errors: Object.fromEntries(

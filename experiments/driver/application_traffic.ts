@@ -31,7 +31,9 @@ export function startApplicationTraffic(
   const client = dial && new HttpClient(traffic, dial, platform.timers);
   const [log, random, inFlight] = [new RequestLog(), prng(seed), new Set<Promise<void>>()];
   const failure = (error: string): Outcome => ({ latencyMs: 0, pod: "", error });
-  let last: Backend | undefined;
+  /** The backend of each open connection, or the one that the client has an affinity to. */
+  const kept = new Map<number, Backend | undefined>();
+  let connection = 0;
 
   /** A pod with hostNetwork has the address of its node, which is outside the range of simulated pods. */
   function isSimulated({ ip, node }: Backend): boolean {
@@ -40,9 +42,11 @@ export function startApplicationTraffic(
 
   function choose({ backends, hasAffinity }: Frontend): Backend | undefined {
     // An open connection outlives its endpoint, but a client's affinity does not.
-    const isKept = traffic.keepAlive || hasAffinity && backends.some(({ ip }) => ip === last?.ip);
-    return last = (isKept ? last : undefined) ??
-      (backends.length === 0 ? undefined : backends[random.int(backends.length)]);
+    const last = kept.get(connection);
+    const isKept = last !== undefined &&
+      (traffic.keepAlive || hasAffinity && backends.some(({ ip }) => ip === last.ip));
+    kept.set(connection, isKept ? last : backends[random.int(Math.max(1, backends.length))]);
+    return kept.get(connection);
   }
 
   function destinationOf({ frontend, host, path }: RequestRoute, backend: Backend | undefined): Destination | string {
@@ -72,16 +76,19 @@ export function startApplicationTraffic(
   function request(): Outcome | Promise<Omit<Outcome, "latencyMs">> {
     const route = routeOf(traffic, view, model);
     if (typeof route === "string") return failure(route);
+    if (traffic.keepAlive) connection = (connection + 1) % limits.keptConnections;
     const backend = choose(route.frontend);
     if (client === null || backend !== undefined && isSimulated(backend)) {
       const outcome = controllerFailure() ?? modelled(namespace, backend);
-      if (traffic.keepAlive && outcome.error !== "") last = undefined;
+      if (traffic.keepAlive && outcome.error !== "") kept.delete(connection);
       return outcome;
     }
-    last = undefined;
+    kept.delete(connection);
     const destination = destinationOf(route, backend);
     if (typeof destination === "string") return failure(destination);
-    return inFlight.size < limits.maxInFlight ? client.send(destination) : failure("not sent: too many in flight");
+    return inFlight.size < limits.maxInFlight
+      ? client.send(destination, connection)
+      : failure("not sent: too many in flight");
   }
 
   function send(dueMs: number): void {

@@ -21,18 +21,23 @@ export class HttpClient {
   readonly #traffic: ApplicationTraffic;
   readonly #dial: Dial;
   readonly #timers: Timers;
-  readonly #agent: Agent;
+  /** An agent reuses one connection for as long as it can, so each kept connection has its own. */
+  readonly #agents = new Map<number, Agent>();
 
   constructor(traffic: ApplicationTraffic, dial: Dial, timers: Timers) {
     [this.#traffic, this.#dial, this.#timers] = [traffic, dial, timers];
-    this.#agent = new Agent({ keepAlive: traffic.keepAlive, maxFreeSockets: 64 });
-    this.#agent.createConnection = ({ host, port }, done) => {
+  }
+
+  #newAgent(): Agent {
+    const agent = new Agent({ keepAlive: this.#traffic.keepAlive, maxFreeSockets: 8 });
+    agent.createConnection = ({ host, port }, done) => {
       this.#connect(host ?? "", Number(port)).then(
         (connection) => done?.(null, socketOf(connection)),
         (error) => done?.(error, new Duplex()),
       );
       return undefined;
     };
+    return agent;
   }
 
   async #connect(address: string, port: number): Promise<ByteConnection> {
@@ -43,9 +48,14 @@ export class HttpClient {
   }
 
   /** Never rejects. A status of 400 or more is a failure. */
-  async send(to: Destination): Promise<Result> {
+  async send(to: Destination, connection: number): Promise<Result> {
     try {
-      if (this.#traffic.protocol === "http") return await this.#get(to);
+      if (this.#traffic.protocol === "http") {
+        return await this.#get(
+          to,
+          this.#agents.getOrInsertComputed(connection, () => this.#newAgent()),
+        );
+      }
       (await this.#connect(to.address, to.port)).close();
       return { pod: "", error: "" };
     } catch (error) {
@@ -53,10 +63,10 @@ export class HttpClient {
     }
   }
 
-  #get({ address, port, host, path }: Destination): Promise<Result> {
+  #get({ address, port, host, path }: Destination, agent: Agent): Promise<Result> {
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const headers = { host, "user-agent": "sauropod-experiment", accept: "*/*" };
-    const request = httpRequest({ host: address, port, path, headers, agent: this.#agent }, (response) => {
+    const request = httpRequest({ host: address, port, path, headers, agent }, (response) => {
       const { statusCode = 0, headers: { "x-pod": pod = "" } } = response;
       response.on("error", reject).on(
         "end",
@@ -73,7 +83,7 @@ export class HttpClient {
   }
 
   close(): void {
-    this.#agent.destroy();
+    for (const agent of this.#agents.values()) agent.destroy();
   }
 }
 

@@ -262,10 +262,11 @@ class Run {
   }
 
   #setup(): Setup {
-    const { system, dial, cluster: { spec } } = this.#subject;
+    const { system, isShared, dial, cluster: { spec } } = this.#subject;
     const timers = timerNames.map((name) => [name, readTimer(this.#timers, name)]);
     return {
       system,
+      isShared,
       controlPlanes: spec.controlPlanes,
       workers: spec.workers,
       hollowNodes: spec.hollowNodes,

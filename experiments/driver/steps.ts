@@ -27,6 +27,7 @@ import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import type { Timeline } from "./timeline.ts";
 
 const pollMs = 250;
+const acknowledgeMs = 10_000;
 /** A status lags behind a fault or a change, so `wait` needs its object to stay ready for this long. */
 const steadyMs = 1_000;
 /** How long the store's leader is watched after a fault of a member, and how often. */
@@ -230,12 +231,26 @@ export class StepRunner {
     const { table, silent } = await subject.changeFaults(addition(faults));
     view.faults = table;
     if (hitsStore) this.#watchElection().catch(() => {});
-    const unaware = silent.filter((name) => reached.has(name) && !namesIn(table, "component").has(name));
-    if (unaware.length > 0) throw notReadyError(`the fault did not reach ${unaware.join(", ")} in time`);
+    const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
+    if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
     const forMs = request.options.for;
     if (typeof forMs !== "number") return;
     await subject.platform.timers.sleep(forMs, signal);
     await this.#end(faults, `for ${timerText(forMs)}`);
+  }
+
+  /** A busy component acknowledges late. A change that heals nothing asks all of them again. */
+  async #awaitAcknowledgement(isNeeded: (component: string) => boolean): Promise<void> {
+    const { subject, signal } = this.#context;
+    let missing: readonly string[] = [];
+    await poll(subject.platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, async () => {
+      missing = (await subject.changeFaults({ kind: "heal", owner: `${this.#owner}-none` })).silent.filter(isNeeded);
+      return missing.length === 0;
+    });
+    if (missing.length === 0) return;
+    throw notReadyError(
+      `${missing.join(", ")} did not acknowledge the fault in ${timerText(acknowledgeMs)}; is the machine overloaded?`,
+    );
   }
 
   async #storeLeaders(): Promise<string[]> {

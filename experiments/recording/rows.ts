@@ -59,6 +59,8 @@ export interface TimelineEvent {
 
 export interface Setup {
   readonly system: System;
+  /** Whether the cluster existed before the run. */
+  readonly isShared: boolean;
   readonly controlPlanes: number;
   readonly workers: number;
   readonly hollowNodes: number;
