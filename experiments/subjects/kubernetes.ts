@@ -94,7 +94,7 @@ export async function kubernetesSubject(
   const plane = stack.use(
     new ControlPlane(instances.filter(({ kind }) => kind in programs), directory, timers, platform),
   );
-  const { tls } = readKubeconfig(await Deno.readTextFile(await writeIdentities(directory, plane.ports[0] ?? 0)));
+  const { tls = {} } = readKubeconfig(await Deno.readTextFile(await writeIdentities(directory, plane.ports[0] ?? 0)));
   const urls = plane.ports.map((port) => `https://127.0.0.1:${port}`);
   const connect = (endpoints: readonly string[]) => {
     const transport = stack.adopt(createTransport({ endpoints, tls }, platform), ({ close }) => close());
