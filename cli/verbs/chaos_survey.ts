@@ -1,3 +1,4 @@
+import { maxControlPlanes } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
 import { defineVerb } from "../verb.ts";
@@ -23,7 +24,13 @@ export const chaosSurvey = defineVerb({
       default: 6,
     },
     zones: { value: "<n>", help: "number of zones", parse: positiveIntegerParser(workersMax), default: 3 },
-    controlPlanes: { value: "<n>", help: "number of control planes", parse: parseWholeNumber, default: 3 },
+    controlPlanes: {
+      value: "<n>",
+      help: "number of control planes",
+      parse: parseWholeNumber,
+      max: maxControlPlanes,
+      default: 3,
+    },
     timers: { ...clusterOptions.timers, default: "upstream" },
     seed: {
       value: "<n>",

@@ -24,6 +24,6 @@ Deno.test("the largest portable cluster gives each listener a port of its own on
 
 Deno.test("parseSpec() takes a block of ports only with version 3, which earlier releases reject", () => {
   for (const fields of [{ firstPort }, { version: 3 }, { version: 3, firstPort: 65_000 }] as const) {
-    assert.throws(() => parseSpec(specText("x", fields), "x"), /not a cluster of this version/);
+    assert.throws(() => parseSpec(specText("x", fields), "x"), /not a cluster of this version|firstPort must be/);
   }
 });

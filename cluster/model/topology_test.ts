@@ -120,9 +120,15 @@ Deno.test("parseSpec() rejects content that is not a cluster spec, naming the fi
     /too many workers: the limit is 224/,
   );
   assert.throws(() => parseSpec("{", "/d/cluster.json"), /Cannot read \/d\/cluster.json: it is not JSON/);
-  assert.throws(() => parseSpec(JSON.stringify({ ...spec(), slice: "64" }), "/d/cluster.json"), /not a cluster/);
+  assert.throws(
+    () => parseSpec(JSON.stringify({ ...spec(), slice: "64" }), "/d/cluster.json"),
+    /cluster.json: slice must be/,
+  );
   const storeMembers = { numbers: [0, 3], next: 3 }; // 3 is in use and counts as free
-  assert.throws(() => parseSpec(JSON.stringify({ ...spec(), storeMembers }), "/d/cluster.json"), /not a cluster/);
+  assert.throws(
+    () => parseSpec(JSON.stringify({ ...spec(), storeMembers }), "/d/cluster.json"),
+    /storeMembers must be/,
+  );
 });
 
 Deno.test("every instance has a metrics URL of its own, at upstream's ports", () => {
