@@ -1,5 +1,6 @@
 import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { findCondition } from "../api/conditions.ts";
+import { allContainers } from "../api/pods.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 const initContainers = [
@@ -184,3 +185,53 @@ Deno.test("a failed init container fails its pod once the sidecars have stopped,
   const reasons = [initContainerStatuses[2], containerStatuses[0]].map((each) => each?.state?.waiting?.reason);
   deepEqual([phase, ...reasons], ["Failed", "PodInitializing", "PodInitializing"]);
 });
+
+function changeImage(node: TestNode, name: string, image: string): void {
+  const pod = structuredClone(node.pods.get("p"));
+  ok(pod?.metadata !== undefined);
+  for (const each of allContainers(pod.spec)) if (each.name === name) Object.assign(each, { image });
+  pod.metadata.generation = (pod.metadata.generation ?? 1) + 1;
+  node.put(pod);
+}
+
+function instanceOf(node: TestNode, name: string): unknown[] {
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = node.pods.get("p")?.status ?? {};
+  const status = [...initContainerStatuses, ...containerStatuses].find((each) => each.name === name);
+  return [phase, status?.image, status?.restartCount, status?.ready];
+}
+
+for (const restartPolicy of ["Always", "OnFailure", "Never"]) {
+  for (const name of ["c", "sidecar"]) {
+    Deno.test(`a new image restarts only the container ${name}, without back-off, under the policy ${restartPolicy}`, async () => {
+      using node = new TestNode();
+      node.put(podOf("p", { initContainers, restartPolicy }));
+      await node.pass(5_000);
+      const starts = recordStarts(node);
+      changeImage(node, "first", "other");
+      for (const image of ["i:2", "i:404", "i:3"]) {
+        changeImage(node, name, image);
+        await node.pass(image === "i:404" ? 20_000 : 2_500);
+      }
+      deepEqual([starts, instanceOf(node, name)], [[`${name}/1`, `${name}/2`], ["Running", "i:3", 2, true]]);
+    });
+  }
+}
+
+for (const isRestored of [false, true]) {
+  const which = isRestored ? "restored from its status" : "that the runtime kept";
+  Deno.test(`a kubelet's restart restarts a container ${which} only if its image changed meanwhile`, async () => {
+    using node = new TestNode();
+    node.put(podOf("p"));
+    await node.pass(1_000);
+    const starts = recordStarts(node);
+    node.restartKubelet(() => isRestored && node.forgetContainers());
+    await node.pass(1_000);
+    deepEqual(starts, []);
+    node.restartKubelet(() => {
+      changeImage(node, "c", "i:2");
+      if (isRestored) node.forgetContainers();
+    });
+    await node.pass(3_000);
+    deepEqual([starts, instanceOf(node, "c")], [["c/1"], ["Running", "i:2", 1, true]]);
+  });
+}

@@ -10,6 +10,7 @@ import {
   latestInstance,
   shouldRestart,
 } from "./containers.ts";
+import { isReplaced, trackImageChanges } from "./image_change.ts";
 import { planResize, recoverAllocated } from "./resize.ts";
 import { trackRestartAll, withoutSuperseded } from "./restart_all.ts";
 import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
@@ -56,6 +57,7 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
   const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
   const isActive = !deleted && !isFinished && memory.terminatingSinceMs < 0;
+  if (isActive) trackImageChanges(stepState.spec, input.observed, memory);
   const outdated = isActive ? trackRestartAll(stepState.spec, input.observed, memory) : [];
   if (deleted || isFinished) {
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
@@ -102,7 +104,7 @@ function forgetDeadKills(draft: StepState): void {
     const container = draft.input.observed.containers.find((each) => each.id === id);
     if (container === undefined || container.state === "exited") draft.memory.kills.delete(id);
   }
-  for (const byId of [draft.memory.prepared, draft.memory.resize.outdated]) {
+  for (const byId of [draft.memory.prepared, draft.memory.withOldImage, draft.memory.resize.outdated]) {
     for (const id of byId.keys()) {
       if (!draft.input.observed.containers.some((each) => each.id === id)) byId.delete(id);
     }
@@ -214,8 +216,9 @@ function runPod(draft: StepState): void {
   killUnhealthy(draft);
   draft.effects.push(...planResize(input, memory, (timeMs) => wakeAt(draft, timeMs)));
   for (const each of input.observed.containers) {
-    if (each.state !== "running" || !memory.resize.outdated.has(each.id)) continue;
-    kill(draft, each, gracePeriodOf(draft), `Container ${each.name} resize requires restart`);
+    if (each.state !== "running" || !isReplaced(memory, each.id)) continue;
+    const why = memory.withOldImage.has(each.id) ? "definition changed, will be restarted" : "resize requires restart";
+    kill(draft, each, gracePeriodOf(draft), `Container ${each.name} ${why}`);
   }
   const container = containerToStart(draft);
   if (container === undefined) return;
@@ -276,7 +279,7 @@ function containerToStart(draft: StepState): Container | undefined {
 function needsStart({ input, spec, memory }: StepState, container: Readonly<Container>): boolean {
   const latest = latestInstance(withoutSuperseded(input.observed, memory), container.name);
   if (latest?.state !== "exited") return latest === undefined;
-  return memory.resize.outdated.has(latest.id) || shouldRestart(spec, container, latest.exitCode);
+  return isReplaced(memory, latest.id) || shouldRestart(spec, container, latest.exitCode);
 }
 
 /** Returns the instances that count towards initialization, which starts over in a new sandbox or a restart of all. */
@@ -306,7 +309,7 @@ function mayStart(draft: StepState, container: Readonly<Container>, latest: Obse
     wakeAt(draft, failure.retryAtMs);
     return false;
   }
-  if (latest === undefined || memory.resize.outdated.has(latest.id)) return true;
+  if (latest === undefined || isReplaced(memory, latest.id)) return true;
   const retryMs = crashRetryAt(input, memory, latest);
   if (retryMs > input.now) {
     reportOnce(

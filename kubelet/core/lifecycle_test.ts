@@ -588,3 +588,13 @@ Deno.test("step() restarts a container that it stopped for a resize, even if it 
   const result = step(inputOf(sized("2"), [container({ ...ended, exitCode: 0 })]), memory);
   assert.deepEqual([result.status?.phase, kinds(result.effects)], ["Running", ["resize", "start c/1"]]);
 });
+
+Deno.test("step() ignores the runtime's name for an image, and restarts an instance without specImage only on a change that it sees", () => {
+  for (const recorded of [{}, { specImage: "i" }]) {
+    const memory = createPodWorkerState(start);
+    const running = [container({ image: "docker.io/library/alias:1", ...recorded })];
+    assert.deepEqual(kinds(step(inputOf(podOf(), running), memory).effects), []);
+    const changed = podOf({ containers: [{ name: "c", image: "j" }] });
+    assert.deepEqual(kinds(step(inputOf(changed, running), memory).effects), ["killContainer"]);
+  }
+});

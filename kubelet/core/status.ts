@@ -24,6 +24,7 @@ import {
   previousInstance,
   shouldRestart,
 } from "./containers.ts";
+import { isReplaced } from "./image_change.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
 import { hasRestartAllRule } from "./restart_all.ts";
 import type { ObservedContainer, PodWorkerState, StepInput } from "./types.ts";
@@ -175,7 +176,7 @@ function containerStatus(
     status.state = memory.startFailures.has(spec.name)
       ? waitingState(input, memory, spec)
       : waiting("RestartingAllContainers", "The container is removed because RestartAllContainers in place");
-  } else if (!role.ending && (memory.resize.outdated.has(latest.id) || awaitsInit(input, spec, role, latest))) {
+  } else if (!role.ending && (isReplaced(memory, latest.id) || awaitsInit(input, spec, role, latest))) {
     status.lastState = terminatedState(input, latest);
     status.state = waitingState(input, memory, spec);
   } else {

@@ -29,7 +29,10 @@ export interface ObservedContainer {
   readonly message: string;
   /** The host problem that made the container fail, if known. It is reported in an event. */
   readonly cause?: string;
+  /** The runtime's name for the image, which may be normalized, or another tag of the same image. */
   readonly image: string;
+  /** The spec's `image` when the instance was created. Instances of commit 7c1ec835 and earlier have none. */
+  readonly specImage?: string;
   readonly imageId: string;
 }
 
@@ -99,6 +102,10 @@ export interface PodWorkerState {
   superseded: ReadonlySet<string> | null;
   /** Whether a RestartAllContainers is still waiting for superseded instances to stop. */
   isRestartingAll: boolean;
+  /** Each container's `image` at the last step, by name. */
+  readonly specImages: Map<string, string>;
+  /** The IDs of the instances that are replaced because their container's image changed. */
+  readonly withOldImage: Set<string>;
   /** The resources allocated to each container, which differ from the spec during a resize. */
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
@@ -202,6 +209,8 @@ export function createPodWorkerState(nowMs: number): PodWorkerState {
     graceEndMs: Infinity,
     superseded: null,
     isRestartingAll: false,
+    specImages: new Map(),
+    withOldImage: new Set(),
     allocated: new Map(),
     resize: { pending: null, error: null, retryAtMs: 0, outdated: new Map(), isSandboxOutdated: false },
   };

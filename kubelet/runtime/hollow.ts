@@ -99,6 +99,8 @@ export class HollowRuntime implements ContainerRuntime {
       ? this.#addSandbox({ ...identity, attempt: 0 }, ip, startedAtMs, "notReady")
       : undefined;
     const sandbox = this.#addSandbox({ ...identity, attempt: lost === undefined ? 0 : 1 }, ip, startedAtMs);
+    // An image that differs from an already observed spec was left so by an earlier release, and restarts nothing.
+    const hasUnseenSpec = status.observedGeneration !== pod.metadata?.generation;
     for (const each of statuses) {
       const states = [each.state, each.lastState].filter((state) => state?.running ?? state?.terminated);
       const exit = unlessInvalid(() => simulatedExit(pod, each.name), undefined);
@@ -119,6 +121,7 @@ export class HollowRuntime implements ContainerRuntime {
           reason: terminated?.reason ?? "",
           message: terminated?.message ?? "",
           image: each.image,
+          ...(hasUnseenSpec && each.containerID?.startsWith(`${this.name}://`) ? { specImage: each.image } : {}),
           imageId: each.imageID,
         }, exit);
       }

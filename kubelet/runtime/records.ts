@@ -16,5 +16,6 @@ export function newContainerRecord(
 ): RuntimeContainer {
   const identity = { id: newId(random), sandboxId: sandbox.id, podUid: sandbox.podUid, name, attempt };
   const times = { createdAtMs: clock.now(), startedAtMs: 0, finishedAtMs: 0 };
-  return { ...identity, state: "created", ...times, exitCode: 0, reason: "", message: "", image, imageId };
+  const images = { image, specImage: image, imageId };
+  return { ...identity, state: "created", ...times, exitCode: 0, reason: "", message: "", ...images };
 }

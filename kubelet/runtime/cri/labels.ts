@@ -15,6 +15,8 @@ export const ttyAnnotation = "sauropod.dev/tty";
 /** These annotations record a built-in image's name and ID, because the runtime sees only the sandbox image. */
 export const imageAnnotation = "sauropod.dev/image";
 export const imageIdAnnotation = "sauropod.dev/image-id";
+/** Records the image as the pod's spec names it, because the runtime may report any of the image's names. */
+export const specImageAnnotation = "sauropod.dev/spec-image";
 
 /** The owner of a pod in the runtime, which several kubelets may share. */
 export interface PodOwner {

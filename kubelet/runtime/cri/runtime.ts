@@ -25,7 +25,7 @@ import { type BuiltInImageSettings, CriBuiltInImages } from "./built_in.ts";
 import { toCriContainerConfig } from "./container_config.ts";
 import { ContainerWatch } from "./container_watch.ts";
 import { imageStatus, listImages, pullImage, removeImage } from "./images.ts";
-import { imageAnnotation, imageIdAnnotation, type PodOwner } from "./labels.ts";
+import { imageAnnotation, imageIdAnnotation, type PodOwner, specImageAnnotation } from "./labels.ts";
 import { criCallMs, logRotationMs } from "./limits.ts";
 import { LogFiles } from "./log_files.ts";
 import { noPodCgroups, openPodCgroups, type PodCgroups } from "./pod_cgroups.ts";
@@ -162,7 +162,7 @@ export class CriRuntime implements ContainerRuntime {
     const place = {
       owner: this.#owner,
       sandbox,
-      annotations,
+      annotations: { ...annotations, [specImageAnnotation]: asked.image },
       logPath: `${name}/${attempt}.log`,
       imageUser: image?.user?.split(":")[0] ?? "",
     };
