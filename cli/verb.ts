@@ -43,6 +43,8 @@ export async function rerunInUserNamespace(args: readonly string[]): Promise<num
 export interface Argument {
   readonly help: string;
   readonly choices?: readonly string[];
+  /** The words that completion offers, if others are accepted too. */
+  readonly suggests?: readonly string[];
   readonly parse?: (text: string) => unknown;
   readonly optional?: true;
   /** Collects all remaining arguments. Only the last argument may set it. */

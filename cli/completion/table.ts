@@ -60,6 +60,7 @@ function commandOf(at: string, { name, flags, takes }: Verb): CommandNode {
 
 function valuesOf(name: string, definition: Flag | Argument): CompletionValues {
   if (definition.choices !== undefined) return definition.choices;
+  if ("suggests" in definition && definition.suggests !== undefined) return definition.suggests;
   if (name === "name") return "clusters";
   const isFile = name === "file" || ("value" in definition && definition.value?.startsWith("<file") === true);
   return isFile ? "files" : "anything";

@@ -20,7 +20,7 @@ const fileFields = { load: "traffic", on: "traffic", timers: "cluster.timers", b
 export const chaosRun = defineVerb({
   name: "run",
   summary: "run an experiment: inject faults under load, and report what the clients observed",
-  takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path } },
+  takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
     virtual: { help: "run the file in the simulator, on virtual time" },
     out: { value: "<directory>", help: "write the file's report as HTML, JSON, JUnit and CSV", parse: path },

@@ -194,7 +194,10 @@ function findingsOf(trials: readonly Trial[], application: Application, options:
   const complexity = ({ kind, isInRollout }: Loss) =>
     kind === "rollout" ? 0 : (isInRollout ? 2 : 0) + (kind === "zone" ? 1 : 0);
   return [...Map.groupBy(distinct, ({ weakness }) => `${weakness.object} ${weakness.cause}`).values()].map((cases) => {
-    const sorted = cases.toSorted((a, b) => complexity(a.loss) - complexity(b.loss) || worseFirst(a.outage, b.outage));
+    // A rollout shows a missing probe or hook by itself, whereas a lost node fails requests in any case.
+    const rank = ({ loss, weakness }: typeof cases[number]) =>
+      loss.kind === "rollout" && isPartial(weakness) ? -1 : complexity(loss);
+    const sorted = cases.toSorted((a, b) => rank(a) - rank(b) || worseFirst(a.outage, b.outage));
     const { loss, weakness: { workload, ...weakness }, outage } = must(sorted[0], "a group has a member");
     const name = `${weakness.object} ${weakness.cause}`.toLowerCase().replace(/[^a-z\d.]+/g, "-") + ".yaml";
     const text = repeatingFile({ ...weakness, workload }, loss, application, options);
@@ -216,7 +219,6 @@ function repeatingFile(
 ): string {
   const follows = weakness.workload !== "" && loss.kind !== "control plane";
   const target = follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${weakness.workload}` : loss.place;
-  const isPartial = weakness.cause === "no readiness probe" || weakness.cause === "no preStop";
   const fields = {
     ...baseFields(options, options.out),
     traffic: services.filter(({ name }) => name === weakness.traffic).map(({ traffic }) => ({
@@ -226,8 +228,17 @@ function repeatingFile(
     steps: lossSteps(loss, target, workloads.filter(({ name }) => name === weakness.workload)),
     seed: options.seed,
     ...weakness.traffic !== "" &&
-      { expect: isPartial && loss.kind !== "node" && loss.kind !== "zone" ? { failed: "0%" } : { gap: "1500ms" } },
+      {
+        expect: isPartial(weakness) && loss.kind !== "node" && loss.kind !== "zone"
+          ? { failed: "0%" }
+          : { gap: "1500ms" },
+      },
   };
   return `# ${weakness.object}: ${weakness.cause}. This file fails until that is mended.\n`.replace(/\n(?!$)/g, " ") +
     stringify(fields);
+}
+
+/** Whether the weakness fails some requests while the Service still has pods. */
+function isPartial({ cause }: Pick<Weakness, "cause">): boolean {
+  return cause === "no readiness probe" || cause === "no preStop";
 }

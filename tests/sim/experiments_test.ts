@@ -80,6 +80,10 @@ async function findingsIn(path: string): Promise<string[]> {
     onProgress: () => {},
   });
   for (const { experiment } of findings) await readExperiment(experiment.text, examples + experiment.name);
+  assert.match(
+    findings.find(({ cause }) => cause === "no readiness probe")?.experiment.text ?? "",
+    /restart: [^]*failed: 0%/,
+  );
   return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
 }
 

@@ -42,7 +42,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
     needsRoot: true,
     programs: ["busybox"],
   },
-  // Its shortest run builds three machines, so it only loads its faults and refuses another.
+  // The shortest run of this task builds three machines, so it only loads its faults and refuses another.
   "soak:broken": { args: ["--only", "none"], prints: /There is no fault "none".*healthy/s, exitCodes: [2] },
   // Each of its tests takes minutes, so they are only loaded. tests/long/machines_test.ts uses the same machines.
   "soak:machines": { ...onlyLoaded, needsRoot: true },
