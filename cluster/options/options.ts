@@ -32,6 +32,7 @@ import {
   parseTimerOverrides,
   path,
 } from "./value_types.ts";
+import type { OptionValues, StoreOptionName } from "./option_values.ts";
 import { parseKubernetesVersion, versionRangeText } from "./kubernetes_version.ts";
 
 export interface Option extends Flag {
@@ -325,10 +326,18 @@ export const clusterOptions = {
 type Options = typeof clusterOptions;
 type ValueOf<Option> = Option extends { value: string } ? Readonly<ParsedValue<Option>> : boolean;
 
-export type OptionValues = { readonly [Name in keyof Options]?: ValueOf<Options[Name]> | undefined };
+type ParsedValues = { readonly [Name in keyof Options]: ValueOf<Options[Name]> | undefined };
+type WrittenValues = { readonly [Name in keyof OptionValues & string]: OptionValues[Name] };
+type Agrees<Value extends Other, Other> = Value;
+
+/** These fail to compile if an option is missing from {@linkcode OptionValues}, or has another type there. */
+type _AreAllWritten = Agrees<WrittenValues, ParsedValues>;
+type _AreAllParsed = Agrees<ParsedValues, WrittenValues>;
+
+export type { OptionValues };
 
 // The casts are safe, because nothing adds keys to these constants.
-export const storeOptionNames = Object.keys(storeOptions) as (keyof typeof storeOptions)[];
+export const storeOptionNames: readonly StoreOptionName[] = Object.keys(storeOptions) as (keyof typeof storeOptions)[];
 export const apiServerOptionNames = Object.keys(apiServerOptions) as (keyof typeof apiServerOptions)[];
 
 /** Returns the options that the spec stores verbatim, omitting switches that are off. */

@@ -40,8 +40,7 @@ import {
 import { parseStoreFlags } from "../host/store/mod.ts";
 import { usageError } from "../system/mod.ts";
 
-/** The options of `up` that have an effect in the simulator. */
-export const simulatedOptions = [
+const ownOptions = [
   "kubernetesVersion",
   "featureGates",
   "controlPlanes",
@@ -52,11 +51,15 @@ export const simulatedOptions = [
   "controllers",
   "schedulerConfig",
   "leaseCheckpoints",
-  ...storeOptionNames,
 ] as const;
 
+type SimulatedOption = typeof ownOptions[number] | typeof storeOptionNames[number];
+
+/** The options of `up` that have an effect in the simulator. */
+export const simulatedOptions: readonly SimulatedOption[] = [...ownOptions, ...storeOptionNames];
+
 /** The options of `up` mean what they do in a live cluster, and have the same defaults. */
-export interface SimOptions extends Pick<ProgramOptions, typeof simulatedOptions[number]> {
+export interface SimOptions extends Pick<ProgramOptions, SimulatedOption> {
   /** The seed that, together with the program's actions, determines everything that happens. */
   readonly seed: number;
   /** The capacity of every node. The default is 4 CPUs, 8 GiB and 110 pods. */
