@@ -1,10 +1,5 @@
-/**
- * The conformance behaviours of Kubernetes 1.36 that need no running container, or none but a webhook's server, which the
- * check is itself, or whose end the check reports, or that a hollow node stands in for
- * (210 of the 446 entries of test/conformance/testdata/conformance.yaml), by their published names; for
- * each the check that stands for it, "" where none does yet, and what that waits for.
- */
-export const behaviours: readonly (readonly [name: string, check: string, waitsFor?: string])[] = [
+/** The conformance tests that `deno task conformance` checks, by their published names, each with its check's key. */
+export const behaviours: readonly (readonly [name: string, check: string])[] = [
   ["[sig-api-machinery] API priority and fairness should support FlowSchema API operations", "flowschemas"],
   [
     "[sig-api-machinery] API priority and fairness should support PriorityLevelConfiguration API operations",
@@ -441,7 +436,7 @@ export const behaviours: readonly (readonly [name: string, check: string, waitsF
   ["[sig-auth] Certificates API [Privileged:ClusterAdmin] should support CSR API operations", "signingrequests"],
   [
     "[sig-auth] ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service account issuer",
-    "discovery of groups",
+    "issuer discovery",
   ],
   ["[sig-auth] ServiceAccounts should allow opting out of API token automount", "automount of the token"],
   [
@@ -568,5 +563,106 @@ export const behaviours: readonly (readonly [name: string, check: string, waitsF
   [
     "[sig-storage] VolumeAttributesClass [FeatureGate:VolumeAttributesClass] should run through the lifecycle of a VolumeAttributesClass",
     "volumeattributesclasses",
+  ],
+  ["[sig-apps] CronJob should not schedule jobs when suspended", "jobs when suspended"],
+  ["[sig-apps] CronJob should not schedule new jobs when ForbidConcurrent", "when ForbidConcurrent"],
+  ["[sig-apps] CronJob should replace jobs when ReplaceConcurrent", "when ReplaceConcurrent"],
+  ["[sig-apps] CronJob should schedule multiple jobs concurrently", "multiple jobs concurrently"],
+  ["[sig-apps] Daemon set should list and delete a collection of DaemonSets", "collection of DaemonSets"],
+  ["[sig-apps] Daemon set should verify changes to a daemon set status", "daemon set status"],
+  ["[sig-apps] Deployment should run the lifecycle of a Deployment", "lifecycle of a Deployment"],
+  ["[sig-apps] Deployment should validate Deployment Status endpoints", "Deployment Status endpoints"],
+  ["[sig-apps] Job should apply changes to a job status", "changes to a job status"],
+  ["[sig-apps] Job should manage the lifecycle of a job", "manage the lifecycle of a job"],
+  ["[sig-apps] ReplicaSet Replace and Patch tests", "ReplicaSet Replace and Patch"],
+  ["[sig-apps] ReplicaSet should list and delete a collection of ReplicaSets", "collection of ReplicaSets"],
+  ["[sig-apps] ReplicaSet should validate Replicaset Status endpoints", "Replicaset Status endpoints"],
+  [
+    "[sig-apps] ReplicationController should test the lifecycle of a ReplicationController",
+    "lifecycle of a ReplicationController",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality should list, patch and delete a collection of StatefulSets",
+    "collection of StatefulSets",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality should validate Statefulset Status endpoints",
+    "Statefulset Status endpoints",
+  ],
+  [
+    "[sig-cli] Kubectl client Kubectl describe should check if kubectl describe prints relevant information for rc and pods",
+    "Kubectl describe",
+  ],
+  ["[sig-cli] Kubectl client Kubectl expose should create services for rc", "Kubectl expose"],
+  ["[sig-cli] Kubectl client Kubectl label should update the label on a resource", "Kubectl label"],
+  ["[sig-cli] Kubectl client Kubectl patch should add annotations for pods in rc", "Kubectl patch"],
+  ["[sig-cli] Kubectl client Kubectl replace should update a single-container pod's image", "Kubectl replace"],
+  [
+    "[sig-cli] Kubectl client Kubectl run pod should create a pod from an image when restart is Never",
+    "Kubectl run pod",
+  ],
+  [
+    "[sig-cli] Kubectl client Kubectl server-side dry-run should check if kubectl can dry-run update Pods",
+    "Kubectl server-side dry-run",
+  ],
+  [
+    "[sig-cli] Kubectl client Update Demo should create and stop a replication controller",
+    "create and stop a replication controller",
+  ],
+  ["[sig-cli] Kubectl client Update Demo should scale a replication controller", "scale a replication controller"],
+  [
+    "[sig-network] EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service",
+    "endpoints of matching pods",
+  ],
+  [
+    "[sig-network] EndpointsController should create Endpoints for Pods matching a Service",
+    "endpoints of matching pods",
+  ],
+  ["[sig-node] NoExecuteTaintManager Multiple Pods evicts pods with minTolerationSeconds", "with minTolerationSeconds"],
+  ["[sig-node] NoExecuteTaintManager Single Pod removing taint cancels eviction", "removing taint cancels eviction"],
+  [
+    "[sig-node] Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify generation and observedGeneration eventually converge",
+    "500 podspec updates",
+  ],
+  ["[sig-node] Pods should be submitted and removed", "submitted and removed"],
+  ["[sig-node] Pods should be updated", "Pods should be updated"],
+  ["[sig-node] Pods should get a host IP", "get a host IP"],
+  ["[sig-node] Pods should run through the lifecycle of Pods and PodStatus", "Pods and PodStatus"],
+  [
+    "[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass and initialize its Overhead",
+    "initialize its Overhead",
+  ],
+  [
+    "[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead",
+    "without PodOverhead",
+  ],
+  [
+    "[sig-scheduling] SchedulerPredicates validates resource limits of pods that are allowed to run",
+    "resource limits of pods that are allowed",
+  ],
+  [
+    "[sig-scheduling] SchedulerPredicates validates that NodeSelector is respected if matching",
+    "respected if matching",
+  ],
+  [
+    "[sig-scheduling] SchedulerPredicates validates that NodeSelector is respected if not matching",
+    "respected if not matching",
+  ],
+  [
+    "[sig-scheduling] SchedulerPredicates validates that there exists conflict between pods with same hostPort and protocol but one using 0.0.0.0 hostIP",
+    "one using 0.0.0.0 hostIP",
+  ],
+  [
+    "[sig-scheduling] SchedulerPreemption PreemptionExecutionPath runs ReplicaSets to verify preemption running path",
+    "preemption running path",
+  ],
+  ["[sig-scheduling] SchedulerPreemption validates basic preemption works", "basic preemption works"],
+  [
+    "[sig-scheduling] SchedulerPreemption validates lower priority pod preemption by critical pod",
+    "preemption by critical pod",
+  ],
+  [
+    "[sig-scheduling] SchedulerPreemption validates pod disruption condition is added to the preempted pod",
+    "disruption condition is added",
   ],
 ];

@@ -10,7 +10,26 @@ import { quotaChecks } from "./checks/quotas.ts";
 import { rolloutChecks } from "./checks/rollouts.ts";
 import { timedWebhookChecks, webhookChecks } from "./checks/webhooks.ts";
 import { workloadChecks } from "./checks/workloads.ts";
+import { cronJobChecks } from "./checks/cron_jobs.ts";
+import { issuerChecks } from "./checks/issuer.ts";
+import { kubectlWorkloadChecks } from "./checks/kubectl_workloads.ts";
+import { podChecks } from "./checks/pods.ts";
+import { schedulingChecks } from "./checks/scheduling.ts";
+import { workloadOperationChecks } from "./checks/workload_operations.ts";
 import type { Check } from "./helpers.ts";
+
+/** These checks need a live cluster with two simulated nodes. */
+export const nodeChecks: Readonly<Record<string, Check>> = {
+  ...issuerChecks,
+  ...kubectlWorkloadChecks,
+  ...podChecks,
+  ...rolloutChecks,
+  ...schedulingChecks,
+  ...workloadOperationChecks,
+};
+
+/** These checks need real containers. */
+export const containerChecks: Readonly<Record<string, Check>> = {};
 
 /** The checks, by the names that `behaviours.ts` refers to. */
 export const checks: Readonly<Record<string, Check>> = {
@@ -24,7 +43,9 @@ export const checks: Readonly<Record<string, Check>> = {
   ...namespaceChecks,
   ...policyChecks,
   ...quotaChecks,
-  ...rolloutChecks,
+  ...cronJobChecks,
+  ...nodeChecks,
+  ...containerChecks,
   ...timedWebhookChecks,
   ...webhookChecks,
   ...workloadChecks,

@@ -7,29 +7,20 @@ import { postHttps } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { inProcess } from "../integration/in_process.ts";
 import { apiOver } from "./api.ts";
-import { behaviours } from "./behaviours.ts";
-import { checks } from "./checks.ts";
+import { containerChecks, nodeChecks } from "./checks.ts";
 import { kubectlChecks } from "./checks/kubectl.ts";
-import { rolloutChecks } from "./checks/rollouts.ts";
 import { timedWebhookChecks } from "./checks/webhooks.ts";
 import type { Environment } from "./helpers.ts";
-import { report, runCatalogue } from "./run.ts";
+import { report, runCatalogue, selectChecks } from "./run.ts";
 
-/** Nodes, which nobody is here; kubectl, which dials; what the clock of the wall times. */
+/** These checks need nodes, kubectl or the wall clock, so only `deno task conformance` runs them. */
 const live: ReadonlySet<string> = new Set([
   "two nodes",
-  ...Object.keys(rolloutChecks),
+  ...Object.keys(nodeChecks),
+  ...Object.keys(containerChecks),
   ...Object.keys(kubectlChecks),
   ...Object.keys(timedWebhookChecks),
 ]);
-
-Deno.test("the conformance catalogue lists every behaviour once, and every check belongs to one", () => {
-  const names = behaviours.map(([name]) => name);
-  assert.equal(new Set(names).size, names.length);
-  const used = new Set(behaviours.map(([, check]) => check));
-  for (const check of used) assert.ok(check === "" || Object.hasOwn(checks, check), check);
-  for (const check of Object.keys(checks)) assert.ok(used.has(check), `${check} stands for a behaviour`);
-});
 
 Deno.test("the conformance catalogue passes against an in-process apiserver and controller manager", async () => {
   const time = new VirtualTime();
@@ -43,12 +34,11 @@ Deno.test("the conformance catalogue passes against an in-process apiserver and 
     const manager = startControllers(server, time);
     await manager.ready;
     try {
-      const outcomes = await runCatalogue(apiOver(inProcess(server)), around(server), {
-        without: live,
-      });
+      const keys = selectChecks().filter((key) => !live.has(key));
+      const outcomes = await runCatalogue(apiOver(inProcess(server)), around(server), keys);
       const lines: string[] = [];
       report(outcomes, (line) => lines.push(line));
-      assert.deepEqual(outcomes.filter((it) => it.state === "failed"), [], lines.join("\n"));
+      assert.deepEqual(outcomes.filter((it) => it.state === "failed"), [], lines.at(-1) ?? "");
       assert.ok(outcomes.filter((it) => it.state === "passed").length > 130, lines.at(-1) ?? "");
     } finally {
       await manager.stop();

@@ -1,7 +1,8 @@
+import assert from "node:assert/strict";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Api, Kubectl, Loose } from "./api.ts";
 import { eventually } from "./eventually.ts";
-import { good, infoOf, pathIn } from "./lifecycle.ts";
+import { good, infoOf, merge, pathIn } from "./lifecycle.ts";
 
 /** The tools that a check may use besides the API. */
 export interface Environment {
@@ -28,6 +29,36 @@ export function pod(name: string, spec: Loose = {}): Loose {
 
 export async function items(api: Api, namespace: string, resource: string, query = ""): Promise<Loose[]> {
   return good(await api.call("GET", pathIn(infoOf(resource), namespace) + query), 200, `list ${resource}`).items;
+}
+
+export async function read(api: Api, path: string): Promise<Loose> {
+  return good(await api.call("GET", path), 200, `get ${path}`);
+}
+
+export async function patch(api: Api, path: string, body: Loose): Promise<Loose> {
+  return good(await api.call("PATCH", path, body, merge), 200, `patch ${path}`);
+}
+
+/** Reads, changes and replaces an object, again after a conflict with a controller. */
+export function update(api: Api, path: string, change: (object: Loose) => unknown): Promise<Loose> {
+  return eventually(`an update of ${path}`, async () => {
+    const object = await read(api, path);
+    change(object);
+    const reply = await api.call("PUT", path, object);
+    return reply.code !== 409 && good(reply, 200, `update ${path}`);
+  });
+}
+
+/** Waits until the object satisfies `holds`, and returns it. A failure shows its last status. */
+export async function waitFor(api: Api, path: string, holds: (object: Loose) => unknown): Promise<Loose> {
+  let object: Loose;
+  await eventually(`${path}: ${holds}`, async () => Boolean(holds(object = await read(api, path))))
+    .catch((error) => assert.fail(`${error}\n${JSON.stringify(object?.status)}`));
+  return object;
+}
+
+export function conditionOf(object: Loose, type: string): Loose {
+  return object.status?.conditions?.find((each: Loose) => each.type === type);
 }
 
 export { eventually };

@@ -116,6 +116,8 @@ async function discovered(api: Api, info: ResourceInfo): Promise<void> {
   }
 }
 
+const withoutConditions = new Set(["cronjobs", "ingresses", "resourceclaims", "resourcequotas", "volumeattachments"]);
+
 export async function status(api: Api, path: string, info: ResourceInfo): Promise<void> {
   good(await api.call("GET", `${path}/status`), 200, "get status");
   const lastTransitionTime = "2026-01-01T00:00:00Z";
@@ -123,8 +125,9 @@ export async function status(api: Api, path: string, info: ResourceInfo): Promis
   const annotated = { metadata: { annotations: { s: "1" } }, status: { conditions: [condition] } };
   const patched = good(await api.call("PATCH", `${path}/status`, annotated, merge), 200, "patch status");
   const has = (object: Loose, type: string) => object.status?.conditions?.some((it: Loose) => it.type === type);
-  // Not every status has conditions; where it has none the field was dropped.
-  if (!has(patched, "StatusPatched")) return;
+  if (!has(patched, "StatusPatched")) {
+    return assert.ok(withoutConditions.has(info.resource), `${info.kind} lost a condition`);
+  }
   const updated = await updateStatus(api, path, { ...condition, type: "StatusUpdated" }, patched);
   assert.ok(has(good(updated, 200, `update status of ${info.kind}`), "StatusUpdated"));
 }

@@ -10,7 +10,7 @@ import { connectStore } from "../../store/mod.ts";
 import { findKubectl } from "../e2e/harness.ts";
 import { type Api, apiOver } from "./api.ts";
 import { kubectlAt } from "./kubectl.ts";
-import { report, runCatalogue } from "./run.ts";
+import { report, runCatalogue, selectChecks } from "./run.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const name = `conformance-${Deno.pid}`;
@@ -83,7 +83,7 @@ try {
     `${dataDirectory(name)}/${clusterPaths.kubeconfig}`,
     `${scratch}/cache`,
   );
-  const outcomes = await runCatalogue(api, { kubectl, compact }, { only });
+  const outcomes = await runCatalogue(api, { kubectl, compact }, selectChecks(only));
   report(outcomes, console.log);
   failed = !outcomes.some((it) => it.state === "passed") || outcomes.some((it) => it.state === "failed");
   close();

@@ -1,46 +1,42 @@
 import { errorMessage } from "../../base/errors.ts";
 import type { Api } from "./api.ts";
 import { behaviours } from "./behaviours.ts";
+import { catalogue, catalogueVersion, withoutTags } from "./catalogue.ts";
 import { checks } from "./checks.ts";
 import { type Check, type Environment, eventually } from "./helpers.ts";
 import { good } from "./lifecycle.ts";
 
 export interface CheckResult {
+  /** The test's name, without tags. */
   readonly name: string;
-  readonly area: string;
-  readonly state: "passed" | "failed" | "not covered";
-  /** Why it failed, or what it waits for. */
+  readonly state: "passed" | "failed";
+  /** The reason for a failure. */
   readonly why: string;
 }
 
-export interface CatalogueOptions {
-  /** Part of a name; "" for all. */
-  readonly only?: string;
-  /** Names of checks that are left out. */
-  readonly without?: ReadonlySet<string>;
+/** Returns the keys of the checks for the tests whose names contain `only`. */
+export function selectChecks(only = ""): string[] {
+  return [...new Set(behaviours.filter(([name]) => name.includes(only)).map(([, key]) => key))];
 }
 
-/** Runs every behaviour that has a check, each in a namespace of its own; a check that several share runs once. */
+/** Runs the checks with these keys, each in a namespace of its own, and returns a result for each test that they cover. */
 export async function runCatalogue(
   api: Api,
   around: Environment,
-  { only = "", without = new Set() }: CatalogueOptions = {},
+  keys: readonly string[],
+  concurrency = 1,
 ): Promise<CheckResult[]> {
   const outcomes: CheckResult[] = [];
-  const done = new Map<string, string>();
-  for (const [name, key, waitsFor = ""] of behaviours) {
-    if (!name.includes(only)) continue;
-    const area = /^\[sig-([^\]]+)\]/.exec(name)?.[1] ?? "";
-    if (without.has(key)) continue;
-    const check = key === "" ? undefined : checks[key];
-    if (check === undefined) {
-      outcomes.push({ name, area, state: "not covered", why: waitsFor });
-      continue;
+  const queue = keys.entries();
+  await Promise.all(Array.from({ length: concurrency }, async () => {
+    for (const [index, key] of queue) {
+      const check = checks[key];
+      const why = check === undefined ? `there is no check "${key}"` : await runOne(api, around, key, check, index + 1);
+      for (const [name] of behaviours.filter((each) => each[1] === key)) {
+        outcomes.push({ name: withoutTags(name), state: why === "" ? "passed" : "failed", why });
+      }
     }
-    const why = done.get(key) ?? await runOne(api, around, key, check, done.size + 1);
-    done.set(key, why);
-    outcomes.push({ name, area, state: why === "" ? "passed" : "failed", why });
-  }
+  }));
   return outcomes;
 }
 
@@ -53,7 +49,7 @@ async function runOne(api: Api, around: Environment, key: string, check: Check, 
     await check(api, namespace, around);
     return "";
   } catch (error) {
-    return errorMessage(error);
+    return errorMessage(error) || "the check threw an error without a message";
   } finally {
     await api.call("DELETE", `/api/v1/namespaces/${namespace}`);
   }
@@ -67,20 +63,17 @@ async function makeNamespace(api: Api, name: string): Promise<void> {
   await eventually("the default ServiceAccount", async () => (await api.call("GET", path)).code === 200);
 }
 
-/** Passed and total by area, what failed and why, what nothing checks; the last line counts. */
+/** Prints what is not checked and what failed, each with its reason, and then the counts out of the whole list. */
 export function report(outcomes: readonly CheckResult[], print: (line: string) => void): void {
-  for (const it of outcomes) {
-    if (it.state === "failed") print(`FAILED ${it.name}\n       ${it.why.split("\n").join("\n       ")}`);
-  }
-  const uncovered = outcomes.filter((it) => it.state === "not covered");
-  if (uncovered.length > 0) print("not covered:");
-  for (const it of uncovered) print(`  ${it.name}${it.why === "" ? "" : ` (${it.why})`}`);
-  print("");
-  for (const area of [...new Set(outcomes.map((it) => it.area))].sort()) {
-    const own = outcomes.filter((it) => it.area === area);
-    print(`${area.padEnd(16)} ${own.filter((it) => it.state === "passed").length} / ${own.length}`);
-  }
-  const count = (state: CheckResult["state"]) => outcomes.filter((it) => it.state === state).length;
-  print(`${count("not covered")} of ${outcomes.length} behaviours are not covered`);
-  print(`${count("passed")} passed, ${count("failed")} failed`);
+  const entries = catalogue();
+  for (const it of entries) if (it.kind === "unchecked") print(`NOT CHECKED ${it.name} (${it.reason})`);
+  const failed = outcomes.filter((it) => it.state === "failed");
+  for (const it of failed) print(`FAILED ${it.name}\n       ${it.why.split("\n").join("\n       ")}`);
+  const count = (kind: string) => entries.filter((it) => it.kind === kind).length;
+  print(`\nThese are Sauropod's own checks for the tests of Kubernetes ${catalogueVersion}, and no certification.`);
+  print(
+    `${entries.length} tests: ${outcomes.length} checked in this run, ${count("check") - outcomes.length} skipped, ` +
+      `${count("volume")} left to test:long, ${count("unchecked")} not checked`,
+  );
+  print(`${outcomes.length - failed.length} passed, ${failed.length} failed`);
 }

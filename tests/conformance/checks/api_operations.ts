@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Api, Loose } from "../api.ts";
 import { changes } from "../definitions.ts";
-import { type Check, core, create, eventually, pod } from "../helpers.ts";
+import { type Check, core, create, eventually, pod, update } from "../helpers.ts";
 import { good, infoOf, lifecycle, merge, pathIn, sample, status } from "../lifecycle.ts";
 
 /** `resource` or `resource.group`: the API operations of one kind. */
@@ -15,12 +15,22 @@ async function configMap(api: Api, namespace: string, name: string, more: Loose 
   return await create(api, namespace, configMaps, { metadata: { name, labels: { w: "1" } }, ...more });
 }
 
-async function statusOf(api: Api, namespace: string, resource: string): Promise<void> {
+/** Patches a status with the first fields, and updates it with the second. */
+async function writeStatusFields(api: Api, path: string, fields: readonly Loose[]): Promise<void> {
+  const patched = good(await api.call("PATCH", `${path}/status`, { status: fields[0] }, merge), 200, "patch status");
+  assert.partialDeepStrictEqual(patched.status, fields[0]);
+  const updated = await update(api, `${path}/status`, (object) => Object.assign(object.status, fields[1]));
+  assert.partialDeepStrictEqual(updated.status, fields[1]);
+}
+
+/** @param fields a patch and then an update, for a status that has no conditions */
+async function statusOf(api: Api, namespace: string, resource: string, fields: readonly Loose[] = []): Promise<void> {
   const info = infoOf(resource);
   const object = sample(info, `status-${namespace}`, namespace);
   await create(api, namespace, info, object);
   const path = pathIn(info, namespace, object.metadata.name);
-  await status(api, path, info);
+  if (fields.length === 0) await status(api, path, info);
+  else await writeStatusFields(api, path, fields);
   good(await api.call("DELETE", path, { gracePeriodSeconds: 0 }), 200, "delete");
 }
 
@@ -87,8 +97,10 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   secrets: operations("secrets"),
   signingrequests: operations("certificatesigningrequests"),
   quotas: operations("resourcequotas"),
-  "volumeattachments/status": (api, namespace) => statusOf(api, namespace, "volumeattachments"),
-  "resourcequotas/status": (api, namespace) => statusOf(api, namespace, "resourcequotas"),
+  "volumeattachments/status": (api, namespace) =>
+    statusOf(api, namespace, "volumeattachments", [{ attached: true }, { attached: false }]),
+  "resourcequotas/status": (api, namespace) =>
+    statusOf(api, namespace, "resourcequotas", [{ hard: { cpu: "1" } }, { hard: { cpu: "2" } }]),
   "services/status": (api, namespace) => statusOf(api, namespace, "services"),
   "configmaps immutable": (api, namespace) => immutable(api, namespace, "configmaps"),
   "secrets immutable": (api, namespace) => immutable(api, namespace, "secrets"),
@@ -353,7 +365,11 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     const object = sample(info, "10.255.255.254", "ip");
     object.metadata.name = "10.255.255.254";
     await create(api, "", info, object);
-    good(await api.call("DELETE", pathIn(info, "", "10.255.255.254")), 200, "delete");
+    const path = pathIn(info, "", "10.255.255.254");
+    good(await api.call("PATCH", path, { metadata: { annotations: { p: "1" } } }, merge), 200, "patch");
+    const updated = await update(api, path, ({ metadata }) => metadata.annotations.u = "1");
+    assert.deepEqual(updated.metadata.annotations, { p: "1", u: "1" });
+    good(await api.call("DELETE", path), 200, "delete");
   },
   servicecidrs: operations("servicecidrs", { update: true }),
   async "node lifecycle"(api, namespace) {
@@ -393,21 +409,28 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   },
   async "pod generation"(api, namespace) {
     const info = infoOf("pods");
-    const object = pod("p");
+    // Only a pod that is bound to a node is deleted gracefully.
+    const object = pod("p", { nodeName: "none" });
     object.metadata.generation = 100;
     const made = await create(api, namespace, info, object);
     assert.equal(made.metadata.generation, 1);
-  },
-  async "active deadline"(api, namespace) {
-    const info = infoOf("pods");
-    await create(api, namespace, info, pod("p", { activeDeadlineSeconds: 100 }));
-    const patch = { spec: { activeDeadlineSeconds: 5 } };
     const path = pathIn(info, namespace, "p");
-    assert.equal(good(await api.call("PATCH", path, patch, merge), 200, "patch").spec.activeDeadlineSeconds, 5);
+    assert.equal(
+      good(await api.call("DELETE", path, { gracePeriodSeconds: 60 }), 200, "delete").metadata.generation,
+      2,
+    );
+    await api.call("DELETE", path, { gracePeriodSeconds: 0 });
   },
   async "unknown runtime class"(api, namespace) {
     const refused = await api.call("POST", pathIn(infoOf("pods"), namespace), pod("p", { runtimeClassName: "none" }));
     assert.equal(refused.code, 403);
+    const classes = infoOf("runtimeclasses");
+    await create(api, "", classes, { metadata: { name: namespace }, handler: "h" });
+    const attempt = async () =>
+      (await api.call("POST", `${core(namespace)}/pods?dryRun=All`, pod("p", { runtimeClassName: namespace }))).code;
+    await eventually("the class is accepted", async () => await attempt() === 201);
+    good(await api.call("DELETE", pathIn(classes, "", namespace)), 200, "delete");
+    await eventually("the deleted class is refused", async () => await attempt() === 403);
   },
   async "invalid sysctls"(api, namespace) {
     const sysctls = ["foo-", "kernel.shmmax", "safe-and-unsafe", "kernel.shm_rmid_forced"].map((name) => ({
@@ -451,7 +474,8 @@ export const apiChecks: Readonly<Record<string, Check>> = {
       await create(api, namespace, info, sample(info, name, namespace));
       const path = pathIn(info, namespace, name);
       good(await api.call("PATCH", path, { metadata: { labels: { x: "1" } } }, merge), 200, "patch");
-      await status(api, path, info);
+      if (info.namespaced) await status(api, path, info);
+      else await writeStatusFields(api, path, [{ message: "patched" }, { message: "updated" }]);
       good(await api.call("PATCH", path, { metadata: { finalizers: null } }, merge), 200, "patch");
       good(await api.call("DELETE", path), 200, "delete");
     }
@@ -466,7 +490,17 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     good(await api.call("POST", path, { metadata: { name }, spec }), 201, "create");
     good(await api.call("GET", `${path}/${name}`), 200, "get");
     assert.ok(good(await api.call("GET", path), 200, "list").items.some((it: Loose) => it.metadata.name === name));
-    good(await api.call("GET", `${path}/${name}/status`), 200, "status");
+    const condition = { type: "Checked", status: "True", message: "updated" };
+    const statusPath = `${path}/${name}/status`;
+    const updated = await update(
+      api,
+      statusPath,
+      (it) => it.status.conditions = [...it.status.conditions ?? [], condition],
+    );
+    assert.partialDeepStrictEqual(updated.status.conditions, [condition]);
+    const conditions = [{ ...condition, message: "patched" }];
+    const patched = good(await api.call("PATCH", statusPath, { status: { conditions } }, merge), 200, "patch status");
+    assert.partialDeepStrictEqual(patched.status.conditions, conditions);
     good(await api.call("DELETE", `${path}/${name}`), 200, "delete");
     for (let i = 0; (await api.call("GET", `${path}/${name}`)).code !== 404; i++) {
       assert.ok(i < 100, "the definition goes");

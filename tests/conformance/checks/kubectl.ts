@@ -5,7 +5,7 @@ import { define, type Definition, definitions, everywhere, undefine, type Versio
 import type { Check } from "../helpers.ts";
 import { good, infoOf, merge, sample } from "../lifecycle.ts";
 
-function succeeded({ code, stdout, stderr }: KubectlOutcome, what: string): string {
+export function succeeded({ code, stdout, stderr }: KubectlOutcome, what: string): string {
   assert.equal(code, 0, `${what}: ${stderr}${stdout}`);
   return stdout;
 }
