@@ -665,4 +665,288 @@ export const behaviours: readonly (readonly [name: string, check: string])[] = [
     "[sig-scheduling] SchedulerPreemption validates pod disruption condition is added to the preempted pod",
     "disruption condition is added",
   ],
+  [
+    "[sig-apps] Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition",
+    "matching on DisruptionTarget",
+  ],
+  [
+    "[sig-apps] Job should run a job to completion when tasks sometimes fail and are locally restarted",
+    "are locally restarted",
+  ],
+  [
+    "[sig-apps] ReplicaSet should serve a basic image on each replica with a public image",
+    "ReplicaSet should serve a basic image",
+  ],
+  [
+    "[sig-apps] ReplicationController should serve a basic image on each replica with a public image",
+    "ReplicationController should serve a basic image",
+  ],
+  ["[sig-auth] ServiceAccounts should mount an API token into pods", "mount an API token into pods"],
+  ["[sig-auth] ServiceAccounts should mount projected service account token", "mount projected service account token"],
+  ["[sig-cli] Kubectl logs logs should be able to retrieve and filter logs", "retrieve and filter logs"],
+  ["[sig-network] DNS should provide /etc/hosts entries for the cluster", "/etc/hosts entries for the cluster"],
+  ["[sig-network] DNS should provide DNS for ExternalName services", "DNS for ExternalName services"],
+  ["[sig-network] DNS should provide DNS for pods for Hostname", "DNS of a pod's hostname and subdomain"],
+  ["[sig-network] DNS should provide DNS for pods for Subdomain", "DNS of a pod's hostname and subdomain"],
+  ["[sig-network] DNS should provide DNS for services", "DNS for services"],
+  ["[sig-network] DNS should provide DNS for the cluster", "DNS for the cluster"],
+  ["[sig-network] DNS should resolve DNS of partial qualified names for services", "partial qualified names"],
+  [
+    "[sig-network] EndpointSlice should support a Service with multiple endpoint IPs specified in multiple EndpointSlices",
+    "multiple endpoint IPs specified",
+  ],
+  [
+    "[sig-network] EndpointSlice should support a Service with multiple ports specified in multiple EndpointSlices",
+    "multiple ports specified",
+  ],
+  [
+    "[sig-network] Networking Granular Checks: Pods should function for intra-pod communication: http",
+    "intra-pod communication: http",
+  ],
+  [
+    "[sig-network] Networking Granular Checks: Pods should function for node-pod communication: http",
+    "node-pod communication: http",
+  ],
+  [
+    "[sig-network] Services should be able to change the type from ClusterIP to ExternalName",
+    "from ClusterIP to ExternalName",
+  ],
+  [
+    "[sig-network] Services should be able to change the type from ExternalName to ClusterIP",
+    "from ExternalName to ClusterIP",
+  ],
+  [
+    "[sig-network] Services should be able to change the type from ExternalName to NodePort",
+    "from ExternalName to NodePort",
+  ],
+  [
+    "[sig-network] Services should be able to change the type from NodePort to ExternalName",
+    "from NodePort to ExternalName",
+  ],
+  ["[sig-network] Services should be able to create a functioning NodePort service", "functioning NodePort service"],
+  [
+    "[sig-network] Services should be able to switch session affinity for NodePort service",
+    "switch session affinity for NodePort",
+  ],
+  [
+    "[sig-network] Services should be able to switch session affinity for service with type clusterIP",
+    "switch session affinity for service with type clusterIP",
+  ],
+  ["[sig-network] Services should have session affinity work for NodePort service", "affinity work for NodePort"],
+  [
+    "[sig-network] Services should have session affinity work for service with type clusterIP",
+    "affinity work for service with type clusterIP",
+  ],
+  ["[sig-network] Services should serve a basic endpoint from pods", "basic endpoint from pods"],
+  ["[sig-network] Services should serve multiport endpoints from pods", "multiport endpoints from pods"],
+  [
+    "[sig-node] ConfigMap should be consumable as environment variable names with various prefixes",
+    "ConfigMap should be consumable as",
+  ],
+  [
+    "[sig-node] ConfigMap should be consumable via environment variable",
+    "ConfigMap should be consumable via environment variable",
+  ],
+  [
+    "[sig-node] ConfigMap should be consumable via the environment",
+    "ConfigMap should be consumable via the environment",
+  ],
+  [
+    "[sig-node] Container Lifecycle Hook when create a pod with lifecycle hook should execute poststart exec hook properly",
+    "poststart exec hook",
+  ],
+  [
+    "[sig-node] Container Lifecycle Hook when create a pod with lifecycle hook should execute poststart http hook properly",
+    "poststart http hook",
+  ],
+  [
+    "[sig-node] Container Lifecycle Hook when create a pod with lifecycle hook should execute prestop exec hook properly",
+    "prestop exec hook",
+  ],
+  [
+    "[sig-node] Container Lifecycle Hook when create a pod with lifecycle hook should execute prestop http hook properly",
+    "prestop http hook",
+  ],
+  [
+    "[sig-node] Container Runtime blackbox test on terminated container should report termination message as empty when pod succeeds and TerminationMessagePolicy FallbackToLogsOnError is set",
+    "message as empty",
+  ],
+  [
+    "[sig-node] Container Runtime blackbox test on terminated container should report termination message from file when pod succeeds and TerminationMessagePolicy FallbackToLogsOnError is set",
+    "message from file",
+  ],
+  [
+    "[sig-node] Container Runtime blackbox test on terminated container should report termination message from log output if TerminationMessagePolicy FallbackToLogsOnError is set",
+    "message from log output",
+  ],
+  [
+    "[sig-node] Container Runtime blackbox test on terminated container should report termination message if TerminationMessagePath is set as non-root user and at a non-default path",
+    "at a non-default path",
+  ],
+  [
+    "[sig-node] Container Runtime blackbox test when starting a container that exits should run with the expected status",
+    "run with the expected status",
+  ],
+  [
+    "[sig-node] Containers should be able to override the image's default arguments (container cmd)",
+    "default arguments (container cmd)",
+  ],
+  [
+    "[sig-node] Containers should be able to override the image's default command (container entrypoint)",
+    "default command (container entrypoint)",
+  ],
+  [
+    "[sig-node] Containers should be able to override the image's default command and arguments",
+    "default command and arguments",
+  ],
+  ["[sig-node] Containers should use the image defaults if command and args are blank", "use the image defaults"],
+  [
+    "[sig-node] Downward API should provide container's limits.cpu/memory and requests.cpu/memory as env vars",
+    "requests.cpu/memory as env vars",
+  ],
+  [
+    "[sig-node] Downward API should provide default limits.cpu/memory from node allocatable",
+    "limits.cpu/memory from node allocatable",
+  ],
+  ["[sig-node] Downward API should provide host IP as an env var", "host IP as an env var"],
+  ["[sig-node] Downward API should provide hostIPs as an env var", "hostIPs as an env var"],
+  ["[sig-node] Downward API should provide pod UID as env vars", "pod UID as env vars"],
+  [
+    "[sig-node] Downward API should provide pod name, namespace and IP address as env vars",
+    "namespace and IP address as env vars",
+  ],
+  [
+    "[sig-node] Ephemeral Containers should update the ephemeral containers in an existing pod",
+    "update the ephemeral containers",
+  ],
+  [
+    "[sig-node] Ephemeral Containers will start an ephemeral container in an existing pod",
+    "start an ephemeral container",
+  ],
+  [
+    "[sig-node] InitContainer should invoke init containers on a RestartAlways pod",
+    "invoke init containers on a RestartAlways",
+  ],
+  [
+    "[sig-node] InitContainer should invoke init containers on a RestartNever pod",
+    "invoke init containers on a RestartNever",
+  ],
+  [
+    "[sig-node] InitContainer should not start app containers and fail the pod if init containers fail on a RestartNever pod",
+    "init containers fail on a RestartNever",
+  ],
+  [
+    "[sig-node] InitContainer should not start app containers if init containers fail on a RestartAlways pod",
+    "init containers fail on a RestartAlways",
+  ],
+  [
+    "[sig-node] Kubelet when scheduling a busybox command in a pod should print the output to logs",
+    "print the output to logs",
+  ],
+  [
+    "[sig-node] Kubelet when scheduling a busybox command that always fails in a pod should be possible to delete",
+    "always fails in a pod",
+  ],
+  [
+    "[sig-node] Kubelet when scheduling a busybox command that always fails in a pod should have an terminated reason",
+    "always fails in a pod",
+  ],
+  [
+    "[sig-node] Kubelet when scheduling a read only busybox container should not write to root filesystem",
+    "not write to root filesystem",
+  ],
+  [
+    "[sig-node] Kubelet when scheduling an agnhost Pod with hostAliases should write entries to /etc/hosts",
+    "with hostAliases",
+  ],
+  ["[sig-node] Pods should contain environment variables for services", "environment variables for services"],
+  [
+    "[sig-node] Probing container should *not* be restarted with a /healthz http liveness probe",
+    "*not* be restarted with a /healthz",
+  ],
+  [
+    '[sig-node] Probing container should *not* be restarted with a exec "cat /tmp/health" liveness probe',
+    "*not* be restarted with a exec",
+  ],
+  [
+    "[sig-node] Probing container should *not* be restarted with a tcp:8080 liveness probe",
+    "*not* be restarted with a tcp",
+  ],
+  [
+    "[sig-node] Probing container should be restarted with a /healthz http liveness probe",
+    "should be restarted with a /healthz",
+  ],
+  [
+    '[sig-node] Probing container should be restarted with a exec "cat /tmp/health" liveness probe',
+    "should be restarted with a exec",
+  ],
+  ["[sig-node] Probing container should have monotonically increasing restart count", "monotonically increasing"],
+  [
+    "[sig-node] Probing container with readiness probe should not be ready before initial delay and never restart",
+    "not be ready before initial delay",
+  ],
+  [
+    "[sig-node] Probing container with readiness probe that fails should never be ready and never restart",
+    "never be ready and never restart",
+  ],
+  [
+    "[sig-node] Secrets should be consumable as environment variable names variable names with various prefixes",
+    "Secrets should be consumable as",
+  ],
+  [
+    "[sig-node] Secrets should be consumable from pods in env vars",
+    "Secrets should be consumable from pods in env vars",
+  ],
+  ["[sig-node] Secrets should be consumable via the environment", "Secrets should be consumable via the environment"],
+  [
+    "[sig-node] Security Context When creating a container with runAsUser should run the container with uid 65534",
+    "with uid 65534",
+  ],
+  [
+    "[sig-node] Security Context When creating a pod with privileged should run the container as unprivileged when false",
+    "unprivileged when false",
+  ],
+  [
+    "[sig-node] Security Context When creating a pod with readOnlyRootFilesystem should run the container with writable rootfs when readOnlyRootFilesystem=false",
+    "with writable rootfs",
+  ],
+  [
+    "[sig-node] Security Context should support container.SecurityContext.RunAsUser And container.SecurityContext.RunAsGroup",
+    "support container.SecurityContext.RunAsUser",
+  ],
+  [
+    "[sig-node] Security Context should support pod.Spec.SecurityContext.RunAsUser And pod.Spec.SecurityContext.RunAsGroup",
+    "support pod.Spec.SecurityContext.RunAsUser",
+  ],
+  [
+    "[sig-node] Security Context when creating containers with AllowPrivilegeEscalation should not allow privilege escalation when false",
+    "not allow privilege escalation",
+  ],
+  ["[sig-node] Sysctls should support sysctls", "should support sysctls"],
+  ["[sig-node] Variable Expansion should allow composing env vars into new env vars", "composing env vars"],
+  [
+    "[sig-node] Variable Expansion should allow substituting values in a container's args",
+    "values in a container's args",
+  ],
+  [
+    "[sig-node] Variable Expansion should allow substituting values in a container's command",
+    "values in a container's command",
+  ],
+  [
+    "[sig-node] Variable Expansion should allow substituting values in a volume subpath",
+    "allow substituting values in a volume subpath",
+  ],
+  [
+    "[sig-node] Variable Expansion should fail substituting values in a volume subpath with absolute path",
+    "subpath with absolute path",
+  ],
+  [
+    "[sig-node] Variable Expansion should fail substituting values in a volume subpath with backticks",
+    "subpath with backticks",
+  ],
+  ["[sig-node] Variable Expansion should succeed in writing subpaths in container", "writing subpaths in container"],
+  [
+    "[sig-node] Variable Expansion should verify that a failing subpath expansion can be modified during the lifecycle of a container",
+    "failing subpath expansion can be modified",
+  ],
 ];

@@ -1,5 +1,8 @@
 import { apiChecks } from "./checks/api_operations.ts";
 import { chunkChecks } from "./checks/chunks.ts";
+import { containerConfigChecks } from "./checks/container_config.ts";
+import { containerLifecycleChecks } from "./checks/container_lifecycle.ts";
+import { containerNetworkChecks } from "./checks/container_network.ts";
 import { controlledChecks, eventChecks } from "./checks/controlled.ts";
 import { customResourceChecks } from "./checks/custom_resources.ts";
 import { garbageChecks } from "./checks/garbage.ts";
@@ -29,7 +32,11 @@ export const nodeChecks: Readonly<Record<string, Check>> = {
 };
 
 /** These checks need real containers. */
-export const containerChecks: Readonly<Record<string, Check>> = {};
+export const containerChecks: Readonly<Record<string, Check>> = {
+  ...containerConfigChecks,
+  ...containerLifecycleChecks,
+  ...containerNetworkChecks,
+};
 
 /** The checks, by the names that `behaviours.ts` refers to. */
 export const checks: Readonly<Record<string, Check>> = {

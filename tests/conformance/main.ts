@@ -1,16 +1,20 @@
 /**
- * `deno task conformance [--only TEXT]`: the catalogue against three apiservers over TLS, in a lean cluster of its own:
- * three of each control-plane component and two hollow nodes. Exit code 1 when a check fails.
+ * `deno task conformance [--only TEXT] [--containers]` runs the catalogue on two clusters of its own, one after the other.
+ * The first has three of each control-plane component and two hollow nodes; `--containers` skips it. The second has two
+ * workers with real containers, and needs root and busybox. The exit code is 1 if a check fails, or if none runs.
  */
 import { utf8 } from "../../base/bytes.ts";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { clusterPaths, dataDirectory } from "../../cluster/directory/home.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { findKubectl } from "../e2e/harness.ts";
 import { type Api, apiOver } from "./api.ts";
+import { containerChecks } from "./checks.ts";
+import { connect } from "./connect.ts";
+import { containerObstacle, runWithContainers } from "./container_cluster.ts";
 import { kubectlAt } from "./kubectl.ts";
-import { report, runCatalogue, selectChecks } from "./run.ts";
+import { type CheckResult, report, runCatalogue, selectChecks } from "./run.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const name = `conformance-${Deno.pid}`;
@@ -34,17 +38,8 @@ interface Access {
 
 /** Every apiserver by its own address, in turn. */
 async function access(): Promise<Access> {
-  const config = parse(await cluster("kubeconfig", "--name", name));
-  const decode = (text: string) => new TextDecoder().decode(Uint8Array.from(atob(text), (it) => it.charCodeAt(0)));
-  const user = config.users[0].user;
-  const client = Deno.createHttpClient({
-    caCerts: [decode(config.clusters[0].cluster["certificate-authority-data"])],
-    cert: decode(user["client-certificate-data"]),
-    key: decode(user["client-key-data"]),
-  });
-  const balancer = config.clusters[0].cluster.server;
-  // Deno's own option of fetch, which the DOM's types do not know.
-  const send = (url: string, init: RequestInit = {}) => fetch(url, Object.assign({}, init, { client }));
+  const connection = connect(await cluster("kubeconfig", "--name", name));
+  const { server: balancer, send } = connection;
   const answer = await send(`${balancer}/api/v1/namespaces/default/endpoints/kubernetes`);
   const endpoints = await answer.json();
   const servers: string[] = endpoints.subsets.flatMap((
@@ -53,7 +48,7 @@ async function access(): Promise<Access> {
   if (servers.length < 3) throw new Error(`${servers.length} apiservers: ${stringify(endpoints.subsets)}`);
   let next = 0;
   const api = apiOver((path, init) => send(`${servers[next++ % servers.length]}${path}`, init));
-  return { api, servers, close: () => client.close() };
+  return { api, servers, close: connection[Symbol.dispose] };
 }
 
 /** Compacts the members' store to where it is: as a read says that all members agree on, the status of one may be behind. */
@@ -69,26 +64,41 @@ async function compact(): Promise<void> {
   }
 }
 
+async function runWithHollowNodes(keys: readonly string[]): Promise<CheckResult[]> {
+  try {
+    // Without a pod network, the Endpoints of the API are the apiservers' own addresses, for any user.
+    const shape = ["--control-planes", "3", "--workers", "0", "--hollow-nodes", "2", "--runtime", "hollow"];
+    await cluster("up", "--name", name, ...shape);
+    const { api, servers, close } = await access();
+    console.log(`Kubernetes 1.36, ${servers.length} apiservers over TLS: ${servers.join(" ")}`);
+    const kubectl = kubectlAt(
+      await findKubectl(),
+      `${dataDirectory(name)}/${clusterPaths.kubeconfig}`,
+      `${scratch}/cache`,
+    );
+    return await runCatalogue(api, { kubectl, compact }, keys).finally(close);
+  } finally {
+    await cluster("down", "--name", name);
+  }
+}
+
 const at = Deno.args.indexOf("--only");
-const only = at < 0 ? "" : Deno.args[at + 1] ?? "";
-let failed = true;
+const keys = selectChecks(at < 0 ? "" : Deno.args[at + 1] ?? "");
+const { real = [], hollow = [] } = Object.groupBy(keys, (key) => key in containerChecks ? "real" : "hollow");
+const outcomes: CheckResult[] = [];
 try {
-  // Without a pod network, the Endpoints of the API are the apiservers' own addresses, for any user.
-  const shape = ["--control-planes", "3", "--workers", "0", "--hollow-nodes", "2", "--runtime", "hollow"];
-  await cluster("up", "--name", name, ...shape);
-  const { api, servers, close } = await access();
-  console.log(`Kubernetes 1.36, ${servers.length} apiservers over TLS: ${servers.join(" ")}`);
-  const kubectl = kubectlAt(
-    await findKubectl(),
-    `${dataDirectory(name)}/${clusterPaths.kubeconfig}`,
-    `${scratch}/cache`,
-  );
-  const outcomes = await runCatalogue(api, { kubectl, compact }, selectChecks(only));
-  report(outcomes, console.log);
-  failed = !outcomes.some((it) => it.state === "passed") || outcomes.some((it) => it.state === "failed");
-  close();
+  if (hollow.length > 0 && !Deno.args.includes("--containers")) outcomes.push(...await runWithHollowNodes(hollow));
+  if (real.length > 0) {
+    const obstacle = containerObstacle();
+    console.log(
+      `${obstacle === null ? "Running" : "Skipping"} the checks with real containers${
+        obstacle === null ? "" : `: ${obstacle}`
+      }`,
+    );
+    if (obstacle === null) outcomes.push(...await runWithContainers(real));
+  }
 } finally {
-  await cluster("down", "--name", name);
+  report(outcomes, console.log);
   await Deno.remove(scratch, { recursive: true });
 }
-Deno.exit(failed ? 1 : 0);
+Deno.exit(outcomes.length > 0 && outcomes.every((it) => it.state === "passed") ? 0 : 1);
