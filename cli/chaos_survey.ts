@@ -18,7 +18,6 @@ const defaultDirectory = "sauropod-survey";
 export function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
   const { out = defaultDirectory } = options;
   return runInterruptible(async (signal) => {
-    if (options.out !== undefined) await writeFiles(out, {});
     const line = progressLine();
     printNote("trying every single loss in virtual time");
     const onProgress = (done: number, all: number) => line.show(`${done} of ${all} losses`);

@@ -51,6 +51,8 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
     discoveryTokenCaCertHash: `sha256:${"0".repeat(64)}`,
     server: "127.0.0.1:1",
     component: "scheduler-0",
+    target: "scheduler-0",
+    scenario: "leader-kill",
     side: "apiserver",
     by: "1s",
     share: "50%",

@@ -6,7 +6,7 @@ import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
 import type { LinkCondition } from "../../../platform/faults/mod.ts";
 import { usageError } from "../../system/mod.ts";
 import type { Flag, Flags, Instance, ParsedValue } from "../../model/mod.ts";
-import { duration, parseFraction } from "../../options/mod.ts";
+import { duration, parseFraction, parseObjectName } from "../../options/mod.ts";
 import { type FaultDraft, networkFaultOf, outagesOfTarget, powerLossOf, processesOfTarget } from "./effects.ts";
 import type { Fault } from "./table.ts";
 import { type FaultableCluster, resolveSides, resolveTargets, type Target } from "./targets.ts";
@@ -63,6 +63,7 @@ const commonOptions = {
     value: "<name>",
     short: "-n",
     help: "namespace of pod/NAME and of a selector's pods",
+    parse: parseObjectName,
     defaultText: "default",
   },
 } as const satisfies Flags;
