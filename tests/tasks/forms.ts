@@ -21,6 +21,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "test:unit": { args: ["tests/tasks"], prints: passed },
   // Arguments only add to this task's folders. The runner names the first path without tests, so the others have some.
   "test:pure": { args: ["last"], prints: /no tests in last$/m, exitCodes: [2] },
+  "soak:long": { args: ["last"], prints: /no tests in last$/m, exitCodes: [2] },
   "sim": oneSeed,
   "soak": { args: ["--seeds", "1", "--processes", "1"], prints: passed },
   "soak:controllers": oneSeed,
