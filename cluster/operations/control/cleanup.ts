@@ -102,7 +102,7 @@ export async function removeRuntimeState(
 /** Makes a node's pods of plain processes start over in new sandboxes, as other runtimes' do once theirs have ended. */
 export async function endProcessSandboxes(spec: ClusterSpec, node: string, { disk }: Platform): Promise<void> {
   if (runtimeOf(spec).images !== "built-in") return;
-  const { markSandboxesLost } = await import("../../../kubelet/runtime/mod.ts");
+  const { markSandboxesLost } = await import("../../../kubelet/records/mod.ts");
   await markSandboxesLost(disk, `${dataDirectory(spec.name)}/data/kubelet-${node}`);
 }
 

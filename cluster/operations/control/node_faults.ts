@@ -19,7 +19,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
   /** Finds the processes that the kubelet marked with a sandbox's ID, and their descendants. */
   async function find(node: string, podUid?: string): Promise<{ marked: ProcessId[]; descendants: ProcessId[] }> {
     if (!hasProcesses(node)) return { marked: [], descendants: [] };
-    const { readPods } = await import("../../../kubelet/runtime/mod.ts");
+    const { readPods } = await import("../../../kubelet/records/mod.ts");
     const { sandboxes } = await readPods(platform.disk, directoryOf(node));
     const chosen = sandboxes.filter((sandbox) => podUid === undefined || sandbox.podUid === podUid);
     const { parents, marked } = readMarkedProcesses(chosen.map(({ id }) => `SAUROPOD_SANDBOX_ID=${id}\0`));
