@@ -31,7 +31,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "float32 estimates"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
-  // CI runs both of its files as tests.
+  // Both of its files are in soak:long, and too slow for CI.
   "soak:leaks": onlyLoaded,
   "fuzz": { args: ["--filter", "YAML reads back"], env: { FUZZ_RUNS: "10", FUZZ_SEED: "1" }, prints: passed },
   "bench:score": { args: ["--quick"], prints: /^1000 +wasm /m },
