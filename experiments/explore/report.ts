@@ -1,4 +1,4 @@
-import { escapeHtml } from "../common/plot.ts";
+import { junitSuite, type TestCase } from "../common/formats.ts";
 import { type Fault, faultText } from "./faults.ts";
 import type { Failure, RunResult } from "./run.ts";
 import type { Difference } from "./state.ts";
@@ -94,20 +94,18 @@ export function findingText(finding: Finding): string {
 
 /** Formats the report as JUnit XML, with one test case per run and the finding as the only failure. */
 export function junitXml({ records, finding }: Report): string {
-  // deno-lint-ignore no-control-regex -- XML 1.0 cannot hold these characters, even escaped
-  const escape = (text: string) => escapeHtml(text.toWellFormed().replace(/[\x00-\x08\x0b-\x1f\ufffe\uffff]/g, "?"));
-  const nameOf = (faults: readonly Fault[]) => escape(faults.map(faultText).join(", ") || "no faults");
-  const cases = records.filter(({ hasFailed, phase }) => !hasFailed && phase !== "shrink").map((each, index) =>
-    `  <testcase classname="explore.${each.phase}" name="${index + 1}: ${nameOf(each.faults)}" time="${
-      each.seconds.toFixed(3)
-    }"/>`
-  );
+  const nameOf = (faults: readonly Fault[]) => faults.map(faultText).join(", ") || "no faults";
+  const cases = records.filter(({ hasFailed, phase }) => !hasFailed && phase !== "shrink").map((
+    each,
+    index,
+  ): TestCase => ({
+    classname: `explore.${each.phase}`,
+    name: `${index + 1}: ${nameOf(each.faults)}`,
+    seconds: each.seconds,
+  }));
   if (finding !== null) {
-    cases.push(
-      `  <testcase classname="explore.failure" name="${nameOf(finding.faults)}">` +
-        `<failure message="${escape(verdictOf(finding))}">${escape(findingText(finding))}</failure></testcase>`,
-    );
+    const failure = { message: verdictOf(finding), text: findingText(finding) };
+    cases.push({ classname: "explore.failure", name: nameOf(finding.faults), failure });
   }
-  const head = `<testsuite name="explore" tests="${cases.length}" failures="${finding === null ? 0 : 1}" errors="0">`;
-  return ['<?xml version="1.0" encoding="UTF-8"?>', head, ...cases, "</testsuite>", ""].join("\n");
+  return junitSuite("explore", cases);
 }
