@@ -263,7 +263,7 @@ class ControlPlane implements AsyncDisposable {
     );
     const { kind = "", program } = failed() ?? started.at(-1) ?? {};
     if (isOver && failed() === undefined) return;
-    throw failedError(`${programs[kind]} does not start: ${program?.lastWords.trim().split("\n").at(-1)}`);
+    throw failedError(`${programs[kind]} does not start: ${program?.stderrTail.trim().split("\n").at(-1)}`);
   }
 
   async enforce(table: FaultTable): Promise<void> {

@@ -15,7 +15,7 @@ export function apiServerFlags(port: number, etcdUrls: readonly string[]): strin
 
 export class Program implements AsyncDisposable {
   hasEnded = false;
-  lastWords = "";
+  stderrTail = "";
   /** Whether its log says that it has won its leader election. */
   hasAcquiredLease = false;
   readonly #process: Deno.ChildProcess;
@@ -34,8 +34,8 @@ export class Program implements AsyncDisposable {
 
   async #listen(): Promise<void> {
     for await (const text of this.#process.stderr.pipeThrough(new TextDecoderStream())) {
-      this.hasAcquiredLease ||= /successfully acquired lease/i.test(this.lastWords.slice(-30) + text);
-      this.lastWords = (this.lastWords + text).slice(-2_000);
+      this.hasAcquiredLease ||= /successfully acquired lease/i.test(this.stderrTail.slice(-30) + text);
+      this.stderrTail = (this.stderrTail + text).slice(-2_000);
     }
     this.hasEnded = true;
     await this.#process.status;

@@ -78,9 +78,9 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
       () => false,
     );
   await until(() => {
-    if (apiServer.hasEnded) throw new Error(`kube-apiserver has ended: ${apiServer.lastWords}`);
+    if (apiServer.hasEnded) throw new Error(`kube-apiserver has ended: ${apiServer.stderrTail}`);
     return isReady();
-  }, { description: () => `kube-apiserver: ${apiServer.lastWords}`, timeoutMs: readyMs, intervalMs: 200 });
+  }, { description: () => `kube-apiserver: ${apiServer.stderrTail}`, timeoutMs: readyMs, intervalMs: 200 });
   const running = stack.move();
   const pids = [...etcd.pids, apiServer.pid];
   async function startScheduler(fields = {}): Promise<void> {
