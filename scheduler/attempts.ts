@@ -14,7 +14,7 @@ import type { QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
 import { callExtenders } from "./extension/call_extenders.ts";
 import type { Extenders } from "./extension/extenders.ts";
-import type { Framework } from "./framework.ts";
+import type { EvaluationTimes, Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { evictVictims } from "./preempt.ts";
 import { createReporter, type Reporter } from "./report.ts";
@@ -36,6 +36,12 @@ interface AttemptContext {
   readonly framework: Framework;
   readonly leadership: AbortSignal;
   readonly startedAt: number;
+}
+
+interface DecidedAttempt extends AttemptContext {
+  readonly decidedAt: number;
+  /** The times of each pod's evaluation, by uid. */
+  readonly times: ReadonlyMap<string, EvaluationTimes>;
 }
 
 /** Schedules pods popped from the queue, and runs the resulting binds, preemptions and reports in the background. */
@@ -72,7 +78,7 @@ export class AttemptRunner {
     const { view: { snapshot }, queue, frameworkOf } = this.#deps;
     const context = { framework: frameworkOf(info.pod), leadership, startedAt: this.#now() };
     const gangMembers = missingGangPodCount(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
-    const pods = [info, ...gangMembers.flatMap((uid) => queue.take(uid, context.startedAt)?.info ?? [])];
+    const pods = [info, ...gangMembers.flatMap((uid) => queue.take(uid)?.info ?? [])];
     const { extenders } = context.framework;
     try {
       if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, context);
@@ -102,12 +108,19 @@ export class AttemptRunner {
     const { view: { snapshot }, groups } = this.#deps;
     const [first] = pods;
     if (first === undefined) return;
-    const placeOne = (pod: PodInfo) => placePod(snapshot, pod, turn.framework.evaluator, this.#config.seed);
+    const times = new Map<string, EvaluationTimes>();
+    // Discard the times of evaluations that chose the nodes to send to extenders.
+    turn.framework.takeTimes();
+    const placeOne = (pod: PodInfo) => {
+      const placement = placePod(snapshot, pod, turn.framework.evaluator, this.#config.seed);
+      times.set(pod.uid, turn.framework.takeTimes());
+      return placement;
+    };
     const needed = missingGangPodCount(snapshot, first);
     const placements = needed === 0 ? pods.map(placeOne) : placeGang(snapshot, pods, needed, placeOne);
     const decidedAt = this.#now();
     turn.framework.metrics.algorithm((decidedAt - turn.startedAt) / 1000);
-    for (const placement of placements) this.#applyPlacement(placement, turn, decidedAt);
+    for (const placement of placements) this.#applyPlacement(placement, { ...turn, decidedAt, times });
     const group = groups?.get(first.group ?? "");
     if (group === undefined) return;
     this.#reporter.group(
@@ -116,15 +129,15 @@ export class AttemptRunner {
     );
   }
 
-  #applyPlacement(placement: Placement, turn: AttemptContext, decidedAt: number): void {
+  #applyPlacement(placement: Placement, turn: DecidedAttempt): void {
     const { view, queue, client, log } = this.#deps;
     const { pod, decision } = placement;
-    const { metrics } = turn.framework;
+    const { framework: { metrics }, decidedAt } = turn;
     const queued = must(queue.get(pod.uid), "who is tried is in the queue");
     this.#record(queued, decision, view.snapshot.version);
     if (decision.ok) {
       view.release(pod.uid, decidedAt, decision.node);
-      return this.#bind(queued, placement, decision.node, { ...turn, decidedAt });
+      return this.#bind(queued, placement, decision.node, turn);
     }
     const { remedy, plugins, message } = decision;
     if (remedy?.kind === "again") return queue.putBack(pod.uid);
@@ -202,12 +215,12 @@ export class AttemptRunner {
     queued: QueuedPod,
     { pod, release }: Placement,
     node: string,
-    turn: AttemptContext & { decidedAt: number },
+    turn: DecidedAttempt,
   ): void {
     const { view, queue, stop, log } = this.#deps;
     const { framework: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
     // Copy these fields, since the queue entry may change or be removed during the bind.
-    const { attempts, firstTriedAt, timestamp } = queued;
+    const { attempts, addedAt, activatedAt } = queued;
     const isStillValid = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
     this.#binder.start({ pod, node, plugins: binders, stands: isStillValid }, (error) => {
       const now = this.#now();
@@ -216,11 +229,14 @@ export class AttemptRunner {
       metrics.attempt(error === null ? "scheduled" : "error", (now - startedAt) / 1000);
       if (error === null) {
         queue.delete(pod.uid);
-        metrics.scheduled(attempts, (now - (firstTriedAt ?? startedAt)) / 1000);
+        metrics.scheduled(attempts, (now - activatedAt) / 1000);
         this.#reporter.scheduled(pod, node);
         return this.#config.onScheduled?.({
-          queuedMs: startedAt - timestamp,
+          pod: pod.key,
+          attempts,
+          queuedMs: startedAt - addedAt,
           decisionMs: decidedAt - startedAt,
+          ...must(turn.times.get(pod.uid), "every placed pod was timed"),
           bindMs: now - decidedAt,
         });
       }

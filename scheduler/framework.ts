@@ -25,6 +25,12 @@ export interface FrameworkDeps extends SchedulerDeps {
   readonly onPluginChange: () => void;
 }
 
+/** The time that one pod's filtering and scoring took. */
+export interface EvaluationTimes {
+  filterMs: number;
+  scoreMs: number;
+}
+
 /** The run-time state of one profile: its plug-ins, metrics and Event recorder. */
 export class Framework {
   readonly profile: Profile;
@@ -37,6 +43,7 @@ export class Framework {
   /** Resolves when all user plugins have loaded or failed to load. */
   readonly loaded: Promise<unknown>;
   readonly #stop = new AbortController();
+  #times: EvaluationTimes = { filterMs: 0, scoreMs: 0 };
 
   /** @param listed plugins that replace the default ones */
   constructor(settings: ProfileSettings, listed: readonly Plugin[] | undefined, deps: FrameworkDeps) {
@@ -84,8 +91,14 @@ export class Framework {
       : new Profile(listed, name);
     this.evaluator = createFastEvaluator(this.profile, "wasm", {
       now: () => clock.monotonic(),
-      filtered: (tookMs) => this.metrics.filtered(tookMs / 1000),
-      scored: (tookMs) => this.metrics.scored(tookMs / 1000),
+      filtered: (tookMs) => {
+        this.#times.filterMs += tookMs;
+        this.metrics.filtered(tookMs / 1000);
+      },
+      scored: (tookMs) => {
+        this.#times.scoreMs += tookMs;
+        this.metrics.scored(tookMs / 1000);
+      },
     });
     const builtInBinders = [
       volumeBinder(client, listers.storage),
@@ -101,6 +114,13 @@ export class Framework {
         )
       ),
     ];
+  }
+
+  /** Returns the evaluator's times since the last call. */
+  takeTimes(): EvaluationTimes {
+    const times = this.#times;
+    this.#times = { filterMs: 0, scoreMs: 0 };
+    return times;
   }
 
   stop(): void {

@@ -12,7 +12,7 @@ export interface SchedulerMetrics {
   filtered(seconds: number): void;
   scored(seconds: number): void;
   bound(ok: boolean, seconds: number): void;
-  /** Records a scheduled pod. @param seconds the time since its first attempt */
+  /** Records a scheduled pod. @param seconds the time since it first entered the active queue */
   scheduled(attempts: number, seconds: number): void;
 }
 
@@ -62,7 +62,7 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
   const bind = { success: point("Bind", "Success"), error: point("Bind", "Error") };
   const sli = metrics.histogram(
     name("pod_scheduling_sli_duration_seconds"),
-    "Time from a pod's first attempt to its binding.",
+    "Time from a pod's first entry into the active queue to its binding.",
     exponentialBuckets(0.01, 2, 20),
   );
   const sliByAttempts = Array.from(

@@ -6,6 +6,7 @@ import { TransportError } from "../client/mod.ts";
 import { checkMetrics } from "../platform/deno/metrics_testing.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { plugins } from "./plugins/mod.ts";
+import type { SchedulingTiming } from "./types.ts";
 import { setUp, timing } from "./test_cluster.ts";
 import { pod } from "./testing.ts";
 
@@ -274,4 +275,38 @@ Deno.test("a new scheduling failure reason is recorded however often the old one
   }
   assert.match(it.eventsOf("p").map(({ message }) => message).join(), /not found.*unbound immediate/);
   await it.stop(scheduler);
+});
+
+Deno.test("startScheduler() reports each pod's stages, whose queue time covers gates and failed attempts", async () => {
+  const { time, api, start, addNode, addPod, getPod, metrics, stop } = setUp();
+  let spentMs = 0;
+  function spend<T>(ms: number, result: T): T {
+    spentMs += ms;
+    return result;
+  }
+  const slow: Plugin = {
+    name: "Slow",
+    filter: { reject: () => spend(3, []) },
+    score: { weight: 1, normalize: "none", raw: () => spend(5, 0) },
+  };
+  const timings: SchedulingTiming[] = [];
+  const scheduler = start("a", { plugins: [...plugins, slow], onScheduled: (each) => timings.push(each) }, {
+    clock: { ...time.clock, now: () => time.clock.now(), monotonic: () => time.clock.monotonic() + spentMs },
+  });
+  await time.advance(500);
+  await addPod("p", { spec: { schedulingGates: [{ name: "g" }] } });
+  await time.advance(2000);
+  await api.client.update<Pod>(pods, {
+    ...await getPod("p"),
+    spec: { containers: [], schedulerName: "default-scheduler" },
+  });
+  await time.advance(4000);
+  await addNode("n1");
+  await time.advance(100);
+  assert.deepEqual(timings, [
+    { pod: "default/p", attempts: 2, queuedMs: 6000, decisionMs: 8, filterMs: 3, scoreMs: 5, bindMs: 0 },
+  ]);
+  // As in Kubernetes, the SLI leaves out the gate.
+  assert.match(metrics.text(), /sli_duration_seconds_sum\{attempts="2"\} 4.008\n/);
+  await stop(scheduler);
 });

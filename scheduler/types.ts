@@ -30,10 +30,19 @@ export interface SchedulerConfig {
   readonly onScheduled?: (timing: SchedulingTiming) => void;
 }
 
-/** The durations of the phases of one successful attempt, in milliseconds. */
+/** The stages of a bound pod, in milliseconds. `queuedMs`, `decisionMs` and `bindMs` follow each other without a gap. */
 export interface SchedulingTiming {
+  /** `namespace/name`. */
+  readonly pod: string;
+  /** The number of attempts, including the successful one. */
+  readonly attempts: number;
+  /** The time from the scheduler's first sight of the pod to its successful attempt: gates, failures and back-off too. */
   readonly queuedMs: number;
+  /** The successful attempt's decision, which includes the extenders and the other members of a gang. */
   readonly decisionMs: number;
+  /** The parts of `decisionMs` that filtered and scored for this pod. Both are 0 if it took its nominated node. */
+  readonly filterMs: number;
+  readonly scoreMs: number;
   /** The time from the decision to the apiserver's response to the bind. */
   readonly bindMs: number;
 }

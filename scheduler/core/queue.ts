@@ -39,7 +39,10 @@ export interface QueuedPod {
   readonly info: PodInfo;
   /** When the pod was last queued, in monotonic milliseconds. */
   readonly timestamp: number;
-  readonly firstTriedAt: number | null;
+  /** When the pod was first queued, gated or not. */
+  readonly addedAt: number;
+  /** When the pod first entered the active queue. While it is gated, this is `addedAt`. */
+  readonly activatedAt: number;
   readonly attempts: number;
   /** The plugins that rejected the pod in its last attempt. */
   readonly plugins: readonly string[];
@@ -143,7 +146,8 @@ export class SchedulingQueue {
     const entry: Entry = {
       info,
       timestamp: now,
-      firstTriedAt: null,
+      addedAt: now,
+      activatedAt: now,
       attempts: 0,
       plugins: [],
       place: gate === null ? "active" : "gated",
@@ -165,7 +169,7 @@ export class SchedulingQueue {
     if (entry?.place !== "gated") return;
     entry.gate = this.#profile.gate(entry.info.pod);
     if (entry.gate !== null) return;
-    entry.timestamp = now;
+    entry.timestamp = entry.activatedAt = now;
     this.#move(entry, "active", "UnscheduledPodUpdate");
   }
 
@@ -193,21 +197,20 @@ export class SchedulingQueue {
       if (entry === undefined) return undefined;
       this.#countIncoming("PopFromBackoffQ", "active");
     }
-    return this.#begin(entry, now);
+    return this.#begin(entry);
   }
 
   /** Pops a specific pod out of order, unless it is gated or already in flight. */
-  take(uid: string, now: number): QueuedPod | undefined {
+  take(uid: string): QueuedPod | undefined {
     const entry = this.#entries.get(uid);
     return entry === undefined || entry.place === "gated" || entry.place === "inFlight"
       ? undefined
-      : this.#begin(entry, now);
+      : this.#begin(entry);
   }
 
-  #begin(entry: Entry, now: number): Entry {
+  #begin(entry: Entry): Entry {
     this.#move(entry, "inFlight", null);
     entry.attempts++;
-    entry.firstTriedAt ??= now;
     return entry;
   }
 
@@ -239,7 +242,6 @@ export class SchedulingQueue {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "inFlight") return;
     entry.attempts--;
-    if (entry.attempts === 0) entry.firstTriedAt = null;
     this.#move(entry, "active", null);
   }
 
