@@ -1,6 +1,6 @@
 /** The verbs that inject single faults and heal them. */
 import type { Platform } from "../platform/mod.ts";
-import { cliPlatform } from "../cluster/host/access/mod.ts";
+import { adminClient, cliPlatform } from "../cluster/host/access/mod.ts";
 import { type ComponentState, describeFaults, type Fault, type FaultRequest } from "../cluster/host/faults/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import {
@@ -9,6 +9,7 @@ import {
   injectFaults,
   liveFaultableCluster,
 } from "../cluster/operations/control/mod.ts";
+import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
 import { ok, printNote } from "./output.ts";
 
 /** The owner recorded on faults injected from the command line. `heal` removes faults of every owner. */
@@ -64,12 +65,21 @@ export async function chaosHeal(spec: ClusterSpec, target?: string): Promise<voi
   );
   for (const line of [...lines, ...unlisted.map(({ name }) => `${name} is paused`)]) ok(`healed: ${line}`);
   noteSilence(silent);
-  if (lines.length + resumed.length === 0) {
+  const undone = target === undefined ? await undoExperiments(spec, platform) : [];
+  for (const line of undone) ok(`healed: ${line}`);
+  if (lines.length + resumed.length + undone.length === 0) {
     ok(remaining.length === 0 ? "nothing was broken" : `no fault was aimed at ${target}`);
   }
   for (const line of describeFaults({ faults: remaining })) printNote(`still broken: ${line}`);
   const hadFullDisk = faults.some(({ disks = [] }) => disks.some(({ full }) => full));
   if (hadFullDisk && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
+}
+
+/** Removes the cordons and taints that killed experiments have left. It needs the API only if there are any. */
+async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
+  if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
+  const { undoJournalledChanges } = await import("../experiments/driver/node_changes.ts");
+  return await undoJournalledChanges(spec.name, adminClient(spec, platform), platform.disk);
 }
 
 function noteSilence(silent: readonly string[]): void {

@@ -1,5 +1,5 @@
 /** Carries out the steps of a run, and undoes what they have left. */
-import type { Node, Pod } from "../../api/gen/types.ts";
+import type { Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import {
@@ -12,7 +12,7 @@ import {
   planFaults,
   resolveTargets,
 } from "../../cluster/host/faults/mod.ts";
-import { isReady, type ManifestObject, type Taint, timersOf } from "../../cluster/model/mod.ts";
+import { isReady, type ManifestObject, timersOf } from "../../cluster/model/mod.ts";
 import { applyObjects } from "../../cluster/operations/lifecycle/mod.ts";
 import { drain } from "../../cluster/operations/reshape/mod.ts";
 import { parseTarget } from "../../cluster/sim/readiness.ts";
@@ -24,6 +24,7 @@ import type { ContainerTimes, ObjectName, Step } from "../file/types.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
+import { NodeChanges } from "./node_changes.ts";
 import type { Timeline } from "./timeline.ts";
 
 const pollMs = 250;
@@ -44,8 +45,7 @@ export interface StepContext {
 export class StepRunner {
   readonly #context: StepContext;
   readonly #owner: string;
-  readonly #cordoned = new Set<string>();
-  readonly #tainted: { readonly node: string; readonly taint: Taint; readonly before: readonly Taint[] }[] = [];
+  readonly #nodeChanges: NodeChanges;
   readonly #watchesEnd = new AbortController();
   /** The nodes that faults have hit. */
   readonly hitNodes = new Set<string>();
@@ -54,6 +54,8 @@ export class StepRunner {
   constructor(context: StepContext) {
     this.#context = context;
     this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
+    const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
+    this.#nodeChanges = new NodeChanges(client, isShared ? { disk, cluster: spec.name, owner: this.#owner } : null);
   }
 
   /** @throws CliError or ApiError if the step cannot be carried out */
@@ -74,7 +76,7 @@ export class StepRunner {
         const names = await this.#nodesOf(step.target);
         announce(names.join(", "));
         for (const name of names) {
-          if (!this.#context.view.nodes.get(name)?.spec?.unschedulable) this.#cordoned.add(name);
+          if (!this.#context.view.nodes.get(name)?.spec?.unschedulable) await this.#nodeChanges.willCordon(name);
         }
         return await drain({ client, platform, waitMs: step.timeoutMs, intervalMs: 1_000, signal }, names, {
           force: false,
@@ -82,17 +84,11 @@ export class StepRunner {
       }
       case "uncordon":
         announce();
-        for (const name of await this.#nodesOf(step.target)) await this.#uncordon(name);
+        for (const name of await this.#nodesOf(step.target)) await this.#nodeChanges.uncordon(name);
         return;
       case "taint":
         announce(`${step.taint.key}:${step.taint.effect}`);
-        for (const node of await this.#nodesOf(step.target)) {
-          this.#tainted.unshift({
-            node,
-            taint: step.taint,
-            before: await this.#setTaint(node, step.taint, [step.taint]),
-          });
-        }
+        for (const node of await this.#nodesOf(step.target)) await this.#nodeChanges.taint(node, step.taint);
         return;
       case "apply":
         announce();
@@ -306,32 +302,6 @@ export class StepRunner {
     }
   }
 
-  async #uncordon(name: string): Promise<void> {
-    await this.#context.subject.client.patch(resources.nodes, { name }, "merge", { spec: { unschedulable: null } });
-    this.#cordoned.delete(name);
-  }
-
-  /** Replaces a node's taints of one key and effect. The controllers change the others meanwhile, so it retries. @returns those that it had */
-  async #setTaint(name: string, { key, effect }: Taint, wanted: readonly Taint[]): Promise<Taint[]> {
-    const { client } = this.#context.subject;
-    for (let attempt = 1;; attempt++) {
-      const { metadata, spec } = await client.get<Node>(resources.nodes, name);
-      // The cast is safe, because the API validates the effect.
-      const { same = [], others = [] } = Object.groupBy(
-        (spec?.taints ?? []) as Taint[],
-        (each) => each.key === key && each.effect === effect ? "same" : "others",
-      );
-      const taints = [...others, ...wanted];
-      const patch = { metadata: { resourceVersion: metadata?.resourceVersion }, spec: { taints } };
-      try {
-        await client.patch(resources.nodes, { name }, "merge", patch);
-        return same;
-      } catch (error) {
-        if (attempt === 5) throw error;
-      }
-    }
-  }
-
   /** Ends the run's faults. */
   async healAll(): Promise<void> {
     this.#watchesEnd.abort();
@@ -340,9 +310,8 @@ export class StepRunner {
   }
 
   /** Removes the run's cordons and taints. What it applied, scaled or restarted stays. */
-  async undo(): Promise<void> {
-    for (const name of this.#cordoned) await this.#uncordon(name);
-    for (const { node, taint, before } of this.#tainted) await this.#setTaint(node, taint, before);
+  undo(): Promise<void> {
+    return this.#nodeChanges.undo();
   }
 }
 

@@ -1,7 +1,6 @@
 /** The control plane of Kubernetes itself on loopback, with simulated nodes in this process. */
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import {
-  createFaultPublisher,
   type FaultableCluster,
   FaultFeed,
   type FaultRequest,
@@ -23,7 +22,7 @@ import { apiUsers } from "../consistency/api_subject.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { apiServerFlags, Program, writeIdentities } from "./kubernetes_programs.ts";
 import { runIfKilled } from "./live.ts";
-import type { Subject } from "./subject.ts";
+import { inProcessFaults, type Subject } from "./subject.ts";
 import { liveFields, simulatedCapacity } from "./virtual.ts";
 
 /** The program that stands for each kind of component. */
@@ -136,12 +135,9 @@ export async function kubernetesSubject(
   await applyNodeSettings(spec, request.nodes ?? [], client);
 
   const enforce = (table: FaultTable) => Promise.all([plane.enforce(table), feed.publish(table)]).then(() => {});
-  const publisher = createFaultPublisher(
-    { save: async () => {}, enforcer: { prepare: async () => new Set(), enforce } },
-    { ...platform, encode: () => new Uint8Array() },
-  );
+  const changeFaults = inProcessFaults({ prepare: async () => new Set(), enforce }, platform);
   // Healing cancels the timers of faults that are not over.
-  stack.defer(async () => void await publisher.change({ kind: "heal", owner: null }));
+  stack.defer(async () => void await changeFaults({ kind: "heal", owner: null }));
   const { major, minor } = await (await transport("/version", { method: "GET", headers: {} })).json();
   const cleanUp = stack.move();
   return {
@@ -153,8 +149,7 @@ export async function kubernetesSubject(
       ...objectListers(client),
     },
     isSimulated: () => true,
-    changeFaults: async (change) =>
-      change === null ? { table: publisher.table, silent: [] } : await publisher.change(change),
+    changeFaults,
     registers: () => apiUsers(urls, tls, platform),
     drive: (work) => work(),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),

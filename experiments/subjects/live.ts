@@ -1,6 +1,6 @@
 /** A cluster of processes on this machine: one that exists, or a temporary one. */
 import { closeSync, openSync } from "node:fs";
-import { clusterPaths, dataDirectory, denoRunCommand, ownProgram } from "../../cluster/directory/mod.ts";
+import { clusterPaths, dataDirectory, denoRunCommand, ownProgram, readSpec } from "../../cluster/directory/mod.ts";
 import { adminClient, adminTls, adminTransport } from "../../cluster/host/access/mod.ts";
 import { dialPod } from "../../cluster/host/rootless/mod.ts";
 import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../cluster/model/mod.ts";
@@ -68,22 +68,26 @@ export async function temporarySubject(
   platform: Platform,
 ): Promise<Subject> {
   await using stack = new AsyncDisposableStack();
+  const down = denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name);
+  await using whileCreating = new AsyncDisposableStack();
   const spec = await createCluster({ ...request, name }, {
     waitMs,
     retain: false,
     mergeKubeconfig: false,
     bootstrap: { nodes: request.nodes ?? [], objects: [] },
     onProgress: () => {},
-    onClaimed: () => void stack.use(removeAtExit(name)),
+    onClaimed: () => void whileCreating.use(runIfKilled(down)),
   }, platform);
-  stack.defer(async () => void await removeCluster(name, platform));
+  // Someone may remove the cluster and create another of its name during the run, so both removals check its ID.
+  const ifOurs = ["-c", 'grep -qsF -- "$0" "$1" && shift && exec "$@"', spec.clusterId];
+  const specFile = `${dataDirectory(name)}/${clusterPaths.spec}`;
+  stack.use(runIfKilled({ program: "/bin/sh", args: [...ifOurs, specFile, down.program, ...down.args] }));
+  stack.defer(async () => {
+    if ((await readSpec(name))?.clusterId === spec.clusterId) await removeCluster(name, platform);
+  });
   const subject = stack.use(liveSubject(spec, platform));
   const cleanUp = stack.move();
   return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
-}
-
-function removeAtExit(name: string): AsyncDisposable {
-  return runIfKilled(denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name));
 }
 
 /** Starts a shell in its own session that runs the command if its input ends without a line, as when we are killed. */

@@ -1,5 +1,12 @@
 import type { RestClient, Transport } from "../../client/mod.ts";
-import type { Fault, FaultableCluster, FaultChange, PublishResult } from "../../cluster/host/faults/mod.ts";
+import {
+  createFaultPublisher,
+  type Fault,
+  type FaultableCluster,
+  type FaultChange,
+  type FaultEnforcer,
+  type PublishResult,
+} from "../../cluster/host/faults/mod.ts";
 import type { ByteConnection, Platform } from "../../platform/mod.ts";
 import type { RegisterUsers } from "../consistency/subject.ts";
 import type { System } from "../recording/rows.ts";
@@ -26,6 +33,15 @@ export interface Subject extends AsyncDisposable {
   registers(kind: "api" | "store"): RegisterUsers;
   /** Runs `work`, and advances virtual time until it has ended. */
   drive<T>(work: () => Promise<T>): Promise<T>;
+}
+
+/** Returns the `changeFaults` of a subject whose table of faults lives in this process. */
+export function inProcessFaults(enforcer: FaultEnforcer, platform: Platform): Subject["changeFaults"] {
+  const publisher = createFaultPublisher({ save: async () => {}, enforcer }, {
+    ...platform,
+    encode: () => new Uint8Array(),
+  });
+  return async (change) => change === null ? { table: publisher.table, silent: [] } : await publisher.change(change);
 }
 
 /** Returns the components that a fault reaches. */

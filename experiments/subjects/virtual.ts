@@ -2,7 +2,7 @@
 import { storageClasses } from "../../api/resources.ts";
 import { defaultStorageClass } from "../../api/volume_binding.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import { createFaultPublisher, type FaultableCluster } from "../../cluster/host/faults/mod.ts";
+import type { FaultableCluster } from "../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../cluster/host/store/mod.ts";
 import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../cluster/model/mod.ts";
 import { objectListers } from "../../cluster/operations/control/mod.ts";
@@ -19,7 +19,7 @@ import { createWorld } from "../../platform/sim/mod.ts";
 import { apiUsers } from "../consistency/api_subject.ts";
 import { connectAddresses, storeUsers } from "../consistency/store_subject.ts";
 import type { ClusterDescription, Step } from "../file/types.ts";
-import type { Subject } from "./subject.ts";
+import { inProcessFaults, type Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [...simulatedOptions, "nodes", "nodeCpus", "nodeMemory"];
@@ -91,11 +91,6 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     await client.create(storageClasses, defaultStorageClass);
     await applyNodeSettings(spec, nodes, client);
   });
-  const enforcer = new SimFaultEnforcer(world, supervisor, fleet.admin);
-  const publisher = createFaultPublisher({ save: async () => {}, enforcer }, {
-    ...platform,
-    encode: () => new Uint8Array(),
-  });
   const cluster: FaultableCluster = {
     ...withSimulatedPods(spec),
     states: async () =>
@@ -115,8 +110,7 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     cluster,
     dial: null,
     isSimulated: () => true,
-    changeFaults: async (change) =>
-      change === null ? { table: publisher.table, silent: [] } : await publisher.change(change),
+    changeFaults: inProcessFaults(new SimFaultEnforcer(world, supervisor, fleet.admin), platform),
     registers: (kind) =>
       kind === "api"
         ? apiUsers(apiServerUrls(spec), tls, platform)

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Report } from "../../experiments/consistency/analysis.ts";
-import { TestHome } from "../e2e/harness.ts";
+import { experimentFormat } from "../../experiments/file/fields.ts";
+import { succeeded, TestHome } from "../e2e/harness.ts";
 
 Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader twice, passes and cleans up", async () => {
   await using test = await TestHome.make();
@@ -35,7 +36,7 @@ Deno.test("chaos run power-loss --bug skip-fsync fails on lost acknowledged writ
   assert.match(report.linearizable.counterexample ?? "", /client \d+ .*├ /);
 });
 
-Deno.test("chaos run partition-leader heals its partition when it is interrupted, and leaves another's fault alone", async () => {
+Deno.test("chaos run partition-leader heals its partition when it is interrupted, and leaves another's fault alone", async (t) => {
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--workers", "0", "--hollow-nodes", "1", "--runtime", "hollow"]);
   assert.equal(up.code, 0, up.stderr);
@@ -62,4 +63,22 @@ Deno.test("chaos run partition-leader heals its partition when it is interrupted
   assert.match(await faults(), /"delayMs":1,/);
   assert.equal((await test.cluster(["chaos", "heal"])).code, 0);
   assert.equal(await faults(), "");
+
+  await t.step(
+    "chaos heal undoes the cordon and taint of a killed experiment, and restores the user's taint",
+    async () => {
+      const kubectl = async (...args: string[]) => succeeded(await test.kubectl(args));
+      const nodeSpec = () => kubectl("get", "node", "hollow-1", "-o", "jsonpath={.spec}");
+      await kubectl("taint", "node", "hollow-1", "mine=keep:NoSchedule");
+      const before = await nodeSpec();
+      const steps = [{ drain: "hollow-1" }, { taint: "hollow-1", with: "mine=other:NoSchedule" }, { sleep: "5m" }];
+      await Deno.writeTextFile(`${test.home}/a.yaml`, JSON.stringify({ ...experimentFormat, steps }));
+      const killed = test.start(["chaos", "run", `${test.home}/a.yaml`]);
+      await test.until("the node is tainted", async () => (await nodeSpec()).includes("other"));
+      killed.kill("SIGKILL");
+      await killed.status;
+      assert.match(succeeded(await test.cluster(["chaos", "heal"])), /taint mine:NoSchedule of hollow-1[^]*cordon/);
+      await test.until("the node is as before", async () => await nodeSpec() === before);
+    },
+  );
 });

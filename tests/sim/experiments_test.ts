@@ -98,3 +98,14 @@ Deno.test("the survey names each planted weakness, and none of the sound workloa
     "statefulset/volume: volume blocks",
   ]);
 });
+
+Deno.test("traffic with keepAlive reaches every pod, and an Ingress leads modelled requests to its Service", async () => {
+  const { runs: [result], green } = await run({
+    cluster: { ...small, manifests: ["hello.yaml", "../tests/sim/testdata/hello_ingress.yaml"] },
+    traffic: [{ service: "hello", keepAlive: true }, { ingress: "hello" }],
+    steps: [{ kill: "worker-1", for: "1s" }, { kill: "worker-2", for: "1s" }, { kill: "worker-3", for: "1s" }],
+  });
+  assert.ok(green);
+  // One connection would fail once for each loss, and sixteen fail about five times.
+  assert.ok(result?.traffic.every(({ failed }) => failed > 6), JSON.stringify(result?.traffic));
+});
