@@ -39,7 +39,8 @@ export function handleComponentStatuses(needs: Deps, exchange: Exchange, request
       : matchesSelector(labels, {}) && matchesFields(fields, (field) => field === "metadata.name" ? name : "");
   const found = Object.entries({
     "controller-manager": leaderProblem(needs, "kube-controller-manager"),
-    scheduler: leaderProblem(needs, "kube-scheduler"),
+    // A built-in scheduler without the default profile has a Lease of its own.
+    scheduler: leaderProblem(needs, "sauropod-scheduler") && leaderProblem(needs, "kube-scheduler"),
     "etcd-0": needs.feed.synced ? "" : "the store cannot be reached",
   }).filter(([name]) => isSelected(name)).map(([name, problem]) => statusOf(name, problem));
   if (request.name !== "" && found.length === 0) {

@@ -59,6 +59,9 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   }
   await saveEnabledState(spec, name, true);
   await applyAddOns({ ...spec, addOns: [name] }, client);
+  if (spec.scheduler === "none" && addOnDefinitions[name].program !== undefined) {
+    return ok(`${name} is enabled, and starts when a scheduler of your own has placed its pods`);
+  }
   printProgress(`waiting for ${name}`);
   const { clock, timers } = cliPlatform();
   const deadline = clock.monotonic() + waitMs;

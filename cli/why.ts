@@ -6,6 +6,7 @@ import { failedError, usageError } from "../cluster/system/mod.ts";
 import type { SchedulingExplanation } from "../scheduler/mod.ts";
 import { adminClient, cliPlatform } from "../cluster/host/access/mod.ts";
 import { requireRunning } from "../cluster/operations/control/mod.ts";
+import { requireScheduler } from "../cluster/options/mod.ts";
 import { explainScheduling } from "../cluster/wiring/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
@@ -22,6 +23,7 @@ export async function explainPod(
     readonly output: "text" | "json";
   },
 ): Promise<void> {
+  requireScheduler(spec);
   const platform = cliPlatform();
   await requireRunning(spec.name, platform);
   const pod = await adminClient(spec, platform).get<Pod>(pods, name, namespace).catch((error) => {

@@ -10,6 +10,7 @@ import type { DecisionRecord } from "./core/decision.ts";
 import { explain } from "./core/explanation.ts";
 import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import { ClusterView } from "./core/view.ts";
+import { defaultLease, DefaultLeaseWatch } from "./default_lease.ts";
 import { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { registerStateMetrics, type SchedulerState } from "./metrics.ts";
@@ -33,7 +34,10 @@ class SchedulerProcess implements Scheduler {
   readonly #attempts: AttemptRunner;
   readonly #election: LeaderElection;
   readonly #stop = new AbortController();
+  /** Null if this scheduler elects by the default Lease itself. */
+  readonly #defaultLease: DefaultLeaseWatch | null;
   #leading = false;
+  #term: AbortSignal | null = null;
   /** The current leadership term's signal, set once the caches have caught up with all earlier writes. */
   #current: AbortSignal | null = null;
   #isSynced = false;
@@ -78,6 +82,13 @@ class SchedulerProcess implements Scheduler {
       onSettled: () => this.#scheduleRun(),
     });
     registerStateMetrics(deps.metrics, () => this.#state());
+    const { identity, schedulerName, isInstance } = config;
+    this.#defaultLease = schedulerName === "default-scheduler" || isInstance === undefined
+      ? null
+      : new DefaultLeaseWatch((holder) => holder !== identity && isInstance(holder), () => {
+        this.#current = null;
+        if (this.#term !== null) void this.#catchUp(this.#term);
+      }, deps);
     this.#election = this.#runElection();
     this.ready = Promise.race([new Promise<void>((resolve) => this.#markStopped = resolve), this.#syncCaches()]);
   }
@@ -90,7 +101,7 @@ class SchedulerProcess implements Scheduler {
       change(this.#now());
       this.#scheduleRun();
     });
-    await Promise.all(this.#sources.all.map(({ synced }) => synced));
+    await Promise.all([...this.#sources.all.map(({ synced }) => synced), this.#defaultLease?.synced]);
     this.#isSynced = true;
     this.#scheduleRun();
   }
@@ -141,6 +152,7 @@ class SchedulerProcess implements Scheduler {
     this.#stop.abort();
     this.#markStopped();
     this.#wake?.cancel();
+    this.#defaultLease?.stop();
     await this.#attempts.finish();
     const flushed = Promise.all(this.#frameworks.map(({ recorder }) => recorder.flush()));
     await raceTimeout(this.#deps.timers, limits.eventFlushMs, flushed, () => []);
@@ -157,19 +169,20 @@ class SchedulerProcess implements Scheduler {
     const { identity, schedulerName, timers } = this.#config;
     const { electionClient = this.#deps.client } = this.#deps;
     return runLeaderElection({
-      namespace: "kube-system",
+      namespace: defaultLease.namespace,
       // A non-default scheduler uses its own Lease, so that it is elected independently.
-      name: schedulerName === "default-scheduler" ? "kube-scheduler" : schedulerName,
+      name: schedulerName === "default-scheduler" ? defaultLease.name : schedulerName,
       identity,
       ...timers,
       onStartedLeading: (leadership) => {
         this.#leading = !this.#stop.signal.aborted;
+        this.#term = leadership;
         void this.#catchUp(leadership);
       },
       onStoppedLeading: () => {
         // Running binds can safely finish: each is conditional on the pod's UID and on its being unbound.
         this.#leading = false;
-        this.#current = null;
+        this.#current = this.#term = null;
         for (const informer of this.#sources.busy) informer.pace(limits.standbyBatchMs);
       },
     }, { ...this.#deps, client: electionClient });
@@ -185,7 +198,7 @@ class SchedulerProcess implements Scheduler {
       // Proceed anyway: the apiserver never checks node capacity on bind, so this is no worse than a lagging cache.
       this.#deps.log.warn("Cannot confirm that the pod cache is current", { error: String(error) });
     }
-    if (leadership.aborted || !this.#leading) return;
+    if (leadership.aborted || !this.#leading || this.#defaultLease?.isHeldByPeer) return;
     this.#current = leadership;
     this.#scheduleRun();
   }

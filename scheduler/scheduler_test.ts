@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodes, persistentVolumeClaims, pods } from "../api/resources.ts";
+import { leases, nodes, persistentVolumeClaims, pods } from "../api/resources.ts";
 import type { Node, Pod } from "../api/gen/types.ts";
 import { conflict } from "../api/status.ts";
 import { TransportError } from "../client/mod.ts";
@@ -308,5 +308,36 @@ Deno.test("startScheduler() reports each pod's stages, whose queue time covers g
   ]);
   // As in Kubernetes, the SLI leaves out the gate.
   assert.match(metrics.text(), /sli_duration_seconds_sum\{attempts="2"\} 4.008\n/);
+  await stop(scheduler);
+});
+
+Deno.test("startScheduler() with another Lease waits while one of its own instances holds kube-scheduler", async () => {
+  const { api, time, start, addNode, addPod, where, stop } = setUp();
+  const renamed = { schedulerName: "other-lease", profiles: [{ schedulerName: "mine" }] };
+  const isInstance = (identity: string) => identity.startsWith("own-");
+  await addNode("n1");
+  const peer = start("own-0");
+  await time.advance(500);
+  const scheduler = start("own-1", { ...renamed, isInstance });
+  await addPod("first", { spec: { schedulerName: "mine" } });
+  await time.advance(5000);
+  assert.deepEqual([scheduler.isLeader, await where("first")], [true, ""]);
+  await stop(peer);
+  assert.equal(await where("first"), "n1");
+  const stranger = start("stranger");
+  await time.advance(500);
+  await addPod("second", { spec: { schedulerName: "mine" } });
+  await time.advance(100);
+  assert.deepEqual([stranger.isLeader, await where("second")], [true, "n1"]);
+  await stop(stranger);
+  // An instance that dies with the Lease holds the others back until it expires.
+  const spec = { holderIdentity: "own-2", leaseDurationSeconds: 2 };
+  await api.client.patch(leases, { name: "kube-scheduler", namespace: "kube-system" }, "merge", { spec });
+  await time.advance(100);
+  await addPod("third", { spec: { schedulerName: "mine" } });
+  await time.advance(1500);
+  assert.equal(await where("third"), "");
+  await time.advance(1000);
+  assert.equal(await where("third"), "n1");
   await stop(scheduler);
 });

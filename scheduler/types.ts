@@ -27,6 +27,8 @@ export interface SchedulerConfig {
     readonly alignsRenewals?: boolean;
     readonly waitsForExpiry?: boolean;
   };
+  /** Recognizes the identities of this scheduler's instances. It does not schedule while another holds `kube-scheduler`. */
+  readonly isInstance?: (identity: string) => boolean;
   readonly onScheduled?: (timing: SchedulingTiming) => void;
 }
 

@@ -1,15 +1,13 @@
 import type { ControlPlaneComponent, ControlPlaneView, Fault, Plane } from "../../addons/dashboard/mod.ts";
-import type { Lease } from "../../api/gen/types.ts";
-import { leases } from "../../api/resources.ts";
 import { badRequest } from "../../api/status.ts";
 import type { RestClient } from "../../client/types.ts";
 import { FaultInjector } from "../../experiments/consistency/fault_injector.ts";
 import { isStoreScenario, type Scenario, scenarios } from "../../experiments/consistency/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
-import { adminClient, adminTls } from "../../cluster/host/access/mod.ts";
+import { adminClient, adminTls, readElectionLease } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
 import { describeFaults, type FaultTable } from "../../cluster/host/faults/mod.ts";
-import { type ClusterSpec, definitionOf, electionLeases, isRootless } from "../../cluster/model/mod.ts";
+import { type ClusterSpec, definitionOf, electedKinds, isRootless } from "../../cluster/model/mod.ts";
 import { requestFaultChange } from "../../cluster/operations/control/mod.ts";
 import { dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
 import { chaosHeal } from "../chaos.ts";
@@ -103,8 +101,9 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     // A rootless cluster's addresses are inside its network namespace and cannot be dialed from the host.
     const servers = isRootless(this.#spec) ? [] : all.filter(({ kind }) => kind === "apiserver");
     await Promise.allSettled([
-      ...electionLeases.map(async ([kind, name]) => {
-        this.#leaseHolders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
+      ...electedKinds.map(async (kind) => {
+        const lease = await readElectionLease(kind, this.#client);
+        if (lease !== null) this.#leaseHolders.set(kind, lease?.holderIdentity);
       }),
       ...servers.map(async ({ name, address }) => {
         const response = await this.#http.fetch(`${address}/metrics`, { signal: AbortSignal.timeout(pollIntervalMs) });

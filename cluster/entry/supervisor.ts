@@ -68,7 +68,7 @@ const supervisor = startSupervisor({
   },
   async onEnded(instance) {
     // Imported lazily, because most supervisors never see a leader exit.
-    if (components[instance.kind].lease === undefined) return;
+    if (components[instance.kind].leases === undefined) return;
     const [{ releaseLeaseOf }, { adminClient }] = await Promise.all([
       import("../host/supervisor/lease_release.ts"),
       import("../host/access/api_access.ts"),

@@ -76,8 +76,8 @@ export interface ComponentDefinition {
   readonly ports?: readonly number[];
   /** The certificates to issue. They are issued even without an instance, so that scaling up can use them. */
   readonly certificates?: (spec: ClusterSpec) => readonly CertificateDefinition[];
-  /** The Lease in kube-system by which its instances elect a leader. */
-  readonly lease?: string;
+  /** The Leases in kube-system by one of which its instances elect a leader. */
+  readonly leases?: readonly string[];
   readonly wave: typeof startupPhases[number];
   /**
    * Servers stop after their clients, so that those can still release Leases and report status. On scale-down,
@@ -131,6 +131,9 @@ const gatewayMetricsPort = 2382;
 export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
 const federationPort = 10262;
+
+/** Schedulers without the profile `default-scheduler` elect by this Lease, and leave `kube-scheduler` to another program. */
+export const ownSchedulerLease = "sauropod-scheduler";
 
 const apiServerUrl = onControlPlane(apiServerPort, "apiServer");
 const kubeletUrl: Endpoint = (spec, number) =>
@@ -213,17 +216,17 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     certificates: (spec) => [
       serving(client("controller-manager", "system:kube-controller-manager"), ...controlPlaneHosts(spec)),
     ],
-    lease: "kube-controller-manager",
+    leases: ["kube-controller-manager"],
     wave: "clients",
   },
   scheduler: {
     per: "control plane",
-    isEnabled: (spec) => !isHub(spec),
+    isEnabled: (spec) => !isHub(spec) && spec.scheduler !== "none",
     dials: ["apiserver"],
     metricsOrigin: onControlPlane(schedulerPort, "scheduler"),
     ports: [schedulerPort],
     certificates: (spec) => [serving(client("scheduler", "system:kube-scheduler"), ...controlPlaneHosts(spec))],
-    lease: "kube-scheduler",
+    leases: ["kube-scheduler", ownSchedulerLease],
     wave: "clients",
   },
   federation: {
@@ -236,7 +239,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
       isHub(spec)
         ? [serving(client("federation", "system:federation", "system:masters"), ...controlPlaneHosts(spec))]
         : [],
-    lease: "federation",
+    leases: ["federation"],
     wave: "clients",
     isUnbundled: true,
   },
@@ -363,10 +366,13 @@ export const reservedPorts: readonly number[] = [
   ...new Set([apiServerPort, ...componentKinds.flatMap((kind) => components[kind].ports ?? []), subnetReservationPort]),
 ];
 
-export const electionLeases: readonly (readonly [ComponentKind, string])[] = componentKinds.flatMap((kind) => {
-  const { lease } = components[kind];
-  return lease === undefined ? [] : [[kind, lease] as const];
-});
+/** The kinds whose instances elect a leader. */
+export const electedKinds: readonly ComponentKind[] = componentKinds.filter((kind) => components[kind].leases);
+
+/** Whether this is the name of an instance of a numbered kind, on any machine. */
+export function isInstanceName(kind: ComponentKind, name: string): boolean {
+  return name.replace(/\d+$/, "N") === `${kind}-N`;
+}
 
 export function certificatesOf(spec: ClusterSpec): CertificateDefinition[] {
   return componentKinds.flatMap((kind) => components[kind].certificates?.(spec) ?? []);

@@ -16,6 +16,7 @@ export interface StoredOptions {
   readonly virtualIp?: string;
   readonly leaseCheckpoints?: boolean;
   readonly controllers?: readonly string[];
+  readonly scheduler?: "built-in" | "none";
   readonly evictionHard?: string;
   /** Each is `NAME=DURATION`. */
   readonly timerOverrides?: readonly string[];
@@ -34,6 +35,7 @@ export const storedOptionScopes = {
   virtualIp: "shared",
   leaseCheckpoints: "shared",
   controllers: "shared",
+  scheduler: "shared",
   evictionHard: "shared",
   timerOverrides: "shared",
 } as const satisfies Record<keyof StoredOptions, Scope>;

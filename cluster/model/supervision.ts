@@ -64,7 +64,7 @@ export interface InstanceState {
 
 /** Whether the instance elects a leader and is not on the first control plane, so that a new cluster works without it. */
 export function isStandby({ kind, number }: Instance): boolean {
-  return components[kind].lease !== undefined && number > 0;
+  return components[kind].leases !== undefined && number > 0;
 }
 
 export function initialState(instance: Instance, isDeferred = false): InstanceState {

@@ -158,3 +158,11 @@ Deno.test("a cluster of isolated containers puts nodes, pods and Services in its
   assert.ok(addresses.includes("https://10.64.1.1:10250") && addresses.includes("https://127.64.0.10:6443"));
   assert.equal(parseSpec(JSON.stringify(isolated), "cluster.json").runtime, "container");
 });
+
+Deno.test("a cluster with scheduler none has every instance but the schedulers, also all in one", () => {
+  for (const allInOne of [false, true]) {
+    const names = (more: Partial<ClusterSpec>) => instancesOf(spec({ allInOne, ...more })).map(({ name }) => name);
+    const missing = new Set(names({})).difference(new Set(names({ scheduler: "none" })));
+    assert.deepEqual([...missing], ["scheduler-0", "scheduler-1", "scheduler-2"]);
+  }
+});

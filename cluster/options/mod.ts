@@ -2,10 +2,12 @@
 export {
   apiServerOptionNames,
   checkDependencies,
+  checkScheduler,
   checkTimersAndZones,
   clusterOptions,
   type Option,
   type OptionValues,
+  requireScheduler,
   storedOptions,
   storeOptionNames,
   storeOptions,

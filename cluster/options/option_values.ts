@@ -70,5 +70,6 @@ export type OptionValues =
     readonly runtime?: "auto" | WorkerRuntime | undefined;
     readonly timers?: TimerProfile | undefined;
     readonly proxyMode?: "auto" | "nft" | "userspace" | undefined;
+    readonly scheduler?: "built-in" | "none" | undefined;
     readonly addons?: readonly (AddOn | "none")[] | undefined;
   };

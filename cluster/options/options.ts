@@ -316,6 +316,12 @@ export const clusterOptions = {
   },
   ...storeOptions,
   ...apiServerOptions,
+  scheduler: {
+    value: "<scheduler>",
+    help: "none runs no scheduler, so that pods stay Pending until you start your own",
+    choices: ["built-in", "none"],
+    defaultText: "built-in",
+  },
   schedulerConfig: {
     value: "<file>",
     help: "KubeSchedulerConfiguration file with profiles, weights and plug-in arguments",
@@ -356,6 +362,20 @@ export function checkDependencies(values: OptionValues): void {
     if (needs === undefined || !given.has(name) || given.has(needs)) continue;
     throw usageError(`--${kebabCase(name)} goes with --${kebabCase(needs)}`);
   }
+}
+
+/** Refuses what only the built-in scheduler can do, if the cluster has none. @throws CliError */
+export function requireScheduler({ scheduler }: Pick<OptionValues, "scheduler">): void {
+  if (scheduler !== "none") return;
+  throw usageError("This needs the built-in scheduler, which a cluster with --scheduler none does not run");
+}
+
+/** Refuses a configuration for a scheduler that would not run. @throws CliError */
+export function checkScheduler(
+  { scheduler, schedulerProfiles }: Pick<OptionValues, "scheduler"> & { readonly schedulerProfiles?: unknown },
+): void {
+  if (scheduler !== "none" || schedulerProfiles === undefined) return;
+  throw usageError("--scheduler-config configures the built-in scheduler, so it does not go with --scheduler none");
 }
 
 /** Refuses timers and zones that contradict each other or another option. @throws CliError */

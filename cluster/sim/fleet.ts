@@ -21,7 +21,7 @@ export interface SimMachineSetOptions
   extends
     Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions">,
     Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "leaseCheckpoints">,
-    Pick<ClusterSpec, "zones" | "timerOverrides"> {
+    Pick<ClusterSpec, "zones" | "timerOverrides" | "scheduler"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;

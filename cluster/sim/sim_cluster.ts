@@ -29,6 +29,7 @@ import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
 import {
+  checkScheduler,
   checkTimersAndZones,
   clusterOptions,
   type ProgramOptions,
@@ -49,6 +50,7 @@ const ownOptions = [
   "timers",
   "timerOverrides",
   "controllers",
+  "scheduler",
   "schedulerConfig",
   "leaseCheckpoints",
 ] as const;
@@ -174,6 +176,7 @@ export async function readSimOptions(options: SimOptions): Promise<SimMachineSet
   const schedulerProfiles = schedulerConfig === undefined
     ? undefined
     : await (await import("../compat/scheduler/mod.ts")).readSchedulerProfiles(schedulerConfig, console.warn);
+  checkScheduler({ ...values, schedulerProfiles });
   if (schedulerProfiles?.some(({ userPlugins = [], extenders = [] }) => userPlugins.length + extenders.length > 0)) {
     throw usageError(`Cannot use ${schedulerConfig}: the simulator runs no extenders and no plug-ins of your own`);
   }

@@ -1,4 +1,4 @@
-import { alignsPeriodicRequests } from "../model/mod.ts";
+import { alignsPeriodicRequests, isInstanceName, ownSchedulerLease } from "../model/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
 import { schedulerSettingsOf } from "./scheduling.ts";
@@ -14,10 +14,13 @@ export function startSchedulerInstance(
   const { spec, instance, timers, platform } = context;
   const tls = context.identity("scheduler");
   const client = componentClient("scheduler", apiTransport(context, { tls }));
+  const settings = schedulerSettingsOf(spec);
+  const isDefault = settings.profiles.some(({ schedulerName }) => schedulerName === "default-scheduler");
   const scheduler = startScheduler({
     identity: instance.name,
-    schedulerName: "default-scheduler",
-    ...schedulerSettingsOf(spec),
+    schedulerName: isDefault ? "default-scheduler" : ownSchedulerLease,
+    isInstance: (identity) => isInstanceName("scheduler", identity),
+    ...settings,
     timers: { ...timers.leaderElection, alignsRenewals: alignsPeriodicRequests(spec) },
     ...hostConfig,
   }, {

@@ -103,7 +103,7 @@ export function ofLeaseElection(
 ): string {
   if (!before.holderIdentity) return `${holder}, since the Lease was released`;
   if (before.holderIdentity === holder) return `${holder} again, after its restart`;
-  const wait = namespace === "kube-system" && /^kube-(scheduler|controller-manager)$/.test(name)
+  const wait = namespace === "kube-system" && /^(kube-scheduler|sauropod-scheduler|kube-controller-manager)$/.test(name)
     ? `${timer(timers, "leaseDuration")} after the last renewal, checked every ${timer(timers, "retryPeriod")}`
     : `its leaseDurationSeconds ${before.leaseDurationSeconds} after the last renewal`;
   return `${holder}: ${wait}`;

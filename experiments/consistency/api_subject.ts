@@ -1,12 +1,15 @@
 import { poll } from "../../platform/async/mod.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { configMaps, leases, namespaces, nodes } from "../../api/resources.ts";
+import { configMaps, namespaces, nodes } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { createRestClient, createTransport, isNotFound, type LeaseObject } from "../../client/mod.ts";
+import { createRestClient, createTransport, isNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { apiServerUrls } from "../../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { adminTls } from "../../cluster/host/access/api_access.ts";
+import { readElectionLease } from "../../cluster/host/access/election_lease.ts";
+import type { ComponentKind } from "../../cluster/model/components.ts";
+import { requireScheduler } from "../../cluster/options/mod.ts";
 import { balancerUrl } from "../../cluster/model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../../cluster/model/spec.ts";
 import { apiRegisters } from "./api_registers.ts";
@@ -17,9 +20,9 @@ import { startProbes } from "./probes.ts";
 import type { RegisterUsers, SystemUnderTest } from "./subject.ts";
 import { watchConfigMaps } from "./watchers.ts";
 
-const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
-  "scheduler-kill": "kube-scheduler",
-  "controller-kill": "kube-controller-manager",
+const electedKinds: Readonly<Partial<Record<Scenario, ComponentKind>>> = {
+  "scheduler-kill": "scheduler",
+  "controller-kill": "controller-manager",
 };
 
 /** Returns a subject that tests a cluster through its API, by writing and watching ConfigMaps on all apiservers. */
@@ -34,7 +37,8 @@ export function apiSubject(spec: ClusterSpec, platform: Platform): SystemUnderTe
     awaitRecovery: () => faultInjector.awaitRecovery(),
     inject: (scenario, draw, signal) => faultInjector.inject(scenario, electionOf(scenario, admin), draw, signal),
     async probes(scenario) {
-      if (electionLeases[scenario] === undefined) return null;
+      if (electedKinds[scenario] === undefined) return null;
+      if (scenario === "scheduler-kill") requireScheduler(spec);
       const kind = scenario === "scheduler-kill" ? "bind" : "reconcile";
       return await startProbes({ kind, namespace, nodeName: namespace }, { client: admin, clock, timers });
     },
@@ -75,9 +79,9 @@ export function reachableApiUrls(spec: ClusterSpec): string[] {
 }
 
 function electionOf(scenario: Scenario, client: RestClient): Election | null {
-  const name = electionLeases[scenario];
-  if (name === undefined) return null;
-  const read = async () => (await client.get<LeaseObject>(leases, name, "kube-system").catch(() => null))?.spec;
+  const kind = electedKinds[scenario];
+  if (kind === undefined) return null;
+  const read = () => readElectionLease(kind, client);
   return {
     holder: async () => (await read())?.holderIdentity ?? "",
     async successor(sinceWall) {

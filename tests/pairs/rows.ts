@@ -81,6 +81,8 @@ const leftOut: readonly (keyof typeof clusterOptions)[] = [
   "authenticationTokenWebhookConfigFile",
   // The autoscaler would undo the life's changes of nodes.
   "maxWorkers",
+  // Without a scheduler, the life's workload would never run.
+  "scheduler",
   // These only change how another value is chosen or read.
   "port",
   "autoCompactionMode",

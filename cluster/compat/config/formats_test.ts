@@ -164,7 +164,7 @@ Deno.test("kwokctl config: nodes are simulated, and the file may also hold kwok'
   ok(
     notes.some((note) => note.includes("manageAllNodes")),
   );
-  throws(() => read(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")), /has a scheduler/);
+  equal(valuesOf(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")).scheduler, "none");
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
 });
 

@@ -67,6 +67,9 @@ export function readK3sFlag(draft: ConfigBuilder, tree: DocumentNode, { nodes, m
       return domainHandler(draft)(value);
     case "secrets-encryption":
       return draft.say("encryptSecrets", scalarAt(value, draft.text(value) || "true"));
+    case "disable-scheduler":
+      if (draft.isTrue(scalarAt(value, draft.text(value) || "true"))) draft.set("scheduler", "none", value);
+      return;
     case "disable-cloud-controller":
     case "disable-helm-controller":
       return; // These parts of k3s do not exist here anyway.

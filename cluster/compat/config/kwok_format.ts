@@ -50,7 +50,9 @@ function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
           draft.areGatesOptional = true;
         },
         kubeAuditPolicy: (each) => draft.say("auditPolicy", each),
-        disableKubeScheduler: draft.refused("a cluster has a scheduler"),
+        disableKubeScheduler(each) {
+          if (draft.isTrue(each)) draft.set("scheduler", "none", each);
+        },
         disableKubeControllerManager: draft.refused("a cluster has a controller manager"),
         kubeSchedulerConfig: (each) => draft.say("schedulerConfig", each),
       }, noteIgnored),

@@ -22,7 +22,9 @@ export async function readSchedulerProfiles(file: string, onNote: (line: string)
   if (reading.problems.length > 0) throw configErrorOf(file, reading, "docs/scheduling.md");
   for (const line of reading.notes) onNote(`${file}, ${line}`);
   if (profiles.every(({ schedulerName }) => schedulerName !== "default-scheduler")) {
-    onNote(`${file} has no profile default-scheduler: pods that name no scheduler stay Pending`);
+    onNote(
+      `${file} has no profile default-scheduler: pods that name no scheduler stay Pending, unless you run another`,
+    );
   }
   return profiles;
 }

@@ -2,6 +2,7 @@
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod } from "../../../api/pods.ts";
 import { closestSpelling } from "../../../base/values/mod.ts";
+import { requireScheduler } from "../../options/mod.ts";
 import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
 import {
   type ClusterSpec,
@@ -219,12 +220,15 @@ async function componentTargets(word: string, cluster: FaultableCluster, options
   const [kind, means] = word === "leader" ? ["store", "leader"] : [word, options.kindMeans];
   const named = instances.find(({ name }) => name === word);
   const candidates = named === undefined ? instances.filter((each) => each.kind === kind) : [named];
+  if (/^scheduler(-\d+)?$/.test(word)) requireScheduler(cluster.spec);
   if (candidates.length === 0) throw unknownTarget(word, cluster, options);
   if (means === "all") return candidates.map((each) => named ? targetOf(each) : { ...targetOf(each), isOfKind: true });
   const states =
-    (await cluster.states({ withLeases: candidates.some(({ kind }) => components[kind].lease !== undefined) })).filter((
-      { name },
-    ) => candidates.some((each) => each.name === name));
+    (await cluster.states({ withLeases: candidates.some(({ kind }) => components[kind].leases !== undefined) })).filter(
+      (
+        { name },
+      ) => candidates.some((each) => each.name === name),
+    );
   // The components of an all-in-one cluster have no states of their own, and the fault says why it cannot be injected.
   if (states.length === 0) return candidates.slice(0, 1).map(targetOf);
   const eligible = states.filter(({ role }) => means !== "leader" || role === "leader");

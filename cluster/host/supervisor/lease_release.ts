@@ -13,14 +13,18 @@ export async function releaseLeaseOf(
   connect: () => RestClient,
   platform: Platform,
 ): Promise<void> {
-  const lease = components[kind].lease;
-  if (lease === undefined || timersOf(timers).leaderElection.waitsForExpiry) return;
-  try {
-    const lock = { namespace: "kube-system", name: lease, holder: name };
-    if (await releaseLease(connect(), lock, platform.clock)) {
-      platform.log.info("released the Lease of a component that ended", { component: name, lease });
+  if (timersOf(timers).leaderElection.waitsForExpiry) return;
+  for (const lease of components[kind].leases ?? []) {
+    try {
+      const lock = { namespace: "kube-system", name: lease, holder: name };
+      if (await releaseLease(connect(), lock, platform.clock)) {
+        platform.log.info("released the Lease of a component that ended", { component: name, lease });
+      }
+    } catch (error) {
+      platform.log.debug("cannot release the Lease of a component that ended", {
+        component: name,
+        error: String(error),
+      });
     }
-  } catch (error) {
-    platform.log.debug("cannot release the Lease of a component that ended", { component: name, error: String(error) });
   }
 }

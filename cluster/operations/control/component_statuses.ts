@@ -1,11 +1,9 @@
 /** The statuses of a cluster's components, with the leaders that only the API knows. */
-import type { Lease } from "../../../api/gen/types.ts";
-import { leases } from "../../../api/resources.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { raceTimeout } from "../../../platform/async/mod.ts";
-import { adminClient } from "../../host/access/mod.ts";
+import { adminClient, readElectionLease } from "../../host/access/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
-import { type ClusterSpec, electionLeases, type Instance, processesOf } from "../../model/mod.ts";
+import { type ClusterSpec, electedKinds, type Instance, processesOf } from "../../model/mod.ts";
 import { queryStatusAfterStandbys, type SupervisorStatus } from "./processes.ts";
 
 const apiTimeoutMs = 2_000;
@@ -48,9 +46,8 @@ async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<
   const read = async () => {
     const client = adminClient(spec, platform);
     await Promise.all(
-      electionLeases.map(async ([kind, name]) => {
-        const lease = await client.get<Lease>(leases, name, "kube-system").catch(() => null);
-        const holder = lease?.spec?.holderIdentity;
+      electedKinds.map(async (kind) => {
+        const holder = (await readElectionLease(kind, client))?.holderIdentity;
         if (holder !== undefined && holder !== "") holders.set(kind, holder);
       }),
     );

@@ -38,6 +38,7 @@ import {
 import {
   apiServerOptionNames,
   checkDependencies,
+  checkScheduler,
   checkTimersAndZones,
   type OptionValues,
   resolveVersionSettings,
@@ -116,6 +117,7 @@ export async function checkRequest(request: UpRequest): Promise<void> {
   checkClusterName(request.name);
   checkDependencies(request);
   checkTimersAndZones(request);
+  checkScheduler(request);
   checkNodeCounts(request, "--");
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);

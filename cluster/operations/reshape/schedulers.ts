@@ -1,6 +1,7 @@
 import type { ProfileSettings } from "../../../scheduler/mod.ts";
 import { restartComponent } from "../control/mod.ts";
 import { otherMachines, processesOf } from "../../model/mod.ts";
+import { requireScheduler } from "../../options/mod.ts";
 import { applySpecChange, type ReconfigureContext, requireReconfigurable } from "./reshaping.ts";
 
 /** Restarts the schedulers with new profiles, one at a time so that a standby can take over. */
@@ -9,6 +10,7 @@ export async function configureSchedulers(
   schedulerProfiles: readonly ProfileSettings[],
 ): Promise<void> {
   const { spec, waitMs, report } = reshaping;
+  requireScheduler(spec);
   await requireReconfigurable(reshaping);
   await applySpecChange(reshaping, { schedulerProfiles });
   for (const { name, kind } of processesOf(spec)) {
