@@ -7,7 +7,14 @@ import { type SimCluster, type SimOptions, startEnvtest, startLiveCluster, start
 export type { ListOptions, ObjectList, RestClient, WatchChange, WatchOptions } from "./client/types.ts";
 export type { SchedulerNode, SchedulerPlugin } from "./scheduler/mod.ts";
 export type * from "./api/gen/types.ts";
-export { type ExperimentOptions, type ExperimentReport, runExperiment } from "./experiments/mod.ts";
+export {
+  type BenchmarkOptions,
+  type BenchReport,
+  type ExperimentOptions,
+  type ExperimentReport,
+  runBenchmark,
+  runExperiment,
+} from "./experiments/mod.ts";
 export * as resources from "./api/resources.ts";
 export type {
   ChaosTarget,

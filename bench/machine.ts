@@ -1,5 +1,4 @@
-import { procStatField } from "../base/proc_stat.ts";
-import { hostSystem } from "../cluster/system/host.ts";
+export { cpuSeconds } from "../experiments/common/cpu_time.ts";
 
 /** The machine that a benchmark ran on, which is needed to interpret its figures. */
 export interface Machine {
@@ -43,17 +42,3 @@ async function commit(): Promise<string> {
     return "unknown";
   }
 }
-
-/** Returns a process's user plus system CPU seconds, 0 if it has exited, or NaN (null in JSON) without /proc. */
-export function cpuSeconds(pid: number): number {
-  if (!hostSystem.hasProcfs) return NaN;
-  try {
-    const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
-    return (Number(procStatField(stat, 14)) + Number(procStatField(stat, 15))) / clockTicksPerSecond;
-  } catch {
-    return 0;
-  }
-}
-
-/** USER_HZ: 100 on every Linux that Deno runs on. */
-const clockTicksPerSecond = 100;

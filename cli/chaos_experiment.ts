@@ -13,7 +13,7 @@ import { experimentHtml } from "../experiments/report/html.ts";
 import { runTitle, timeText } from "../experiments/report/tables.ts";
 import { experimentText, oneLine } from "../experiments/report/text.ts";
 import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/pipeline.ts";
-import { runInterruptible } from "./chaos_run.ts";
+import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { fetchImages } from "./up.ts";
 

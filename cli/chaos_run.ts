@@ -1,4 +1,4 @@
-import { CliError, exitCode, onSignals, toAbsolutePath, usageError } from "../cluster/system/mod.ts";
+import { exitCode, toAbsolutePath, usageError } from "../cluster/system/mod.ts";
 import { analyse, type Recording } from "../experiments/consistency/analysis.ts";
 import { apiSubject } from "../experiments/consistency/api_subject.ts";
 import { compareReports, comparisonText } from "../experiments/consistency/comparison.ts";
@@ -16,7 +16,8 @@ import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { checkClusterName, readSpec } from "../cluster/directory/mod.ts";
 import { type ClusterSpec, type InjectedStoreBug, type TimerProfile, timersOf } from "../cluster/model/mod.ts";
 import { reexecInOwnNetwork, withMachineNetwork } from "./chaos_machines.ts";
-import { ok, print, printNote, printProgress } from "./output.ts";
+import { runInterruptible } from "./interruptible.ts";
+import { ok, print, printNote } from "./output.ts";
 
 export interface ChaosRunOptions {
   readonly scenario: Scenario;
@@ -123,16 +124,6 @@ async function experimentOn(
       ok(`${run + 1}/${options.repeat} hit ${target}${leader}`);
     },
   }, platform);
-}
-
-/** Runs `body` with a signal that Ctrl-C or SIGTERM aborts, and always awaits it so that it can undo its faults. */
-export async function runInterruptible(body: (signal: AbortSignal) => Promise<number>): Promise<number> {
-  const stop = new AbortController();
-  using _signals = onSignals(() => {
-    if (!stop.signal.aborted) printProgress("Interrupted: healing what was broken");
-    stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
-  });
-  return await body(stop.signal).catch((error) => stop.signal.aborted ? exitCode.interrupted : Promise.reject(error));
 }
 
 function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {

@@ -1,9 +1,9 @@
 /** Implements `chaos survey`. */
 import { exitCode } from "../cluster/system/mod.ts";
-import { writeFiles } from "../experiments/report/directory.ts";
+import { writeFiles } from "../experiments/common/output_files.ts";
 import { surveyFiles, surveyText } from "../experiments/survey/report.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/survey.ts";
-import { runInterruptible } from "./chaos_run.ts";
+import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 
 export interface ChaosSurveyOptions extends Omit<SurveyOptions, "out" | "signal" | "onProgress"> {

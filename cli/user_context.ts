@@ -14,7 +14,7 @@ export async function openUserContext(
   return { ...context, credentials: () => context.credentials().catch(throwCliError) };
 }
 
-function throwCliError(error: unknown): never {
+export function throwCliError(error: unknown): never {
   if (error instanceof CredentialPluginError) throw failedError(error.message);
   if (!(error instanceof KubeconfigError)) throw error;
   throw usageError(error.message, { hint: error.hint });

@@ -1,12 +1,10 @@
 /** Experiments for programs. A child process runs each, so this file works on Node as well as on Deno. */
-import { spawn } from "node:child_process";
-import process from "node:process";
 import * as shape from "../base/shape.ts";
-import { findDeno } from "../cluster/npm/find_deno.ts";
-import { programFile } from "../platform/program/mod.ts";
 import type { ExperimentReport } from "./analysis/report.ts";
+import { reportOfVerb } from "./run_cli.ts";
 
 export type { ExperimentReport };
+export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./scheduling/mod.ts";
 
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {
@@ -48,35 +46,13 @@ export async function runExperiment(
   const problem = optionsShape(options, "", "strict");
   if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
   const { signal, virtual, ...values } = options;
-  signal?.throwIfAborted();
   const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);
   const isFile = typeof experiment === "string";
   // A bare word could be the name of a built-in scenario.
   const file = isFile ? experiment.replace(/^(?!\/)(?=-|[^./]*$)/, "./") : "-";
-  const child = spawn(findDeno(), [
-    ...["run", "--allow-all", "--quiet", "--no-check", `--config=${programFile("deno.json")}`],
-    ...[
-      programFile("cluster/main.ts"),
-      "chaos",
-      "run",
-      file,
-      "--output=json",
-      ...virtual ? ["--virtual"] : [],
-      ...flags,
-    ],
-  ], { env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } });
-  let [output, errors] = ["", ""];
-  child.stdout.setEncoding("utf8").on("data", (text: string) => output += text);
-  child.stderr.setEncoding("utf8").on("data", (text: string) => errors = (errors + text).slice(-8_000));
   const fields = isFile
     ? ""
     : JSON.stringify({ apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment", ...experiment }, null, 2);
-  child.stdin.on("error", () => {}).end(fields);
-  const interrupt = () => void child.kill("SIGINT");
-  signal?.addEventListener("abort", interrupt);
-  await new Promise((resolve, reject) => child.on("close", resolve).on("error", reject))
-    .finally(() => signal?.removeEventListener("abort", interrupt));
-  if (output !== "") return JSON.parse(output);
-  signal?.throwIfAborted();
-  throw new Error(errors.trim());
+  const args = ["chaos", "run", file, "--output=json", ...virtual ? ["--virtual"] : [], ...flags];
+  return await reportOfVerb(args, fields, signal);
 }

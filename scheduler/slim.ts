@@ -1,10 +1,12 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { tieBreakAnnotation } from "./core/placement.ts";
 import { inlineDisksOf } from "./core/volumes.ts";
 
 /** Drops the pod fields that scheduling does not read, which saves most of the memory at 50,000 pods. */
 export function slimPod(pod: Pod): Pod {
-  const { managedFields: _managed, annotations: _annotations, ...metadata } = pod.metadata ?? {};
+  const { managedFields: _managed, annotations, ...metadata } = pod.metadata ?? {};
+  const tieBreak = annotations?.[tieBreakAnnotation];
   const { phase, conditions, startTime, nominatedNodeName, resourceClaimStatuses } = pod.status ?? {};
   const scheduled = conditions?.filter(({ type }) => type === "PodScheduled" || type === "DisruptionTarget");
   const { volumes = [], ...spec } = pod.spec ?? { containers: [] };
@@ -13,7 +15,7 @@ export function slimPod(pod: Pod): Pod {
   );
   return {
     ...pod,
-    metadata,
+    metadata: tieBreak === undefined ? metadata : { ...metadata, annotations: { [tieBreakAnnotation]: tieBreak } },
     spec: claimed.length === 0 ? spec : { ...spec, volumes: claimed },
     status: {
       ...(phase === undefined ? {} : { phase }),

@@ -8,9 +8,9 @@ import { profileCluster } from "../profile.ts";
 import type { costBreakdownSteps } from "../step_names.ts";
 import { percentile } from "../store/compare.ts";
 import { inParallel } from "../workers.ts";
-import { benchmarkPod } from "../workloads/workload.ts";
+import { benchmarkPod } from "../../experiments/scheduling/input/workload.ts";
 import { counterNames, type Counts, measureCountersDuring } from "./counters.ts";
-import { createNodes, post, requireCapacity, runOpenLoop, runPodLoad, watchPodBindings } from "./pod_load.ts";
+import { createNodes, post, requireCapacity, runAtRate, runPodLoad, watchPodBindings } from "./pod_load.ts";
 
 type Step = typeof costBreakdownSteps[number];
 
@@ -92,7 +92,7 @@ async function onCluster(options: CostBreakdownOptions): Promise<Account[]> {
     await inParallel(warmUp, concurrency, (i) => write(units + i));
     await count("write", async () => {
       const tookMs: number[] = [];
-      await runOpenLoop(units, rate, (i, dueAt) => write(i).then(() => void tookMs.push(performance.now() - dueAt)));
+      await runAtRate(units, rate, (i, dueAt) => write(i).then(() => void tookMs.push(performance.now() - dueAt)));
       return tookMs;
     });
   }
@@ -175,7 +175,7 @@ async function countFloor(
     }
   }
   const run = (count: number) =>
-    Promise.all([runOpenLoop(count, rate, async () => void await conn.write(message)), receive(count)]);
+    Promise.all([runAtRate(count, rate, async () => void await conn.write(message)), receive(count)]);
   await run(Math.min(warmUpMessages, rate));
   return await measureCountersDuring(pids, rate * seconds, () => run(rate * seconds));
 }
@@ -194,6 +194,6 @@ async function measureWakeUp(rate: number): Promise<WakeUpCost> {
   }
   const backToBack = Array.from({ length: warmUpRuns }, timeWork).slice(warmUpRuns / 2);
   const afterSleep: number[] = [];
-  await runOpenLoop(rate, rate, async () => void afterSleep.push(timeWork()));
+  await runAtRate(rate, rate, async () => void afterSleep.push(timeWork()));
   return { backToBackUs: percentile(backToBack, 0.5) ?? NaN, afterSleepUs: percentile(afterSleep, 0.5) ?? NaN };
 }

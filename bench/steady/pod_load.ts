@@ -3,8 +3,9 @@ import { nodes as nodesInfo, pathOf, pods as podsInfo } from "../../api/resource
 import { createInformer } from "../../client/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import type { LiveCluster } from "../live_cluster.ts";
-import { inParallel } from "../workers.ts";
-import { benchmarkPod, defaultNode } from "../workloads/workload.ts";
+import { runOpenLoop } from "../../experiments/common/open_loop.ts";
+import { inParallel, realTime } from "../workers.ts";
+import { benchmarkPod, defaultNode } from "../../experiments/scheduling/input/workload.ts";
 
 /** The parts of a cluster, ours or Kubernetes, that the load generator needs. */
 export type Target = Pick<LiveCluster, "transports" | "direct" | "platform">;
@@ -118,7 +119,7 @@ export async function runPodLoad(
   const { rate } = options;
   const creations = rate === null
     ? inParallel(options.pods, options.concurrency, (i) => create(i, performance.now()))
-    : runOpenLoop(options.pods, rate, create);
+    : runAtRate(options.pods, rate, create);
   try {
     await Promise.race([Promise.all([creations, all]), deadline.promise]);
   } finally {
@@ -130,23 +131,10 @@ export async function runPodLoad(
   return { createToBoundMs, createMs, lastBoundAt };
 }
 
-/** Starts each call at its due time regardless of calls in flight, which avoids coordinated omission. */
-export async function runOpenLoop(
+export function runAtRate(
   count: number,
   rate: number,
   call: (index: number, dueAt: number) => Promise<void>,
 ): Promise<void> {
-  const beganAt = performance.now();
-  const inFlight: Promise<unknown>[] = [];
-  const failures: unknown[] = [];
-  for (let i = 0; i < count && failures.length === 0; i++) {
-    const dueAt = beganAt + i / rate * 1_000;
-    // A timer may fire early, and a call that began before it was due would look faster than it was.
-    for (let waitMs = dueAt - performance.now(); waitMs > 0; waitMs = dueAt - performance.now()) {
-      await new Promise((resolve) => setTimeout(resolve, waitMs));
-    }
-    inFlight.push(call(i, dueAt).catch((error) => failures.push(error)));
-  }
-  await Promise.all(inFlight);
-  if (failures.length > 0) throw failures[0];
+  return runOpenLoop({ count, dueAt: (i) => i / rate * 1_000 }, call, realTime);
 }

@@ -82,9 +82,13 @@ export const scheduling = defineVerb({
     const given = { ...flags, controlPlanes: flags.controlPlanes ?? (flags.allInOne ? 1 : 3) };
     if ((given.suite ?? given.workload) !== undefined) {
       if (profile !== undefined) throw new CliError(exitCode.usage, "--profile goes without --suite and --workload");
+      if (given.rate === "sweep" || (given.rate?.length ?? 1) > 1) {
+        throw new CliError(exitCode.usage, "--suite and --workload take a single --rate");
+      }
       const { benchWorkloads } = await import("../workloads/mod.ts");
       const { result, latencies, text, html } = await benchWorkloads({
         ...given,
+        rate: given.rate?.[0],
         nodes: given.nodes ?? (given.full ? 5_000 : 500),
         log,
       });

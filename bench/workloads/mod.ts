@@ -8,15 +8,16 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
-import type { LatencyHistogram } from "../histograms.ts";
+import { LatencyHistogram } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
-import { ObjectFactory } from "./maker.ts";
-import { readPerfConfig } from "./perf_config.ts";
-import { type WorkloadMeasurement, WorkloadRun } from "./run.ts";
+import { isSelected, readPerfConfig, withPacing } from "../../experiments/scheduling/input/perf_config.ts";
+import type { Workload } from "../../experiments/scheduling/input/workload.ts";
+import { ObjectFactory } from "../../experiments/scheduling/live/object_factory.ts";
+import { type LiveRecording, type LiveTarget, WorkloadRun } from "../../experiments/scheduling/live/workload_run.ts";
+import { finishedRun } from "../../experiments/scheduling/analysis/run_result.ts";
 import { standardWorkloads } from "./suite.ts";
-import type { Workload } from "./workload.ts";
 
 /** Options for running scheduler_perf-style workloads on Sauropod's scheduler or any other. See METHOD.md. */
 export interface WorkloadOptions {
@@ -33,6 +34,9 @@ export interface WorkloadOptions {
   readonly allInOne?: boolean;
   readonly failover: boolean;
   readonly concurrency: number;
+  /** Measured pods a second in an open loop. If undefined, `concurrency` creations are in flight. */
+  readonly rate: number | undefined;
+  readonly seed: number;
   readonly log: (line: string) => void;
 }
 
@@ -47,16 +51,16 @@ export async function benchWorkloads(options: WorkloadOptions) {
       "--failover kills schedulers of the benchmark's own cluster: leave --kubeconfig out",
     );
   }
-  const names: string[] = [];
-  const isSelected = (name: string) => {
-    names.push(name);
-    return only?.some((each) => `/${name}/`.includes(`/${each}/`)) ?? true;
-  };
-  const workloads = options.workload === undefined
-    ? standardWorkloads(options.nodes).filter(({ name }) => isSelected(name))
-    : await readPerfConfig(options.workload, isSelected);
+  const { workloads: selected, skipped } = options.workload === undefined
+    ? { workloads: standardWorkloads(options.nodes).filter(({ name }) => isSelected(name, { only })), skipped: [] }
+    : await readPerfConfig(options.workload, { only });
+  for (const { name, reason } of skipped) log(`skipped ${name}: ${reason}`);
+  const workloads = selected.map((each) => withPacing(each, options, options.seed));
   if (workloads.length === 0) {
-    throw new CliError(exitCode.usage, `No such workload: there are ${names.join(", ") || "none"}`);
+    const names = options.workload === undefined
+      ? `: there are ${standardWorkloads(1).map(({ name }) => name).join(", ")}`
+      : " can run";
+    throw new CliError(exitCode.usage, `No such workload${names}`);
   }
   const missing = options.against === undefined ? null : upstreamMissing();
   if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
@@ -71,8 +75,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
   for (const workload of workloads) {
     const { name, threshold = null } = workload;
     for (const { subject, perform } of options.against === undefined ? [first] : [peer, first, first, peer]) {
-      const { elapsedMs, createToBound, ...outcome } = await perform(workload, options);
-      const podsPerSecond = outcome.measured === 0 ? 0 : Math.round(outcome.measured / elapsedMs * 1_000);
+      const { podsPerSecond, createToBound, ...outcome } = measurementOf(await perform(workload, options), workload);
       log(`${name}, ${subject}: ${podsPerSecond} pods/s`);
       latencies[`${name}-${subject}`.replace(/\W/g, "-")] = createToBound;
       rows.push({
@@ -110,33 +113,52 @@ export async function benchWorkloads(options: WorkloadOptions) {
   };
 }
 
+function measurementOf({ log, violations }: LiveRecording, workload: Workload) {
+  const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: false } };
+  const identity = { run: 1, workload: workload.name, scheduler: "", seed: 1 };
+  const { result, waitsMs } = finishedRun(identity, { log, problems: violations, live }, workload);
+  const createToBound = new LatencyHistogram();
+  for (const waitMs of waitsMs) createToBound.record(waitMs);
+  const times = Float64Array.from(log.boundMs.filter((atMs, row) => log.isMeasured[row] && !Number.isNaN(atMs))).sort();
+  return {
+    podsPerSecond: Math.round(result.podsPerSecond ?? 0),
+    createToBound,
+    measured: result.bound,
+    unbound: result.unbound,
+    longestPauseMs: times.reduce((most, atMs, i) => Math.max(most, atMs - (times[i - 1] ?? atMs)), 0),
+    violations: result.problems,
+  };
+}
+
+function performOn(target: Omit<LiveTarget, "seed">, workload: Workload): Promise<LiveRecording> {
+  return new WorkloadRun({ ...target, seed: 1 }, workload).perform();
+}
+
 async function onOwnCluster(
   workload: Workload,
   { controlPlanes, allInOne = false, failover, concurrency, log }: WorkloadOptions,
-): Promise<WorkloadMeasurement> {
+): Promise<LiveRecording> {
   await using cluster = await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log });
   const { direct: client, platform } = cluster;
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
-  return await new WorkloadRun({ client, maker: new ObjectFactory(client), platform, concurrency, halfway }).perform(
-    workload,
-  );
+  return await performOn({ client, factory: new ObjectFactory(client), platform, concurrency, halfway }, workload);
 }
 
 /** Runs a workload on one kube-apiserver and one kube-scheduler, with `controlPlanes` etcd members. */
 async function onKubernetes(
   workload: Workload,
   { controlPlanes, concurrency }: WorkloadOptions,
-): Promise<WorkloadMeasurement> {
+): Promise<LiveRecording> {
   await using upstream = await startUpstream({
     members: controlPlanes,
     apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"],
   });
   await upstream.startScheduler();
   const { client } = upstream;
-  return await new WorkloadRun({ client, maker: new ObjectFactory(client), platform: cliPlatform(), concurrency })
-    .perform(
-      workload,
-    );
+  return await performOn(
+    { client, factory: new ObjectFactory(client), platform: cliPlatform(), concurrency },
+    workload,
+  );
 }
 
 async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
@@ -148,7 +170,7 @@ async function onAnyCluster(
   workload: Workload,
   kubeconfig: string,
   { concurrency, log }: WorkloadOptions,
-): Promise<WorkloadMeasurement> {
+): Promise<LiveRecording> {
   const platform = cliPlatform();
   const unusable = (cause: Error): never => {
     throw cause instanceof CliError
@@ -165,7 +187,7 @@ async function onAnyCluster(
   const factory = new ObjectFactory(client);
   log(`all that is made has the label ${factory.selector}`);
   try {
-    return await new WorkloadRun({ client, maker: factory, platform, concurrency }).perform(workload);
+    return await performOn({ client, factory, platform, concurrency }, workload);
   } finally {
     for (let pass = 0; pass < cleanUpPassesMax && await factory.removeAll(concurrency) > 0; pass++) {
       await platform.timers.sleep(1_000);

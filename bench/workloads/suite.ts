@@ -1,5 +1,11 @@
 import type { Pod, PodAffinityTerm, PodSpec, Service } from "../../api/gen/types.ts";
-import { benchmarkPod, defaultNode, type Operation, type Workload } from "./workload.ts";
+import {
+  benchmarkPod,
+  copiesOf,
+  defaultNode,
+  type Operation,
+  type Workload,
+} from "../../experiments/scheduling/input/workload.ts";
 
 const host = "kubernetes.io/hostname";
 const zone = "topology.kubernetes.io/zone";
@@ -31,9 +37,8 @@ export function standardWorkloads(nodes: number): Workload[] {
   const namespace = "bench-0";
   const before = (share: number, template: Pod, more = {}): Operation => ({
     opcode: "createPods",
-    count: Math.floor(share * nodes),
     namespace,
-    template,
+    pods: copiesOf(template, Math.floor(share * nodes)),
     ...more,
   });
   const measured = (share: number, template: Pod) => before(share, template, { collectMetrics: true });
@@ -47,7 +52,7 @@ export function standardWorkloads(nodes: number): Workload[] {
     name,
     threshold,
     operations: [
-      { opcode: "createNodes", count: nodes, template: defaultNode, labels: { [zone]: ["a", "b", "c"] } },
+      { opcode: "createNodes", count: nodes, template: () => defaultNode, labels: { [zone]: ["a", "b", "c"] } },
       ...operations,
     ],
   });
@@ -115,8 +120,8 @@ export function standardWorkloads(nodes: number): Workload[] {
       "SchedulingDaemonset",
       1_100,
       before(1, plain),
-      { opcode: "createNodes", count: 2 * nodes, template: defaultNode },
-      { opcode: "createNodes", count: 1, template: hugeNode },
+      { opcode: "createNodes", count: 2 * nodes, template: () => defaultNode },
+      { opcode: "createNodes", count: 1, template: () => hugeNode },
       measured(
         2,
         pod("daemon", {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { node, pod } from "../../scheduler/testing.ts";
 import { comparisonPage, comparisonText } from "./comparison.ts";
-import { CapacityTracker } from "./ledger.ts";
-import { readPerfConfig } from "./perf_config.ts";
+import { CapacityTracker } from "../../experiments/scheduling/live/capacity_tracker.ts";
+import { readPerfConfig } from "../../experiments/scheduling/input/perf_config.ts";
 
 Deno.test("CapacityTracker detects a briefly overcommitted node, and a pod that changed nodes", () => {
   const ledger = new CapacityTracker();
@@ -20,12 +20,11 @@ Deno.test("CapacityTracker detects a briefly overcommitted node, and a pod that 
 });
 
 Deno.test("readPerfConfig() fills in parameters and templates, and names the unsupported features that it rejects", async () => {
-  const read = (wanted: string) =>
-    readPerfConfig(`${import.meta.dirname}/testdata/config.yaml`, (name) => name === wanted);
-  const [workload] = await read("Turnover/2Nodes");
+  const read = (wanted: string) => readPerfConfig(`${import.meta.dirname}/testdata/config.yaml`, { only: [wanted] });
+  const { workloads: [workload] } = await read("Turnover/2Nodes");
   const made = workload?.operations.filter((each) => each.opcode === "createPods").map((
-    { count, namespace, template },
-  ) => `${count} ${namespace} ${template.spec?.priority}`);
+    { namespace, pods: { count, podAt } },
+  ) => `${count} ${namespace} ${podAt(0).spec?.priority}`);
   assert.deepEqual([made, workload?.threshold], [["2 old-0 3", "2 old-1 3", "2 new 3"], 5]);
   await assert.rejects(read("Turnover/Forgetful"), /count of createNodes must be/);
   await assert.rejects(read("Devices/any"), /Devices\/any .* "createResourceDriver" is not supported/);

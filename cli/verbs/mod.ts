@@ -1,6 +1,7 @@
 import type { Verb, VerbGroup } from "../verb.ts";
 import { addonsVerbs } from "./addons.ts";
 import { backupVerbs } from "./backup.ts";
+import { bench } from "./bench.ts";
 import { chaosVerbs } from "./chaos.ts";
 import { completion } from "./completion.ts";
 import { configVerbs } from "./config.ts";
@@ -84,6 +85,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   backupVerbs,
   snapshotVerbs,
   chaosVerbs,
+  bench,
   envtest,
   kind,
   explore,

@@ -2,7 +2,7 @@
 import { startClusterInChild, startEnvtest } from "./child_cluster.ts";
 
 export * as resources from "../../api/resources.ts";
-export { runExperiment } from "../../experiments/mod.ts";
+export { runBenchmark, runExperiment } from "../../experiments/mod.ts";
 
 export const Cluster: { up: typeof startClusterInChild; envtest: typeof startEnvtest; sim(): Promise<never> } = {
   up: startClusterInChild,

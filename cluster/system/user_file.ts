@@ -7,20 +7,24 @@ import { mayExist } from "./files.ts";
 export const maxUserFileBytes = 64 * 1024 * 1024;
 
 /** Reads a user-specified file, which may be a pipe. @throws CliError with the path and the reason */
-export async function readUserBytes(path: string): Promise<Uint8Array> {
+export async function readUserBytes(path: string, maxBytes = maxUserFileBytes): Promise<Uint8Array> {
   try {
-    return await readBounded((await Deno.open(path)).readable, path);
+    return await readBounded((await Deno.open(path)).readable, path, maxBytes);
   } catch (cause) {
     if (!isSystemError(cause)) throw cause;
     throw usageError(`Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
   }
 }
 
-/** @param name the source's name for the error @throws CliError if it exceeds {@linkcode maxUserFileBytes} */
-export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
-  const bytes = await readUpTo(source, maxUserFileBytes);
+/** @param name the source's name for the error @throws CliError if it exceeds `maxBytes` */
+export async function readBounded(
+  source: ReadableStream<Uint8Array>,
+  name: string,
+  maxBytes = maxUserFileBytes,
+): Promise<Uint8Array> {
+  const bytes = await readUpTo(source, maxBytes);
   if (bytes !== null) return bytes;
-  throw usageError(`Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
+  throw usageError(`Cannot read ${name}: it is larger than ${maxBytes / 2 ** 20} MiB`);
 }
 
 /** Reads a user-specified text file. @throws CliError with the path, the line and the reason */

@@ -27,3 +27,32 @@ export function startOpenLoop(
   tick();
   return { cancel: () => timer.cancel() };
 }
+
+export interface Arrivals {
+  readonly count: number;
+  /** The milliseconds from the start at which a call is due. They never decrease. */
+  readonly dueAt: (index: number) => number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Starts each call at its own time, whether or not earlier ones have finished, and stops at the first failure. */
+export async function runOpenLoop(
+  { count, dueAt, signal }: Arrivals,
+  call: (index: number, dueAtMs: number) => Promise<unknown>,
+  { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
+): Promise<void> {
+  const [startedAtMs, inFlight, failure] = [clock.monotonic(), new Set<Promise<unknown>>(), new AbortController()];
+  const stop = AbortSignal.any([failure.signal, ...signal ? [signal] : []]);
+  for (let i = 0; i < count; i++) {
+    const dueAtMs = startedAtMs + dueAt(i);
+    // A timer may fire early, and a call that began before it was due would look faster than it was.
+    while (!stop.aborted && clock.monotonic() < dueAtMs) {
+      await timers.sleep(dueAtMs - clock.monotonic(), stop).catch(() => {});
+    }
+    if (stop.aborted) break;
+    const done = call(i, dueAtMs).catch((error) => failure.abort(error)).finally(() => inFlight.delete(done));
+    inFlight.add(done);
+  }
+  await Promise.all(inFlight);
+  stop.throwIfAborted();
+}

@@ -16,6 +16,9 @@ circle{fill-opacity:.75}circle.read,rect.read{fill:var(--read)}circle.write,rect
 rect.failed{fill:var(--bad)}rect.succeeded{fill:var(--good);fill-opacity:.35}
 rect.open{fill:var(--panel);stroke:var(--refused);stroke-dasharray:4 3}
 .curve{fill:none;stroke-width:2}.curve.before{stroke:var(--read)}.curve.during{stroke:var(--during)}.curve.after{stroke:var(--write)}
+.series0{stroke:var(--read)}.series1{stroke:var(--during);stroke-dasharray:7 3}.series2{stroke:var(--write);stroke-dasharray:2 2}
+.series3{stroke:var(--bad);stroke-dasharray:9 3 2 3}.series4{stroke:var(--ink);stroke-dasharray:12 4}.series5{stroke:var(--refused)}
+svg text.title{font-size:13px;font-weight:600;fill:var(--ink)}figure+figure{margin-top:.8rem}
 svg text.before{fill:var(--read)}svg text.during{fill:var(--during)}svg text.after{fill:var(--write)}
 `;
 

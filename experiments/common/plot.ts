@@ -50,3 +50,44 @@ export function roundTicks(first: number, last: number): number[] {
     (_, i) => Number(((lowest + i) * step).toPrecision(12)),
   );
 }
+
+export interface Series {
+  readonly name: string;
+  readonly points: readonly (readonly [x: number, y: number])[];
+}
+
+/** The page has a colour and a dash for this many series. */
+const seriesStyles = 6;
+
+/** Draws each series as steps, from zero on both axes, with a title and a legend. */
+export function linePlot(title: string, series: readonly Series[], units: { x: string; y: string }): string {
+  const [height, top] = [260 + 16 * Math.ceil(series.length / 3), 34 + 16 * Math.ceil(series.length / 3)];
+  const most = (axis: 0 | 1) => Math.max(0, ...series.flatMap(({ points }) => points.map((point) => point[axis]))) || 1;
+  const [mostX, mostY] = [most(0), most(1)];
+  const x = (value: number) => left + (width - left - 2 * right) * value / mostX;
+  const y = (value: number) => height - bottom - (height - bottom - top) * value / mostY;
+  const label = (value: number, unit: string) => `${value} ${unit}`.trim();
+  return svg(height, title, [
+    `<text x="${left}" y="18" class="title">${escapeHtml(title)}</text>`,
+    ...roundTicks(0, mostY).flatMap((value) => [
+      line(left, y(value), width - right, y(value), "grid"),
+      text(left - 6, y(value) + 4, label(value, units.y), "end"),
+    ]),
+    ...roundTicks(0, mostX).map((value) => text(x(value), height - 10, label(value, units.x))),
+    ...series.flatMap(({ name, points }, i) => {
+      const [kind, legendX, legendY] = [
+        `curve series${i % seriesStyles}`,
+        left + 275 * (i % 3),
+        36 + 16 * Math.floor(i / 3),
+      ];
+      const path = points.map(([atX, atY], k) =>
+        `${k === 0 ? "M" : "H"}${x(atX).toFixed(1)}${k === 0 ? " " : "V"}${y(atY).toFixed(1)}`
+      );
+      return [
+        `<path d="${path.join("")}" class="${kind}"/>`,
+        line(legendX, legendY - 4, legendX + 24, legendY - 4, kind),
+        text(legendX + 30, legendY, name.length > 40 ? `…${name.slice(-39)}` : name, "start"),
+      ];
+    }),
+  ]);
+}

@@ -1,6 +1,4 @@
-import { build, type Histogram } from "hdr-histogram-js";
-
-/** Percentiles in milliseconds with three significant digits. They are null if there are no samples. */
+/** Percentiles in milliseconds, to a microsecond. They are null if there are no samples. */
 export interface Percentiles {
   readonly count: number;
   readonly p50: number | null;
@@ -9,18 +7,17 @@ export interface Percentiles {
   readonly max: number | null;
 }
 
-/** Creates a histogram of up to ten minutes in microseconds. Timing from the due time avoids coordinated omission. */
-function histogram(): Histogram {
-  return build({ lowestDiscernibleValue: 1, highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
+/** Returns the smallest sample that `percent` of them do not exceed, or NaN if there is none. */
+export function quantile(sorted: ArrayLike<number>, percent: number): number {
+  return sorted[Math.max(0, Math.ceil(sorted.length * percent / 100 - 1e-9) - 1)] ?? NaN;
 }
 
 export function percentiles(valuesMs: Iterable<number | null>): Percentiles {
-  const all = histogram();
-  for (const value of valuesMs) {
-    if (value !== null) all.recordValue(Math.max(1, Math.round(Math.min(value, 600_000) * 1_000)));
-  }
-  const count = all.totalCount;
-  const at = (percentile: number) => count === 0 ? null : all.getValueAtPercentile(percentile) / 1_000;
+  const sorted = valuesMs instanceof Float64Array
+    ? valuesMs.toSorted()
+    : Float64Array.from(Iterator.from(valuesMs).filter((value) => value !== null)).sort();
+  const count = sorted.length;
+  const at = (percent: number) => count === 0 ? null : Math.round(quantile(sorted, percent) * 1_000) / 1_000;
   return { count, p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
@@ -47,19 +44,38 @@ export interface Difference {
   readonly isShown: boolean;
 }
 
-/** The two-sided 95 % quantiles of Student's t for 1 to 10 degrees of freedom. */
-const tQuantiles = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228];
+/** Returns the probability that Student's t lies within ±t. @see Abramowitz and Stegun, 26.7.3 and 26.7.4 */
+function tCoverage(t: number, freedom: number): number {
+  const angle = Math.atan(t / Math.sqrt(freedom));
+  const isOdd = freedom % 2 === 1;
+  let [term, sum] = [isOdd ? Math.cos(angle) : 1, 0];
+  for (let power = isOdd ? 1 : 0; power <= freedom - 2; power += 2) {
+    sum += term;
+    term *= Math.cos(angle) ** 2 * (power + 1) / (power + 2);
+  }
+  return isOdd ? 2 / Math.PI * (angle + Math.sin(angle) * sum) : Math.sin(angle) * sum;
+}
 
-/** Returns by how much the second value of each pair exceeds the first, or null without pairs. */
-export function pairedDifference(pairs: readonly (readonly [number, number])[]): Difference | null {
+function tQuantile(coverage: number, freedom: number): number {
+  let [low, high] = [0, 10_000];
+  while (high - low > 1e-6) {
+    if (tCoverage((low + high) / 2, freedom) < coverage) low = (low + high) / 2;
+    else high = (low + high) / 2;
+  }
+  return high;
+}
+
+/**
+ * Returns by how much the second value of each pair exceeds the first, or null without pairs.
+ * @param family the number of figures that are compared, whose intervals then hold together (Bonferroni's correction)
+ */
+export function pairedDifference(pairs: readonly (readonly [number, number])[], family = 1): Difference | null {
   if (pairs.length === 0) return null;
   const differences = pairs.map(([first, second]) => second - first);
   const [center, freedom] = [mean(differences), pairs.length - 1];
   if (freedom === 0) return { pairs: 1, mean: center, interval: null, isShown: false };
   const variance = differences.reduce((sum, each) => sum + (each - center) ** 2, 0) / freedom;
-  // Beyond the table, two terms of the Cornish-Fisher expansion are within 0.002.
-  const t = tQuantiles[freedom - 1] ?? 1.96 + 2.372 / freedom + 2.82 / freedom ** 2;
-  const margin = t * Math.sqrt(variance / pairs.length);
+  const margin = tQuantile(1 - 0.05 / family, freedom) * Math.sqrt(variance / pairs.length);
   return {
     pairs: pairs.length,
     mean: center,

@@ -1,27 +1,11 @@
 /** Writes the files of `--out`. */
-import { systemFailure, usageError } from "../../cluster/system/mod.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { csvLine, junitSuite, type TestCase } from "../common/formats.ts";
+import { writeFiles } from "../common/output_files.ts";
 import type { TrafficRecording } from "../recording/rows.ts";
 import { experimentHtml } from "./html.ts";
 import { runTitle, verdictText } from "./tables.ts";
-
-/** Creates a directory and replaces files in it. @throws CliError if that is not possible */
-export async function writeFiles(
-  directory: string,
-  files: Readonly<Record<string, string>>,
-  append = false,
-): Promise<void> {
-  try {
-    await Deno.mkdir(directory, { recursive: true });
-    for (const [name, text] of Object.entries(files)) {
-      await Deno.writeTextFile(`${directory}/${name}`, text, { append });
-    }
-  } catch (cause) {
-    throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
-  }
-}
 
 /** Begins the CSV files, and empties the reports, so that a killed experiment does not leave an earlier one's verdict. */
 export function beginDirectory(directory: string): Promise<void> {

@@ -5,7 +5,7 @@ import { adminClient, adminTls, adminTransport } from "../../cluster/host/access
 import { dialPod } from "../../cluster/host/rootless/mod.ts";
 import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../cluster/model/mod.ts";
 import { liveFaultableCluster, requestFaultChange } from "../../cluster/operations/control/mod.ts";
-import { createCluster, removeCluster } from "../../cluster/operations/lifecycle/mod.ts";
+import { createCluster, removeCluster, type UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
 import { type Command, notReadyError } from "../../cluster/system/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../proxy/mod.ts";
@@ -61,16 +61,29 @@ function dialOf(spec: ClusterSpec, directory: number, { network: { streams } }: 
   };
 }
 
-/** Creates a cluster, which is removed at disposal, or by a second process if this one is killed. */
 export async function temporarySubject(
   { request, waitMs }: Pick<ClusterDescription, "request" | "waitMs">,
   name: string,
   platform: Platform,
 ): Promise<Subject> {
   await using stack = new AsyncDisposableStack();
+  const { spec } = stack.use(await temporaryCluster({ ...request, name }, waitMs, platform));
+  const subject = stack.use(liveSubject(spec, platform));
+  const cleanUp = stack.move();
+  return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
+}
+
+/** Creates a cluster, which is removed at disposal, or by a second process if this one is killed. */
+export async function temporaryCluster(
+  request: UpRequest,
+  waitMs: number,
+  platform: Platform,
+): Promise<AsyncDisposable & { readonly spec: ClusterSpec }> {
+  const { name } = request;
+  await using stack = new AsyncDisposableStack();
   const down = denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name);
   await using whileCreating = new AsyncDisposableStack();
-  const spec = await createCluster({ ...request, name }, {
+  const spec = await createCluster(request, {
     waitMs,
     retain: false,
     mergeKubeconfig: false,
@@ -85,9 +98,8 @@ export async function temporarySubject(
   stack.defer(async () => {
     if ((await readSpec(name))?.clusterId === spec.clusterId) await removeCluster(name, platform);
   });
-  const subject = stack.use(liveSubject(spec, platform));
   const cleanUp = stack.move();
-  return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
+  return { spec, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
 }
 
 /** Starts a shell in its own session that runs the command if its input ends without a line, as when we are killed. */

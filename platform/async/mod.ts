@@ -3,5 +3,5 @@ export { KeyedMutex, Mutex } from "./mutex.ts";
 export { onStreamEnd } from "./on_end.ts";
 export { poll, type PollOptions, PollTimeoutError, pollUntil } from "./poll.ts";
 export { readUpTo } from "./read_up_to.ts";
-export { mapLimit, Semaphore } from "./semaphore.ts";
+export { inParallel, mapLimit, Semaphore } from "./semaphore.ts";
 export { abortAfter, raceTimeout } from "./timeout.ts";

@@ -50,3 +50,12 @@ export async function mapLimit<T, R>(
   for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   return results;
 }
+
+/** Runs `call` for each index from 0 to count - 1, with at most `width` calls in flight. */
+export async function inParallel(
+  count: number,
+  width: number,
+  call: (index: number) => Promise<unknown>,
+): Promise<void> {
+  await mapLimit(Array.from({ length: count }), width, async (_, index) => void await call(index));
+}

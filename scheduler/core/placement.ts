@@ -15,14 +15,23 @@ export interface Placement {
   readonly release: ReleaseReservation;
 }
 
+/** Replaces the UID and the scheduler's seed in breaking ties, so that two clusters can make the same choices. */
+export const tieBreakAnnotation = "sauropod.dev/tie-break";
+
 const noopRelease: ReleaseReservation = () => {};
 
 /** Picks a node, reserves it and assumes the pod. The result depends only on the seed, the pod and the snapshot. */
-export function placePod(snapshot: Snapshot, waiting: PodInfo, evaluator: Evaluator, seed: number): Placement {
+export function placePod(
+  snapshot: Snapshot,
+  waiting: PodInfo,
+  evaluator: Evaluator,
+  seed: number,
+  explain = limits.maxDecisionNodes,
+): Placement {
   const pod = evaluator.profile.complete(waiting, snapshot);
-  const decision = selectNode(snapshot, pod, { evaluator, random: prngForPod(seed, pod.uid) }, {
-    explain: limits.maxDecisionNodes,
-  });
+  const key = pod.pod.metadata?.annotations?.[tieBreakAnnotation];
+  const random = key === undefined ? prngForPod(seed, pod.uid) : prngForPod(0, key);
+  const decision = selectNode(snapshot, pod, { evaluator, random }, { explain });
   if (!decision.ok) return { pod, decision, release: noopRelease };
   const release = evaluator.profile.reserve(pod, must(snapshot.node(decision.node), "it was chosen"), snapshot);
   if (typeof release !== "function") return rejectedPlacement({ pod, decision }, release.plugin, release.message);

@@ -52,7 +52,11 @@ export interface Filter {
 }
 
 /** Why a pod cannot run on the node; empty when it can. */
-export type NodeCheck = (node: NodeInfo) => readonly string[];
+export interface NodeCheck {
+  (node: NodeInfo): readonly string[];
+  /** If set, the check need not run on other nodes, because it would reject none that the other filters accept. */
+  readonly onlyOn?: Iterable<NodeInfo>;
+}
 export const noReasons: readonly string[] = [];
 
 /** A filter that needs cluster-wide state. It combines PreFilter and Filter, with their shared state in a closure. */

@@ -35,7 +35,7 @@ export class PerNodePlugins {
       if (check === null) continue;
       if (code < this.#fitCode) isFitFirst = false;
       ranAnyFilter = true;
-      for (const node of nodes) {
+      for (const node of check.onlyOn ?? nodes) {
         const before = reasons[node.index] ?? 0;
         // Keep a rejection by an earlier filter, or by PreFilter, which counts as code 0.
         if (before !== 0 && (this.#profile.filterOf(before)?.code ?? 0) < code) continue;

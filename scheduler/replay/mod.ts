@@ -4,11 +4,10 @@ import type { Features } from "../../api/versions/mod.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { type ReplayedPlacement, Replayer } from "../core/replayer.ts";
 import { Snapshot } from "../core/snapshot.ts";
-import { pluginOf } from "../extension/adapter.ts";
-import { LoadedPlugin, type LoadedPluginDeps } from "../extension/loaded_plugin.ts";
-import { createFastEvaluator } from "../hot/evaluator.ts";
+import type { LoadedPluginDeps } from "../extension/loaded_plugin.ts";
 import { openLookups } from "../lookups.ts";
-import { needsWholeObjects, type ProfileSettings, profileWithUserPlugins } from "../plugins/settings.ts";
+import { needsWholeObjects, type ProfileSettings } from "../plugins/settings.ts";
+import { evaluatorOf } from "./evaluator.ts";
 import { RecordedHistory } from "./recorded_history.ts";
 
 export interface ReplayRequest {
@@ -76,12 +75,4 @@ export async function replay(
   if (unseen.size > 0) throw new RangeError(`there was no node ${[...unseen].join(", ")}`);
   replayer.finish();
   return { from, to, pods: [...replayer.outcomes.values()] };
-}
-
-async function evaluatorOf(settings: ProfileSettings, features: Features, deps: LoadedPluginDeps) {
-  const loadedPlugins = settings.userPlugins?.map((each) => new LoadedPlugin(each, deps)) ?? [];
-  for (const failure of await Promise.all(loadedPlugins.map((loadedPlugin) => loadedPlugin.load()))) {
-    if (failure !== null) throw new RangeError(failure);
-  }
-  return createFastEvaluator(profileWithUserPlugins(loadedPlugins.map(pluginOf), settings, features));
 }

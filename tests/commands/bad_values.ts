@@ -53,6 +53,8 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
     component: "scheduler-0",
     target: "scheduler-0",
     scenario: "leader-kill",
+    // Without it, `bench` would run for a minute whenever a value is not bad enough.
+    input: files.garbage,
     side: "apiserver",
     by: "1s",
     share: "50%",
@@ -91,7 +93,7 @@ export function badCommands(test: TestHome): string[][] {
     const line = (flags: readonly string[], bad: Readonly<Record<string, string>> = {}) => {
       const required = Object.entries(verb.flags).filter(([, flag]) => flag.required === true);
       const args = takes.flatMap(([name, { choices, optional, many }]) => {
-        const value = optional === true
+        const value = optional === true && name !== "input"
           ? []
           : [good[name] ?? choices?.[0] ?? assert.fail(`no good ${name} of ${title}`)];
         // Among several values the bad one comes last, since the good one before it must not be acted on.

@@ -64,6 +64,8 @@ import { CliError } from "../../cluster/system/errors.ts";
 import { addContext, removeContext } from "../../cluster/host/kubeconfig/context_text.ts";
 import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
+import { readPodTrace } from "../../experiments/scheduling/input/trace.ts";
+import { podInfo } from "../../scheduler/core/node_info.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
 import { expandVariables, WordError } from "../../containers/build/dockerfile/words.ts";
 import { BuildError } from "../../containers/build/errors.ts";
@@ -385,6 +387,33 @@ const texts: readonly Target[] = [
     "a registry's challenge",
     textOf(["Bearer ", "Basic ", "realm", "=", '"', ",", " ", "\\", "https://a/b", "scope"]),
     (input) => void parseChallenges(input),
+  ),
+  target(
+    "a trace of pods",
+    textOf([
+      ",",
+      ";",
+      "\n",
+      '"',
+      "1",
+      ".",
+      "500",
+      "Gi",
+      "-",
+      "e9",
+      "2026-01-31",
+      ":",
+      "m",
+      " ",
+      "a|b",
+      "\n1,1Gi,1,1,1,a,1\n",
+    ]),
+    (input) => {
+      const reading = { file: "a.csv", mapping: {}, onHeader: () => {} };
+      const { count, podAt } = readPodTrace(`cpu,memory,gpu,arrival,end,group,priority\n${input}`, reading);
+      for (let i = 0; i < count; i++) podInfo(podAt(i));
+    },
+    [CliError],
   ),
   target("a Dockerfile", textOf(dockerfile), (input) => void parseDockerfile(`FROM a\n${input}`), [BuildError]),
   target(

@@ -35,7 +35,14 @@ async function followPage(page: string): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  for (const page of ["docs/how-it-works.md", "docs/federation-tutorial.md", "docs/failover-tutorial.md"]) {
+  for (
+    const page of [
+      "docs/how-it-works.md",
+      "docs/federation-tutorial.md",
+      "docs/failover-tutorial.md",
+      "docs/bench-tutorial.md",
+    ]
+  ) {
     Deno.test(`the commands of ${page} print the output that the page shows`, () => followPage(page));
   }
 });

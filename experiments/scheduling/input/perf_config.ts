@@ -1,12 +1,14 @@
 import { dirname, resolve } from "node:path";
-import { parseYaml } from "../../api/codec/mod.ts";
-import type { Labels } from "../../api/labels.ts";
-import { asRecord, asStrings, getPath, items, type Json, text } from "../../api/json_value.ts";
-import type { KubeObject } from "../../api/meta.ts";
-import { parseDurationMs } from "../../base/values/mod.ts";
-import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { readUserFile } from "../../cluster/system/user_file.ts";
-import { benchmarkPod, defaultNode, type Operation, type Workload } from "./workload.ts";
+import { parseYaml } from "../../../api/codec/mod.ts";
+import type { Labels } from "../../../api/labels.ts";
+import { asRecord, asStrings, getPath, items, type Json, text } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { parseDurationMs } from "../../../base/values/mod.ts";
+import { CliError, exitCode } from "../../../cluster/system/errors.ts";
+import { readUserFile } from "../../../cluster/system/user_file.ts";
+import { paced, type Pacing } from "./arrivals.ts";
+import { withRequests } from "./manifests.ts";
+import { benchmarkPod, copiesOf, defaultNode, type Operation, type Workload } from "./workload.ts";
 
 /** These fields are not supported, and ignoring one would measure another workload. */
 const unsupportedFields = [
@@ -27,8 +29,32 @@ interface Context {
   readonly template: (path: string) => Promise<KubeObject>;
 }
 
+export interface PerfSelection {
+  /** Selects workloads by their full name, or by a slash-separated part of it. */
+  readonly only?: readonly string[] | undefined;
+  readonly labels?: readonly string[] | undefined;
+}
+
+export function isSelected(name: string, { only }: PerfSelection): boolean {
+  return only?.some((each) => `/${name}/`.includes(`/${each}/`)) ?? true;
+}
+
+/** Gives the measured pods a rate or lifetimes. */
+export function withPacing(workload: Workload, pacing: Pacing, seed: number): Workload {
+  let isCollecting = false;
+  const operations = workload.operations.map((each, i) => {
+    if (each.opcode.endsWith("CollectingMetrics")) isCollecting = each.opcode === "startCollectingMetrics";
+    const isMeasured = each.opcode === "createPods" && (isCollecting || each.collectMetrics);
+    return isMeasured ? { ...each, pods: paced(each.pods, pacing, 1_000 * seed + i) } : each;
+  });
+  return { ...workload, operations };
+}
+
 /** Reads a scheduler_perf config's workloads as `TestCase/workload`. @throws CliError if one cannot run faithfully */
-export async function readPerfConfig(file: string, isWanted: (name: string) => boolean): Promise<Workload[]> {
+export async function readPerfConfig(
+  file: string,
+  selection: PerfSelection,
+): Promise<{ workloads: Workload[]; skipped: { name: string; reason: string }[] }> {
   const workloads: Workload[] = [];
   let name = "";
   async function template(path: string): Promise<KubeObject> {
@@ -40,7 +66,7 @@ export async function readPerfConfig(file: string, isWanted: (name: string) => b
     for (const testCase of items(parseYaml(await readUserFile(file)).value).map(asRecord)) {
       for (const { name: own, params, threshold } of items(testCase.workloads).map(asRecord)) {
         name = `${text(testCase.name)}/${text(own)}`;
-        if (!isWanted(name)) continue;
+        if (!isSelected(name, selection)) continue;
         rejectUnsupportedFields(testCase);
         const context = { params: asRecord(params), defaultPod: text(testCase.defaultPodTemplatePath), template };
         const operations = await Promise.all(
@@ -62,7 +88,7 @@ export async function readPerfConfig(file: string, isWanted: (name: string) => b
       cause,
     });
   }
-  return workloads;
+  return { workloads, skipped: [] };
 }
 
 function rejectUnsupportedFields(fields: Json): void {
@@ -93,12 +119,8 @@ async function operationsOf(step: Json, context: Context): Promise<Operation[]> 
           ? { [text(unique.labelKey)]: Array.from({ length: count }, () => crypto.randomUUID()) }
           : {}),
       };
-      return [{
-        opcode,
-        count,
-        labels,
-        template: step.nodeTemplatePath ? await template(text(step.nodeTemplatePath)) : defaultNode,
-      }];
+      const node = step.nodeTemplatePath ? await template(text(step.nodeTemplatePath)) : defaultNode;
+      return [{ opcode, count, labels, template: () => node }];
     }
     case "createNamespaces": {
       const like = step.namespaceTemplatePath ? await template(text(step.namespaceTemplatePath)) : {};
@@ -114,9 +136,8 @@ async function operationsOf(step: Json, context: Context): Promise<Operation[]> 
       const collectMetrics = step.collectMetrics === true;
       return [{
         opcode,
-        count: number("count"),
         namespace,
-        template: path ? await template(path) : benchmarkPod(),
+        pods: copiesOf(path ? withRequests(await template(path)) : benchmarkPod(), number("count")),
         collectMetrics,
         skipWaitToCompletion,
       }];

@@ -1,6 +1,6 @@
-import type { Node, Pod } from "../../api/gen/types.ts";
-import type { Labels } from "../../api/labels.ts";
-import type { KubeObject } from "../../api/meta.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import type { Labels } from "../../../api/labels.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 
 /** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
 export interface Workload {
@@ -8,6 +8,48 @@ export interface Workload {
   /** The rate in pods per second below which Kubernetes's CI fails on its own machines. */
   readonly threshold?: number | undefined;
   readonly operations: readonly Operation[];
+  /** Whether measured pods that never get a node are a result, as in a trace, and not a failure. */
+  readonly mayLeavePods?: boolean;
+  readonly hasGangs?: boolean;
+}
+
+/** Pods by index. Equal pods should be the same object, so that what is derived from one is reused. */
+export interface PodList {
+  readonly count: number;
+  readonly podAt: (index: number) => Pod;
+  readonly nameAt?: ((index: number) => string) | undefined;
+  /** Milliseconds from the start of the operation. If absent, pods are created as fast as the API takes them. */
+  readonly arrivalAt?: ((index: number) => number) | undefined;
+  /** Milliseconds from a pod's binding to its end, which may be Infinity. */
+  readonly lifetimeAt?: ((index: number) => number) | undefined;
+}
+
+export function copiesOf(pod: Pod, count: number): PodList {
+  return { count, podAt: () => pod };
+}
+
+export type OperationOf<Code> = Operation & { readonly opcode: Code };
+
+/** Returns the pods of all operations that create some. */
+export function podListsOf({ operations }: Workload): PodList[] {
+  return operations.flatMap((each) => each.opcode === "createPods" ? each.pods : []);
+}
+
+/** Returns about `count` pods of a workload, at even distances but for a shift that keeps a cycle from hiding some. */
+export function samplePods(workload: Workload, count: number): Pod[] {
+  const lists = podListsOf(workload);
+  const stride = Math.max(1, lists.reduce((sum, each) => sum + each.count, 0) / count);
+  return lists.flatMap(({ count, podAt }) =>
+    Array.from(
+      { length: Math.ceil(count / stride) },
+      (_, i) => podAt(Math.min(count - 1, Math.floor((i + (stride > 1 ? i * 0.618_034 % 1 : 0)) * stride))),
+    )
+  );
+}
+
+/** Returns the labels that an operation adds to one of its nodes. */
+export function nodeLabelsAt({ labels = {} }: OperationOf<"createNodes">, index: number): Labels {
+  return Object.fromEntries(Object.entries(labels).map(([key, values]) => [key, values[index % values.length] ?? ""]));
 }
 
 export type Operation =
@@ -15,7 +57,7 @@ export type Operation =
   | {
     readonly opcode: "createNodes";
     readonly count: number;
-    readonly template: Node;
+    readonly template: (index: number) => Node;
     readonly labels?: Readonly<Record<string, readonly string[]>>;
   }
   | {
@@ -25,10 +67,15 @@ export type Operation =
     readonly labels?: Labels | undefined;
   }
   | {
-    readonly opcode: "createPods";
+    readonly opcode: "createAny";
     readonly count: number;
     readonly namespace: string;
-    readonly template: Pod;
+    readonly template: (index: number) => KubeObject;
+  }
+  | {
+    readonly opcode: "createPods";
+    readonly namespace: string;
+    readonly pods: PodList;
     readonly collectMetrics?: boolean;
     readonly skipWaitToCompletion?: boolean;
   }

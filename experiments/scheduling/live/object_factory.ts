@@ -1,27 +1,35 @@
-import type { Node, Pod, PriorityClass } from "../../api/gen/types.ts";
-import type { Labels } from "../../api/labels.ts";
-import type { KubeObject } from "../../api/meta.ts";
+import type { Node, Pod, PriorityClass } from "../../../api/gen/types.ts";
+import type { Labels } from "../../../api/labels.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import {
+  apiVersionOf,
   namespaces,
   nodes,
+  podGroups,
   pods,
   priorityClasses,
   type ResourceInfo,
+  resources,
   serviceAccounts,
   services,
-} from "../../api/resources.ts";
-import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../client/mod.ts";
-import { inParallel } from "../workers.ts";
+} from "../../../api/resources.ts";
+import { servedResource } from "../../../api/versions/apis.ts";
+import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
+import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import { inParallel } from "../../../platform/async/mod.ts";
 
 /** Creates a run's objects from templates and labels them, so that cleanup in an external cluster removes only them. */
 export class ObjectFactory {
   readonly selector: string;
   readonly #client: RestClient;
+  readonly #features: Features;
   readonly #id = `bench-${crypto.randomUUID().slice(0, 8)}`;
   readonly #prerequisites = new Map<string, Promise<void>>();
   #createdCount = 0;
 
-  constructor(client: RestClient) {
+  constructor(client: RestClient, features: Features = defaultFeatures) {
+    this.#features = features;
     this.#client = client;
     this.selector = `sauropod.dev/bench=${this.#id}`;
   }
@@ -43,15 +51,34 @@ export class ObjectFactory {
     await this.#createOnce(serviceAccounts, { metadata: { name: "default", namespace: name } });
   }
 
-  /** Gives a pod with `spec.priority` the PriorityClass that admission requires; scheduler_perf skips admission. */
-  async admissible(pod: Pod): Promise<Pod> {
+  /** Creates the PriorityClass that admission requires of a pod with `spec.priority`; scheduler_perf skips admission. */
+  async priorityClassOf(pod: Pod): Promise<void> {
+    const { priority: value = 0, priorityClassName: name } = this.admissible(pod).spec ?? {};
+    if (name === undefined || name === pod.spec?.priorityClassName) return;
+    const { preemptionPolicy } = pod.spec ?? {};
+    const priorityClass = { metadata: { name }, value, ...preemptionPolicy && { preemptionPolicy } };
+    await this.#createOnce(priorityClasses, this.named<PriorityClass>(priorityClass));
+  }
+
+  /** Names that class in the pod. */
+  admissible(pod: Pod): Pod {
     if (!pod.spec?.priority || pod.spec.priorityClassName) return pod;
-    const name = `${this.#id}-priority${pod.spec.priority}`;
-    await this.#createOnce(
-      priorityClasses,
-      this.named<PriorityClass>({ metadata: { name }, value: pod.spec.priority }),
-    );
+    const name = `${this.#id}-priority${pod.spec.priority}${pod.spec.preemptionPolicy === "Never" ? "-never" : ""}`;
     return { ...pod, spec: { ...pod.spec, priorityClassName: name } };
+  }
+
+  /** Creates an object of any built-in kind, in `namespace` if the kind has namespaces. */
+  async create(template: KubeObject, namespace: string): Promise<readonly [ResourceInfo, KubeObject]> {
+    const known = [...resources, podGroups].find(({ kind }) => kind === template.kind);
+    const info = known && servedResource(this.#features, known);
+    if (!info) throw usageError(`A workload cannot create a ${template.kind}`);
+    if (info.namespaced) await this.namespace(namespace);
+    if (known === pods) await this.priorityClassOf(template);
+    const object = this.named(
+      known === pods ? this.admissible(template) : template,
+      info.namespaced ? { namespace } : {},
+    );
+    return [info, await this.#client.create(info, { ...object, apiVersion: apiVersionOf(info) })];
   }
 
   /** Creates a node and removes the not-ready taint that admission adds, because no kubelet will clear it. */

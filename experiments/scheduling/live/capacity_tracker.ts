@@ -1,6 +1,6 @@
-import type { Node, Pod } from "../../api/gen/types.ts";
-import { podRequests } from "../../api/pods.ts";
-import { milliValue, parseMilli } from "../../api/quantity.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { podRequests } from "../../../api/pods.ts";
+import { milliValue, parseMilli } from "../../../api/quantity.ts";
 
 /** Checks a scheduler's placements in watch order: no node ever exceeds its capacity, and no pod changes nodes. */
 export class CapacityTracker {

@@ -1,0 +1,28 @@
+/** Implements `bench`. */
+import { exitCode } from "../cluster/system/mod.ts";
+import { oneLine } from "../experiments/report/text.ts";
+import { type BenchOptions, runBench } from "../experiments/scheduling/pipeline.ts";
+import { benchText } from "../experiments/scheduling/report/text.ts";
+import { runInterruptible } from "./interruptible.ts";
+import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
+
+/** @return the exit code */
+export function bench(options: BenchOptions, output: "text" | "json"): Promise<number> {
+  return runInterruptible(async (signal) => {
+    const progress = progressLine();
+    const report = await runBench(options, {
+      signal,
+      onStatus: (text) => progress.show(text),
+      onFinished({ run, workload, scheduler, pods, bound, problems: [problem] }, runs) {
+        progress.clear();
+        const outcome = problem ?? `${bound} of ${pods} pods bound`;
+        (problem === undefined ? ok : printFailure)(
+          oneLine(`run ${run} of ${runs}, ${workload}, ${scheduler}: ${outcome}`),
+        );
+      },
+    }).finally(progress.clear);
+    print(output === "json" ? JSON.stringify(report, null, 2) : benchText(report));
+    if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
+    return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
+  }, "cleaning up");
+}

@@ -1,0 +1,37 @@
+/** Implements `bench record`. */
+import { ApiError, createRestClient, createTransport, TransportError } from "../client/mod.ts";
+import { cliPlatform } from "../cluster/host/access/mod.ts";
+import { exitCode, failedError } from "../cluster/system/mod.ts";
+import { writeFiles } from "../experiments/common/output_files.ts";
+import { accessFor, recordTrace } from "../experiments/scheduling/record.ts";
+import { runInterruptible } from "./interruptible.ts";
+import { ok, printNote } from "./output.ts";
+import { throwCliError } from "./user_context.ts";
+
+export interface RecordOptions {
+  readonly kubeconfig: string | undefined;
+  readonly context: string | undefined;
+  readonly forMs: number;
+  readonly out: string;
+}
+
+/** Ctrl-C ends the recording early, and the trace is still written. @return the exit code */
+export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions): Promise<number> {
+  return runInterruptible(async (signal) => {
+    const platform = cliPlatform();
+    const access = await accessFor(kubeconfig, context).catch(throwCliError);
+    const transport = createTransport(access, platform);
+    using _closing = { [Symbol.dispose]: transport.close };
+    const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+    await writeFiles(out, {});
+    if (forMs > 0) printNote(`recording ${access.endpoints[0]}; Ctrl-C ends it early`);
+    const { pods, nodes, files } = await recordTrace(client, { forMs, signal }, platform).catch((cause) => {
+      if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
+      throw failedError(`Cannot read the pods and nodes of ${access.endpoints[0]}: ${cause.message}`, { cause });
+    });
+    await writeFiles(out, files);
+    ok(`recorded ${pods} pods and ${nodes} nodes`);
+    printNote(`deno task cluster bench ${out}/pods.csv --nodes-file ${out}/nodes.csv --virtual replays them`);
+    return exitCode.ok;
+  }, "writing the trace");
+}

@@ -1,0 +1,161 @@
+import { omitUndefined } from "../../base/objects.ts";
+import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { parseColumnMapping } from "../../experiments/scheduling/input/columns.ts";
+import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/scheduling/input/flag_values.ts";
+import * as limits from "../../experiments/scheduling/limits.ts";
+import { parsePolicy, policies } from "../../experiments/scheduling/policy_names.ts";
+import {
+  duration,
+  names,
+  outputFlag,
+  parseObjectName,
+  parseWholeNumber,
+  path,
+  positiveIntegerParser,
+} from "../flags.ts";
+import { defineVerb } from "../verb.ts";
+
+/** Returns the parser of a flag that may be repeated. */
+function repeatable<T>(parse: (text: string) => readonly T[]): (text: string) => readonly T[] {
+  return (text: string, before: readonly T[] = []) => [...before, ...parse(text)];
+}
+
+const policyList = repeatable((text: string) => text.split(",").map(parsePolicy));
+const pathList = repeatable((text: string) => [path(text)]);
+const textList = repeatable((text: string) => [text]);
+const recordFlags = ["kubeconfig", "context", "for"];
+
+export const bench = defineVerb({
+  name: "bench",
+  summary:
+    "benchmark a scheduler on your own workload, live or in virtual time; `bench record` writes a cluster's trace",
+  takes: {
+    input: {
+      help: "a trace as CSV, a scheduler_perf file, manifests with pods, or the word record",
+      optional: true,
+      parse: path,
+      suggests: ["record"],
+    },
+  },
+  flags: {
+    virtual: { help: "run only the scheduler's core, on a virtual clock" },
+    policy: {
+      value: "<name>",
+      help: `${policies.join(", ")}; several are compared`,
+      parse: policyList,
+    },
+    schedulerConfig: {
+      value: "<file>",
+      help: "a KubeSchedulerConfiguration; repeat it to compare",
+      parse: pathList,
+    },
+    schedulerCommand: {
+      value: "<command>",
+      help: "a shell command that starts your scheduler on the cluster of $KUBECONFIG; repeatable",
+      parse: textList,
+    },
+    schedulerName: { value: "<name>", help: "the schedulerName that this command answers to", parse: parseObjectName },
+    repeat: {
+      value: "<n>",
+      help: "runs of each scheduler, each with the next seed",
+      parse: positiveIntegerParser(limits.maxRuns),
+      defaultText: "1",
+    },
+    seed: {
+      value: "<n>",
+      help: "seed of arrivals, lifetimes and ties",
+      parse: (text: string) => parseIntegerBetween(text, 0, 2 ** 32),
+      defaultText: "1",
+    },
+    pods: {
+      value: "<n>",
+      help: "pods to generate, or the first of a trace",
+      parse: positiveIntegerParser(limits.maxVirtualPods),
+      defaultText: "1500",
+    },
+    requests: {
+      value: "<resources>",
+      help: "requests of a generated pod, such as cpu=2,memory=4Gi,gpu=0.5",
+      parse: (text: string) => parseAmounts(text, "pod"),
+      defaultText: "cpu=100m,memory=500Mi",
+    },
+    rate: {
+      value: "<n>",
+      help: "pods a second, or max; replaces a trace's times",
+      parse: parseRate,
+      defaultText: "100",
+    },
+    arrivals: { value: "<kind>", help: "how the pods of a rate are spaced", choices: ["steady", "poisson"] },
+    lifetime: {
+      value: "<duration>",
+      help: "how long each pod runs, such as 30s or 10s-5m",
+      parse: parseLifetime,
+      defaultText: "for ever",
+    },
+    nodes: {
+      value: "<n>",
+      help: "nodes to generate, or to take from a file",
+      parse: positiveIntegerParser(limits.maxNodes),
+      defaultText: "100",
+    },
+    nodeShape: {
+      value: "<resources>",
+      help: "resources of a generated node, such as cpu=64,memory=256Gi,gpu=8,pods=250",
+      parse: (text: string) => parseAmounts(text, "node"),
+      defaultText: "cpu=4,memory=32Gi",
+    },
+    zones: { value: "<n>", help: "zones of the generated nodes", parse: positiveIntegerParser(26) },
+    nodesFile: { value: "<file>", help: "nodes as CSV or as manifests", parse: path },
+    columns: {
+      value: "<map>",
+      help: "a trace's own columns, such as cpu=plan_cpu:percent,memory=mem:GiB",
+      parse: parseColumnMapping,
+    },
+    speed: { value: "<factor>", help: "play a trace this much faster", parse: parseFactor },
+    inflate: {
+      value: "<factor>",
+      help: "shuffle and copy pods until they ask for this many times the GPUs; none ends",
+      parse: parseFactor,
+    },
+    only: { value: "<names>", help: "cases or workloads of a scheduler_perf file", parse: names },
+    labels: { value: "<names>", help: "labels that those must have, or with a leading - must not have", parse: names },
+    warmUp: {
+      value: "<n>",
+      help: "pods to warm up with",
+      parse: parseWholeNumber,
+      defaultText: "until a pod's cost is level",
+    },
+    controlPlanes: {
+      value: "<n>",
+      help: "control planes of the live cluster",
+      parse: positiveIntegerParser(7),
+      defaultText: "1",
+    },
+    allInOne: { help: "run the live cluster in one process" },
+    kubernetesVersion: { value: "<version>", help: "the Kubernetes version to behave as" },
+    kubeconfig: { value: "<file>", help: "record: the cluster's kubeconfig", parse: path, defaultText: "as kubectl" },
+    context: { value: "<name>", help: "record: the context in it" },
+    for: { value: "<duration>", help: "record: watch for this long, besides listing what exists", parse: duration },
+    out: {
+      value: "<directory>",
+      help: "write the report as HTML, JSON, JUnit and CSV, or the recorded trace",
+      parse: path,
+    },
+    output: outputFlag,
+  },
+  examples: [
+    "deno task cluster bench",
+    "deno task cluster bench pods.csv --nodes-file nodes.csv --virtual --policy default,best-fit --repeat 5 --out report",
+    "deno task cluster bench --policy default --scheduler-command 'kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0'",
+    "deno task cluster bench record --for 1h --out trace",
+  ],
+  notes: "Exit code 4: a run measured nothing, a scheduler failed, or generated pods never got a node.",
+  async run({ output, kubeconfig, context, for: forMs = 0, ...given }, sources) {
+    const isRecord = given.input === "record";
+    const stray = [...sources.keys()].find((name) => name !== "out" && recordFlags.includes(name) !== isRecord);
+    if (stray !== undefined) throw usageError(`--${kebabCase(stray)} is ${isRecord ? "not" : "only"} for bench record`);
+    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined(given), output);
+    return (await import("../bench_record.ts")).benchRecord({ kubeconfig, context, forMs, out: given.out ?? "trace" });
+  },
+});

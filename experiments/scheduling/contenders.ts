@@ -1,0 +1,43 @@
+/** The schedulers that a benchmark compares. */
+import type { ProfileSettings, ScoringStrategy } from "../../scheduler/mod.ts";
+import { demandOf, gpuMilliResource, gpuResource } from "./input/shapes.ts";
+import { samplePods, type Workload } from "./input/workload.ts";
+import type { Policy } from "./policy_names.ts";
+
+/** One scheduler: the built-in one with a policy or a configuration, or somebody's program. */
+export interface Contender {
+  readonly name: string;
+  readonly policy?: Policy;
+  readonly profiles?: readonly ProfileSettings[];
+  readonly command?: string;
+  /** The `spec.schedulerName` that the command answers to. */
+  readonly schedulerName?: string | undefined;
+}
+
+const defaultScheduler = "default-scheduler";
+
+const strategies: Readonly<Partial<Record<Policy, Omit<ScoringStrategy, "resources">>>> = {
+  "least-allocated": { type: "LeastAllocated", shape: [] },
+  "most-allocated": { type: "MostAllocated", shape: [] },
+  "requested-to-capacity-ratio": {
+    type: "RequestedToCapacityRatio",
+    shape: [{ utilization: 0, score: 0 }, { utilization: 100, score: 10 }],
+  },
+};
+
+/** Returns the built-in scheduler's profiles. A policy's strategy weighs CPU, memory and GPUs equally. */
+export function profilesFor({ policy, profiles }: Contender, workload: Workload): readonly ProfileSettings[] {
+  const strategy = policy && strategies[policy];
+  if (strategy === undefined) return profiles ?? [{ schedulerName: defaultScheduler }];
+  const gpuPod = samplePods(workload, 1_000).find((pod) => demandOf(pod).gpuMilli > 0);
+  const countsShares = gpuPod?.spec?.containers.some(({ resources }) => resources?.requests?.[gpuMilliResource]);
+  const names = ["cpu", "memory", ...gpuPod === undefined ? [] : [countsShares ? gpuMilliResource : gpuResource]];
+  const scoringStrategy = { ...strategy, resources: names.map((name) => ({ name, weight: 1 })) };
+  return [{ schedulerName: defaultScheduler, args: { scoringStrategy } }];
+}
+
+/** Returns the scheduler of the pods that name none: the default one, or else a configuration's first profile. */
+export function schedulerNameOf({ profiles = [], schedulerName }: Contender): string {
+  const names = profiles.map((each) => each.schedulerName);
+  return schedulerName ?? (names.includes(defaultScheduler) ? undefined : names[0]) ?? defaultScheduler;
+}

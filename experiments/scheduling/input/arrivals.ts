@@ -1,0 +1,110 @@
+/** Decides which pods of a list arrive, when, and for how long. The same seed always gives the same plan. */
+import { type Prng, prng } from "../../../base/prng.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import * as limits from "../limits.ts";
+import { demandOf } from "./shapes.ts";
+import type { PodList } from "./workload.ts";
+
+export interface Pacing {
+  /** Pods a second. It replaces the list's own arrivals; Infinity creates them as fast as the API takes them. */
+  readonly rate?: number | undefined;
+  readonly arrivals?: "steady" | "poisson" | undefined;
+  /** The shortest and the longest lifetime, between which each is drawn evenly. It replaces the list's own. */
+  readonly lifetime?: readonly [fromMs: number, toMs: number] | undefined;
+  /** Divides the list's own arrivals and lifetimes. */
+  readonly speed?: number | undefined;
+}
+
+/** Returns the pods of `list` at the given indexes. */
+function select(list: PodList, indexes: ArrayLike<number>): PodList {
+  const through = <T>(at: (i: number) => T) => (i: number) => at(indexes[i] ?? 0);
+  const { podAt, nameAt, arrivalAt, lifetimeAt } = list;
+  return {
+    count: indexes.length,
+    podAt: through(podAt),
+    ...nameAt && { nameAt: through(nameAt) },
+    ...arrivalAt && { arrivalAt: through(arrivalAt) },
+    ...lifetimeAt && { lifetimeAt: through(lifetimeAt) },
+  };
+}
+
+/** Sorts by arrival, and keeps the order of pods that arrive together. */
+export function inOrderOfArrival(list: PodList): PodList {
+  const { count, arrivalAt } = list;
+  if (arrivalAt === undefined) return list;
+  const indexes = Uint32Array.from({ length: count }, (_, i) => i);
+  if (indexes.every((i) => i === 0 || arrivalAt(i - 1) <= arrivalAt(i))) return list;
+  return select(list, indexes.sort((a, b) => arrivalAt(a) - arrivalAt(b) || a - b));
+}
+
+export function paced(list: PodList, { rate, arrivals, lifetime, speed = 1 }: Pacing, seed: number): PodList {
+  const { count, arrivalAt, lifetimeAt, ...rest } = list;
+  const random = prng(seed);
+  const [forArrivals, forLifetimes] = [random.fork(), random.fork()];
+  const column = (next: (i: number) => number) => {
+    const values = Float64Array.from({ length: count }, (_, i) => next(i));
+    return (i: number) => values[i] ?? 0;
+  };
+  let sum = 0;
+  const units = (i: number) => arrivals === "poisson" ? sum -= Math.log(1 - forArrivals.next()) : i;
+  return {
+    ...rest,
+    count,
+    arrivalAt: rate === undefined
+      ? arrivalAt && ((i) => arrivalAt(i) / speed)
+      : rate === Infinity
+      ? undefined
+      : column((i) => units(i) * 1_000 / rate),
+    lifetimeAt: lifetime === undefined
+      ? lifetimeAt && ((i) => lifetimeAt(i) / speed)
+      : column(() => lifetime[0] + (lifetime[1] - lifetime[0]) * forLifetimes.next()),
+  };
+}
+
+/**
+ * Shuffles the pods, and adds random copies or drops pods until they ask for `factor` times the cluster's GPUs, or its
+ * CPUs if no pod asks for a GPU. They arrive one by one, and none ends.
+ * @see Weng et al., "Beware of Fragmentation", USENIX ATC 2023, section 6.1
+ */
+export function inflated(
+  list: PodList,
+  factor: number,
+  capacity: { readonly cpu: number; readonly gpuMilli: number },
+  seed: number,
+): PodList {
+  const demands = Array.from({ length: list.count }, (_, i) => demandOf(list.podAt(i)));
+  const resource = demands.some(({ gpuMilli }) => gpuMilli > 0) ? "gpuMilli" : "cpu";
+  if (capacity[resource] === 0 || demands.every((each) => each[resource] === 0)) {
+    throw usageError(
+      `--inflate needs pods that ask for ${resource === "cpu" ? "CPU" : "GPUs"}, and nodes that have some`,
+    );
+  }
+  const random = prng(seed).fork().fork();
+  const shuffled = shuffledIndexes(list.count, random);
+  const indexes: number[] = [];
+  for (let room = factor * capacity[resource];;) {
+    const index = shuffled[indexes.length] ?? random.int(list.count);
+    room -= demands[index]?.[resource] ?? 0;
+    if (room < 0) break;
+    if (indexes.push(index) > limits.maxVirtualPods) {
+      throw usageError(`--inflate ${factor} needs too many pods: the limit is ${limits.maxVirtualPods}`);
+    }
+  }
+  const { count, podAt, nameAt } = select(list, indexes);
+  return {
+    count,
+    podAt,
+    nameAt: nameAt && ((i) => i < list.count ? nameAt(i) : `${nameAt(i)}-copy-${i - list.count + 1}`),
+    arrivalAt: (i) => 10 * i,
+  };
+}
+
+function shuffledIndexes(count: number, random: Prng): number[] {
+  const indexes: number[] = [];
+  for (let i = 0; i < count; i++) {
+    const other = random.int(i + 1);
+    indexes[i] = indexes[other] ?? i;
+    indexes[other] = i;
+  }
+  return indexes;
+}

@@ -1,0 +1,47 @@
+/** Parses the values of the flags of `bench`. Each function throws a ValueError that shows the valid form. */
+import { tryParseQuantity } from "../../../api/quantity.ts";
+import type { Mutable } from "../../../base/objects.ts";
+import { parseDurationMs, ValueError } from "../../../base/values/mod.ts";
+import { parseAmount } from "./cells.ts";
+import type { Amounts } from "./shapes.ts";
+
+/** Parses `cpu=2,memory=4Gi,gpu=0.5,example.com/fpga=1`. A node may also have `pods`. */
+export function parseAmounts(text: string, of: "pod" | "node"): Partial<Amounts> {
+  const amounts: Mutable<Partial<Amounts>> = {};
+  for (const pair of text.split(/[,;]/)) {
+    const [name = "", value = ""] = pair.split("=").map((each) => each.trim());
+    const isOther = /^(\S+\/\S+|ephemeral-storage|hugepages-\w+)$/.test(name) || name === "pods" && of === "node";
+    try {
+      if (name === "cpu" || name === "memory") amounts[name] = parseAmount(value, name);
+      else if (name === "gpu" || name === "nvidia.com/gpu") amounts.gpuMilli = parseAmount(value, "gpu");
+      else if (isOther && !value.startsWith("-") && tryParseQuantity(value)) {
+        amounts.others = { ...amounts.others, [name]: value };
+      } else throw new ValueError("is not a resource and its quantity, as in cpu=2,memory=4Gi,gpu=1");
+    } catch (error) {
+      throw error instanceof ValueError ? new ValueError(`${pair} ${error.message.split(", or name")[0]}.`) : error;
+    }
+  }
+  const { gpuMilli = 0 } = amounts;
+  if (gpuMilli % 1_000 === 0 || of === "pod" && gpuMilli < 1_000) return amounts;
+  throw new ValueError(`A ${of} has whole GPUs${of === "pod" ? ", or a share of one" : ""}.`);
+}
+
+/** Parses a positive number, a percentage, or a factor such as `10x`. */
+export function parseFactor(text: string): number {
+  const [, digits = "", suffix] = /^\s*(\d*[.,]?\d+(?:e\d+)?)\s*(%|x)?\s*$/i.exec(text) ?? [];
+  const value = Number(digits.replace(",", ".")) / (suffix === "%" ? 100 : 1);
+  if (value > 0 && Number.isFinite(value) && !/^[1-9]\d*,\d{3}$/.test(digits)) return value;
+  throw new ValueError("Not a positive number, such as 1.3.");
+}
+
+/** Parses pods a second. `max` is Infinity. */
+export function parseRate(text: string): number {
+  return text.trim().toLowerCase() === "max" ? Infinity : parseFactor(text.replace(/\s*(pods)?(\/s|rps|pps)\s*$/i, ""));
+}
+
+/** Parses `30s` or `10s-5m`. */
+export function parseLifetime(text: string): readonly [fromMs: number, toMs: number] {
+  const [fromMs = 0, toMs = fromMs, ...more] = text.split(/-|\.\./).map((each) => parseDurationMs(each.trim(), "s"));
+  if (more.length === 0 && fromMs <= toMs) return [fromMs, toMs];
+  throw new ValueError("Not a duration such as 30s, or a range such as 10s-5m.");
+}

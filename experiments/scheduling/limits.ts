@@ -1,0 +1,27 @@
+/** The limits and fixed times of `bench`. docs/bench.md states those that users meet. */
+export const maxVirtualPods = 2_000_000;
+export const maxLivePods = 200_000;
+export const maxNodes = 50_000;
+export const maxTraceBytes = 256 * 2 ** 20;
+export const maxRuns = 1_000;
+/** A live run whose last pod would arrive later than this is refused. */
+export const maxLiveMs = 12 * 3_600_000;
+
+/** The calls in flight of a closed loop, and the bound of an open one. */
+export const concurrency = 64;
+export const maxInFlight = 2_000;
+/** A live run stops waiting when no pod was bound or has ended for this long. */
+export const stalledMs = 60_000;
+/** It stops sooner if the scheduler has called every waiting pod unschedulable. This exceeds the longest back-off. */
+export const unschedulableMs = 12_000;
+/** The time that a scheduler gets to see new nodes, since they reach it by another watch than pods. */
+export const nodeSettleMs = 500;
+
+/** The warm-up schedules batches until two in a row are not this much cheaper than the cheapest before. */
+export const warmUp = { batchPods: 500, gain: 0.05, maxPods: 6_000, maxMs: 25_000 };
+
+/** The timeline has a row for each instant with a change, and is thinned evenly to stay below this many. */
+export const maxTimelineRows = 100_000;
+export const plotPoints = 400;
+/** Pods of one shape share an object. The cache of them is emptied at this size. */
+export const maxCachedShapes = 20_000;

@@ -1,0 +1,63 @@
+/** Scheduling benchmarks for programs. */
+import { kebabCase } from "../../base/values/mod.ts";
+import { reportOfVerb } from "../run_cli.ts";
+import type { BenchReport } from "./report/types.ts";
+
+export type { BenchReport };
+
+type Names = string | readonly string[];
+
+/** The argument and the flags of `bench`, in camel case. Resources, columns and durations are written as in a flag. */
+export interface BenchmarkOptions {
+  /** A trace as CSV, a scheduler_perf file, or manifests with pods. */
+  readonly input?: string;
+  readonly virtual?: boolean;
+  readonly policy?: Names;
+  readonly schedulerConfig?: Names;
+  readonly schedulerCommand?: Names;
+  readonly schedulerName?: string;
+  readonly repeat?: number;
+  readonly seed?: number;
+  readonly pods?: number;
+  readonly requests?: string;
+  readonly rate?: number | "max";
+  readonly arrivals?: "steady" | "poisson";
+  readonly lifetime?: string;
+  readonly nodes?: number;
+  readonly nodeShape?: string;
+  readonly zones?: number;
+  readonly nodesFile?: string;
+  readonly columns?: string;
+  readonly speed?: number;
+  readonly inflate?: number;
+  readonly only?: Names;
+  readonly labels?: Names;
+  readonly warmUp?: number;
+  readonly controlPlanes?: number;
+  readonly allInOne?: boolean;
+  readonly kubernetesVersion?: string;
+  readonly out?: string;
+  /** Ends the benchmark early. It then cleans up, and reports what it has. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Runs a benchmark as `bench` does, and resolves with its report. It rejects if an option or a file is invalid.
+ * @example
+ * ```ts
+ * import { runBenchmark } from "sauropod";
+ * const report = await runBenchmark({ virtual: true, policy: ["spread", "pack"], lifetime: "1s-10s", repeat: 5 });
+ * console.log(report.comparisons.filter(({ isShown }) => isShown));
+ * ```
+ */
+export function runBenchmark(options: BenchmarkOptions = {}): Promise<BenchReport> {
+  const { input, signal, ...values } = options;
+  const flags = Object.entries(values).flatMap(([name, value]) => {
+    if (value === undefined || value === false) return [];
+    if (value === true) return `--${kebabCase(name)}`;
+    const items = name.startsWith("scheduler") ? [value].flat() : [[value].flat().join()];
+    return items.map((each) => `--${kebabCase(name)}=${each}`);
+  });
+  const file = input === undefined ? [] : [input === "record" ? "./record" : input];
+  return reportOfVerb(["bench", "--output=json", ...flags, "--", ...file], "", signal);
+}

@@ -1,0 +1,206 @@
+/** Takes a benchmark from its input to its report. */
+import { loadavg } from "node:os";
+import { resolve } from "node:path";
+import { featuresOf } from "../../api/versions/mod.ts";
+import { kebabCase } from "../../base/values/mod.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
+import { resolveVersionSettings } from "../../cluster/options/mod.ts";
+import { requireUnix, usageError } from "../../cluster/system/mod.ts";
+import { createClock, createTimers } from "../../platform/deno/clock.ts";
+import { createUserModules } from "../../platform/deno/user_modules.ts";
+import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
+import { summarize } from "./analysis/summary.ts";
+import type { Contender } from "./contenders.ts";
+import { type BenchCase, type InputOptions, readInput } from "./input/mod.ts";
+import { demandOf } from "./input/shapes.ts";
+import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import * as limits from "./limits.ts";
+import type { LiveOptions } from "./live/run.ts";
+import type { RunRecording } from "./pod_log.ts";
+import { type Policy, virtualPolicies } from "./policy_names.ts";
+import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
+import { durationText } from "./report/tables.ts";
+import type { BenchReport, BenchRun } from "./report/types.ts";
+import { runVirtually, virtualProblem } from "./virtual/run.ts";
+
+export interface BenchOptions extends InputOptions, Omit<LiveOptions, "signal" | "onStatus"> {
+  readonly virtual?: boolean | undefined;
+  readonly policy?: readonly Policy[] | undefined;
+  readonly schedulerConfig?: readonly string[] | undefined;
+  readonly schedulerCommand?: readonly string[] | undefined;
+  readonly schedulerName?: string | undefined;
+  readonly repeat?: number | undefined;
+  readonly seed?: number | undefined;
+  readonly out?: string | undefined;
+}
+
+export interface BenchHooks {
+  /** Ends the benchmark early. It then cleans up, and reports what it has. */
+  readonly signal: AbortSignal;
+  /** Receives a line about the present run, as often as it changes. */
+  readonly onStatus: (text: string) => void;
+  readonly onFinished: (result: BenchRun, runs: number) => void;
+}
+
+/** @throws CliError for bad input, before any run */
+export async function runBench(options: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
+  const { virtual = false, repeat = 1, seed = 1 } = options;
+  const out = options.out === undefined ? undefined : resolve(options.out);
+  const notes: string[] = [];
+  const versionSettings = resolveVersionSettings(options, (line) => notes.push(line));
+  const contenders = await contendersOf(options, notes);
+  const input = await readInput(options);
+  const skipped = [...input.skipped];
+  const cases = input.cases.filter(({ name, workloadFor }) => {
+    const workload = workloadFor(seed);
+    const reason = virtual ? virtualProblem(workload) : liveProblem(workload);
+    if (!virtual && samplePods(workload, 1_000).some((pod) => demandOf(pod).gpuMilli % 1_000 !== 0)) {
+      notes.push("A live cluster pools the shares of a node's GPUs, so more may fit than --virtual finds.");
+    }
+    return reason === null || !skipped.push({ name, reason });
+  });
+  if (cases.length === 0) {
+    throw usageError(["Nothing can run:", ...skipped.map(({ name, reason }) => `${name}: ${reason}`)].join("\n   "));
+  }
+  const planned = planRuns(cases, contenders, seed, repeat);
+  if (planned.length > limits.maxRuns) throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
+  const machine = virtual
+    ? null
+    : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
+  if (out !== undefined) await beginDirectory(out, !virtual);
+
+  const finished: FinishedRun[] = [];
+  const { signal } = hooks;
+  for (const [i, { benchCase, contender, seed }] of planned.entries()) {
+    if (signal.aborted) break;
+    const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${contender.name}: ${text}`);
+    const workload = benchCase.workloadFor(seed);
+    const recording: RunRecording = virtual
+      ? await runVirtually(workload, contender, seed, {
+        ...{ features: featuresOf(versionSettings), modules: createUserModules(), clock: createClock(), signal },
+        pause: pauses(onStatus),
+      })
+      : await (await import("./live/run.ts")).runLive(workload, contender, seed, { ...options, signal, onStatus });
+    const run = finishedRun(
+      { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed },
+      recording,
+      workload,
+    );
+    finished.push(run);
+    if (out !== undefined) await appendRun(out, i + 1, recording.log, !virtual);
+    hooks.onFinished(run.result, planned.length);
+  }
+
+  const runs = finished.map(({ result }) => result);
+  // The last run of an interrupted benchmark is incomplete, and would distort a comparison.
+  const whole = signal.aborted && finished.length > 1 ? finished.slice(0, -1) : finished;
+  const { out: _out, ...given } = options;
+  const report: BenchReport = {
+    green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
+    interrupted: signal.aborted,
+    clock: virtual ? "virtual" : "live",
+    ...{ version: ownVersion(), kubernetesVersion: versionSettings.kubernetesVersion, machine },
+    options: { ...given, ...given.rate === Infinity && { rate: "max" } },
+    ...{ schedulers: contenders, skipped },
+    notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
+    ...summarize(whole, contenders.map(({ name }) => name)),
+    runs,
+    dataItems: finished.flatMap(({ dataItems }) => dataItems),
+  };
+  if (out !== undefined) await finishDirectory(out, report, whole);
+  return report;
+}
+
+/** Interleaves the schedulers, in an order that is reversed each time, so that a drift of the machine meets all alike. */
+function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[], firstSeed: number, repeat: number) {
+  return cases.flatMap((benchCase) =>
+    Array.from(
+      { length: repeat },
+      (_, i) =>
+        (i % 2 === 0 ? contenders : contenders.toReversed()).map((contender) => ({
+          benchCase,
+          contender,
+          seed: firstSeed + i,
+        })),
+    ).flat()
+  );
+}
+
+/** Returns a function that lets signals and the progress line through a few times a second. */
+function pauses(onStatus: (text: string) => void): (share: number) => Promise<void> {
+  const [clock, timers] = [createClock(), createTimers()];
+  let pausedAtMs = clock.monotonic();
+  return async (share) => {
+    if (clock.monotonic() - pausedAtMs < 200) return;
+    onStatus(`${Math.floor(100 * share)} % of the pods have arrived`);
+    await timers.sleep(0);
+    pausedAtMs = clock.monotonic();
+  };
+}
+
+async function contendersOf(options: BenchOptions, notes: string[]): Promise<Contender[]> {
+  const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerName } = options;
+  const liveOnly = (["schedulerCommand", "controlPlanes", "allInOne", "warmUp"] as const)
+    .find((name) => options[name] !== undefined && options[name] !== false);
+  if (virtual && liveOnly) throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out --virtual`);
+  if (!virtual) requireUnix("A live benchmark");
+  const unfit = policy.find((each) => !virtual && virtualPolicies.includes(each));
+  if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
+  if (schedulerName !== undefined && schedulerCommand.length === 0) {
+    throw usageError("--scheduler-name goes with --scheduler-command");
+  }
+  const contenders: Contender[] = policy.map((each) => ({ name: each, policy: each }));
+  for (const file of schedulerConfig) {
+    const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
+    const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
+    if (virtual && profiles.some(({ extenders }) => extenders?.length)) {
+      throw usageError(`${file} has extenders, which need a live cluster: leave out --virtual`);
+    }
+    if (virtual && profiles.some(({ userPlugins }) => userPlugins?.length)) {
+      notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");
+    }
+    contenders.push({ name: file, profiles });
+  }
+  for (const command of schedulerCommand) {
+    contenders.push({ name: command.trim().split(/\s/)[0]?.split("/").at(-1) || command, command, schedulerName });
+  }
+  if (contenders.length === 0) return [{ name: "default", policy: "default" }];
+  return contenders.map((each, i) => {
+    const before = contenders.slice(0, i).filter(({ name }) => name === each.name).length;
+    return before === 0 ? each : { ...each, name: `${each.name} (${before + 1})` };
+  });
+}
+
+/** Returns why a workload is too much for a live run, or null. */
+function liveProblem(workload: Workload): string | null {
+  const lists = podListsOf(workload);
+  if (lists.reduce((sum, { count }) => sum + count, 0) > limits.maxLivePods) {
+    return `a live run takes at most ${limits.maxLivePods} pods; use --virtual or --pods`;
+  }
+  const lastMs = lists.reduce((sum, { count, arrivalAt }) => sum + (arrivalAt?.(count - 1) ?? 0), 0);
+  return lastMs > limits.maxLiveMs ? `it would last ${durationText(lastMs)}; use --virtual, --speed or --rate` : null;
+}
+
+function notesOn(
+  runs: readonly BenchRun[],
+  contenders: readonly Contender[],
+  { warmUp, allInOne, repeat = 1 }: BenchOptions,
+): string[] {
+  const unbound = runs.find(({ unbound }) => unbound > 0);
+  const cold = runs.filter(({ live }) => warmUp === undefined && live?.warmUp.isLevel === false);
+  const commands = contenders.filter(({ command }) => command !== undefined).length;
+  const inMemory = allInOne ? ", and all in one it calls the apiserver in memory" : "";
+  const notes = [
+    unbound && "A pod without a node counts as waiting until the end of its run.",
+    unbound?.problems.length === 0 && unbound.unboundReason !== null && `One such pod: ${unbound.unboundReason}`,
+    runs.some(({ pods, waitMs }) => pods > 0 && waitMs.p99 === null) &&
+    "A percentile is left out where fewer than ten pods lie beyond it.",
+    cold.length > 0 &&
+    `In ${cold.length} of ${runs.length} runs, a pod's cost was not yet level after the warm-up; --warm-up N makes it longer.`,
+    commands > 0 && commands < contenders.length &&
+    `The built-in scheduler uses paths that another cannot: msgpack, batched watches and one stream for its bindings and Events${inMemory}.`,
+    contenders.length > 1 && repeat > 1 &&
+    "The intervals of one scheduler's differences are widened, so that they hold together with 95 %.",
+  ];
+  return notes.filter((note) => typeof note === "string");
+}

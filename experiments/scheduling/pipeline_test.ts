@@ -1,0 +1,190 @@
+import assert from "node:assert/strict";
+import { prng } from "../../base/prng.ts";
+import { pairedDifference } from "../common/statistics.ts";
+import { type BenchOptions, runBench } from "./pipeline.ts";
+import type { BenchReport } from "./report/types.ts";
+
+interface Outcome {
+  readonly report: BenchReport;
+  readonly files: Readonly<Record<string, string>>;
+  /** The cells of `pods.csv` from `arrived_ms` to `preempted`, by the pod's name. */
+  readonly pods: Readonly<Record<string, string>>;
+}
+
+/** Runs in virtual time. A value of `options` that is the name of one of `inputs` becomes its path. */
+async function bench(inputs: Readonly<Record<string, string>>, options: BenchOptions = {}): Promise<Outcome> {
+  const directory = await Deno.makeTempDir();
+  try {
+    for (const [name, text] of Object.entries(inputs)) await Deno.writeTextFile(`${directory}/${name}`, text);
+    const pathOf = (...names: string[]) => names.filter((name) => name in inputs).map((name) => `${directory}/${name}`);
+    const report = await runBench({
+      ...{ virtual: true, out: `${directory}/out`, schedulerConfig: pathOf("config.yaml") },
+      ...{ input: pathOf("pods.csv", "pods.yaml")[0], nodesFile: pathOf("nodes.csv")[0], ...options },
+    }, { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} });
+    const files = Object.fromEntries(
+      [...Deno.readDirSync(`${directory}/out`)].map((
+        { name },
+      ) => [name, Deno.readTextFileSync(`${directory}/out/${name}`)]),
+    );
+    const rows = files["pods.csv"]?.trim().split("\n").slice(1).map((line) => line.split(",")) ?? [];
+    return { report, files, pods: Object.fromEntries(rows.map((cells) => [cells[1], cells.slice(2, 8).join(" ")])) };
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}
+
+const oneNode = { "nodes.csv": "name,cpu,memory,gpu\nn,4,8Gi,2" };
+
+Deno.test("in virtual time, pods wait for room in the order of their arrival, and their lifetimes begin when they are bound", async () => {
+  const { pods, report, files } = await bench({
+    ...oneNode,
+    "pods.csv": "name,cpu,arrival,duration\nc,4,2,10\na,4,0,10\nb,3,1,10\nd,3,3,10\nhuge,5,4,1",
+  });
+  const times = (name: string) => pods[name]?.split(" ").slice(0, 4).join(" ");
+  assert.deepEqual(["a", "b", "c", "d", "huge"].map(times), [
+    "0 0 10000 n",
+    "1000 10000 20000 n",
+    "2000 20000 30000 n",
+    "3000 30000 40000 n",
+    "4000   ",
+  ]);
+  const [run] = report.runs;
+  assert.deepEqual([run?.unbound, run?.waited, run?.waitMs.max, run?.usage.allocated_cpu.mean], [1, 4, 36_000, 0.875]);
+  assert.match(run?.unboundReason ?? "", /Insufficient cpu/);
+  assert.match(files["timeline.csv"] ?? "", /^1,10000,3,1,0.75,/m);
+});
+
+Deno.test("GPUs are counted by device, so two free parts on different devices do not serve one pod", async () => {
+  const { pods, report } = await bench({
+    ...oneNode,
+    "pods.csv": "name,gpu,arrival\na,0.6,0\nb,0.6,1\nc,0.7,2\nd,0.4,3\ne,1,4",
+  });
+  assert.deepEqual(["a", "b", "c", "d", "e"].map((name) => pods[name]?.includes(" n ")), [
+    true,
+    true,
+    false,
+    true,
+    false,
+  ]);
+  assert.equal(report.runs[0]?.usage.allocated_gpu.end, 0.8);
+});
+
+Deno.test("a pod of higher priority preempts only the share that frees a device, and a gang starts whole or not at all", async () => {
+  const preempting = await bench({
+    ...oneNode,
+    "pods.csv": "name,gpu,arrival,priority\nlow,0.6,0,1\nmid,0.6,1,2\nhigh,0.7,2,3",
+  });
+  assert.deepEqual(preempting.pods, {
+    low: "0 0 2000 n 1 true",
+    mid: "1000 1000  n 1 false",
+    high: "2000 2000  n 2 false",
+  });
+  const { pods } = await bench({
+    ...oneNode,
+    "pods.csv": "name,cpu,arrival,duration,group,count\na,2,0,10,,1\ng,2,1,5,G,2",
+  });
+  assert.deepEqual([pods["g-1"]?.split(" ")[1], pods["g-2"]?.split(" ")[1]], ["10000", "10000"]);
+});
+
+Deno.test("on random overloaded traces, no node is ever overfilled, and no pod waits while one has room for it", async () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = prng(seed);
+    const cpus = Array.from({ length: 120 }, () => 1 + random.int(4));
+    const trace = cpus.map((cpu, i) => `${i},${cpu},${i},${1 + random.int(30)}`).join("\n");
+    const { pods } = await bench({ "pods.csv": `name,cpu,arrival,duration\n${trace}` }, { nodes: 3 });
+    const rows = cpus.map((cpu, i) => {
+      const [arrived, bound, ended, node] = pods[i]?.split(" ") ?? [];
+      return { cpu, node, arrived: Number(arrived), bound: Number(bound), ended: Number(ended) };
+    });
+    for (const atMs of rows.flatMap(({ arrived, ended }) => [arrived, ended])) {
+      const running = rows.filter(({ bound, ended }) => bound <= atMs && atMs < ended);
+      const free = ["1", "2", "3"].map((n) =>
+        running.reduce((left, { node, cpu }) => left - (node?.endsWith(n) ? cpu : 0), 4)
+      );
+      const waiting = rows.filter(({ arrived, bound }) => arrived <= atMs && atMs < bound);
+      assert.ok(
+        Math.min(...free) >= 0 && waiting.every(({ cpu }) => cpu > Math.max(...free)),
+        `seed ${seed} at ${atMs}`,
+      );
+    }
+  }
+});
+
+Deno.test("the same seed gives the same files, packing uses fewer nodes than spreading, and a policy does not differ from itself", async () => {
+  const options = { pods: 200, nodes: 20, arrivals: "poisson", lifetime: [100, 900], repeat: 3 } as const;
+  const policy = ["least-allocated", "most-allocated", "least-allocated"] as const;
+  const { report, files } = await bench({}, { ...options, policy });
+  assert.deepEqual((await bench({}, { ...options, policy })).files, files);
+  assert.notEqual((await bench({}, { ...options, policy, seed: 9 })).files["pods.csv"], files["pods.csv"]);
+  const shown = report.comparisons.filter(({ isShown }) => isShown);
+  assert.ok(shown.some(({ figure, mean }) => figure.startsWith("nodes in use") && mean < 0));
+  assert.ok(shown.every(({ scheduler }) => scheduler === "most-allocated"));
+});
+
+Deno.test("the fragmentation-aware policy keeps a device for the common large share, which best fit spends on a small one", async () => {
+  const trace = { "nodes.csv": "cpu,gpu\n8,1\n8,1", "pods.csv": "gpu,arrival,count\n0.4,0,1\n0.3,1,1\n0.6,2,20" };
+  const { report } = await bench(trace, { policy: ["best-fit", "fragmentation-aware"] });
+  assert.deepEqual(report.runs.map(({ bound }) => bound), [3, 4]);
+});
+
+Deno.test("a user's plug-in decides in virtual time, and one that throws makes the run red", async () => {
+  const inputs = (body: string) => ({
+    "plugin.ts": `export default { filter(pod, node) { ${body} } };`,
+    "config.yaml": JSON.stringify({
+      ...{ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" },
+      profiles: [{
+        plugins: { multiPoint: { enabled: [{ name: "Mine" }] } },
+        pluginConfig: [{ name: "Mine", args: { module: "plugin.ts" } }],
+      }],
+    }),
+    "pods.csv": "name,cpu\na,1\nb,1",
+  });
+  const { pods } = await bench(
+    inputs('return pod.metadata.name === "b" && node.name === "node-00002" ? null : "no";'),
+    { nodes: 3 },
+  );
+  assert.deepEqual([pods.a, pods.b], ["0    2 false", "0 0  node-00002 1 false"]);
+  const { report } = await bench(inputs('throw new Error("broken");'), { nodes: 3 });
+  assert.deepEqual([report.green, /broken/.test(report.runs[0]?.problems[0] ?? "")], [false, true]);
+});
+
+Deno.test("own pods that never get a node make the benchmark red, and a flag that does not apply is refused", async () => {
+  const containers = [{ name: "c", image: "x", resources: { limits: { cpu: 1 } } }];
+  const manifest = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "a" },
+    spec: { template: { spec: { containers } } },
+  };
+  const { report } = await bench({ "pods.yaml": JSON.stringify(manifest) }, { pods: 20, nodes: 1 });
+  assert.equal(report.green, false);
+  assert.match(report.runs[0]?.problems[0] ?? "", /16 of 20 pods never got a node: .*Insufficient cpu/);
+  await assert.rejects(bench({}, { speed: 2 }), /--speed is for a trace/);
+  await assert.rejects(bench({ "pods.csv": "cpu\n1" }), /A trace needs nodes/);
+  await assert.rejects(
+    bench({ "pods.csv": "cpu\n1" }, { nodes: 1, columns: { gpu: { column: "g", unit: "" } } }),
+    /no file has a column g/,
+  );
+  await assert.rejects(
+    bench({ "pods.csv": "cpu,arrival\n1,9000000" }, { nodes: 1, virtual: false }),
+    /104.2 days; use --virtual/,
+  );
+});
+
+Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {
+  const margin = (count: number) => {
+    const { interval, mean = 0 } =
+      pairedDifference(Array.from({ length: count }, (_, i) => [0, i === 0 ? count : 0])) ?? {};
+    return Number(((interval?.[1] ?? 0) - mean).toFixed(3));
+  };
+  assert.deepEqual([2, 3, 5, 10].map(margin), [12.706, 4.303, 2.776, 2.262]);
+  const random = prng(1);
+  const noise = () => random.next() + random.next() + random.next();
+  const claims = Array.from(
+    { length: 400 },
+    () =>
+      Array.from({ length: 6 }, () => pairedDifference(Array.from({ length: 5 }, () => [noise(), noise()]), 6)?.isShown)
+        .includes(true),
+  );
+  assert.ok(claims.filter(Boolean).length <= 32, `${claims.filter(Boolean).length}`);
+});

@@ -1,0 +1,123 @@
+/** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { type Demand, demandOf } from "./input/shapes.ts";
+import { samplePods, type Workload } from "./input/workload.ts";
+import type { LiveFigures, Stage } from "./report/types.ts";
+import { ClusterUsage, type GpusOfNode } from "./usage.ts";
+
+export interface RunRecording {
+  readonly log: PodLog;
+  readonly problems: readonly string[];
+  readonly live?: LiveFigures;
+}
+
+/** Returns the key that breaks a pod's ties, which is the same in a live run and a virtual one. */
+export function tieBreakKey(seed: number, row: number): string {
+  return `${seed}-${row}`;
+}
+
+/** The stranded resources are estimated from this many pods of the workload. */
+const sampleSize = 64;
+
+/** The rows are columns of numbers, in which NaN is a time that never came, because a trace has millions. */
+export class PodLog {
+  readonly names: string[] = [];
+  readonly arrivedMs: number[] = [];
+  readonly boundMs: number[] = [];
+  readonly endedMs: number[] = [];
+  readonly nodes: string[] = [];
+  /** NaN if the scheduler does not tell. */
+  readonly attempts: number[] = [];
+  readonly isMeasured: boolean[] = [];
+  readonly preempted = new Set<number>();
+  /** Each is a sparse column. */
+  readonly stagesMs: Readonly<Record<Stage, number[]>> = { create: [], queue: [], filter: [], score: [], bind: [] };
+  readonly usage: ClusterUsage;
+  measuredSinceMs = Infinity;
+  endMs = 0;
+  /** The demand of each pod that waits or runs. */
+  readonly #demands = new Map<number, Demand>();
+  /** Why each waiting pod has no node, as far as that is known. */
+  readonly #reasons = new Map<number, string>();
+
+  constructor(workload: Workload, gpusOf?: GpusOfNode) {
+    this.usage = new ClusterUsage(samplePods(workload, sampleSize).map(demandOf), gpusOf);
+  }
+
+  get count(): number {
+    return this.names.length;
+  }
+
+  addNode(node: Readonly<Node>): void {
+    this.usage.addNode(node);
+  }
+
+  /** @returns the pod's row */
+  arrive(name: string, pod: Readonly<Pod>, atMs: number, isMeasured: boolean): number {
+    const row = this.names.push(name) - 1;
+    this.arrivedMs.push(atMs);
+    this.boundMs.push(NaN);
+    this.endedMs.push(NaN);
+    this.nodes.push("");
+    this.attempts.push(NaN);
+    this.isMeasured.push(isMeasured);
+    if (isMeasured) this.measuredSinceMs = Math.min(this.measuredSinceMs, atMs);
+    this.#demands.set(row, demandOf(pod));
+    this.usage.wait(atMs, 1);
+    return row;
+  }
+
+  isWaiting(row: number): boolean {
+    return this.nodes[row] === "" && this.#demands.has(row);
+  }
+
+  measureIfWaiting(row: number, atMs: number): void {
+    if (!this.isWaiting(row)) return;
+    this.isMeasured[row] = true;
+    this.measuredSinceMs = Math.min(this.measuredSinceMs, atMs);
+  }
+
+  /** A pod without a node has waited until its own end, or the run's. */
+  waitMsOf(row: number): number {
+    const [boundMs = NaN, endedMs = NaN] = [this.boundMs[row], this.endedMs[row]];
+    const untilMs = !Number.isNaN(boundMs) ? boundMs : !Number.isNaN(endedMs) ? endedMs : this.endMs;
+    return untilMs - (this.arrivedMs[row] ?? 0);
+  }
+
+  attempted(row: number, failure: string | null): void {
+    this.attempts[row] = (this.attempts[row] || 0) + 1;
+    if (failure !== null) this.explain(row, failure);
+  }
+
+  explain(row: number, reason: string): void {
+    this.#reasons.set(row, reason);
+  }
+
+  reasonOf(row: number): string | undefined {
+    return this.#reasons.get(row);
+  }
+
+  bind(row: number, node: string, atMs: number): void {
+    const demand = this.#demands.get(row);
+    if (demand === undefined || this.nodes[row] !== "") return;
+    [this.boundMs[row], this.nodes[row]] = [atMs, node];
+    this.#reasons.delete(row);
+    this.usage.wait(atMs, -1);
+    this.usage.change(atMs, node, demand, 1);
+  }
+
+  end(row: number, atMs: number, isPreempted: boolean): void {
+    const [demand, node] = [this.#demands.get(row), this.nodes[row]];
+    if (demand === undefined) return;
+    this.#demands.delete(row);
+    this.endedMs[row] = atMs;
+    if (isPreempted) this.preempted.add(row);
+    if (node) this.usage.change(atMs, node, demand, -1);
+    else this.usage.wait(atMs, -1);
+  }
+
+  finish(atMs: number): void {
+    this.endMs = atMs;
+    this.usage.finish(atMs);
+  }
+}

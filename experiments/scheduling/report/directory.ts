@@ -1,0 +1,69 @@
+/** Writes the files of `bench --out`. */
+import { csvLine, junitSuite } from "../../common/formats.ts";
+import { writeFiles } from "../../common/output_files.ts";
+import type { FinishedRun } from "../analysis/run_result.ts";
+import type { PodLog } from "../pod_log.ts";
+import { benchHtml } from "./html.ts";
+import { type BenchReport, gaugeNames, stageNames } from "./types.ts";
+
+const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
+/** A million rows are written in parts, so that they are never one text. */
+const rowsPerWrite = 20_000;
+
+/** Begins the CSV files, and empties the reports, so that a killed benchmark does not leave an earlier one's. */
+export function beginDirectory(directory: string, isLive: boolean): Promise<void> {
+  return writeFiles(directory, {
+    "pods.csv": csvLine([...podColumns, ...isLive ? stageNames.map((stage) => `${stage}_ms`) : []]),
+    "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
+    ...{ "runs.csv": "", "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
+  });
+}
+
+function rounded(value = NaN, digits = 3): number | "" {
+  return Number.isNaN(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
+}
+
+export async function appendRun(directory: string, run: number, log: PodLog, isLive: boolean): Promise<void> {
+  const podLine = (row: number) =>
+    csvLine([
+      ...[run, log.names[row] ?? "", rounded(log.arrivedMs[row]), rounded(log.boundMs[row]), rounded(log.endedMs[row])],
+      ...[log.nodes[row] ?? "", rounded(log.attempts[row]), log.preempted.has(row), log.isMeasured[row] ?? false],
+      ...isLive ? stageNames.map((stage) => rounded(log.stagesMs[stage][row])) : [],
+    ]);
+  const timeLine = (row: number) =>
+    `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;
+  for (
+    const [file, count, line] of [["pods.csv", log.count, podLine], [
+      "timeline.csv",
+      log.usage.rows.length,
+      timeLine,
+    ]] as const
+  ) {
+    for (let from = 0; from < count; from += rowsPerWrite) {
+      const text = Array.from({ length: Math.min(rowsPerWrite, count - from) }, (_, i) => line(from + i)).join("");
+      await writeFiles(directory, { [file]: text }, true);
+    }
+  }
+}
+
+export function finishDirectory(
+  directory: string,
+  report: BenchReport,
+  finished: readonly FinishedRun[],
+): Promise<void> {
+  const json = (value: unknown) => JSON.stringify(value, null, 2) + "\n";
+  const cases = report.runs.map(({ run, workload, scheduler, problems }) => ({
+    classname: workload,
+    name: `run ${run}: ${scheduler}`,
+    ...problems[0] !== undefined && { failure: { message: problems[0], text: problems.join("\n") } },
+  }));
+  const interruption = { classname: "bench", name: "all runs", failure: { message: "interrupted", text: "" } };
+  const runs = report.runs.map(({ run, workload, scheduler, seed }) => csvLine([run, workload, scheduler, seed]));
+  return writeFiles(directory, {
+    "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]) + runs.join(""),
+    "report.json": json(report),
+    "report.html": benchHtml(report, finished),
+    "junit.xml": junitSuite("bench", [...cases, ...report.interrupted ? [interruption] : []]),
+    "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
+  });
+}

@@ -1,0 +1,157 @@
+/** Follows how much of a cluster is allocated and stranded as pods come and go. */
+import type { Node } from "../../api/gen/types.ts";
+import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
+import { type Demand, type FreeGpus, gpuMilliIn, gpuModelLabel, usableGpuMilli } from "./input/shapes.ts";
+import * as limits from "./limits.ts";
+import { type Gauge, gaugeNames, type GaugeSummary } from "./report/types.ts";
+
+/** Returns a node's free GPUs by device. Without it, they are taken to be as whole as their sum allows. */
+export type GpusOfNode = (name: string) => FreeGpus | undefined;
+
+type Triple = [cpu: number, memory: number, gpuMilli: number];
+
+interface NodeState {
+  readonly model: string;
+  readonly maxPods: number;
+  readonly free: Triple;
+  stranded: Triple;
+  pods: number;
+}
+
+const resourceIndexes = [0, 1, 2] as const;
+
+export class ClusterUsage {
+  /** Each row has the time and then the gauges. */
+  readonly rows: Float64Array[] = [];
+  readonly capacity: Triple = [0, 0, 0];
+  readonly #nodes = new Map<string, NodeState>();
+  /** The nodes whose pods have changed in the present instant. */
+  readonly #changed = new Set<string>();
+  readonly #sample: readonly (readonly [Demand, number])[];
+  readonly #gpusOf: GpusOfNode | undefined;
+  readonly #allocated: Triple = [0, 0, 0];
+  readonly #stranded: Triple = [0, 0, 0];
+  readonly #counts = { pending: 0, running: 0, nodesInUse: 0 };
+  /** The row of the last instant that is over, and the integrals and peaks up to it. */
+  readonly #last = new Float64Array(1 + gaugeNames.length);
+  readonly #integrals = new Float64Array(1 + gaugeNames.length);
+  readonly #peaks = new Float64Array(1 + gaugeNames.length);
+  #firstMs = NaN;
+  #nowMs = NaN;
+  #instants = 0;
+  #stride = 1;
+
+  /** @param sample pods that stand for the workload */
+  constructor(sample: readonly Demand[], gpusOf?: GpusOfNode) {
+    this.#sample = [...Map.groupBy(sample, (each) => each)].map(([demand, { length }]) => [demand, length]);
+    this.#gpusOf = gpusOf;
+  }
+
+  get nodeCount(): number {
+    return this.#nodes.size;
+  }
+
+  addNode(node: Readonly<Node>): void {
+    const { cpu, memory, pods, extended } = allocatableOf(node);
+    const free: Triple = [cpu, memory, gpuMilliIn(extended)];
+    const model = labelOf(node, gpuModelLabel) ?? "";
+    this.#nodes.set(node.metadata?.name ?? "", { model, maxPods: pods, free, stranded: [0, 0, 0], pods: 0 });
+    for (const i of resourceIndexes) this.capacity[i] += free[i];
+  }
+
+  wait(atMs: number, sign: 1 | -1): void {
+    this.#moveTo(atMs);
+    this.#counts.pending += sign;
+  }
+
+  /** Starts (1) or ends (-1) a pod on a node. A node that the run did not create is not counted. */
+  change(atMs: number, name: string, { cpu, memory, gpuMilli }: Demand, sign: 1 | -1): void {
+    this.#moveTo(atMs);
+    this.#counts.running += sign;
+    const node = this.#nodes.get(name);
+    if (node === undefined) return;
+    const amounts = [cpu, memory, gpuMilli] as const;
+    for (const i of resourceIndexes) {
+      node.free[i] -= sign * amounts[i];
+      this.#allocated[i] += sign * amounts[i];
+    }
+    node.pods += sign;
+    if (node.pods === (sign === 1 ? 1 : 0)) this.#counts.nodesInUse += sign;
+    this.#changed.add(name);
+  }
+
+  /** Ends the present instant. Virtual time calls it before the next one changes any node's devices. */
+  settle(): void {
+    for (const name of this.#changed) {
+      const node = this.#nodes.get(name);
+      if (node === undefined) continue;
+      const stranded = this.#strandedOn(node, name);
+      for (const i of resourceIndexes) this.#stranded[i] += stranded[i] - node.stranded[i];
+      node.stranded = stranded;
+    }
+    if (this.#changed.size > 0) this.#changed.clear();
+  }
+
+  finish(atMs: number): void {
+    this.#moveTo(atMs);
+    this.#closeInstant(0);
+    if (this.rows.at(-1)?.[0] !== this.#last[0]) this.rows.push(this.#last.slice());
+  }
+
+  summaryOf(gauge: Gauge): GaugeSummary {
+    const i = 1 + gaugeNames.indexOf(gauge);
+    const [spanMs, end] = [this.#nowMs - this.#firstMs, this.#last[i] ?? 0];
+    return { mean: spanMs > 0 ? (this.#integrals[i] ?? 0) / spanMs : end, peak: this.#peaks[i] ?? 0, end };
+  }
+
+  /** A live event may be stamped a moment before one that was already seen, and then joins that instant. */
+  #moveTo(atMs: number): void {
+    if (Number.isNaN(this.#firstMs)) this.#firstMs = this.#nowMs = atMs;
+    if (atMs <= this.#nowMs) return;
+    this.#closeInstant(atMs - this.#nowMs);
+    this.#nowMs = atMs;
+  }
+
+  #closeInstant(lastsMs: number): void {
+    this.settle();
+    const [row, { pending, running, nodesInUse }] = [this.#last, this.#counts];
+    [row[0], row[1], row[2], row[9]] = [this.#nowMs, pending, running, nodesInUse];
+    for (const i of resourceIndexes) {
+      row[3 + i] = this.#allocated[i] / (this.capacity[i] || 1);
+      row[6 + i] = Math.max(0, this.#stranded[i] / (this.capacity[i] || 1));
+    }
+    for (let i = 1; i < row.length; i++) {
+      this.#integrals[i] = (this.#integrals[i] ?? 0) + (row[i] ?? 0) * lastsMs;
+      this.#peaks[i] = Math.max(this.#peaks[i] ?? 0, row[i] ?? 0);
+    }
+    if (this.#instants++ % this.#stride !== 0) return;
+    if (this.rows.push(row.slice()) < limits.maxTimelineRows) return;
+    const kept = this.rows.filter((_, i) => i % 2 === 0);
+    this.rows.length = 0;
+    for (const each of kept) this.rows.push(each);
+    this.#stride *= 2;
+  }
+
+  /**
+   * Returns the free resources of a node in use that a pod of the workload could not use, on average over the pods that
+   * ask for each: all of them if the pod does not fit, and otherwise the GPUs with too little room.
+   */
+  #strandedOn({ model, maxPods, free, pods }: NodeState, name: string): Triple {
+    const stranded: Triple = [0, 0, 0];
+    if (pods === 0) return stranded;
+    const [freeCpu, freeMemory, freeGpu] = free;
+    const gpus = freeGpu > 0 && this.#gpusOf?.(name) ||
+      { whole: Math.floor(freeGpu / 1_000), shares: [freeGpu % 1_000] };
+    let [all, unfit, gpuPods, unusable] = [0, 0, 0, 0];
+    for (const [{ cpu, memory, gpuMilli, models }, weight] of this.#sample) {
+      const usable = gpuMilli > 0 && (models?.includes(model) ?? true) ? usableGpuMilli(gpus, gpuMilli) : 0;
+      const fits = pods < maxPods && cpu <= freeCpu && memory <= freeMemory && (gpuMilli === 0 || usable > 0);
+      all += weight;
+      if (!fits) unfit += weight;
+      if (gpuMilli === 0) continue;
+      gpuPods += weight;
+      unusable += weight * (fits ? freeGpu - usable : freeGpu);
+    }
+    return [freeCpu * unfit / (all || 1), freeMemory * unfit / (all || 1), unusable / (gpuPods || 1)];
+  }
+}

@@ -1,0 +1,316 @@
+/** Runs a workload on the scheduler's core under a heap of events. There is no API, and a decision takes no time. */
+import type { Node, Pod, V1alpha2PodGroup } from "../../../api/gen/types.ts";
+import { type Labels, matchesSelector, selectorFromLabels } from "../../../api/labels.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { must } from "../../../base/assert.ts";
+import { Heap } from "../../../base/heap.ts";
+import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
+import { emptyListers } from "../../../scheduler/core/listers.ts";
+import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
+import type { Evaluator } from "../../../scheduler/core/profile.ts";
+import type { LoadedPluginDeps } from "../../../scheduler/extension/loaded_plugin.ts";
+import { plugins } from "../../../scheduler/plugins/mod.ts";
+import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
+import { demandOf, hostLabel } from "../input/shapes.ts";
+import {
+  nodeLabelsAt,
+  type Operation,
+  type OperationOf,
+  podListsOf,
+  samplePods,
+  type Workload,
+} from "../input/workload.ts";
+import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
+import { PodLog, type RunRecording, tieBreakKey } from "../pod_log.ts";
+import { fullestWithRoom, GpuDevices, gpuDevicesName } from "./gpu_devices.ts";
+import { bestFit, fragmentationAware } from "./gpu_policies.ts";
+
+export interface VirtualDeps extends Pick<LoadedPluginDeps, "modules" | "clock"> {
+  readonly features: Features;
+  readonly signal: AbortSignal;
+  /** Called often. It should yield to the event loop now and then, so that a signal can arrive. */
+  readonly pause: (share: number) => Promise<void>;
+}
+
+const localPlugins = new Set(
+  ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit", gpuDevicesName],
+);
+const eventsPerPause = 2_000;
+
+/** Returns why a workload needs a live cluster, or null. */
+export function virtualProblem({ operations }: Workload): string | null {
+  for (const each of operations) {
+    if (each.opcode === "createAny") {
+      const { kind } = each.count === 0 ? { kind: "PodGroup" } : each.template(0);
+      if (kind !== "PodGroup") return `it creates a ${kind}`;
+    } else if (each.opcode === "createPods") {
+      const hasClaims = (pod: Pod) => claimKeysOf(pod).length > 0 || pod.spec?.resourceClaims !== undefined;
+      if (samplePods({ name: "", operations: [each] }, 1_000).some(hasClaims)) return "its pods have claims";
+    } else if (!virtualOpcodes.includes(each.opcode)) return `it has the operation ${each.opcode}`;
+  }
+  return null;
+}
+
+const virtualOpcodes: readonly Operation["opcode"][] = [
+  "createNodes",
+  "createNamespaces",
+  "deletePods",
+  "barrier",
+  "sleep",
+  "startCollectingMetrics",
+  "stopCollectingMetrics",
+];
+
+/** @throws RangeError if a plug-in does not load */
+export async function runVirtually(
+  workload: Workload,
+  contender: Contender,
+  seed: number,
+  deps: VirtualDeps,
+): Promise<RunRecording> {
+  function* demands() {
+    for (const { count, podAt } of podListsOf(workload)) for (let i = 0; i < count; i++) yield demandOf(podAt(i));
+  }
+  const devices = new GpuDevices();
+  const policy = contender.policy === "best-fit"
+    ? bestFit(devices)
+    : contender.policy === "fragmentation-aware"
+    ? fragmentationAware(devices, demands())
+    : null;
+  // Whole GPUs need no plug-in, because NodeResourcesFit counts them.
+  const hasShares = demands().some(({ gpuMilli }) => gpuMilli % 1_000 !== 0);
+  const more = [
+    ...hasShares ? [devices.plugin(policy?.chooseDevice ?? fullestWithRoom)] : [],
+    ...policy ? [policy.plugin] : [],
+  ];
+  const profiles = profilesFor(contender, workload)
+    .map((each) => policy === null ? each : { ...each, off: { score: plugins.map(({ name }) => name) } });
+  const problems: string[] = [];
+  const onFailure = (message: string) =>
+    void problems.push(message.replace(" is off until its file is saved again", " failed"));
+  const evaluators = await Promise.all(
+    profiles.map((each) => evaluatorOf(each, deps.features, { ...deps, onFailure }, more)),
+  );
+  const trustsShapes = profiles.every(({ userPlugins = [] }) => userPlugins.length === 0);
+  const run = new VirtualRun(workload, {
+    evaluators,
+    devices,
+    trustsShapes,
+    seed,
+    schedulerName: schedulerNameOf(contender),
+  }, deps);
+  return { log: await run.perform(), problems };
+}
+
+interface RunSetup {
+  readonly evaluators: readonly Evaluator[];
+  readonly devices: GpuDevices;
+  readonly trustsShapes: boolean;
+  readonly seed: number;
+  readonly schedulerName: string;
+}
+
+/** Ends come before arrivals of the same instant, and otherwise events keep their order. */
+interface TimedEvent {
+  readonly atMs: number;
+  readonly order: number;
+  readonly happen: () => void;
+}
+
+/** A pod that waits or runs. */
+interface ActivePod {
+  readonly row: number;
+  readonly info: PodInfo;
+  readonly lifetimeMs: number;
+  readonly step: OperationOf<"createPods">;
+}
+
+class VirtualRun {
+  readonly #workload: Workload;
+  readonly #setup: RunSetup;
+  readonly #deps: VirtualDeps;
+  readonly #scheduler: InstantScheduler;
+  readonly #log: PodLog;
+  readonly #events = new Heap<TimedEvent>((a, b) => a.atMs < b.atMs || a.atMs === b.atMs && a.order < b.order);
+  readonly #pods = new Map<string, ActivePod>();
+  readonly #namespaces = new Map<string, Labels>();
+  readonly #quorums = new Map<string, number>();
+  /** The number of pods of each operation that have not arrived, or wait. */
+  readonly #outstanding = new Map<OperationOf<"createPods">, number>();
+  readonly #podCount: number;
+  #isMeasured: (step: OperationOf<"createPods">) => boolean = () => false;
+  #nowMs = 0;
+  #eventCount = 0;
+  #nodeCount = 0;
+
+  constructor(workload: Workload, setup: RunSetup, deps: VirtualDeps) {
+    [this.#workload, this.#setup, this.#deps] = [workload, setup, deps];
+    this.#podCount = podListsOf(workload).reduce((sum, { count }) => sum + count, 0);
+    const listers = {
+      ...emptyListers,
+      namespaceLabels: (name: string) => ({ "kubernetes.io/metadata.name": name, ...this.#namespaces.get(name) }),
+      quorumOf: (group: string) => this.#quorums.get(group),
+    };
+    const activeOf = ({ uid }: PodInfo) => must(this.#pods.get(uid), "the scheduler knows only active pods");
+    this.#scheduler = new InstantScheduler(setup.evaluators, {
+      attempted: (pod, failure) => this.#log.attempted(activeOf(pod).row, failure),
+      bound: (pod, node) => this.#onBound(activeOf(pod), node),
+      preempted: (pod) => this.#onEnded(activeOf(pod), true),
+    }, { listers, localPlugins, trustsShapes: setup.trustsShapes });
+    this.#log = new PodLog(workload, (name) => {
+      const node = this.#scheduler.view.snapshot.node(name);
+      return node && setup.devices.of(node);
+    });
+  }
+
+  async perform(): Promise<PodLog> {
+    for (const operation of this.#workload.operations) await this.#execute(operation);
+    // Lifetimes cost no time here, so the run lasts until the last pod has ended.
+    await this.#advance(() => false);
+    this.#log.finish(this.#nowMs);
+    return this.#log;
+  }
+
+  async #execute(step: Operation): Promise<void> {
+    const { view, now } = this.#scheduler;
+    const within = (namespaces: readonly string[]) => ({ namespace }: OperationOf<"createPods">) =>
+      namespaces.length === 0 || namespaces.includes(namespace);
+    switch (step.opcode) {
+      case "createNodes":
+        for (let i = 0; i < step.count; i++) this.#addNode(step.template(i), nodeLabelsAt(step, i));
+        return;
+      case "createNamespaces":
+        for (let i = 0; i < step.count; i++) this.#namespaces.set(`${step.prefix}-${i}`, step.labels ?? {});
+        return view.namespaceChanged(now);
+      case "createAny":
+        for (let i = 0; i < step.count; i++) {
+          // The cast is safe, because `virtualProblem` lets only PodGroups through.
+          const { metadata, spec } = step.template(i) as V1alpha2PodGroup;
+          const key = `${step.namespace}/${metadata?.name}`;
+          this.#quorums.set(key, spec?.schedulingPolicy?.gang?.minCount ?? 0);
+          view.groupChanged(key, now);
+        }
+        return;
+      case "createPods": {
+        this.#startArrivals(step);
+        if (step.skipWaitToCompletion) return await this.#advance(() => true);
+        return await this.#advanceUntilBound((other) => other === step);
+      }
+      case "deletePods": {
+        const selector = selectorFromLabels(step.labels);
+        const chosen = [...this.#pods.values()].filter(({ info }) =>
+          info.namespace === step.namespace && matchesSelector(selector, info.pod.metadata?.labels)
+        );
+        const gapMs = step.perSecond > 0 ? 1_000 / step.perSecond : 0;
+        chosen.forEach((pod, i) => this.#at(this.#nowMs + i * gapMs, 0, () => this.#end(pod)));
+        return await this.#sleep(step.skipWaitToCompletion ? 0 : chosen.length * gapMs);
+      }
+      case "barrier":
+        return await this.#advanceUntilBound(within(step.namespaces));
+      case "sleep":
+        return await this.#sleep(step.ms);
+      case "startCollectingMetrics":
+        this.#isMeasured = within(step.namespaces);
+        for (const { row, step } of this.#pods.values()) {
+          if (this.#isMeasured(step)) this.#log.measureIfWaiting(row, this.#nowMs);
+        }
+        return;
+      case "stopCollectingMetrics":
+        return void (this.#isMeasured = () => false);
+    }
+  }
+
+  #addNode(template: Node, more: Labels): void {
+    const { name = `node-${String(++this.#nodeCount).padStart(5, "0")}`, labels } = template.metadata ?? {};
+    const { capacity = {}, allocatable = capacity } = template.status ?? {};
+    const quantities = Object.fromEntries(Object.entries(allocatable).map(([key, amount]) => [key, String(amount)]));
+    const metadata = { name, labels: { [hostLabel]: name, ...labels, ...more } };
+    const node = { ...template, metadata, status: { ...template.status, allocatable: quantities } };
+    this.#scheduler.view.setNode(undefined, node, this.#scheduler.now);
+    this.#log.addNode(node);
+  }
+
+  /** Keeps only an operation's next arrival in the heap. */
+  #startArrivals(step: OperationOf<"createPods">): void {
+    const { namespace, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt }, collectMetrics } = step;
+    const { seed, schedulerName } = this.#setup;
+    const [startMs, isMeasured] = [this.#nowMs, collectMetrics || this.#isMeasured(step)];
+    const shapes = new WeakMap<Pod, PodInfo>();
+    const shapeOf = (pod: Pod) =>
+      podInfo({
+        ...pod,
+        metadata: { ...pod.metadata, namespace },
+        spec: { containers: [], schedulerName, ...pod.spec },
+      });
+    const arrive = (i: number) => {
+      const template = podAt(i);
+      const shape = shapes.getOrInsertComputed(template, shapeOf);
+      const name = nameAt?.(i) ?? template.metadata?.name ?? `pod-${this.#log.count + 1}`;
+      const row = this.#log.arrive(name, template, this.#nowMs, isMeasured);
+      const uid = tieBreakKey(seed, row);
+      const pod = { ...shape.pod, metadata: { ...shape.pod.metadata, name, uid } };
+      const info = { ...shape, uid, name, key: `${namespace}/${name}`, pod };
+      this.#pods.set(uid, { row, info, lifetimeMs: lifetimeAt?.(i) ?? Infinity, step });
+      const gate = this.#scheduler.add(info);
+      if (gate !== null) this.#log.explain(row, gate);
+      next(i + 1);
+    };
+    const next = (i: number) => i < count && this.#at(startMs + (arrivalAt?.(i) ?? 0), 1, () => arrive(i));
+    this.#outstanding.set(step, count);
+    next(0);
+  }
+
+  #onBound(pod: ActivePod, node: string): void {
+    this.#log.bind(pod.row, node, this.#nowMs);
+    this.#settle(pod);
+    if (pod.lifetimeMs !== Infinity) this.#at(this.#nowMs + pod.lifetimeMs, 0, () => this.#end(pod));
+  }
+
+  #settle({ step }: ActivePod): void {
+    this.#outstanding.set(step, (this.#outstanding.get(step) ?? 0) - 1);
+  }
+
+  #end(pod: ActivePod): void {
+    if (!this.#pods.has(pod.info.uid)) return;
+    if (this.#log.isWaiting(pod.row)) this.#settle(pod);
+    this.#scheduler.remove(pod.info);
+    this.#onEnded(pod, false);
+  }
+
+  #onEnded({ row, info: { uid } }: ActivePod, isPreempted: boolean): void {
+    this.#pods.delete(uid);
+    this.#setup.devices.forget(uid, this.#scheduler.view.snapshot.node(this.#log.nodes[row] ?? ""));
+    this.#log.end(row, this.#nowMs, isPreempted);
+  }
+
+  #at(atMs: number, phase: 0 | 1, happen: () => void): void {
+    this.#events.push({ atMs, order: phase * 2 ** 40 + this.#eventCount++, happen });
+  }
+
+  async #sleep(ms: number): Promise<void> {
+    let isOver = false;
+    this.#at(this.#nowMs + ms, 1, () => isOver = true);
+    await this.#advance(() => isOver);
+  }
+
+  #advanceUntilBound(counts: (step: OperationOf<"createPods">) => boolean): Promise<void> {
+    const steps = [...this.#outstanding.keys()].filter(counts);
+    return this.#advance(() => steps.every((step) => this.#outstanding.get(step) === 0));
+  }
+
+  /** Finishes the present instant, and then takes one instant at a time until `isDone`, or until nothing is left. */
+  async #advance(isDone: () => boolean): Promise<void> {
+    const { signal, pause } = this.#deps;
+    for (let count = 1; !signal.aborted; count++) {
+      while (this.#events.peek()?.atMs === this.#nowMs) this.#events.pop()?.happen();
+      const isQuiet = this.#scheduler.run(this.#nowMs, eventsPerPause);
+      if (!isQuiet || count % eventsPerPause === 0) await pause(this.#log.count / this.#podCount);
+      const atMs = this.#events.peek()?.atMs;
+      if (!isQuiet || atMs === this.#nowMs) continue;
+      this.#log.usage.settle();
+      if (atMs === undefined || isDone()) return;
+      this.#nowMs = atMs;
+    }
+  }
+}

@@ -1,0 +1,183 @@
+import { must } from "../../base/assert.ts";
+import { Deque } from "../../base/deque.ts";
+import { missingGangPodCount, placeGang } from "./gang.ts";
+import type { Listers } from "./listers.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import { type Placement, placePod } from "./placement.ts";
+import type { Evaluator } from "./profile.ts";
+import { type QueuedPod, SchedulingQueue } from "./queue.ts";
+import { ClusterView } from "./view.ts";
+
+export interface InstantObserver {
+  /** @param failure why the pod got no node, or null if `bound` follows */
+  attempted(pod: PodInfo, failure: string | null): void;
+  bound(pod: PodInfo, node: string): void;
+  /** The pod has already left its node. */
+  preempted(pod: PodInfo): void;
+}
+
+export interface InstantOptions {
+  readonly listers: Listers;
+  /** Whether pods that share their `spec` object are interchangeable. A user's plug-in may tell them apart by name. */
+  readonly trustsShapes: boolean;
+  /** The plug-ins whose verdict on a node depends only on that node, so that room elsewhere cannot change it. */
+  readonly localPlugins: ReadonlySet<string>;
+}
+
+/** An attempt takes no time, so a back-off would never delay a pod, and a periodic retry would find nothing new. */
+const noDelays = { initialBackoffMs: 0, maxBackoffMs: 0, maxUnschedulableMs: Infinity, unschedulableFlushMs: Infinity };
+
+interface Line {
+  /** The UID of the pod that waits in the queue for all of them. */
+  head: string;
+  readonly rest: Deque<{ readonly info: PodInfo; readonly turn: number }>;
+}
+
+/**
+ * The scheduler's queue, plug-ins, preemption and gangs without an API: a decision is a binding, and a victim ends at
+ * once. The queue's clock counts arrivals, so waiting pods are retried by priority and then in the order of arrival.
+ * Of the equal pods that wait, only the first is in the queue, which keeps a long queue from costing its square.
+ */
+export class InstantScheduler {
+  readonly view: ClusterView;
+  readonly #queue: SchedulingQueue;
+  readonly #evaluators: ReadonlyMap<string, Evaluator>;
+  readonly #observer: InstantObserver;
+  readonly #options: InstantOptions;
+  readonly #lines = new Map<object | undefined, Line>();
+  /** The pods behind the head of a line that have not been removed. */
+  readonly #parked = new Set<string>();
+  /** The node that a pod is leaving, while the queue asks whom that helps. */
+  #freed: NodeInfo | undefined;
+  #turn = 0;
+
+  constructor(evaluators: readonly Evaluator[], observer: InstantObserver, options: InstantOptions) {
+    this.#evaluators = new Map(evaluators.map((each) => [each.profile.name, each]));
+    [this.#observer, this.#options] = [observer, options];
+    this.#queue = new SchedulingQueue(noDelays, {
+      gate: (pod) => this.#evaluatorOf(pod).profile.gate(pod, this.view.snapshot),
+      rank: (info) => this.#evaluatorOf(info.pod).profile.rank(info),
+      helps: (plugins, info, event) =>
+        this.#mayUseFreedNode(plugins, info) && this.#evaluatorOf(info.pod).profile.helps(plugins, info, event),
+    }, 0);
+    const unreadable = (_kind: string, name: string, message: string) => {
+      throw new RangeError(`${name}: ${message}`);
+    };
+    this.view = new ClusterView(this.#queue, (name) => this.#evaluators.has(name), { unreadable }, options.listers);
+  }
+
+  /** The time to pass to the methods of `view`. */
+  get now(): number {
+    return this.#turn;
+  }
+
+  /** @returns why the pod will not be tried for now, or null */
+  add(info: PodInfo): string | null {
+    const { schedulerName = "", nodeName } = info.pod.spec ?? {};
+    if (nodeName) {
+      this.view.setPod(undefined, info.pod, ++this.#turn);
+      this.#observer.bound(info, nodeName);
+      return null;
+    }
+    if (!this.#evaluators.has(schedulerName)) return `no scheduler is named ${schedulerName}`;
+    if (info.group === null) this.#queue.set(info, ++this.#turn);
+    else this.view.setPod(undefined, info.pod, ++this.#turn);
+    return this.#queue.get(info.uid)?.gate ?? null;
+  }
+
+  /** Removes a pod that runs or waits. */
+  remove(info: PodInfo): void {
+    const { snapshot } = this.view;
+    // A pod with a nomination also frees room on that node.
+    this.#freed = snapshot.nominations.size > 0
+      ? undefined
+      : snapshot.node(snapshot.placement(info.uid)?.nodeName ?? "");
+    this.view.removePod(info.pod, this.#turn);
+    this.#freed = undefined;
+    this.#parked.delete(info.uid);
+    this.#advanceLine(info);
+  }
+
+  /** Tries pods until none is left that a change may have helped. @returns false if `maxCycles` ended it first */
+  run(nowMs: number, maxCycles: number): boolean {
+    const { snapshot } = this.view;
+    for (let cycle = 0; cycle < maxCycles; cycle++) {
+      const queued = this.#queue.pop(this.#turn);
+      if (queued === undefined) return true;
+      const { info } = queued;
+      const evaluator = this.#evaluatorOf(info.pod);
+      const place = (pod: PodInfo) => placePod(snapshot, pod, evaluator, 0, 0);
+      const needed = missingGangPodCount(snapshot, info);
+      const members = needed === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
+      const pods = [info, ...members.flatMap((uid) => this.#queue.take(uid)?.info ?? [])];
+      const placements = needed === 0 ? [place(info)] : placeGang(snapshot, pods, needed, place);
+      for (const placement of placements) this.#apply(placement, nowMs);
+    }
+    return false;
+  }
+
+  #apply({ pod, decision, release }: Placement, nowMs: number): void {
+    const { view } = this;
+    const queued = must(this.#queue.get(pod.uid), "a pod that is tried is in the queue");
+    if (!decision.ok && decision.remedy?.kind === "again") return this.#queue.putBack(pod.uid);
+    this.#observer.attempted(pod, decision.ok ? null : decision.message);
+    if (decision.ok) {
+      const started = { ...queued.info, startedAt: nowMs };
+      view.release(pod.uid, this.#turn, decision.node);
+      release(true);
+      this.#queue.delete(pod.uid);
+      view.snapshot.setPod(started, decision.node);
+      this.#queue.wakeFor({ kind: "AssignedPodAdd", pod: started }, this.#turn);
+      this.#observer.bound(started, decision.node);
+      return this.#advanceLine(pod);
+    }
+    const { remedy, plugins } = decision;
+    if (remedy?.kind === "none") view.release(pod.uid, this.#turn);
+    if (remedy?.kind !== "preempt" && this.#park(queued)) return;
+    this.#queue.unschedulable(pod.uid, plugins, queued.timestamp);
+    if (remedy?.kind !== "preempt") return;
+    view.nominate({ pod, node: remedy.node, victims: remedy.victims.map(({ uid }) => uid) }, this.#turn);
+    for (const victim of remedy.victims) {
+      if (view.snapshot.pod(victim.uid) === undefined) continue;
+      this.remove(victim);
+      this.#observer.preempted(victim);
+    }
+    if (remedy.victims.length > 0) this.#queue.activate(pod.uid);
+  }
+
+  /** Takes a pod that has failed out of the queue if an equal one already waits there. */
+  #park({ info, timestamp }: QueuedPod): boolean {
+    if (!this.#options.trustsShapes || info.group !== null || this.view.snapshot.nominations.of(info.uid)) return false;
+    const line = this.#lines.getOrInsertComputed(info.pod.spec, () => ({ head: info.uid, rest: new Deque() }));
+    if (line.head === info.uid) return false;
+    line.rest.push({ info, turn: timestamp });
+    this.#parked.add(info.uid);
+    return this.#queue.delete(info.uid);
+  }
+
+  /** Queues the next pod of a line whose head has left the queue. */
+  #advanceLine({ uid, pod: { spec } }: PodInfo): void {
+    const line = this.#lines.get(spec);
+    if (line?.head !== uid) return;
+    for (let next; (next = line.rest.shift()) !== undefined;) {
+      if (!this.#parked.delete(next.info.uid)) continue;
+      line.head = next.info.uid;
+      return this.#queue.set(next.info, next.turn);
+    }
+    this.#lines.delete(spec);
+  }
+
+  /** A pod that only lacks room, and can preempt nobody, is helped by an end only if it then fits on that node. */
+  #mayUseFreedNode(plugins: readonly string[], { request, priority, group }: PodInfo): boolean {
+    const node = this.#freed;
+    if (node === undefined || group !== null) return true;
+    const { allocatable, used } = node;
+    return request.cpu <= Math.max(0, allocatable.cpu - used.cpu) &&
+        request.memory <= Math.max(0, allocatable.memory - used.memory) ||
+      this.view.snapshot.hasBelow(priority) || plugins.some((name) => !this.#options.localPlugins.has(name));
+  }
+
+  #evaluatorOf({ spec }: PodInfo["pod"]): Evaluator {
+    return must(this.#evaluators.get(spec?.schedulerName ?? ""), "a queued pod has a profile");
+  }
+}

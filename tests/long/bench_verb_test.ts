@@ -1,0 +1,85 @@
+import assert from "node:assert/strict";
+import type { BenchReport } from "../../experiments/scheduling/mod.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { type Ran, succeeded, TestHome } from "../e2e/harness.ts";
+
+function reportOf(ran: Ran): BenchReport {
+  succeeded(ran);
+  return JSON.parse(ran.stdout);
+}
+
+async function podsIn(directory: string): Promise<Record<string, string>[]> {
+  const [head = [], ...rows] = (await Deno.readTextFile(`${directory}/pods.csv`)).trim().split("\n").map((line) =>
+    line.split(",")
+  );
+  return rows.map((cells) => Object.fromEntries(head.map((name, i) => [name, cells[i] ?? ""])));
+}
+
+Deno.test("bench places a trace with a gang alike live and in virtual time, gives each pod's stages, and leaves no cluster", async () => {
+  await using test = await TestHome.make();
+  const pods = Array.from({ length: 12 }, (_, i) => `p${i},${1 + i % 3},${i % 2},${400 * i},${i < 10 ? "" : "gang"}`);
+  await Deno.writeTextFile(`${test.home}/pods.csv`, ["name,cpu,gpu,arrival_ms,group", ...pods].join("\n"));
+  const bench = async (out: string, ...flags: string[]) => {
+    const shared = [
+      `${test.home}/pods.csv`,
+      "--nodes=5",
+      "--node-shape=cpu=8,gpu=2",
+      "--policy=pack",
+      `--out=${test.home}/${out}`,
+    ];
+    succeeded(await test.cluster(["bench", ...shared, ...flags], { timeoutMs: 180_000 }));
+    return await podsIn(`${test.home}/${out}`);
+  };
+  const [virtual, live] = [await bench("virtual", "--virtual"), await bench("live", "--all-in-one", "--warm-up=0")];
+  const placements = (rows: typeof live) => rows.slice(0, 10).map(({ name, node }) => `${name} ${node}`);
+  assert.deepEqual(placements(live), placements(virtual));
+  assert.ok(Number(live[10]?.bound_ms) > Number(live[11]?.arrived_ms), "the gang's first pod waits for the second");
+  for (const row of live) {
+    assert.ok(["create", "queue", "filter", "score", "bind"].every((stage) => row[`${stage}_ms`] !== ""));
+  }
+  assert.equal(succeeded(await test.cluster(["list", "-o", "json"])).trim(), "[]");
+});
+
+Deno.test(
+  skipIf(requires("kube-scheduler"), "bench measures the real kube-scheduler through --scheduler-command"),
+  async () => {
+    await using test = await TestHome.make();
+    const command = "--scheduler-command=kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0";
+    const flags = [
+      "--all-in-one",
+      "--kubernetes-version=1.34",
+      "--warm-up=0",
+      "--pods=40",
+      "--nodes=3",
+      "--lifetime=300ms",
+      "--rate=20",
+    ];
+    const { runs: [run] } = reportOf(
+      await test.cluster(["bench", command, ...flags, "--output=json"], { timeoutMs: 180_000 }),
+    );
+    assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
+    assert.ok(run && run.ended > 0 && run.preempted === 0 && (run.live?.schedulerCpuMs ?? 0) > 0);
+  },
+);
+
+Deno.test("bench record writes a cluster's pods and nodes as a trace that bench replays", async () => {
+  await using test = await TestHome.make();
+  succeeded(await test.cluster(["up", "--all-in-one", "--workers=0", "--runtime=hollow", "--hollow-nodes=2"]));
+  succeeded(await test.kubectl(["apply", "-f", "examples/hello.yaml"]));
+  await test.until("the pods exist", async () =>
+    succeeded(await test.kubectl(["get", "pods", "-o=name"])).split("pod/").length > 3);
+  succeeded(await test.cluster(["bench", "record", "--for=200ms", `--out=${test.home}/trace`]));
+  const recorded = (await podsIn(`${test.home}/trace`)).filter(({ name }) => name?.startsWith("default/hello-"));
+  assert.deepEqual(
+    recorded.map((row) => [row.cpu_milli, row.memory_bytes, row.duration_ms]),
+    Array(3).fill(["50", "33554432", ""]),
+  );
+  const replay = [
+    `${test.home}/trace/pods.csv`,
+    `--nodes-file=${test.home}/trace/nodes.csv`,
+    "--virtual",
+    "--output=json",
+  ];
+  const { runs: [run] } = reportOf(await test.cluster(["bench", ...replay]));
+  assert.deepEqual([run?.nodes, run?.unbound], [2, 0]);
+});
