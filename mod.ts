@@ -5,7 +5,7 @@
 import { type SimCluster, type SimOptions, startEnvtest, startLiveCluster, startSimCluster } from "./cluster/mod.ts";
 
 export type { ListOptions, ObjectList, RestClient, WatchChange, WatchOptions } from "./client/types.ts";
-export type { SchedulerNode, SchedulerPlugin } from "./scheduler/mod.ts";
+export type { SchedulerNode, SchedulerPlugin, SchedulerResources } from "./scheduler/mod.ts";
 export type * from "./api/gen/types.ts";
 export {
   type BenchmarkOptions,

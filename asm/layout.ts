@@ -28,6 +28,18 @@ export const nodeColumns = {
 } as const;
 export const nodeColumnCount = 20;
 
+/** The `balance` of every node under the score of versions before 1.36, which the kernel then gets by doubling. */
+export const absoluteBalanceBaseline = 150;
+
+/** The float64 columns of each resource of a scoring strategy. The kernel computes the last two. */
+export const scoredColumns = { allocatable: 0, used: 1, free: 2, unit: 3 } as const;
+export const scoredColumnCount = 4;
+/** A node's sum has the weights from this bit on, and the weighted scores below, which bounds the total weight. */
+export const termWeightShift = 18;
+export const maxStrategyWeight = Math.floor(2 ** termWeightShift / 100);
+/** A table has a term for each percentage from 0 to 100, and zeros for the kernel's own marks. */
+export const termTableLength = 104;
+
 export const signatureCacheColumns = { code: 0, taints: 1, affinity: 2 } as const;
 export const signatureCacheColumnCount = 3;
 

@@ -10,7 +10,9 @@
  * - `preempt`: finding victims for a pod that fits nowhere, on full nodes with four pods each.
  * - `wave`: `preempt` while nominated pods occupy half of the nodes.
  *
- * Usage: `deno run -A bench/score_bench.ts [--json] [--quick]`
+ * A second table has the CPU time of a whole decision under each scoring strategy (`score_strategies.ts`).
+ *
+ * Usage: `deno run -A bench/score_bench.ts [--json] [--quick] [--strategies]`; the last prints only the second table.
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
@@ -23,6 +25,7 @@ import { createFastEvaluator } from "../scheduler/hot/evaluator.ts";
 import { maxDecisionNodes } from "../scheduler/limits.ts";
 import { defaultProfile } from "../scheduler/plugins/mod.ts";
 import { node, pod, randomPod } from "../scheduler/testing.ts";
+import { benchStrategies, strategyTable } from "./score_strategies.ts";
 
 const seed = 42;
 
@@ -168,12 +171,14 @@ export function benchScoring(options: { readonly quick: boolean }): ScoreResult[
 }
 
 if (import.meta.main) {
-  const results = benchScoring({ quick: Deno.args.includes("--quick") });
+  const quick = Deno.args.includes("--quick");
+  const results = Deno.args.includes("--strategies") ? [] : benchScoring({ quick });
+  const strategies = benchStrategies({ quick });
   if (Deno.args.includes("--json")) {
     const machine = { deno: Deno.version.deno, v8: Deno.version.v8, arch: Deno.build.arch, seed };
-    console.log(JSON.stringify({ bench: "score", machine, results }, null, 2));
+    console.log(JSON.stringify({ bench: "score", machine, results, strategies }, null, 2));
   } else {
-    console.log("nodes   way       us/pod (min-max)      us/node   times wasm   result");
+    if (results.length > 0) console.log("nodes   way       us/pod (min-max)      us/node   times wasm   result");
     for (const result of results) {
       const base = results.find(({ nodes, way }) => nodes === result.nodes && way === "wasm");
       const spread = `${result.microseconds.toFixed(1)} (${result.microsecondsMin.toFixed(1)}-${
@@ -185,5 +190,6 @@ if (import.meta.main) {
           `${(result.microseconds / (base?.microseconds ?? 1)).toFixed(1).padEnd(13)}${result.hash.toString(16)}`,
       );
     }
+    console.log(strategyTable(strategies));
   }
 }

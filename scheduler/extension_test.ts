@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { asRecord, getPath } from "../api/json_value.ts";
-import { pods } from "../api/resources.ts";
+import { nodes, pods } from "../api/resources.ts";
 import type { HttpClient, UserModules } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { ExtenderSettings, ProfileSettings, SchedulerDeps, SchedulerPlugin } from "./mod.ts";
@@ -143,4 +143,20 @@ Deno.test("pods are preempted only where an extender agrees", async () => {
   for (const i of [1, 2, 3]) await it.addPod(`weak${i}`, { requests, spec: { nodeName: `n${i}`, priority: i } });
   await it.schedule("strong", { requests, spec: { priority: 9 } });
   assert.deepEqual(["weak1", "weak2", "weak3"].filter((name) => it.said(name).includes("Preempted")), ["weak3"]);
+});
+
+Deno.test("a user's scheduler plugin sees each node's current extended resources", async () => {
+  const gpu = "example.com/gpu";
+  const seen = new Map<string, unknown>();
+  await using it = await withPlugin(
+    {
+      filter: (_pod, { name, allocatable, requested }) => void seen.set(name, [allocatable[gpu], requested[gpu]]),
+    } satisfies SchedulerPlugin,
+  );
+  await it.addNode("gpus", { allocatable: { [gpu]: "8" } });
+  assert.equal(await it.schedule("first", { requests: { [gpu]: "3" } }), "gpus");
+  assert.deepEqual([seen.get("gpus"), seen.get("n1")], [[8, 0], [undefined, undefined]]);
+  await it.api.client.patch(nodes, { name: "n1" }, "merge", { status: { allocatable: { [gpu]: "2" } } });
+  await it.schedule("second");
+  assert.deepEqual([seen.get("gpus"), seen.get("n1")], [[8, 3], [2, 0]]);
 });

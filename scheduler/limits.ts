@@ -15,6 +15,8 @@ export const maxDecisions = 1000;
 export const maxDecisionNodes = 5;
 /** The number of pod signatures (tolerations, selectors, affinity) whose per-node results are cached. */
 export const maxCachedPodSignatures = 32;
+/** The number of extended resources whose amounts the kernel keeps in columns. Any other replaces the least recently used. */
+export const maxExtendedColumns = 16;
 /** The maximum length of an Event's message. The API rejects longer ones. */
 export const maxEventMessageLength = 1024;
 

@@ -10,4 +10,4 @@ export { type ExtensionPoint, extensionPoints, type PluginArgs, type ProfileSett
 export { type Simulation, type Simulator, startSimulator } from "./trial.ts";
 export type { ExtenderSettings, UserPluginSettings } from "./plugins/settings.ts";
 export { LoadedPlugin } from "./extension/loaded_plugin.ts";
-export type { SchedulerNode, SchedulerPlugin } from "./extension/user_plugin.ts";
+export type { SchedulerNode, SchedulerPlugin, SchedulerResources } from "./extension/user_plugin.ts";

@@ -1,6 +1,10 @@
 /** Builders and random clusters for tests and benches. */
 import type { Node, Pod, PodSpec, Taint } from "../api/gen/types.ts";
+import { featuresOf } from "../api/versions/mod.ts";
 import type { Prng } from "../base/prng.ts";
+import type { Profile } from "./core/profile.ts";
+import { type ScoringStrategy, strategyTypes } from "./plugins/scoring_strategy.ts";
+import { profileWithUserPlugins } from "./plugins/settings.ts";
 
 export interface NodeOptions {
   readonly allocatable?: Record<string, string>;
@@ -160,6 +164,26 @@ export function randomPod(random: Prng, name: string): Pod {
     }];
   }
   return built;
+}
+
+export function randomStrategy(random: Prng): ScoringStrategy {
+  const names = ["cpu", "memory", "ephemeral-storage", "example.com/gpu", "example.com/fpga"];
+  const corners = new Set(Array.from({ length: 1 + random.int(5) }, () => choose(random, [0, 100, random.int(101)])));
+  return {
+    type: choose(random, strategyTypes),
+    resources: names.filter(() => random.int(3) > 0).map((name) => ({
+      name,
+      weight: choose(random, [1, 1 + random.int(100)]),
+    })),
+    shape: [...corners].sort((a, b) => a - b).map((utilization) => ({ utilization, score: random.int(11) })),
+  };
+}
+
+/** Generates a profile with a scoring strategy and weights, of a version with either balance score. */
+export function randomProfile(random: Prng): Profile {
+  const weights = { NodeResourcesFit: 1 + random.int(9), NodeResourcesBalancedAllocation: 1 + random.int(9) };
+  const settings = { schedulerName: "default-scheduler", weights, args: { scoringStrategy: randomStrategy(random) } };
+  return profileWithUserPlugins([], settings, featuresOf({ kubernetesVersion: choose(random, ["1.34", "1.36"]) }));
 }
 
 /** Adds a random label and namespace to a pod, and sometimes a deletion timestamp, affinity or spread constraints. */

@@ -26,6 +26,13 @@ export const BALANCE_MEMORY: usize = 18;
 // Scratch space of `score`.
 export const UNSURE: usize = 19;
 
+// Each resource of a scoring strategy has these float64 columns. `deriveScored` writes the last two.
+export const SCORED_ALLOCATABLE: usize = 0;
+export const SCORED_USED: usize = 1;
+export const SCORED_FREE: usize = 2;
+export const SCORED_UNIT: usize = 3;
+export const TERM_WEIGHT_SHIFT: i32 = 18;
+
 // A slot caches the static plugins' results for one pod signature, in three int32 columns.
 export const SLOT_CODE: usize = 0;
 export const SLOT_TAINTS: usize = 1;

@@ -38,6 +38,10 @@ import {
   USED_MEMORY,
   USED_PODS,
 } from "./layout.ts";
+import { column, entry, INTEGER_BIAS, maxLane, narrow } from "./lanes.ts";
+import { addMeans } from "./strategy.ts";
+
+export { addScored, deriveScored } from "./strategy.ts";
 
 // A float32 from 256 to 512 is a fixed-point number with 15 bits of fraction, and one from 512 to 1,024 has 14. With these
 // offsets, the bits of half a percentage (for the fit) and of a quarter (for the balance) are a 16.16 fixed-point number.
@@ -50,19 +54,6 @@ const MARGIN: i32 = 3;
 // Up to these capacities, spare * 100 is exact, and a quotient that is no integer is not rounded to one.
 const MAX_FLOAT32_CAPACITY: f64 = 262143; // 2^18 - 1
 const MAX_FLOAT64_CAPACITY: f64 = 70368744177664; // 2^46
-/** 2^52. Adding it to a small whole number leaves that number in the low 32 bits. */
-const INTEGER_BIAS: f64 = 4503599627370496.0;
-
-@inline
-function column(base: usize, capacity: usize, index: usize): usize {
-  return base + index * capacity * 8;
-}
-
-// Reads column `index` for the node at `base`.
-@inline
-function entry(base: usize, capacity: usize, index: usize): f64 {
-  return load<f64>(column(base, capacity, index));
-}
 
 // Writes one node's lane in each of the two vectors that a column holds for its group of four nodes.
 @inline
@@ -88,6 +79,8 @@ export function derive(columns: usize, capacity: usize, index: usize): void {
     // These values make every estimate a whole number, which forces an exact recomputation.
     storeLanes<f32>(lane, capacity, FIT_CPU, 0, 1);
     storeLanes<f32>(lane, capacity, FIT_MEMORY, FIT_OFFSET + 2, 0);
+    storeLanes<f32>(lane, capacity, BALANCE_CPU, BALANCE_OFFSET, 0);
+    storeLanes<i32>(lane, capacity, BALANCE_MEMORY, BALANCE_OFFSET, 0);
     return;
   }
   const spareMemory = (memory - entry(base, capacity, NONZERO_MEMORY)) * 100 / memory;
@@ -101,28 +94,24 @@ export function derive(columns: usize, capacity: usize, index: usize): void {
   storeLanes<i32>(lane, capacity, BALANCE_MEMORY, BALANCE_OFFSET + freeMemory, evenScore);
 }
 
-// Packs the low halves of the int64 lanes of two vectors into one vector of four nodes.
-@inline
-function narrow(low: v128, high: v128): v128 {
-  return v128.shuffle<i32>(low, high, 0, 2, 4, 6);
-}
-
 @inline
 function short4(free: usize, want: v128, bit: v128): v128 {
   return v128.and(narrow(f64x2.lt(v128.load(free), want), f64x2.lt(v128.load(free, 16), want)), bit);
 }
 
 @inline
-function maxLane(x: v128): i32 {
-  return max(
-    max(i32x4.extract_lane(x, 0), i32x4.extract_lane(x, 1)),
-    max(i32x4.extract_lane(x, 2), i32x4.extract_lane(x, 3)),
-  );
-}
-
-@inline
 function sumLanes(x: v128): i32 {
   return i32x4.extract_lane(x, 0) + i32x4.extract_lane(x, 1) + i32x4.extract_lane(x, 2) + i32x4.extract_lane(x, 3);
+}
+
+/** Sets `bit` in the int32 `flags` of each node whose amount is less than `wanted`. @param keeps 0 clears other bits */
+export function flagShort(amounts: usize, count: usize, flags: usize, wanted: f64, bit: i32, keeps: i32): void {
+  const want = f64x2.splat(wanted);
+  const bits = i32x4.splat(bit);
+  const kept = i32x4.splat(keeps != 0 ? -1 : 0);
+  for (let slim: usize = 0; slim < count << 2; slim += 16) {
+    v128.store(flags + slim, v128.or(v128.and(v128.load(flags + slim), kept), short4(amounts + (slim << 1), want, bits)));
+  }
 }
 
 /**
@@ -204,13 +193,13 @@ function fitOfOne(base: usize, capacity: usize, nonZeroWantCpu: f64, nonZeroWant
   return cpu != 0 && memory != 0 ? sum >> 1 : sum;
 }
 
-// Returns one node's exact NodeResourcesBalancedAllocation score. A node without cpu or memory counts as balanced.
-function balanceOfOne(base: usize, capacity: usize, wantCpu: f64, wantMemory: f64): i32 {
+// Returns twice one node's exact NodeResourcesBalancedAllocation score. A node without cpu or memory counts as balanced.
+function doubledBalanceOfOne(base: usize, capacity: usize, wantCpu: f64, wantMemory: f64): i32 {
   const cpu = entry(base, capacity, ALLOC_CPU);
   const memory = entry(base, capacity, ALLOC_MEMORY);
   const difference = cpu == 0 || memory == 0 ? 0 : min((entry(base, capacity, USED_CPU) + wantCpu) / cpu, 1) -
     min((entry(base, capacity, USED_MEMORY) + wantMemory) / memory, 1);
-  return 50 + ((50 + <i32> ((1 - abs(difference * 0.5)) * 100) - <i32> entry(base, capacity, BALANCE)) >> 1);
+  return 150 + <i32> ((1 - abs(difference * 0.5)) * 100) - <i32> entry(base, capacity, BALANCE);
 }
 
 // Returns, for two nodes, the whole percentage of a resource left after placing the pod, or 0 if it is overcommitted.
@@ -285,6 +274,7 @@ function estimate(
   memory: f64,
   fitWeight: i32,
   balanceWeight: i32,
+  doublesBalance: i32,
 ): usize {
   const fitCpu = column(base, capacity, FIT_CPU);
   const fitMemory = column(base, capacity, FIT_MEMORY);
@@ -299,26 +289,30 @@ function estimate(
   // Less than one percent scores 0. Clamping to 0.5 keeps such an estimate outside the error margin.
   const fitLeast = f32x4.splat(<f32> (FIT_OFFSET + 0.5));
   const balanceLeast = f32x4.splat(<f32> BALANCE_OFFSET);
-  const trusted = i32x4.splat(2 * MARGIN);
+  const trusted = i32x4.splat((2 * MARGIN) << doublesBalance);
   const zero = f32x4.splat(0);
   let unsure = column(base, capacity, UNSURE);
   for (let slim: usize = 0; slim < count << 2; slim += 16) {
     const wide = slim << 1;
-    // Round cpu amounts often leave a whole percentage, which an estimate cannot resolve, so cpu is divided exactly.
-    const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + wide), fitWantCpu), zero);
     const unitMemory = v128.load(fitMemory + wide, 16);
-    const fit = f32x4.add(
-      f32x4.trunc(f32x4.div(spareCpu, v128.load(fitCpu + wide, 16))),
-      left4(v128.load(fitMemory + wide), unitMemory, fitWantMemory, fitLeast),
-    );
-    let total = i32x4.mul(i32x4.shr_u(i32x4.shl(fit, 9), 25), fitWeights);
-    let fraction = fit;
+    let total = i32x4.splat(0);
+    let fraction = i32x4.splat(-1);
+    if (fitWeight != 0) {
+      // Round cpu amounts often leave a whole percentage, which an estimate cannot resolve, so cpu is divided exactly.
+      const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + wide), fitWantCpu), zero);
+      fraction = f32x4.add(
+        f32x4.trunc(f32x4.div(spareCpu, v128.load(fitCpu + wide, 16))),
+        left4(v128.load(fitMemory + wide), unitMemory, fitWantMemory, fitLeast),
+      );
+      total = i32x4.mul(i32x4.shr_u(i32x4.shl(fraction, 9), 25), fitWeights);
+    }
     if (balanceWeight != 0) {
       const distance = i32x4.abs(i32x4.sub(
         left4(v128.load(balanceCpu + wide), v128.load(balanceCpu + wide, 16), wantCpu, balanceLeast),
         left4(v128.load(balanceMemory + wide), unitMemory, wantMemory, balanceLeast),
       ));
-      const balance = i32x4.sub(v128.load(balanceMemory + wide, 16), distance);
+      let balance = i32x4.sub(v128.load(balanceMemory + wide, 16), distance);
+      if (doublesBalance != 0) balance = i32x4.add(balance, balance);
       total = i32x4.add(total, i32x4.mul(i32x4.shr_s(balance, 16), balanceWeights));
       fraction = i16x8.min_u(fraction, balance);
     }
@@ -343,6 +337,9 @@ function scoreNormalized(raw: usize, count: usize, scores: usize, most: i32, wei
  * Scores the nodes that `filter` found feasible (others get -1), and finds the best score and the number of ties.
  * Weights are integers. 0 disables a plugin, such as NodeResourcesBalancedAllocation for a pod that requests neither
  * cpu nor memory.
+ * @param doublesBalance 1 for the balance score of versions before 1.36, which is twice that of a node whose BALANCE is 150
+ * @param sums 0, or the address of the sums of `addScored`, whose means then replace the default fit
+ * @param rounding what is added to those means before they are rounded down
  */
 export function score(
   base: usize,
@@ -356,17 +353,21 @@ export function score(
   nonZeroWantMemory: f64,
   cpu: f64,
   memory: f64,
-  fitWeight: i32,
+  anyFitWeight: i32,
   balanceWeight: i32,
   taintsWeight: i32,
   affinityWeight: i32,
+  doublesBalance: i32,
+  sums: usize,
+  rounding: f32,
 ): void {
-  const end = estimate(base, capacity, count, scores, nonZeroWantCpu, nonZeroWantMemory, cpu, memory, fitWeight, balanceWeight);
+  const fitWeight = sums == 0 ? anyFitWeight : 0;
+  const end = estimate(base, capacity, count, scores, nonZeroWantCpu, nonZeroWantMemory, cpu, memory, fitWeight, balanceWeight, doublesBalance);
   for (let unsure = column(base, capacity, UNSURE); unsure < end; unsure += 4) {
     const slim = <usize> load<u32>(unsure);
     const group = base + (slim << 1);
     if (i64x2.all_true(v128.and(areRegular2(group, capacity), areRegular2(group + 16, capacity)))) {
-      const fit = narrow(
+      const fit = fitWeight == 0 ? i32x4.splat(0) : narrow(
         doubledFit2(group, capacity, f64x2.splat(nonZeroWantCpu), f64x2.splat(nonZeroWantMemory)),
         doubledFit2(group + 16, capacity, f64x2.splat(nonZeroWantCpu), f64x2.splat(nonZeroWantMemory)),
       );
@@ -376,16 +377,17 @@ export function score(
       );
       v128.store(scores + slim, i32x4.add(
         i32x4.mul(i32x4.shr_s(fit, 1), i32x4.splat(fitWeight)),
-        i32x4.mul(i32x4.shr_s(balance, 1), i32x4.splat(balanceWeight)),
+        i32x4.mul(i32x4.shr_s(balance, 1 - doublesBalance), i32x4.splat(balanceWeight)),
       ));
       continue;
     }
     for (let i: usize = 0; i < 4; i++) {
       const fit = fitOfOne(group + i * 8, capacity, nonZeroWantCpu, nonZeroWantMemory);
-      const balance = balanceOfOne(group + i * 8, capacity, cpu, memory);
+      const balance = doubledBalanceOfOne(group + i * 8, capacity, cpu, memory) >> (1 - doublesBalance);
       store<i32>(scores + slim + i * 4, fitWeight * fit + balanceWeight * balance);
     }
   }
+  if (sums != 0) addMeans(sums, count, scores, anyFitWeight, rounding);
   const maxTaints = load<i32>(result + RESULT_MAX_TAINTS * 4);
   const maxAffinity = load<i32>(result + RESULT_MAX_AFFINITY * 4);
   // TaintToleration is reversed: 100 - normalized.

@@ -12,6 +12,14 @@ export interface Diagnosis {
   readonly plugins: readonly string[];
 }
 
+/** The nodes that have one status code. */
+interface Group {
+  readonly code: number;
+  readonly isPrecise: boolean;
+  readonly asked: NodeInfo[];
+  size: number;
+}
+
 export const noNodesMessage = "no nodes available to schedule pods";
 
 /** Formats the `0/N nodes are available` message. Like upstream, it sorts the `count reason` entries as strings. */
@@ -28,14 +36,19 @@ export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Di
   const counts = new Map<string, number>();
   const plugins = new Set<string>();
   // If a code has the same message on every node, get the message from the first node only.
-  const groups = new Map<number, { readonly isPrecise: boolean; readonly asked: NodeInfo[]; size: number }>();
+  const groups: Group[] = [];
+  // An array is several times faster than a Map here. A code is either below 256 or a multiple of it.
+  const byKey: (Group | undefined)[] = new Array(512);
   for (let index = 0; index < nodes.length; index++) {
     const code = evaluation.reason(index);
-    let group = groups.get(code);
-    if (group === undefined) groups.set(code, group = { isPrecise: profile.isPrecise(code, pod), asked: [], size: 0 });
+    const key = code < 256 ? code : 255 + (code >> 8);
+    let group = byKey[key];
+    if (group === undefined) {
+      groups.push(group = byKey[key] = { code, isPrecise: profile.isPrecise(code, pod), asked: [], size: 0 });
+    }
     if (group.size++ === 0 || !group.isPrecise) group.asked.push(must(nodes[index], "the nodes are dense"));
   }
-  for (const [code, { asked, size }] of groups) {
+  for (const { code, asked, size } of groups) {
     for (const name of code === preFilterExcludedCode ? preselected.plugins : [profile.filterOf(code)?.name ?? ""]) {
       plugins.add(name);
     }

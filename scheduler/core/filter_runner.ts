@@ -33,14 +33,13 @@ export class FilterRunner {
     return this.#firstCode(node) || (this.#withNominatedPods(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /** Whether cpu, memory, storage and pod totals alone decide if the pod fits this node, whichever pods are removed. */
+  /** Whether the totals of resources and pods alone decide if the pod fits this node, whichever pods are removed. */
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
     // Filters earlier than the rejecting one have already passed the node.
     const rejecting = this.profile.filterOf(code)?.code ?? 0;
-    return this.pod.request.extended.length === 0 &&
-      this.#checks().every(({ filter, check }) =>
-        filter.compiles === "signature" ? filter.code < rejecting || check(node).length === 0 : filter.compiles !== null
-      ) &&
+    return this.#checks().every(({ filter, check }) =>
+      filter.compiles === "signature" ? filter.code < rejecting || check(node).length === 0 : filter.compiles !== null
+    ) &&
       this.snapshot.nominations.on(node.name).every(({ terms }) => terms.length === 0);
   }
 
@@ -57,7 +56,7 @@ export class FilterRunner {
 
   /** Whether removing pods from a node with this code could help. */
   isPreemptible(code: number, node: NodeInfo): boolean {
-    return this.profile.filterOf(code)?.preemptible(this.pod, node, () => this.texts(code, node)) ?? false;
+    return this.profile.filterOf(code)?.preemptible?.(this.pod, node, () => this.texts(code, node)) ?? false;
   }
 
   /** The failures of all filters, not only of the first. */

@@ -116,6 +116,27 @@ export interface Score {
    * are cached kernel columns, with the same inputs as `signature` filters. The kernel computes `fit` and `balance`.
    */
   readonly compiles?: CompiledScore;
+  /** The strategy by which the kernel computes `fit`, if it is not the default. */
+  readonly strategy?: CompiledStrategy;
+  /** Whether `balance` is that of the node with the pod, rather than the change that the pod causes. */
+  readonly isAbsolute?: true;
+}
+
+/** A resource that a scoring strategy weighs. */
+export interface ScoredResource {
+  readonly weight: number;
+  allocatable(node: NodeInfo): number;
+  used(node: NodeInfo): number;
+  /** Returns the pod's request, or -1 if the resource does not count for this pod. */
+  wanted(pod: PodInfo): number;
+}
+
+/** A scoring strategy as data. `KernelStrategy` of asm/ explains the fields. */
+export interface CompiledStrategy {
+  readonly resources: readonly ScoredResource[];
+  readonly percentage: "used" | "free";
+  readonly scores: readonly (number | null)[];
+  readonly isRounded: boolean;
 }
 
 /** Scores each of the feasible nodes from 0 to 100. */

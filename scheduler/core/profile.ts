@@ -33,7 +33,8 @@ export interface ProfileFilter {
   readonly code: number;
   readonly prepare: ClusterFilter["prepare"];
   readonly sameWords: boolean;
-  readonly preemptible: NonNullable<Filter["preemptible"]>;
+  /** Null if preemption never helps. */
+  readonly preemptible: NonNullable<Filter["preemptible"]> | null;
   readonly compiles: "signature" | CompiledFilter | null;
 }
 
@@ -44,7 +45,7 @@ export interface ProfileScore extends ClusterScore {
 }
 
 function listedFilter(name: string, code: number, filter: Filter | ClusterFilter): ProfileFilter {
-  const { sameWords = false, preemptible = () => false } = filter;
+  const { sameWords = false, preemptible = null } = filter;
   if ("prepare" in filter) return { name, code, prepare: filter.prepare, sameWords, preemptible, compiles: null };
   const { reject, applies = () => true, compiles = null } = filter;
   const prepare = (pod: PodInfo) => applies(pod) ? (node: NodeInfo) => reject(pod, node) : null;
@@ -139,7 +140,7 @@ export class Profile {
   /** Prepares a pod for the plugins: resolves its volumes and drops ignored extended resources. */
   complete(waiting: PodInfo, { listers }: Snapshot): PodInfo {
     const pod = withVolumeNeeds(waiting, listers.storage);
-    if (pod.request.extended.length === 0) return pod;
+    if (!pod.request.extended.some(([name]) => this.#isIgnored(name))) return pod;
     return {
       ...pod,
       request: { ...pod.request, extended: pod.request.extended.filter(([name]) => !this.#isIgnored(name)) },

@@ -37,6 +37,12 @@ export function isScalarResource(name: string): boolean {
   return name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 }
 
+/** Returns the requested amount of an extended resource, or 0. */
+export function extendedRequest({ extended }: PodRequest, name: string): number {
+  for (const each of extended) if (each[0] === name) return each[1];
+  return 0;
+}
+
 /** Sums exactly and rounds up once, as kube-scheduler does. API validation ensures that quantities are valid. */
 export function requestOf(pod: Readonly<Pod>): PodRequest {
   return plainRequest(pod) ?? exactRequest(pod);

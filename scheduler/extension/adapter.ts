@@ -1,25 +1,44 @@
 /** Adapts a user plugin to the internal interface. It covers every extension point, since a reload may add some. */
+import type { Mutable } from "../../base/objects.ts";
 import type { Binding, BindPlugin } from "../binding/plugin.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { maxNodeScore, type NodeCheck, noReasons, type Plugin, type PostFilterResult } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
 import type { LoadedPlugin } from "./loaded_plugin.ts";
-import type { SchedulerNode } from "./user_plugin.ts";
+import type { SchedulerNode, SchedulerResources } from "./user_plugin.ts";
 
 class PluginNode implements SchedulerNode {
   readonly #info: NodeInfo;
+  readonly #podsVersion: number;
   readonly name;
   readonly node;
-  readonly allocatable;
-  readonly requested;
+  readonly allocatable: SchedulerResources;
+  readonly requested: SchedulerResources;
 
   constructor(info: NodeInfo) {
     this.#info = info;
+    this.#podsVersion = info.podsVersion;
     this.name = info.name;
     this.node = info.node;
-    this.allocatable = { cpu: info.allocatable.cpu, memory: info.allocatable.memory };
-    this.requested = { cpu: info.used.cpu, memory: info.used.memory };
+    const allocatable: Mutable<SchedulerResources> = { cpu: info.allocatable.cpu, memory: info.allocatable.memory };
+    const requested: Mutable<SchedulerResources> = { cpu: info.used.cpu, memory: info.used.memory };
+    for (const [name, amount] of info.allocatable.extended) {
+      allocatable[name] = amount;
+      requested[name] = 0;
+    }
+    for (const [name, amount] of info.used.extended) {
+      if (amount === 0) continue;
+      allocatable[name] ??= 0;
+      requested[name] = amount;
+    }
+    // The amounts are frozen, because later pods and other plug-ins get the same objects.
+    this.allocatable = Object.freeze(allocatable);
+    this.requested = Object.freeze(requested);
+  }
+
+  get isCurrent(): boolean {
+    return this.#podsVersion === this.#info.podsVersion && this.node === this.#info.node;
   }
 
   get pods() {
@@ -27,8 +46,15 @@ class PluginNode implements SchedulerNode {
   }
 }
 
+/** Building every node's amounts for every pod would cost more than most plug-ins, so each is kept until it changes. */
+const pluginNodes = new WeakMap<NodeInfo, PluginNode>();
+
 function toPluginNodes(nodes: readonly NodeInfo[]): SchedulerNode[] {
-  return nodes.map((node) => new PluginNode(node));
+  return nodes.map((info) => {
+    let node = pluginNodes.get(info);
+    if (!node?.isCurrent) pluginNodes.set(info, node = new PluginNode(info));
+    return node;
+  });
 }
 
 function throwBadResult(answer: unknown, wanted: string): never {

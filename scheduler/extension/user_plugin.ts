@@ -1,13 +1,23 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 
+/**
+ * Amounts by resource name: `cpu` in millicores, `memory` in bytes, and each extended resource or size of huge pages,
+ * such as `nvidia.com/gpu`, that the node has or its pods request.
+ */
+export interface SchedulerResources {
+  readonly cpu: number;
+  readonly memory: number;
+  readonly [extended: string]: number | undefined;
+}
+
 /** A node as the scheduler sees it, including pods that are still being bound to it. */
 export interface SchedulerNode {
   readonly name: string;
   readonly node: Readonly<Node>;
   readonly pods: readonly Readonly<Pod>[];
-  /** Millicores and bytes. */
-  readonly allocatable: { readonly cpu: number; readonly memory: number };
-  readonly requested: { readonly cpu: number; readonly memory: number };
+  readonly allocatable: SchedulerResources;
+  /** The sum of the pods' requests. */
+  readonly requested: SchedulerResources;
 }
 
 /** A non-empty string rejects the pod and gives the reason. Null, undefined or "" accepts it. */

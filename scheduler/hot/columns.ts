@@ -1,12 +1,20 @@
 import { must } from "../../base/assert.ts";
-import { absentNodeCode, createScoreEngine, nodeColumns, type ScoreEngine, type ScoreRequest } from "../../asm/mod.ts";
+import {
+  absentNodeCode,
+  absoluteBalanceBaseline,
+  createScoreEngine,
+  type EngineOptions,
+  nodeColumns,
+  type ScoreEngine,
+} from "../../asm/mod.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { preFilterExcludedCode, type Profile, type ProfileFilter } from "../core/profile.ts";
-import { noReasons, type Score } from "../core/plugin.ts";
+import { noReasons, type Score, type ScoredResource } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
 import { balanceScore } from "../plugins/node_resources_balanced_allocation.ts";
-import { extendedShortageBits } from "../plugins/shortages.ts";
+import { extendedBit } from "../plugins/shortages.ts";
+import { extendedColumnCount, ExtendedColumns } from "./extended_columns.ts";
 
 /** The cached results of the compiled plugins for one pod signature, up to date as of `staticVersion`. */
 interface Slot {
@@ -24,7 +32,10 @@ export class NodeColumns {
   readonly #filters: readonly ProfileFilter[];
   /** The plugins whose raw scores have a column in the kernel. */
   readonly #scores: readonly { readonly column: "taints" | "affinity"; readonly score: Score }[];
+  readonly #scored: readonly ScoredResource[];
+  readonly #options: EngineOptions;
   #engine: ScoreEngine;
+  #extended: ExtendedColumns;
   readonly #slots = new Map<string, Slot>();
   #clock = 0;
   #count = 0;
@@ -35,7 +46,16 @@ export class NodeColumns {
     this.#scores = profile.scores.flatMap(({ compiles }) =>
       compiles?.column === "taints" || compiles?.column === "affinity" ? { ...compiles, column: compiles.column } : []
     );
-    this.#engine = createScoreEngine(nodes, limits.maxCachedPodSignatures);
+    const compiled = profile.scores.flatMap(({ compiles }) => compiles?.score ?? []);
+    const strategy = compiled.find(({ compiles }) => compiles === "fit")?.strategy;
+    this.#scored = strategy?.resources ?? [];
+    this.#options = {
+      strategy: strategy && { ...strategy, weights: strategy.resources.map(({ weight }) => weight) },
+      isBalanceAbsolute: compiled.find(({ compiles }) => compiles === "balance")?.isAbsolute,
+      spareColumns: extendedColumnCount,
+    };
+    this.#engine = createScoreEngine(nodes, limits.maxCachedPodSignatures, this.#options);
+    this.#extended = new ExtendedColumns(this.#engine);
   }
 
   get engine(): ScoreEngine {
@@ -58,7 +78,9 @@ export class NodeColumns {
       this.#engine = createScoreEngine(
         Math.max(nodes.length, this.#engine.capacity * 2),
         limits.maxCachedPodSignatures,
+        this.#options,
       );
+      this.#extended = new ExtendedColumns(this.#engine);
       this.#slots.clear();
       for (const node of nodes) this.#write(node);
       return changed;
@@ -82,7 +104,18 @@ export class NodeColumns {
     this.#set(nodeColumns.usedPods, index, node.pods.size);
     this.#set(nodeColumns.nonZeroCpu, index, nonZero.cpu);
     this.#set(nodeColumns.nonZeroMemory, index, nonZero.memory);
-    this.#set(nodeColumns.balance, index, balanceScore(used, allocatable));
+    this.#set(
+      nodeColumns.balance,
+      index,
+      this.#options.isBalanceAbsolute ? absoluteBalanceBaseline : balanceScore(used, allocatable),
+    );
+    this.#extended.write(node);
+    for (let i = 0; i < this.#scored.length; i++) {
+      const resource = must(this.#scored[i], "the index is in range");
+      const columns = must(this.#engine.scored[i], "every resource has columns");
+      columns.allocatable[index] = resource.allocatable(node);
+      columns.used[index] = resource.used(node);
+    }
     this.#engine.derive(index);
   }
 
@@ -94,13 +127,16 @@ export class NodeColumns {
     return must(this.#engine.columns[column], "every column exists");
   }
 
-  /** Returns a test of whether the request fits an empty node: NodeResourcesFit's `preemptible`, using only columns. */
-  isLargeEnoughFor({ cpu, memory, ephemeral }: ScoreRequest): (index: number) => boolean {
-    const cpus = this.#column(nodeColumns.allocCpu);
-    const memories = this.#column(nodeColumns.allocMemory);
-    const ephemerals = this.#column(nodeColumns.allocEphemeral);
-    return (index) =>
-      cpu <= (cpus[index] ?? 0) && memory <= (memories[index] ?? 0) && ephemeral <= (ephemerals[index] ?? 0);
+  /** Returns flags that are 0 where the pod fits the empty node: NodeResourcesFit's `preemptible`. It overwrites `extra`. */
+  tooSmallFor({ nodes }: Snapshot, { request }: PodInfo): Int32Array {
+    const engine = this.#engine;
+    engine.flagShort(this.#count, nodeColumns.allocCpu, request.cpu, 1, true);
+    engine.flagShort(this.#count, nodeColumns.allocMemory, request.memory, 1, false);
+    engine.flagShort(this.#count, nodeColumns.allocEphemeral, request.ephemeral, 1, false);
+    for (const [name, amount] of request.extended) {
+      engine.flagShort(this.#count, this.#extended.of(name, nodes).allocatable, amount, 1, false);
+    }
+    return engine.extra;
   }
 
   /** Returns the slot for the pod's signature, refreshing its stale entries. */
@@ -151,10 +187,19 @@ export class NodeColumns {
   }
 
   /** Fills the `extra` column with extended resource shortages. @returns whether the pod requests any */
-  extra(snapshot: Snapshot, pod: PodInfo): boolean {
-    if (pod.request.extended.length === 0) return false;
-    const { extra } = this.#engine;
-    for (const node of snapshot.nodes) extra[node.index] = extendedShortageBits(pod, node);
-    return true;
+  extra({ nodes }: Snapshot, { request: { extended } }: PodInfo): boolean {
+    let isFilled = false;
+    for (let i = 0; i < extended.length; i++) {
+      const [name, amount] = must(extended[i], "the index is in range");
+      if (amount <= 0) continue;
+      this.#engine.flagShort(this.#count, this.#extended.of(name, nodes).free, amount, extendedBit(i), !isFilled);
+      isFilled = true;
+    }
+    return isFilled;
+  }
+
+  /** Gives the kernel the pod's requests for the resources of the scoring strategy. */
+  want(pod: PodInfo): void {
+    for (let i = 0; i < this.#scored.length; i++) this.#engine.wanted[i] = this.#scored[i]?.wanted(pod) ?? -1;
   }
 }

@@ -59,6 +59,7 @@ export function createFastEvaluator(
       const filteredAt = times === null ? 0 : times.now();
       let pluginScores: ReadonlyMap<string, NodeScorer> | undefined;
       if (feasible > 0) {
+        columns.want(pod);
         blocks.score(slot, pod.request, profile.weights);
         pluginScores = perNodePlugins.score(snapshot, pod, engine);
       } else scores.fill(-1, 0, count);
@@ -70,9 +71,7 @@ export function createFastEvaluator(
       const best = feasible > 0 ? word(resultWordIndexes.best) : -1;
       const isKernelOnly = !ranPerNodeFilters && pluginScores?.size === 0;
       last = isKernelOnly ? pod : null;
-      const isLargeEnough = feasible === 0 && pod.request.extended.length === 0
-        ? columns.isLargeEnoughFor(pod.request)
-        : null;
+      const tooSmall = feasible === 0 ? columns.tooSmallFor(snapshot, pod) : null;
       return {
         feasible,
         best,
@@ -94,8 +93,11 @@ export function createFastEvaluator(
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,
         firstAbove: (from, bar) => engine.firstAbove(count, from, bar),
-        isPreemptible: (index) =>
-          isLargeEnough !== null && (reasons[index] ?? 0) >= insufficientPodsBit ? isLargeEnough(index) : null,
+        isPreemptible(index) {
+          const code = reasons[index] ?? 0;
+          if (code >= insufficientPodsBit) return tooSmall && tooSmall[index] === 0;
+          return profile.filterOf(code)?.preemptible ? null : false;
+        },
       };
     },
   };
@@ -105,5 +107,6 @@ export function createFastEvaluator(
 function areEquivalent({ signature, request: a }: PodInfo, { signature: other, request: b }: PodInfo): boolean {
   return a.cpu === b.cpu && a.memory === b.memory && a.ephemeral === b.ephemeral && a.any === b.any &&
     a.nonZeroCpu === b.nonZeroCpu && a.nonZeroMemory === b.nonZeroMemory &&
-    a.extended.length + b.extended.length === 0 && signature === other;
+    signature === other && a.extended.length === b.extended.length &&
+    a.extended.every(([name, amount], i) => name === b.extended[i]?.[0] && amount === b.extended[i]?.[1]);
 }

@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
-import { absentNodeCode, createScoreEngine, nodeColumns } from "../../asm/mod.ts";
+import {
+  absentNodeCode,
+  absoluteBalanceBaseline,
+  createScoreEngine,
+  type EngineOptions,
+  nodeColumns,
+} from "../../asm/mod.ts";
 import { must } from "../../base/assert.ts";
-import { prng } from "../../base/prng.ts";
+import { type Prng, prng } from "../../base/prng.ts";
 import { selectNode } from "../core/cycle.ts";
 import { emptyListers } from "../core/listers.ts";
 import { podInfo } from "../core/node_info.ts";
@@ -10,17 +16,27 @@ import { referenceEvaluator } from "../core/reference.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { defaultProfile, plugins } from "../plugins/mod.ts";
 import { balanceScore } from "../plugins/node_resources_balanced_allocation.ts";
-import { randomNode, randomPod, withRandomTerms } from "../testing.ts";
+import { scoreForStrategy } from "../plugins/scoring_strategy.ts";
+import { randomNode, randomPod, randomStrategy, withRandomTerms } from "../testing.ts";
 import { createFastEvaluator } from "./evaluator.ts";
 import { scalarKernel } from "./scalar_kernel.ts";
 
 const seeds = Number(Deno.env.get("SCHEDULER_SEEDS") ?? 30);
 
-Deno.test("the kernel's float32 estimates never change a score, on nodes of any size next to every rounding step", () => {
-  const engine = createScoreEngine(70, 1);
-  const twin = scalarKernel(engine);
-  for (let seed = 1; seed <= seeds * 100; seed++) {
+function randomOptions(random: Prng): EngineOptions {
+  const strategy = random.int(2) === 0 ? undefined : scoreForStrategy(randomStrategy(random)).strategy;
+  return {
+    strategy: strategy && { ...strategy, weights: strategy.resources.map(({ weight }) => weight) },
+    isBalanceAbsolute: random.int(2) === 0,
+  };
+}
+
+Deno.test("the kernel's floating-point shortcuts never change a score, on nodes of any size next to every rounding step", () => {
+  let engine = createScoreEngine(70, 1);
+  for (let seed = 1; seed <= seeds * 200; seed++) {
     const random = prng(seed);
+    if (seed % 50 === 0) engine = createScoreEngine(70, 1, randomOptions(random));
+    const twin = scalarKernel(engine);
     const upTo = (bits: number) => Math.floor(random.next() * 2 ** random.int(bits + 1));
     const [cpu, memory] = [upTo(19), upTo(44)];
     const request = { cpu, memory, ephemeral: 0, any: true, nonZeroCpu: cpu || 100, nonZeroMemory: memory || 2 ** 27 };
@@ -31,6 +47,16 @@ Deno.test("the kernel's float32 estimates never change a score, on nodes of any 
       return Math.max(0, Math.round(capacity * random.int(104) / 100 + off) - wanted);
     };
     const count = 1 + random.int(70);
+    engine.scored.forEach(({ allocatable, used }, resource) => {
+      const wanted = engine.wanted[resource] = random.int(8) === 0 ? -1 : upTo(44);
+      for (let i = 0; i < count; i++) {
+        // Capacities just below 2^43 are the largest that float64 handles. Some requests miss a percentage by 1 / capacity.
+        const capacity = allocatable[i] = random.int(4) === 0
+          ? 2 ** 43 - upTo(42)
+          : upTo(50) * (random.int(2) === 0 ? 1 : 4);
+        used[i] = usedOf(capacity, wanted);
+      }
+    });
     for (let i = 0; i < count; i++) {
       const allocatable = { cpu: cpu * random.int(3) + upTo(21), memory: memory * random.int(3) + upTo(50) };
       const used = { cpu: usedOf(allocatable.cpu, cpu), memory: usedOf(allocatable.memory, memory) };
@@ -42,7 +68,10 @@ Deno.test("the kernel's float32 estimates never change a score, on nodes of any 
       set(nodeColumns.usedMemory, used.memory);
       set(nodeColumns.nonZeroCpu, usedOf(allocatable.cpu, request.nonZeroCpu));
       set(nodeColumns.nonZeroMemory, usedOf(allocatable.memory, request.nonZeroMemory));
-      set(nodeColumns.balance, balanceScore(used, allocatable));
+      set(
+        nodeColumns.balance,
+        engine.options.isBalanceAbsolute ? absoluteBalanceBaseline : balanceScore(used, allocatable),
+      );
       engine.derive(i);
     }
     engine.slot(0).code.fill(0).fill(absentNodeCode, count);

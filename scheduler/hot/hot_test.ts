@@ -6,11 +6,12 @@ import { FilterRunner } from "../core/filter_runner.ts";
 import { podInfo } from "../core/node_info.ts";
 import type { Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
+import { scoreForStrategy } from "../plugins/scoring_strategy.ts";
 import { shortageFlags } from "../plugins/shortages.ts";
 import { referenceEvaluator } from "../core/reference.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { defaultProfile, plugins } from "../plugins/mod.ts";
-import { node, pod, randomNode, randomPod, withRandomTerms } from "../testing.ts";
+import { node, pod, randomNode, randomPod, randomProfile, withRandomTerms } from "../testing.ts";
 import { createFastEvaluator } from "./evaluator.ts";
 
 function copy(evaluation: Evaluation, { nodes, nodes: { length: count } }: Snapshot) {
@@ -72,15 +73,54 @@ for (
   ]] as const
 ) {
   Deno.test(`hotEvaluator in WASM equals evaluation by ${title} in ${seeds * 100} random clusters: reasons, scores, winners`, () => {
-    compare(profile);
+    compare(() => profile);
   });
 }
 
-function compare(profile: Profile): void {
+Deno.test("createFastEvaluator in WASM equals evaluation by plugins under random strategies, weights and versions", () => {
+  compare((random) => {
+    const profile = randomProfile(random);
+    const fit = profile.scores.find(({ name }) => name === "NodeResourcesFit");
+    assert.deepEqual([fit?.compiles?.column, profile.weights.balance > 0], ["fit", true], "both run in the kernel");
+    return profile;
+  });
+});
+
+Deno.test("scoreForStrategy() compiles exactly the strategies whose weights the kernel can sum", () => {
+  const compiles = (weight: number) =>
+    scoreForStrategy({ type: "MostAllocated", resources: [{ name: "cpu", weight }], shape: [] }).compiles;
+  assert.deepEqual([layout.maxStrategyWeight, layout.maxStrategyWeight + 1, 0.5].map(compiles), [
+    "fit",
+    undefined,
+    undefined,
+  ]);
+});
+
+Deno.test("createFastEvaluator stays correct with more extended resources than columns, also in one pod", () => {
+  const random = prng(3);
+  const amounts = (oneIn: number, most: number) =>
+    Object.fromEntries(
+      Array.from({ length: 40 }, (_, i) => [`example.com/r${i}`, `${random.int(most)}`]).filter(() =>
+        random.int(oneIn) === 0
+      ),
+    );
+  const snapshot = new Snapshot();
+  const [hot, reference] = [createFastEvaluator(defaultProfile), referenceEvaluator(defaultProfile)];
+  for (let step = 0; step < 200; step++) {
+    snapshot.setNode(node(`n${random.int(100)}`, { allocatable: amounts(1, 30) }));
+    const info = podInfo(pod(`p${step}`, { requests: amounts(1 + random.int(20), 4) }));
+    const got = copy(hot.evaluate(snapshot, info), snapshot);
+    assert.deepEqual(got, copy(reference.evaluate(snapshot, info), snapshot), `step ${step}`);
+    snapshot.setPod(info, snapshot.nodes[got.winners[0] ?? 0]?.name ?? "");
+  }
+});
+
+function compare(profileOf: (random: Prng) => Profile): void {
   let feasible = 0;
   let ties = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const random = prng(seed);
+    const profile = profileOf(prng(seed));
     // The dirty set has one consumer a profile, so each evaluator gets a snapshot of its own, fed by the same calls.
     const worlds = [
       createFastEvaluator(profile, "wasm"),
@@ -117,7 +157,8 @@ Deno.test("createFastEvaluator's incremental rescoring for runs of similar pods 
     const snapshot = new Snapshot();
     const count = 130 + random.int(70);
     for (let i = 0; i < count; i++) snapshot.setNode(randomNode(random, `n${i}`));
-    const [hot, reference] = [createFastEvaluator(defaultProfile), referenceEvaluator(defaultProfile)];
+    const profile = seed % 3 === 1 ? defaultProfile : randomProfile(random);
+    const [hot, reference] = [createFastEvaluator(profile), referenceEvaluator(profile)];
     let like = podInfo(randomPod(random, "first"));
     for (let step = 0; step < 200; step++) {
       if (random.int(20) === 0) like = podInfo(randomPod(random, "next"));
@@ -187,7 +228,9 @@ Deno.test("asm/layout.ts, asm/assembly/layout.ts and plugins/shortages.ts agree 
   }
   for (const [name, index] of Object.entries(layout.signatureCacheColumns)) expected[`SLOT_${upper(name)}`] = index;
   for (const [name, index] of Object.entries(layout.resultWordIndexes)) expected[`RESULT_${upper(name)}`] = index;
+  for (const [name, index] of Object.entries(layout.scoredColumns)) expected[`SCORED_${upper(name)}`] = index;
   Object.assign(expected, {
+    TERM_WEIGHT_SHIFT: layout.termWeightShift,
     BIT_PODS: layout.insufficientPodsBit,
     BIT_CPU: layout.insufficientCpuBit,
     BIT_MEMORY: layout.insufficientMemoryBit,

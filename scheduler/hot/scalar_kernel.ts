@@ -3,6 +3,7 @@ import {
   insufficientEphemeralBit,
   insufficientMemoryBit,
   insufficientPodsBit,
+  type KernelStrategy,
   nodeColumns,
   resultWordIndexes,
   type ScoreEngine,
@@ -29,7 +30,7 @@ export function scalarKernel(engine: ScoreEngine): Kernel {
   const nonZeroCpu = column(nodeColumns.nonZeroCpu);
   const nonZeroMemory = column(nodeColumns.nonZeroMemory);
   const balance = column(nodeColumns.balance);
-  const { reasons, scores, extra, result } = engine;
+  const { reasons, scores, extra, result, options: { strategy, isBalanceAbsolute } } = engine;
 
   // All indexes below `count` are in range, so the `as number` casts are safe.
   function fit(i: number, request: ScoreRequest): number {
@@ -53,6 +54,21 @@ export function scalarKernel(engine: ScoreEngine): Kernel {
     return cpu !== 0 && memory !== 0 ? sum >> 1 : sum;
   }
 
+  function byStrategy(i: number, { weights, percentage, scores, isRounded }: KernelStrategy): number {
+    let sum = 0, total = 0;
+    engine.scored.forEach(({ allocatable, used }, resource) => {
+      const capacity = allocatable[i] as number;
+      const wanted = engine.wanted[resource] as number;
+      if (capacity === 0 || wanted < 0) return;
+      const requested = Math.min((used[i] as number) + wanted, capacity);
+      const score = scores[leastRequested(percentage === "free" ? requested : capacity - requested, capacity)] ?? null;
+      if (score === null) return;
+      sum += score * (weights[resource] as number);
+      total += weights[resource] as number;
+    });
+    return total === 0 ? 0 : isRounded ? Math.round(sum / total) : Math.floor(sum / total);
+  }
+
   function balanced(i: number, request: ScoreRequest): number {
     const cpu = allocCpu[i] as number;
     const memory = allocMemory[i] as number;
@@ -62,7 +78,7 @@ export function scalarKernel(engine: ScoreEngine): Kernel {
       const memoryShare = Math.min(((usedMemory[i] as number) + request.memory) / memory, 1);
       after = Math.trunc((1 - Math.abs((cpuShare - memoryShare) / 2)) * 100);
     }
-    return 50 + Math.trunc((50 + after - (balance[i] as number)) / 2);
+    return isBalanceAbsolute ? after : 50 + Math.trunc((50 + after - (balance[i] as number)) / 2);
   }
 
   return {
@@ -96,7 +112,7 @@ export function scalarKernel(engine: ScoreEngine): Kernel {
           scores[i] = -1;
           continue;
         }
-        let total = weights.fit * least(i, request) + 100 * weights.taints;
+        let total = weights.fit * (strategy ? byStrategy(i, strategy) : least(i, request)) + 100 * weights.taints;
         if (useBalance) total += weights.balance * balanced(i, request);
         if (maxTaints !== 0) total -= weights.taints * Math.floor(100 * (taints[i] as number) / maxTaints);
         if (maxAffinity !== 0) total += weights.affinity * Math.floor(100 * (affinity[i] as number) / maxAffinity);

@@ -12,6 +12,7 @@ import {
   type PostFilterResult,
   preemptionReason,
 } from "../core/plugin.ts";
+import { extendedRequest } from "../core/requests.ts";
 import type { Listers } from "../core/listers.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { nodeResourcesFit } from "./node_resources_fit.ts";
@@ -74,16 +75,20 @@ function search(
   const lacksResources = (index: number) => filterRunner.pluginOf(evaluation.reason(index)) === nodeResourcesFit.name;
   // Iterate by index, because most node objects are not needed, and reading each would cost a CPU cache miss.
   const eligibleNodes: number[] = [];
+  let eligibleCount = 0;
+  const hasVictims = snapshot.hasBelow(pod.priority);
   for (let index = 0; index < snapshot.nodes.length; index++) {
     const isEligible = evaluation.isPreemptible(index) ??
       filterRunner.isPreemptible(evaluation.reason(index), nodeAt(index));
-    if (isEligible || (triesSmallNodes && lacksResources(index))) eligibleNodes.push(index);
+    if (!isEligible && !(triesSmallNodes && lacksResources(index))) continue;
+    eligibleCount++;
+    if (hasVictims) eligibleNodes.push(index);
   }
   const reasons = new Map<string, number>();
-  adjustCount(reasons, notHelpful, snapshot.nodes.length - eligibleNodes.length);
+  adjustCount(reasons, notHelpful, snapshot.nodes.length - eligibleCount);
   let best: Candidate | null = null;
-  if (eligibleNodes.length === 0 || !snapshot.hasBelow(pod.priority)) {
-    adjustCount(reasons, noVictims, eligibleNodes.length);
+  if (eligibleNodes.length === 0) {
+    adjustCount(reasons, noVictims, eligibleCount);
   } else {
     let wanted = Math.max(
       Math.floor(eligibleNodes.length * minCandidateNodesPercentage / 100),
@@ -148,6 +153,7 @@ class TrialBySums implements Trial {
   #memory = 0;
   #ephemeral = 0;
   #pods = 0;
+  #extended: { readonly name: string; left: number }[] = [];
 
   /** Resets the trial for a node. One instance is reused, because V8 heap-allocates each floating-point field. */
   start({ pod, snapshot }: PodFilters, { name, allocatable, used, pods }: NodeInfo): this {
@@ -156,6 +162,10 @@ class TrialBySums implements Trial {
     this.#memory = memory > 0 ? allocatable.memory - used.memory - memory : Infinity;
     this.#ephemeral = ephemeral > 0 ? allocatable.ephemeral - used.ephemeral - ephemeral : Infinity;
     this.#pods = allocatable.pods - pods.size - 1;
+    this.#extended = pod.request.extended.filter(([, amount]) => amount > 0).map(([name, amount]) => ({
+      name,
+      left: (allocatable.extended.get(name) ?? 0) - (used.extended.get(name) ?? 0) - amount,
+    }));
     for (const other of snapshot.nominations.before(pod, name)) this.suppose(other, 1);
     return this;
   }
@@ -165,10 +175,12 @@ class TrialBySums implements Trial {
     this.#memory -= sign * request.memory;
     this.#ephemeral -= sign * request.ephemeral;
     this.#pods -= sign;
+    for (const each of this.#extended) each.left -= sign * extendedRequest(request, each.name);
   }
 
   fits(): boolean {
-    return this.#cpu >= 0 && this.#memory >= 0 && this.#ephemeral >= 0 && this.#pods >= 0;
+    return this.#cpu >= 0 && this.#memory >= 0 && this.#ephemeral >= 0 && this.#pods >= 0 &&
+      this.#extended.every(({ left }) => left >= 0);
   }
 }
 

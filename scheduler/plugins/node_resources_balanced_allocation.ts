@@ -31,7 +31,7 @@ export const nodeResourcesBalancedAllocation = {
   },
 } satisfies Plugin;
 
-/** Scores the balance of a node with the pod on it, as earlier versions do. The kernel lacks this, so it is slower. */
+/** Scores the balance of a node with the pod on it, as earlier versions do. */
 export const absoluteBalance = {
   name: nodeResourcesBalancedAllocation.name,
   score: {
@@ -40,5 +40,7 @@ export const absoluteBalance = {
       balanceScore({ cpu: used.cpu + pod.request.cpu, memory: used.memory + pod.request.memory }, allocatable),
     normalize: "none",
     applies: nodeResourcesBalancedAllocation.score.applies,
+    compiles: "balance",
+    isAbsolute: true,
   },
 } satisfies Plugin;

@@ -1,6 +1,7 @@
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { maxNodeScore, type Score } from "../core/plugin.ts";
-import { leastRequested } from "./node_resources_fit.ts";
+import { maxNodeScore, type Score, type ScoredResource } from "../core/plugin.ts";
+import { extendedRequest } from "../core/requests.ts";
+import { leastRequested, nodeResourcesFit } from "./node_resources_fit.ts";
 
 export const strategyTypes = ["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"] as const;
 
@@ -13,44 +14,71 @@ export interface ScoringStrategy {
   readonly shape: readonly { readonly utilization: number; readonly score: number }[];
 }
 
-export function scoreForStrategy({ type, resources, shape }: ScoringStrategy): Score {
-  const weightedResources = resources.length > 0
-    ? resources
-    : [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }];
+/** The kernel sums weights in a few bits (`maxStrategyWeight` of asm/). It takes 26 resources of the highest weight. */
+const maxCompiledWeight = 2621;
+
+export function scoreForStrategy({ type, resources: listed, shape }: ScoringStrategy): Score {
+  const named = listed.length > 0 ? listed : [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }];
+  const isDefault = type === "LeastAllocated" && named.map(({ name }) => name).sort().join() === "cpu,memory" &&
+    named.every(({ weight }) => weight > 0 && weight === named[0]?.weight);
+  if (isDefault) return nodeResourcesFit.score;
+  const resources = named.map(({ name, weight }) => scoredResource(name, weight));
   const byCurve = type === "RequestedToCapacityRatio";
+  const percentage = type === "LeastAllocated" ? "free" : "used";
+  // As upstream does, a curve leaves out a resource that scores 0.
+  const scores = Array.from({ length: 101 }, (_, percent) => byCurve ? interpolate(shape, percent) || null : percent);
   function raw(pod: PodInfo, node: NodeInfo): number {
-    let [sum, weights] = [0, 0];
-    for (const { name, weight } of weightedResources) {
-      const [requested, capacity] = amounts(name, pod, node);
-      if (capacity === 0) continue;
-      const utilization = leastRequested(capacity - Math.min(requested, capacity), capacity);
-      const score = byCurve
-        ? interpolate(shape, utilization)
-        : type === "MostAllocated"
-        ? utilization
-        : leastRequested(requested, capacity);
-      if (byCurve && score === 0) continue;
+    let sum = 0, weights = 0;
+    for (const { weight, allocatable, used, wanted } of resources) {
+      const capacity = allocatable(node);
+      const request = wanted(pod);
+      if (capacity === 0 || request < 0) continue;
+      const requested = Math.min(used(node) + request, capacity);
+      const score = scores[leastRequested(percentage === "free" ? requested : capacity - requested, capacity)] ?? null;
+      if (score === null) continue;
       sum += score * weight;
       weights += weight;
     }
     return weights === 0 ? 0 : byCurve ? Math.round(sum / weights) : Math.floor(sum / weights);
   }
-  return { weight: 1, raw, normalize: "none" };
+  const fitsKernel = named.every(({ weight }) => Number.isInteger(weight) && weight > 0) &&
+    named.reduce((sum, { weight }) => sum + weight, 0) <= maxCompiledWeight;
+  const strategy = { resources, percentage, scores, isRounded: byCurve } as const;
+  return { weight: 1, raw, normalize: "none", ...fitsKernel && { compiles: "fit", strategy } };
 }
 
-/** Returns a resource's requested amount, with the pod, and capacity. Unrequested extended resources give zeros. */
-function amounts(
-  name: string,
-  { request }: PodInfo,
-  { allocatable, used, nonZero }: NodeInfo,
-): [requested: number, capacity: number] {
-  if (name === "cpu") return [nonZero.cpu + request.nonZeroCpu, allocatable.cpu];
-  if (name === "memory") return [nonZero.memory + request.nonZeroMemory, allocatable.memory];
-  if (name === "ephemeral-storage") return [used.ephemeral + request.ephemeral, allocatable.ephemeral];
-  const requestedAmount = request.extended.find(([each]) => each === name)?.[1] ?? 0;
-  return requestedAmount === 0
-    ? [0, 0]
-    : [(used.extended.get(name) ?? 0) + requestedAmount, allocatable.extended.get(name) ?? 0];
+/** Cpu and memory count with their defaults for scoring. An extended resource counts only for pods that request it. */
+function scoredResource(name: string, weight: number): ScoredResource {
+  switch (name) {
+    case "cpu":
+      return {
+        weight,
+        allocatable: (node) => node.allocatable.cpu,
+        used: (node) => node.nonZero.cpu,
+        wanted: (pod) => pod.request.nonZeroCpu,
+      };
+    case "memory":
+      return {
+        weight,
+        allocatable: (node) => node.allocatable.memory,
+        used: (node) => node.nonZero.memory,
+        wanted: (pod) => pod.request.nonZeroMemory,
+      };
+    case "ephemeral-storage":
+      return {
+        weight,
+        allocatable: (node) => node.allocatable.ephemeral,
+        used: (node) => node.used.ephemeral,
+        wanted: (pod) => pod.request.ephemeral,
+      };
+    default:
+      return {
+        weight,
+        allocatable: (node) => node.allocatable.extended.get(name) ?? 0,
+        used: (node) => node.used.extended.get(name) ?? 0,
+        wanted: (pod) => extendedRequest(pod.request, name) || -1,
+      };
+  }
 }
 
 function interpolate(shape: ScoringStrategy["shape"], utilization: number): number {

@@ -37,7 +37,7 @@ export const shortageFlags = { pods: 1 << 8, cpu: 1 << 9, memory: 1 << 10, ephem
 const extendedShift = 12;
 const extendedBitsMax = 16;
 
-function extendedBit(index: number): number {
+export function extendedBit(index: number): number {
   return 1 << (extendedShift + Math.min(index, extendedBitsMax - 1));
 }
 
@@ -68,8 +68,8 @@ function plainBits({ request }: PodInfo, pods: number, cpu: number, memory: numb
   return bits;
 }
 
-/** Returns a flag for each insufficient extended resource. These are rare, so they are computed outside the kernel. */
-export function extendedShortageBits(pod: PodInfo, { allocatable, used }: NodeInfo): number {
+/** Returns a flag for each insufficient extended resource. */
+function extendedShortageBits(pod: PodInfo, { allocatable, used }: NodeInfo): number {
   let bits = 0;
   for (const [index, [name, amount]] of pod.request.extended.entries()) {
     if (amount > 0 && amount > (allocatable.extended.get(name) ?? 0) - (used.extended.get(name) ?? 0)) {
