@@ -75,7 +75,7 @@ function decider({ scoringStrategy, kubernetesVersion, fails }: Subject, count: 
 
 export function benchStrategies({ quick }: { readonly quick: boolean }): StrategyResult[] {
   return (quick ? [100] : [1213, 5000]).flatMap((nodes) => {
-    const [rounds, decisions] = quick ? [3, 100] : [15, 2000];
+    const [rounds, decisions] = quick ? [3, 100] : [15, 1000];
     const runs = Object.entries(subjects).map(([profile, subject]) => {
       return { profile, decide: decider(subject, nodes), times: [] as number[] };
     });

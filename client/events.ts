@@ -1,8 +1,9 @@
 import { truncateUtf8 } from "../base/bytes.ts";
 import { Deque } from "../base/deque.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { qualifiedNameProblems } from "../api/names.ts";
 import { apiVersionOf, events, type ResourceInfo } from "../api/resources.ts";
-import { formatTime } from "../api/time.ts";
+import { formatMicroTime, formatTime } from "../api/time.ts";
 import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
 import { ApiError, isAlreadyExists, isNotFound } from "./errors.ts";
 import * as limits from "./limits.ts";
@@ -31,11 +32,28 @@ export interface EventObject extends KubeObject {
   source?: { component?: string; host?: string };
   reportingComponent?: string;
   reportingInstance?: string;
+  eventTime?: string;
+  action?: string;
+  related?: ObjectReference;
+  series?: { count?: number; lastObservedTime?: string };
+}
+
+/** The fields that events.k8s.io adds. An Event with them also has `eventTime`, and a `series` once it repeats. */
+export interface EventDetails {
+  /** The action that the component took or tried, such as `Binding`. */
+  readonly action: string;
+  readonly related?: ObjectReference;
 }
 
 export interface EventRecorder {
   /** Queues an Event about `object` without blocking or throwing. Events over the limits are dropped. */
-  event(object: ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void;
+  event(
+    object: ObjectReference,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+    details?: EventDetails,
+  ): void;
   /** The number of Events dropped by the queue limit, the rate limit or a failed write. */
   readonly dropped: number;
   /** Resolves when all queued Events have been written or dropped. */
@@ -50,6 +68,8 @@ export interface EventRecorderDeps {
   readonly timers: Timers;
   readonly random: Pick<Random, "next" | "int">;
   readonly log: Log;
+  /** Names this process in Events that have {@linkcode EventDetails}. Defaults to the host or the component. */
+  readonly instance?: string;
   /** Applies the rate limit per distinct message, as events.k8s.io does. */
   readonly limitsByMessage?: boolean;
   /**
@@ -82,6 +102,9 @@ export function referenceTo(info: ResourceInfo, object: KubeObject, fieldPath?: 
   };
 }
 
+/** The API's limit on `reportingInstance`. */
+const maxInstanceBytes = 128;
+
 interface Series {
   readonly name: string;
   readonly namespace: string;
@@ -93,6 +116,7 @@ interface PendingEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   message: string;
+  readonly details: EventDetails | undefined;
   /** Milliseconds since the epoch. */
   readonly at: number;
   /** The first attempt chooses the name, so that a retry cannot create a second Event. */
@@ -131,6 +155,7 @@ class Recorder implements EventRecorder {
   readonly #tokenBuckets: BoundedMap<{ tokens: number; at: number }>;
   readonly #stop = new AbortController();
   readonly #queuedMax: number;
+  readonly #isNameQualified: boolean;
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
@@ -148,6 +173,7 @@ class Recorder implements EventRecorder {
     this.#similarEvents = new BoundedMap(seriesMax);
     this.#tokenBuckets = new BoundedMap(seriesMax);
     this.#source = source;
+    this.#isNameQualified = qualifiedNameProblems(source.component).length === 0;
     this.#deps = deps;
   }
 
@@ -155,7 +181,13 @@ class Recorder implements EventRecorder {
     return this.#dropped;
   }
 
-  event(object: ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void {
+  event(
+    object: ObjectReference,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+    details?: EventDetails,
+  ): void {
     if (this.#stop.signal.aborted) return;
     if (this.#queue.size >= this.#queuedMax || !this.#admit(object, this.#deps.limitsByMessage ? message : type)) {
       this.#dropped++;
@@ -166,6 +198,7 @@ class Recorder implements EventRecorder {
       type,
       reason,
       message: truncateUtf8(message, limits.maxEventMessageBytes),
+      details,
       at: this.#deps.clock.now(),
     });
     if (this.#queue.size >= limits.maxConcurrentEvents) this.#endPause();
@@ -283,6 +316,14 @@ class Recorder implements EventRecorder {
     return `${(object.name ?? "unknown").slice(0, 230)}.${nanoseconds.toString(16)}`;
   }
 
+  #detailedFields(details: EventDetails, at: number): Partial<EventObject> {
+    const { component, host } = this.#source;
+    // The API refuses such an Event unless its component is a qualified name, which a long name is not.
+    if (!this.#isNameQualified) return details;
+    const reportingInstance = truncateUtf8(this.#deps.instance ?? host ?? component, maxInstanceBytes);
+    return { ...details, eventTime: formatMicroTime(at), reportingInstance };
+  }
+
   async #writeOnce(key: string, pending: PendingEvent): Promise<void> {
     const { client } = this.#deps;
     const time = formatTime(pending.at);
@@ -293,6 +334,7 @@ class Recorder implements EventRecorder {
           count: series.count + 1,
           lastTimestamp: time,
           message: pending.message,
+          ...pending.details && { series: { count: series.count + 1, lastObservedTime: formatMicroTime(pending.at) } },
         });
         series.count++;
         return;
@@ -316,6 +358,7 @@ class Recorder implements EventRecorder {
       source: this.#source,
       reportingComponent: this.#source.component,
       reportingInstance: this.#source.host ?? "",
+      ...pending.details && this.#detailedFields(pending.details, pending.at),
     };
     try {
       await client.create<EventObject>(events, event, { ignoresResult: true });

@@ -17,6 +17,7 @@ export {
 } from "./errors.ts";
 export {
   createEventRecorder,
+  type EventDetails,
   type EventObject,
   type EventRecorder,
   type EventRecorderDeps,

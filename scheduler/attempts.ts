@@ -2,7 +2,7 @@ import type { Features } from "../api/versions/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { must } from "../base/assert.ts";
 import { isConflict, isNotFound, isUnexpected, stackOf } from "../client/mod.ts";
-import { Binder } from "./binding/binder.ts";
+import { Binder, type BindRequest } from "./binding/binder.ts";
 import { unreserveClaim } from "./binding/devices.ts";
 import type { Decision } from "./core/cycle.ts";
 import { DecisionLog } from "./core/decision.ts";
@@ -83,12 +83,13 @@ export class AttemptRunner {
     try {
       if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, context);
     } catch (error) {
-      return this.#failed(pods, error);
+      return this.#failed(pods, error, context);
     }
     this.#isCallingExtenders = true;
     this.#runInBackground(
       pods,
       this.#callExtenders(pods, extenders, context).finally(() => this.#isCallingExtenders = false),
+      context,
     );
   }
 
@@ -141,7 +142,9 @@ export class AttemptRunner {
     }
     const { remedy, plugins, message } = decision;
     if (remedy?.kind === "again") return queue.putBack(pod.uid);
-    if (remedy !== undefined) metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
+    if (remedy !== undefined && remedy.kind !== "deallocate") {
+      metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
+    }
     if (remedy?.kind === "none") view.release(pod.uid, decidedAt);
     if (remedy?.kind === "preempt") this.#runInBackground([pod], this.#preempt(pod, remedy, plugins, turn.framework));
     else if (remedy?.kind === "deallocate") {
@@ -170,9 +173,9 @@ export class AttemptRunner {
     if (victims.length > 0 && victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(pod.uid);
   }
 
-  /** Runs `work` in the background. @param pods the pods to retry if it fails */
-  #runInBackground(pods: readonly PodInfo[], work: Promise<void>): void {
-    const run = work.catch((error) => this.#failed(pods, error)).finally(() => {
+  /** Runs `work` in the background. @param pods the pods to retry if it fails @param attempt what would then fail */
+  #runInBackground(pods: readonly PodInfo[], work: Promise<void>, attempt?: AttemptContext): void {
+    const run = work.catch((error) => this.#failed(pods, error, attempt)).finally(() => {
       this.#backgroundTasks.delete(run);
       this.#deps.onSettled();
     });
@@ -180,11 +183,12 @@ export class AttemptRunner {
   }
 
   /** Confines an exception to the pods that were being tried: they back off, and get a condition and an Event. */
-  #failed(pods: readonly PodInfo[], error: unknown): void {
+  #failed(pods: readonly PodInfo[], error: unknown, attempt?: AttemptContext): void {
     const { view, queue, log } = this.#deps;
     for (const pod of pods.filter(({ uid }) => queue.get(uid) !== undefined)) {
       if (isUnexpected(error)) log.error("Cannot schedule a pod", { pod: pod.key, error: stackOf(error) });
       else log.warn("Cannot schedule a pod", { pod: pod.key, error: errorMessage(error) });
+      attempt?.framework.metrics.attempt("error", (this.#now() - attempt.startedAt) / 1000);
       view.release(pod.uid, this.#now());
       queue.failed(pod.uid, this.#now());
       this.#reporter.failed(pod, "SchedulerError", errorMessage(error));
@@ -218,15 +222,19 @@ export class AttemptRunner {
     turn: DecidedAttempt,
   ): void {
     const { view, queue, stop, log } = this.#deps;
-    const { framework: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
+    const { framework: { metrics, binders, profile: { timer } }, leadership, startedAt, decidedAt } = turn;
     // Copy these fields, since the queue entry may change or be removed during the bind.
     const { attempts, addedAt, activatedAt } = queued;
     const isStillValid = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
-    this.#binder.start({ pod, node, plugins: binders, stands: isStillValid }, (error) => {
+    let isRefused = false;
+    const onPermitWait: BindRequest["onPermitWait"] = (status, waitedMs) => {
+      isRefused = status !== "Success";
+      metrics.permitted(status, waitedMs / 1000);
+    };
+    this.#binder.start({ pod, node, plugins: binders, timer, onPermitWait, stands: isStillValid }, (error) => {
       const now = this.#now();
       release(error === null);
-      metrics.bound(error === null, (now - decidedAt) / 1000);
-      metrics.attempt(error === null ? "scheduled" : "error", (now - startedAt) / 1000);
+      metrics.attempt(error === null ? "scheduled" : isRefused ? "unschedulable" : "error", (now - startedAt) / 1000);
       if (error === null) {
         queue.delete(pod.uid);
         metrics.scheduled(attempts, (now - activatedAt) / 1000);

@@ -19,6 +19,7 @@ import type { Sources } from "./sources.ts";
 import type { SchedulerDeps } from "./types.ts";
 
 export interface FrameworkDeps extends SchedulerDeps {
+  readonly identity: string;
   readonly features: Features;
   readonly sources: Sources;
   /** Called when a user plugin is reloaded or disabled. */
@@ -53,6 +54,7 @@ export class Framework {
     this.metrics = schedulerMetrics(deps.metrics, name);
     this.recorder = createEventRecorder({ component: name }, {
       ...deps,
+      instance: `${name}-${deps.identity}`,
       limitsByMessage: true,
       gatherMs: limits.eventBatchMs,
       queuedEventsMax: limits.maxQueuedEvents,
@@ -89,17 +91,17 @@ export class Framework {
     this.profile = listed === undefined
       ? profileWithUserPlugins(this.loadedPlugins.map(pluginOf), settings, deps.features)
       : new Profile(listed, name);
-    this.evaluator = createFastEvaluator(this.profile, "wasm", {
+    this.profile.timer = {
       now: () => clock.monotonic(),
-      filtered: (tookMs) => {
-        this.#times.filterMs += tookMs;
-        this.metrics.filtered(tookMs / 1000);
+      record: (point, status, startedAt) => {
+        const now = clock.monotonic();
+        if (point === "PreFilter" || point === "Filter") this.#times.filterMs += now - startedAt;
+        if (point === "PreScore" || point === "Score") this.#times.scoreMs += now - startedAt;
+        this.metrics.point(point, status, (now - startedAt) / 1000);
+        return now;
       },
-      scored: (tookMs) => {
-        this.#times.scoreMs += tookMs;
-        this.metrics.scored(tookMs / 1000);
-      },
-    });
+    };
+    this.evaluator = createFastEvaluator(this.profile);
     const builtInBinders = [
       volumeBinder(client, listers.storage),
       deviceBinder({ client, clock, devices: listers.devices, caughtUp }),

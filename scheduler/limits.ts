@@ -17,7 +17,7 @@ export const maxDecisionNodes = 5;
 export const maxCachedPodSignatures = 32;
 /** The number of extended resources whose amounts the kernel keeps in columns. Any other replaces the least recently used. */
 export const maxExtendedColumns = 16;
-/** The maximum length of an Event's message. The API rejects longer ones. */
+/** The maximum length of an Event's message, in bytes. The API rejects longer ones. */
 export const maxEventMessageLength = 1024;
 
 /** The initial backoff of an unschedulable pod, which doubles each time (upstream's podInitialBackoffSeconds). */

@@ -1,5 +1,6 @@
 import type { Metrics } from "../platform/mod.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
+import type { PointStatus, TimedPoint } from "./core/extension_points.ts";
 import type { IncomingCounts, QueueName } from "./core/queue.ts";
 
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
@@ -9,9 +10,9 @@ export interface SchedulerMetrics {
   attempt(result: AttemptResult, seconds: number): void;
   preemption(victims: number): void;
   algorithm(seconds: number): void;
-  filtered(seconds: number): void;
-  scored(seconds: number): void;
-  bound(ok: boolean, seconds: number): void;
+  point(point: TimedPoint, status: PointStatus, seconds: number): void;
+  /** Records how long a pod waited for a permit. */
+  permitted(status: PointStatus, seconds: number): void;
   /** Records a scheduled pod. @param seconds the time since it first entered the active queue */
   scheduled(attempts: number, seconds: number): void;
 }
@@ -19,6 +20,8 @@ export interface SchedulerMetrics {
 export interface SchedulerState {
   readonly pending: Readonly<Record<QueueName, number>>;
   readonly incoming: IncomingCounts;
+  /** The number of waiting pods that each plug-in has rejected, by profile. */
+  readonly rejected: ReadonlyMap<string, ReadonlyMap<string, number>>;
   readonly cache: { readonly nodes: number; readonly pods: number; readonly assumed: number };
 }
 
@@ -28,7 +31,7 @@ const algorithmBuckets = exponentialBuckets(0.001 / 64, 2, 15 + 6);
 /** Upstream groups this many attempts or more under one label. */
 const manyAttempts = 15;
 
-/** Uses kube-scheduler's names, labels and buckets. Labels are bound up front, so observations allocate nothing. */
+/** Uses kube-scheduler's names, labels and buckets. Labels are bound once, so observations allocate nothing. */
 export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMetrics {
   const name = (rest: string) => `scheduler_${rest}`;
   const attempts = metrics.counter(
@@ -56,10 +59,12 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
     "Latency of all plugins of an extension point.",
     exponentialBuckets(0.0001, 2, 12),
   );
-  const point = (extension_point: string, status: string) => pointSeconds.with({ extension_point, status, profile });
-  const filter = point("Filter", "Success");
-  const score = point("Score", "Success");
-  const bind = { success: point("Bind", "Success"), error: point("Bind", "Error") };
+  const points: { [Status in PointStatus]?: { [Point in TimedPoint]?: ReturnType<typeof pointSeconds.with> } } = {};
+  const permitSeconds = metrics.histogram(
+    name("permit_wait_duration_seconds"),
+    "Time that pods waited for a permit.",
+    exponentialBuckets(0.001, 2, 15),
+  );
   const sli = metrics.histogram(
     name("pod_scheduling_sli_duration_seconds"),
     "Time from a pod's first entry into the active queue to its binding.",
@@ -87,9 +92,10 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
       results[result]?.seconds.observe(took);
     },
     algorithm: (took) => algorithm.observe(took),
-    filtered: (took) => filter.observe(took),
-    scored: (took) => score.observe(took),
-    bound: (ok, took) => (ok ? bind.success : bind.error).observe(took),
+    point(point, status, took) {
+      ((points[status] ??= {})[point] ??= pointSeconds.with({ extension_point: point, status, profile })).observe(took);
+    },
+    permitted: (result, took) => permitSeconds.with({ result }).observe(took),
     scheduled(count, took) {
       sliByAttempts[Math.min(count, manyAttempts) - 1]?.observe(took);
       podAttempts.observe(count);
@@ -104,11 +110,19 @@ export function registerStateMetrics(metrics: Metrics, state: () => SchedulerSta
     "Pods added to queues, by event and queue.",
   );
   const cache = metrics.gauge("scheduler_cache_size", "Nodes, pods and assumed pods in the scheduler's cache.");
+  const unschedulable = metrics.gauge("scheduler_unschedulable_pods", "Waiting pods, by a plugin that rejected them.");
+  const reported = new Map<string, { plugin: string; profile: string }>();
   metrics.onCollect(() => {
     const now = state();
     for (const queue of queueNames) pending.set(now.pending[queue], { queue });
     for (const [event, counts] of now.incoming) {
       for (const queue of queueNames) if (counts[queue] > 0) incoming.set(counts[queue], { event, queue });
+    }
+    for (const labels of reported.values()) unschedulable.set(0, labels);
+    for (const [profile, counts] of now.rejected) {
+      for (const [plugin, count] of counts) {
+        unschedulable.set(count, reported.getOrInsert(`${profile} ${plugin}`, { plugin, profile }));
+      }
     }
     cache.set(now.cache.nodes, { type: "nodes" });
     cache.set(now.cache.pods, { type: "pods" });

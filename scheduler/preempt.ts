@@ -30,6 +30,7 @@ export async function evictVictims(
           "Normal",
           "Preempted",
           `Preempted by pod ${preemptor.uid} on node ${node}`,
+          { action: "Preempting", related: referenceTo(pods, preemptor.pod) },
         );
       } catch (error) {
         // Ignore victims that were already deleted or recreated.

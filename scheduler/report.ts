@@ -7,6 +7,7 @@ import type { PodCondition, V1alpha2PodGroup } from "../api/gen/types.ts";
 import type { Features } from "../api/versions/mod.ts";
 import { servedResource } from "../api/versions/apis.ts";
 import { backoffMs } from "../base/backoff.ts";
+import { truncateUtf8 } from "../base/bytes.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
@@ -109,10 +110,16 @@ export function createReporter(deps: ReporterDeps): Reporter {
   return {
     scheduled(info, nodeName) {
       const message = `Successfully assigned ${info.namespace}/${info.name} to ${nodeName}`;
-      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Normal", "Scheduled", message);
+      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Normal", "Scheduled", message, { action: "Binding" });
     },
     failed(info, reason, message, nominated = "") {
-      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", truncateMessage(message));
+      deps.recorderOf(info).event(
+        referenceTo(pods, info.pod),
+        "Warning",
+        "FailedScheduling",
+        truncateMessage(message),
+        { action: "Scheduling" },
+      );
       setCondition(info, reason, message, nominated);
     },
     group(group, isScheduled) {
@@ -140,6 +147,6 @@ export function createReporter(deps: ReporterDeps): Reporter {
 
 function truncateMessage(message: string): string {
   const suffix = " ...";
-  if (message.length <= limits.maxEventMessageLength) return message;
-  return message.slice(0, limits.maxEventMessageLength - suffix.length) + suffix;
+  if (truncateUtf8(message, limits.maxEventMessageLength) === message) return message;
+  return truncateUtf8(message, limits.maxEventMessageLength - suffix.length) + suffix;
 }

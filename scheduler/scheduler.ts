@@ -9,6 +9,7 @@ import { watchChanges } from "./changes.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import { explain } from "./core/explanation.ts";
 import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
+import { adjustCount } from "./core/topology_counts.ts";
 import { ClusterView } from "./core/view.ts";
 import { defaultLease, DefaultLeaseWatch } from "./default_lease.ts";
 import { Framework } from "./framework.ts";
@@ -57,6 +58,7 @@ class SchedulerProcess implements Scheduler {
     this.#frameworks = profiles.map((settings) =>
       new Framework(settings, config.plugins, {
         ...deps,
+        identity: config.identity,
         features,
         sources,
         onPluginChange: () => this.#pluginChanged(),
@@ -234,7 +236,14 @@ class SchedulerProcess implements Scheduler {
 
   #state(): SchedulerState {
     const { snapshot } = this.#view;
+    const rejected = new Map<string, Map<string, number>>();
+    for (const { info, plugins, place } of this.#queue.all()) {
+      if (place === "inFlight") continue;
+      const counts = rejected.getOrInsertComputed(this.#frameworkOf(info.pod).profile.name, () => new Map());
+      for (const plugin of plugins) adjustCount(counts, plugin, 1);
+    }
     return {
+      rejected,
       pending: this.#queue.counts(),
       incoming: this.#queue.incoming(),
       cache: { nodes: snapshot.nodes.length, pods: snapshot.podCount, assumed: snapshot.assumedCount },

@@ -28,6 +28,8 @@ Deno.test("startScheduler() binds waiting pods, records Scheduled, and sees only
     "Scheduled",
     "default-scheduler",
   ]);
+  assert.deepEqual([event?.action, event?.reportingInstance, event?.count], ["Binding", "default-scheduler-a", 1]);
+  assert.match(event?.eventTime ?? "", /:\d\d\.\d{6}Z$/);
   assert.match(
     metrics.text(),
     /scheduler_schedule_attempts_total\{profile="default-scheduler",result="scheduled"\} 2\n/,
@@ -36,7 +38,20 @@ Deno.test("startScheduler() binds waiting pods, records Scheduled, and sees only
   const of = (name: string, labels: string) => samples.get(`scheduler_${name}`)?.get(labels);
   const profile = 'profile="default-scheduler"';
   assert.equal(of("pod_scheduling_sli_duration_seconds_count", 'attempts="1"'), 2);
-  for (const point of ["Filter", "Score", "Bind"]) {
+  for (
+    const point of [
+      "PreEnqueue",
+      "PreFilter",
+      "Filter",
+      "PreScore",
+      "Score",
+      "Reserve",
+      "Permit",
+      "PreBind",
+      "Bind",
+      "PostBind",
+    ]
+  ) {
     const labels = `extension_point="${point}",${profile},status="Success"`;
     assert.equal(of("framework_extension_point_duration_seconds_count", labels), 2, point);
   }
@@ -63,12 +78,19 @@ Deno.test("startScheduler() explains an unschedulable pod in an Event and a cond
   assert.deepEqual([condition?.status, condition?.reason, condition?.message], ["False", "Unschedulable", message]);
   assert.equal(condition?.lastTransitionTime, first?.lastTransitionTime);
   const event = eventsOf("big").find((each) => each.message === message);
-  assert.deepEqual([event?.type, event?.reason], ["Warning", "FailedScheduling"]);
+  assert.deepEqual([event?.type, event?.reason, event?.action], ["Warning", "FailedScheduling", "Scheduling"]);
+  const rejected = 'scheduler_unschedulable_pods{plugin="NodeResourcesFit",profile="default-scheduler"}';
+  assert.ok(metrics.text().includes(`${rejected} 1\n`));
+  assert.match(
+    metrics.text(),
+    /_count\{extension_point="PostFilter",profile="default-scheduler",status="Unschedulable"\} 1\n/,
+  );
   assert.match(metrics.text(), /scheduler_pending_pods\{queue="unschedulable"\} 1\n/);
   assert.equal(scheduler.queue()[0]?.place, "unschedulable");
   await addNode("large", { allocatable: { cpu: "8" } });
   await time.advance(100);
   assert.equal(await where("big"), "large");
+  assert.ok(metrics.text().includes(`${rejected} 0\n`));
   await stop(scheduler);
 });
 

@@ -6,6 +6,7 @@ import type { Features } from "../../api/versions/mod.ts";
 import { ApiError, isNotFound, type RestClient, wasNotSent } from "../../client/mod.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { adjustCount } from "../core/topology_counts.ts";
+import type { PointStatus, PointTimer } from "../core/extension_points.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
@@ -25,11 +26,12 @@ export interface BindRequest {
   readonly pod: PodInfo;
   readonly node: string;
   readonly plugins: readonly BindPlugin[];
+  readonly timer: PointTimer;
+  /** Receives the time for which the pod waited for a permit, if it did. */
+  readonly onPermitWait: (status: PointStatus, waitedMs: number) => void;
   /** Returns whether the scheduling decision is still valid. Checked after each wait. */
   readonly stands: () => boolean;
 }
-
-const beforeBind = [["permit", "Permit"], ["preBind", "PreBind"]] as const;
 
 /** The backoff for re-reading a pod whose bind got no response. */
 const lookupBackoff = { initialMs: 50, maxMs: 2_000 };
@@ -65,25 +67,38 @@ export class Binder {
   }
 
   async #bind(order: BindRequest): Promise<Error | null> {
-    const { pod, node, plugins } = order;
+    const { pod, node, plugins, timer } = order;
     const binding: Binding = { pod, node, until: (isDone, timeoutMs) => this.#until(order, isDone, timeoutMs) };
     await this.#deps.settle(pod.uid);
-    for (const [point, title] of beforeBind) {
-      for (const plugin of plugins) {
-        const work = plugin[point]?.(binding);
-        if (work === undefined) continue;
-        try {
-          await work;
-          requireStillValid(order);
-        } catch (cause) {
-          // No bind was sent, so the pod's resources can be released.
-          return failure(title, plugin.name, cause);
-        }
-      }
+    // If a step before the bind fails, no bind was sent, so the pod's resources can be released.
+    let at = timer.now();
+    let waitedMs: number | null = null;
+    let error: Error | null = null;
+    for (const plugin of plugins) {
+      const work = plugin.permit?.(binding);
+      if (work === undefined) continue;
+      const waitingSince = timer.now();
+      error = await outcomeOf(work, order, "Permit", plugin);
+      waitedMs = (waitedMs ?? 0) + timer.now() - waitingSince;
+      if (error !== null) break;
     }
-    const error = await this.#write(binding, plugins);
-    if (error === null) plugins.forEach((plugin) => plugin.postBind?.(binding));
-    return error;
+    // As upstream, the wait for a permit has a metric of its own, and is no part of the extension point's.
+    const permitStatus = error === null ? "Success" : "Unschedulable";
+    if (waitedMs !== null) order.onPermitWait(permitStatus, waitedMs);
+    at = timer.record("Permit", permitStatus, at + (waitedMs ?? 0));
+    if (error !== null) return error;
+    for (const plugin of plugins) {
+      const work = plugin.preBind?.(binding);
+      if (work !== undefined && (error = await outcomeOf(work, order, "PreBind", plugin)) !== null) break;
+    }
+    at = timer.record("PreBind", error === null ? "Success" : "Error", at);
+    if (error !== null) return error;
+    error = await this.#write(binding, plugins);
+    at = timer.record("Bind", error === null ? "Success" : "Error", at);
+    if (error !== null) return error;
+    plugins.forEach((plugin) => plugin.postBind?.(binding));
+    timer.record("PostBind", "Success", at);
+    return null;
   }
 
   async #write(binding: Binding, plugins: readonly BindPlugin[]): Promise<Error | null> {
@@ -159,6 +174,22 @@ export class Binder {
 /** Returns whether the bind certainly failed. After a 500 or 504, the write may have succeeded. */
 function isDefiniteFailure(error: unknown): boolean {
   return wasNotSent(error) || error instanceof ApiError && error.code !== 504 && error.code !== 500;
+}
+
+/** Waits for a plug-in's step before the bind. @returns its failure, or that of a decision that no longer stands */
+async function outcomeOf(
+  work: Promise<unknown>,
+  order: BindRequest,
+  point: string,
+  { name }: BindPlugin,
+): Promise<Error | null> {
+  try {
+    await work;
+    requireStillValid(order);
+    return null;
+  } catch (cause) {
+    return failure(point, name, cause);
+  }
 }
 
 function requireStillValid({ stands }: BindRequest): void {

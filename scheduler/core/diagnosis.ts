@@ -2,7 +2,6 @@ import { must } from "../../base/assert.ts";
 import { adjustCount } from "./topology_counts.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { FilterRunner } from "./filter_runner.ts";
-import type { NodeInfo } from "./node_info.ts";
 import { preFilterExcludedCode } from "./profile.ts";
 
 export interface Diagnosis {
@@ -10,14 +9,6 @@ export interface Diagnosis {
   readonly message: string;
   /** The plugins that rejected the pod, sorted. Their queueing hints decide when it is retried. */
   readonly plugins: readonly string[];
-}
-
-/** The nodes that have one status code. */
-interface Group {
-  readonly code: number;
-  readonly isPrecise: boolean;
-  readonly asked: NodeInfo[];
-  size: number;
 }
 
 export const noNodesMessage = "no nodes available to schedule pods";
@@ -35,20 +26,11 @@ export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Di
   }
   const counts = new Map<string, number>();
   const plugins = new Set<string>();
-  // If a code has the same message on every node, get the message from the first node only.
-  const groups: Group[] = [];
-  // An array is several times faster than a Map here. A code is either below 256 or a multiple of it.
-  const byKey: (Group | undefined)[] = new Array(512);
-  for (let index = 0; index < nodes.length; index++) {
-    const code = evaluation.reason(index);
-    const key = code < 256 ? code : 255 + (code >> 8);
-    let group = byKey[key];
-    if (group === undefined) {
-      groups.push(group = byKey[key] = { code, isPrecise: profile.isPrecise(code, pod), asked: [], size: 0 });
-    }
-    if (group.size++ === 0 || !group.isPrecise) group.asked.push(must(nodes[index], "the nodes are dense"));
-  }
-  for (const { code, asked, size } of groups) {
+  for (const { code, first, size } of evaluation.groups()) {
+    // If a code has the same message on every node, get the message from the first node only.
+    const asked = profile.isPrecise(code, pod)
+      ? [must(nodes[first], "the nodes are dense")]
+      : nodes.filter(({ index }) => evaluation.reason(index) === code);
     for (const name of code === preFilterExcludedCode ? preselected.plugins : [profile.filterOf(code)?.name ?? ""]) {
       plugins.add(name);
     }

@@ -19,4 +19,35 @@ export interface Evaluation {
   firstAbove(from: number, bar: number): number;
   /** Returns whether preemption could help on a rejected node, or null if only the slower filter can tell. */
   isPreemptible(index: number): boolean | null;
+  /** Groups the nodes by status code. Call it only if no node is feasible. */
+  groups(): readonly CodeGroup[];
+}
+
+/** The nodes that have one status code. */
+export interface CodeGroup {
+  readonly code: number;
+  /** The index of the first such node. */
+  readonly first: number;
+  size: number;
+  /** The number of these nodes on which preemption could help, or null if only the slower filter can tell. */
+  preemptible: number | null;
+}
+
+/**
+ * Groups the first `count` codes, in the order of their first nodes.
+ * @param tooSmall 0 for each node that the pod would fit if it were empty and otherwise 1, if that is known
+ */
+export function groupByCode(codes: Int32Array, count: number, tooSmall: Int32Array | null): CodeGroup[] {
+  const groups: (CodeGroup & { preemptible: number })[] = [];
+  // An array is several times faster than a Map here. A code is either below 256 or a multiple of it.
+  const byKey: (typeof groups[number] | undefined)[] = new Array(512);
+  for (let index = 0; index < count; index++) {
+    const code = codes[index] ?? 0;
+    const key = code < 256 ? code : 255 + (code >> 8);
+    let group = byKey[key];
+    if (group === undefined) groups.push(group = byKey[key] = { code, first: index, size: 0, preemptible: 0 });
+    group.size++;
+    if (tooSmall !== null) group.preemptible += 1 - (tooSmall[index] ?? 1);
+  }
+  return groups.map((group) => tooSmall !== null && group.code >= 256 ? group : { ...group, preemptible: null });
 }

@@ -2,6 +2,7 @@ import { invariant } from "../../base/assert.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
+import { noTimer, type PointTimer } from "./extension_points.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type {
   ClusterFilter,
@@ -82,6 +83,8 @@ export class Profile {
   readonly scores: readonly ProfileScore[];
   /** The weight of each score that the kernel computes; 0 for one that is not listed. */
   readonly weights: Readonly<Record<CompiledScore, number>>;
+  /** A running scheduler sets this, for its metrics. */
+  timer: PointTimer = noTimer;
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #gates: readonly Plugin[];
   readonly #sorters: readonly Plugin[];
@@ -121,11 +124,11 @@ export class Profile {
 
   /** Runs the PreEnqueue plugins. Returns why the pod is gated, or null. */
   gate(pod: Readonly<Pod>, cluster: Snapshot): string | null {
-    for (const plugin of this.#gates) {
-      const reason = plugin.preEnqueue?.(pod, cluster) ?? null;
-      if (reason !== null) return reason;
-    }
-    return null;
+    const startedAt = this.timer.now();
+    let reason: string | null = null;
+    for (const plugin of this.#gates) reason ??= plugin.preEnqueue?.(pod, cluster) ?? null;
+    this.timer.record("PreEnqueue", reason === null ? "Success" : "UnschedulableAndUnresolvable", startedAt);
+    return reason;
   }
 
   /** Returns a pod's queue rank. Higher ranks are popped first. */
@@ -148,27 +151,36 @@ export class Profile {
   }
 
   postFilter(attempt: FailedAttempt): PostFilterResult | undefined {
+    const startedAt = this.timer.now();
     let postFilterResult: PostFilterResult | undefined;
     for (const plugin of this.#plugins.values()) {
       postFilterResult = plugin.postFilter?.(attempt) ?? postFilterResult;
       if (postFilterResult !== undefined && postFilterResult.kind !== "none") break;
     }
+    if (postFilterResult === undefined) return undefined;
+    const isHelped = postFilterResult.kind === "preempt" || postFilterResult.kind === "deallocate";
+    this.timer.record("PostFilter", isHelped ? "Success" : "Unschedulable", startedAt);
     return postFilterResult;
   }
 
   /** Reserves a node for a pod with all plugins, or with none if one refuses. */
   reserve(pod: PodInfo, node: NodeInfo, cluster: Snapshot): ReleaseReservation | { plugin: string; message: string } {
+    const startedAt = this.timer.now();
     const releases: ReleaseReservation[] = [];
     const release: ReleaseReservation = (wasBound) => {
+      const releasedAt = wasBound ? 0 : this.timer.now();
       while (releases.length > 0) releases.pop()?.(wasBound);
+      if (!wasBound) this.timer.record("Unreserve", "Success", releasedAt);
     };
     for (const plugin of this.#reservers) {
       const result = plugin.reserve?.(pod, node, cluster) ?? null;
       if (typeof result === "function") releases.push(result);
       if (typeof result !== "string") continue;
+      this.timer.record("Reserve", "Unschedulable", startedAt);
       release(false);
       return { plugin: plugin.name, message: `running Reserve plugin "${plugin.name}": ${result}` };
     }
+    this.timer.record("Reserve", "Success", startedAt);
     return release;
   }
 

@@ -113,6 +113,11 @@ export class SchedulingQueue {
     return this.#incoming;
   }
 
+  /** Returns all queued pods, in no particular order. */
+  all(): Iterable<QueuedPod> {
+    return this.#entries.values();
+  }
+
   get(uid: string): QueuedPod | undefined {
     return this.#entries.get(uid);
   }

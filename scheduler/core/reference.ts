@@ -1,4 +1,4 @@
-import type { Evaluation } from "./evaluation.ts";
+import { type Evaluation, groupByCode } from "./evaluation.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import { FilterRunner } from "./filter_runner.ts";
 import { type Evaluator, preFilterExcludedCode, type Profile } from "./profile.ts";
@@ -40,5 +40,6 @@ function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluatio
       return index;
     },
     isPreemptible: () => null,
+    groups: () => groupByCode(Int32Array.from(reasons), reasons.length, null),
   };
 }

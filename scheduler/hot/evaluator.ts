@@ -1,5 +1,6 @@
 import { insufficientPodsBit, resultWordIndexes, type ScoreEngine } from "../../asm/mod.ts";
 import { invariant } from "../../base/assert.ts";
+import { type CodeGroup, groupByCode } from "../core/evaluation.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import { normalizeScore } from "../core/plugin.ts";
 import type { Evaluator, Profile } from "../core/profile.ts";
@@ -8,21 +9,13 @@ import { NodeColumns } from "./columns.ts";
 import { type NodeScorer, PerNodePlugins } from "./per_node_plugins.ts";
 import { scalarKernel } from "./scalar_kernel.ts";
 
-/** Receives the durations of filtering and scoring, in the unit of `now`. */
-export interface KernelTimingSink {
-  now(): number;
-  filtered(took: number): void;
-  scored(took: number): void;
-}
-
 /**
  * Returns the fast evaluator for one snapshot. Compiled plugins run on columns; the others run node by node.
- * @param kind `wasm`, or `twin` for the TypeScript equivalent @param times receives timings; null disables them
+ * @param kind `wasm`, or `twin` for the TypeScript equivalent
  */
 export function createFastEvaluator(
   profile: Profile,
   kind: "wasm" | "twin" = "wasm",
-  times: KernelTimingSink | null = null,
 ): Evaluator {
   const compiled = profile.filters.some(({ compiles }) => compiles !== null && compiles !== "signature");
   invariant(compiled, "the kernel filters by NodeResourcesFit, so every profile lists it");
@@ -40,6 +33,8 @@ export function createFastEvaluator(
   return {
     profile,
     evaluate(snapshot, pod) {
+      const { timer } = profile;
+      let at = timer.now();
       const changed = columns.sync(snapshot);
       if (runners.engine !== columns.engine) runners = runnersOf(columns.engine);
       const { engine, kernel, blocks } = runners;
@@ -50,28 +45,33 @@ export function createFastEvaluator(
       const { reasons, scores, result } = engine;
       const { count } = columns;
       const word = (index: number): number => result[index] ?? 0;
-      const startedAt = times === null ? 0 : times.now();
       const slot = columns.slot(snapshot, pod);
+      const filters = perNodePlugins.preFilter(snapshot, pod);
+      at = timer.record(
+        "PreFilter",
+        filters.preselected.reason === null ? "Success" : "UnschedulableAndUnresolvable",
+        at,
+      );
       blocks.filter(slot, columns.extra(snapshot, pod), pod.request);
-      const ranPerNodeFilters = perNodePlugins.filter(snapshot, pod, engine, slot);
+      const ranPerNodeFilters = perNodePlugins.filter(snapshot, pod, filters, engine, slot);
       if (ranPerNodeFilters) blocks.reset(count, true);
       const feasible = word(resultWordIndexes.feasible);
-      const filteredAt = times === null ? 0 : times.now();
+      // As upstream, a pod that PreFilter rejects counts for no filter, and scoring is skipped if no node is feasible.
+      if (filters.preselected.reason === null) at = timer.record("Filter", "Success", at);
       let pluginScores: ReadonlyMap<string, NodeScorer> | undefined;
       if (feasible > 0) {
         columns.want(pod);
+        const prepared = perNodePlugins.preScore(snapshot, pod);
+        at = timer.record("PreScore", "Success", at);
         blocks.score(slot, pod.request, profile.weights);
-        pluginScores = perNodePlugins.score(snapshot, pod, engine);
+        pluginScores = perNodePlugins.score(snapshot, prepared, engine);
+        timer.record("Score", "Success", at);
       } else scores.fill(-1, 0, count);
-      if (times !== null) {
-        times.filtered(filteredAt - startedAt);
-        // As upstream, scoring is skipped if no node is feasible.
-        if (feasible > 0) times.scored(times.now() - filteredAt);
-      }
       const best = feasible > 0 ? word(resultWordIndexes.best) : -1;
       const isKernelOnly = !ranPerNodeFilters && pluginScores?.size === 0;
       last = isKernelOnly ? pod : null;
       const tooSmall = feasible === 0 ? columns.tooSmallFor(snapshot, pod) : null;
+      let groups: readonly CodeGroup[] | undefined;
       return {
         feasible,
         best,
@@ -93,6 +93,9 @@ export function createFastEvaluator(
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,
         firstAbove: (from, bar) => engine.firstAbove(count, from, bar),
+        groups: () =>
+          groups ??= groupByCode(reasons, count, tooSmall)
+            .map((group) => profile.filterOf(group.code)?.preemptible ? group : { ...group, preemptible: 0 }),
         isPreemptible(index) {
           const code = reasons[index] ?? 0;
           if (code >= insufficientPodsBit) return tooSmall && tooSmall[index] === 0;

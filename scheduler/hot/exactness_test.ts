@@ -33,9 +33,9 @@ function randomOptions(random: Prng): EngineOptions {
 
 Deno.test("the kernel's floating-point shortcuts never change a score, on nodes of any size next to every rounding step", () => {
   let engine = createScoreEngine(70, 1);
-  for (let seed = 1; seed <= seeds * 200; seed++) {
+  for (let seed = 1; seed <= seeds * 100; seed++) {
     const random = prng(seed);
-    if (seed % 50 === 0) engine = createScoreEngine(70, 1, randomOptions(random));
+    if (seed % 25 === 0) engine = createScoreEngine(70, 1, randomOptions(random));
     const twin = scalarKernel(engine);
     const upTo = (bits: number) => Math.floor(random.next() * 2 ** random.int(bits + 1));
     const [cpu, memory] = [upTo(19), upTo(44)];

@@ -2,11 +2,26 @@ import { resultWordIndexes, type ScoreEngine } from "../../asm/mod.ts";
 import { FilterRunner } from "../core/filter_runner.ts";
 import { headroomFields } from "../core/headroom.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { preFilterExcludedCode, type Profile, type ProfileFilter, type ProfileScore } from "../core/profile.ts";
+import type { NodeCheck, ScoreNodes } from "../core/plugin.ts";
+import {
+  type MergedPreFilterResult,
+  preFilterExcludedCode,
+  type Profile,
+  type ProfileFilter,
+  type ProfileScore,
+} from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { shortageBitsWithNominated, shortageFlags } from "../plugins/shortages.ts";
 
 export type NodeScorer = (node: NodeInfo) => number;
+
+/** The results of PreFilter for one pod: the candidate nodes, and the checks that apply. */
+export interface PreparedFilters {
+  readonly preselected: MergedPreFilterResult;
+  readonly checks: readonly { readonly code: number; readonly check: NodeCheck }[];
+}
+
+export type PreparedScores = readonly { readonly name: string; readonly weight: number; readonly rank: ScoreNodes }[];
 
 const noScorers: ReadonlyMap<string, NodeScorer> = new Map();
 
@@ -24,15 +39,29 @@ export class PerNodePlugins {
     this.#scores = profile.scores.filter(({ compiles }) => compiles === null);
   }
 
-  /** Call after the kernel's `filter`. The earliest rejecting plugin sets a node's code. @returns whether any ran */
-  filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): boolean {
-    const { nodes, nominations } = snapshot;
-    const { reasons } = engine;
-    let ranAnyFilter = this.#preselect(snapshot, pod, reasons);
-    let isFitFirst = true;
+  preFilter(snapshot: Snapshot, pod: PodInfo): PreparedFilters {
+    const preselected = this.#profile.preselect(pod, snapshot);
+    const checks = [];
     for (const { prepare, code } of this.#filters) {
       const check = prepare(pod, snapshot);
-      if (check === null) continue;
+      if (check !== null) checks.push({ code, check });
+    }
+    return { preselected, checks };
+  }
+
+  /** Call after the kernel's `filter`. The earliest rejecting plugin sets a node's code. @returns whether any ran */
+  filter(
+    snapshot: Snapshot,
+    pod: PodInfo,
+    { preselected, checks }: PreparedFilters,
+    engine: ScoreEngine,
+    slot: number,
+  ): boolean {
+    const { nodes, nominations } = snapshot;
+    const { reasons } = engine;
+    let ranAnyFilter = this.#preselect(snapshot, preselected.nodes, reasons);
+    let isFitFirst = true;
+    for (const { check, code } of checks) {
       if (code < this.#fitCode) isFitFirst = false;
       ranAnyFilter = true;
       for (const node of check.onlyOn ?? nodes) {
@@ -61,8 +90,7 @@ export class PerNodePlugins {
   }
 
   /** Applies PreFilter, whose inputs (such as claims) are not in the signature. @returns whether it restricts nodes */
-  #preselect(snapshot: Snapshot, pod: PodInfo, reasons: Int32Array): boolean {
-    const only = this.#profile.preselect(pod, snapshot).nodes;
+  #preselect(snapshot: Snapshot, only: ReadonlySet<string> | null, reasons: Int32Array): boolean {
     if (only === null) return false;
     const kept = [...only].flatMap((name) => snapshot.node(name) ?? []).map(({ index }) => ({
       index,
@@ -73,14 +101,25 @@ export class PerNodePlugins {
     return true;
   }
 
+  preScore(snapshot: Snapshot, pod: PodInfo): PreparedScores {
+    const prepared = [];
+    for (const { name, prepare, weight } of this.#scores) {
+      const rank = prepare(pod, snapshot);
+      if (rank !== null) prepared.push({ name, weight, rank });
+    }
+    return prepared;
+  }
+
   /** Adds these plugins' scores after the kernel's `score`. @returns a score lookup for each plugin that applied */
-  score(snapshot: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, NodeScorer> {
+  score(
+    snapshot: Snapshot,
+    prepared: PreparedScores,
+    { reasons, scores, result }: ScoreEngine,
+  ): ReadonlyMap<string, NodeScorer> {
     let scorers: Map<string, NodeScorer> | undefined;
     let feasibleNodes: readonly NodeInfo[] | undefined;
     const { nodes } = snapshot;
-    for (const { name, prepare, weight } of this.#scores) {
-      const rank = prepare(pod, snapshot);
-      if (rank === null) continue;
+    for (const { name, rank, weight } of prepared) {
       const ranked = feasibleNodes ??= result[resultWordIndexes.feasible] === nodes.length
         ? nodes
         : nodes.filter(({ index }) => reasons[index] === 0);

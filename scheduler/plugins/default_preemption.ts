@@ -72,22 +72,23 @@ function search(
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   const { pod, snapshot } = filterRunner;
   const nodeAt = (index: number) => must(snapshot.nodes[index], "the nodes are dense");
-  const lacksResources = (index: number) => filterRunner.pluginOf(evaluation.reason(index)) === nodeResourcesFit.name;
+  const isTriedAnyway = (code: number) => triesSmallNodes && filterRunner.pluginOf(code) === nodeResourcesFit.name;
+  const counts = evaluation.groups().map(({ code, size, preemptible }) => isTriedAnyway(code) ? size : preemptible);
+  const hasVictims = snapshot.hasBelow(pod.priority);
+  // Without victims only the number of eligible nodes matters, which the groups usually tell.
+  const listsNodes = hasVictims || counts.includes(null);
   // Iterate by index, because most node objects are not needed, and reading each would cost a CPU cache miss.
   const eligibleNodes: number[] = [];
-  let eligibleCount = 0;
-  const hasVictims = snapshot.hasBelow(pod.priority);
-  for (let index = 0; index < snapshot.nodes.length; index++) {
+  for (let index = 0; listsNodes && index < snapshot.nodes.length; index++) {
     const isEligible = evaluation.isPreemptible(index) ??
       filterRunner.isPreemptible(evaluation.reason(index), nodeAt(index));
-    if (!isEligible && !(triesSmallNodes && lacksResources(index))) continue;
-    eligibleCount++;
-    if (hasVictims) eligibleNodes.push(index);
+    if (isEligible || (triesSmallNodes && isTriedAnyway(evaluation.reason(index)))) eligibleNodes.push(index);
   }
+  const eligibleCount = listsNodes ? eligibleNodes.length : counts.reduce((sum: number, each) => sum + (each ?? 0), 0);
   const reasons = new Map<string, number>();
   adjustCount(reasons, notHelpful, snapshot.nodes.length - eligibleCount);
   let best: Candidate | null = null;
-  if (eligibleNodes.length === 0) {
+  if (eligibleCount === 0 || !hasVictims) {
     adjustCount(reasons, noVictims, eligibleCount);
   } else {
     let wanted = Math.max(
