@@ -11,9 +11,9 @@ function enterCallersDirectory(): void {
   }
 }
 
-/** Loads the verbs that start a cluster from the bundle, which they need anyway and which loads three times faster. */
+/** Loads the most frequent verbs from the bundle, which `up` needs anyway and which loads three times faster. */
 async function loadBundled(verb = ""): Promise<typeof import("./entry/up.ts") | null> {
-  if (!["up", "start", "kind", "backup"].includes(verb)) return null;
+  if (!["up", "start", "status", "stop", "down", "kind", "backup"].includes(verb)) return null;
   const [{ findBundledEntry }, { ownProgram }, { pathToFileURL }] = await Promise.all([
     import("./directory/bundle.ts"),
     import("./directory/program.ts"),

@@ -7,6 +7,9 @@
  */
 export const engineFlags = "--v8-flags=--expose-gc,--max-semi-space-size=8,--heap-growing-percent=120";
 
+/** Deno's flags for the CLI, as in deno.json. Loading only the code of the verb halves the CPU time of most commands. */
+export const cliEngineFlags: readonly string[] = ["--unstable-lazy-dynamic-imports", engineFlags];
+
 /**
  * With a small young generation, requests waiting for the store survive scavenges, and copying them costs a tenth of an
  * apiserver's CPU, and more for simulated nodes. This one flag does not invalidate the code cache.

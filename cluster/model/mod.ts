@@ -51,7 +51,7 @@ export {
   storeMetricsPort,
 } from "./components.ts";
 export { type ConfigurationRecord, decodeRecord, emptyRecord, encodeRecord } from "./configuration_record.ts";
-export { engineFlags } from "./engine_flags.ts";
+export { cliEngineFlags, engineFlags } from "./engine_flags.ts";
 export {
   controllersOfMode,
   type EnvtestMode,

@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { clusterPaths, dataDirectory } from "../../cluster/directory/home.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
-import { findKubectl } from "../e2e/harness.ts";
+import { cliFlags, findKubectl } from "../e2e/harness.ts";
 import { type Api, apiOver } from "./api.ts";
 import { containerChecks } from "./checks.ts";
 import { connect } from "./connect.ts";
@@ -16,15 +16,13 @@ import { containerObstacle, runWithContainers } from "./container_cluster.ts";
 import { kubectlAt } from "./kubectl.ts";
 import { type CheckResult, report, runCatalogue, selectChecks } from "./run.ts";
 
-const root = new URL("../..", import.meta.url).pathname;
 const name = `conformance-${Deno.pid}`;
 /** The user's own file stays as it is. */
 const scratch = await Deno.makeTempDir({ prefix: "sauropod-conformance-" });
 const kubeconfig = `${scratch}/kubeconfig`;
 
 async function cluster(...args: string[]): Promise<string> {
-  const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${root}deno.json`, `${root}cluster/main.ts`];
-  const command = new Deno.Command(Deno.execPath(), { args: [...flags, ...args], env: { KUBECONFIG: kubeconfig } });
+  const command = new Deno.Command(Deno.execPath(), { args: [...cliFlags, ...args], env: { KUBECONFIG: kubeconfig } });
   const { code, stdout, stderr } = await command.output();
   if (code !== 0) throw new Error(`cluster ${args.join(" ")}: ${new TextDecoder().decode(stderr)}`);
   return new TextDecoder().decode(stdout).trim();

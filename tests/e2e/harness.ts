@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { setTimeout as delay } from "node:timers/promises";
 import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import type { ClusterStatus } from "../../cli/status.ts";
-import { engineFlags } from "../../cluster/model/engine_flags.ts";
+import { cliEngineFlags } from "../../cluster/model/engine_flags.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 
 /** Runs the CLI and real kubectl as a user would: as programs, judged by exit code and output. */
@@ -28,7 +29,7 @@ export const cliFlags = [
   "--allow-all",
   "--quiet",
   "--no-check",
-  engineFlags,
+  ...cliEngineFlags,
   `--config=${root}deno.json`,
   `${root}cluster/main.ts`,
 ];
@@ -178,8 +179,14 @@ export class TestHome {
 
   /** Polls until `condition` holds; it alone decides, the time only bounds it. */
   async until(what: string, condition: () => Promise<boolean>, timeoutMs = 60_000): Promise<void> {
-    // Most checks start kubectl or the CLI, which costs a tenth of a CPU-second or more.
-    await until(condition, { description: what, timeoutMs, intervalMs: 250 });
+    // Most checks start kubectl or the CLI, which costs a tenth of a CPU-second or more, so a long wait checks less often.
+    const startedAt = performance.now();
+    async function check(): Promise<boolean> {
+      if (await condition()) return true;
+      await delay(Math.min((performance.now() - startedAt) / 10, timeoutMs / 100, 750));
+      return false;
+    }
+    await until(check, { description: what, timeoutMs, intervalMs: 250 });
   }
 
   /** Takes all clusters down, and fails if a process is left. */

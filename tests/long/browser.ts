@@ -1,6 +1,5 @@
-import { engineFlags } from "../../cluster/model/engine_flags.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
-import { type Ran, root, run } from "../e2e/harness.ts";
+import { cliFlags, type Ran, root, run } from "../e2e/harness.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -8,7 +7,7 @@ export const chromium = Deno.env.get("CHROMIUM") ?? await findOnPath("chromium")
 export const noChromium = "there is no chromium on the PATH or in CHROMIUM (Debian: chromium)";
 
 const flags = ["run", "--allow-all", "--quiet", "--no-check"];
-const ownCli = [Deno.execPath(), ...flags, engineFlags, `${root}cluster/main.ts`];
+const ownCli = [Deno.execPath(), ...cliFlags];
 
 /** `cluster dashboard`, until it is disposed of. */
 export async function serveDashboard(args: readonly string[], env: Variables, [program = "", ...before] = ownCli) {

@@ -1,6 +1,7 @@
 import { type Command, failedError, onSignals } from "../../system/mod.ts";
 import { findNamespaceObstacle } from "../runtime/mod.ts";
 import { denoRunCommand, ownProgram } from "../../directory/mod.ts";
+import { cliEngineFlags } from "../../model/mod.ts";
 import { findIdMappings } from "./ids.ts";
 import { inUserNamespace } from "./namespaces.ts";
 
@@ -32,7 +33,8 @@ export async function reexecInUserNamespace(args: readonly string[], stdout?: Ou
     if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
     throw failedError(`${args[0]} ${args[1]} needs a user namespace`, { hint: problem });
   }
-  const command = denoRunCommand(ownProgram, ["--unstable-net"], ownProgram.file("cluster/main.ts"), ...args);
+  const flags = ["--unstable-net", ...cliEngineFlags];
+  const command = denoRunCommand(ownProgram, flags, ownProgram.file("cluster/main.ts"), ...args);
   return await runInUserNamespace(command, stdout);
 }
 
