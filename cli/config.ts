@@ -11,7 +11,7 @@ import {
   encodeRecord,
   type Flags,
   hasPodNetwork,
-  resizeNodeList,
+  ownHollowShapes,
   type ResolvedSettings,
   serviceCidr,
   workerNumbers,
@@ -87,8 +87,13 @@ function currentExtras(extras: ClusterExtras, spec: ClusterSpec): ClusterExtras 
     const [{ labels, taints }, options] = [listed[number - 1] ?? plain, spec.workerOptions?.[number]];
     return { ...plain, labels, taints, ...options && { options } };
   });
-  const isListed = extras.nodes.length > 0 || workers.some((each) => "options" in each);
-  const nodes = isListed ? resizeNodeList([...workers, ...extras.nodes.filter(({ isHollow }) => isHollow)], spec) : [];
+  const listedHollow = extras.nodes.filter(({ isHollow }) => isHollow);
+  const hollow = ownHollowShapes(spec).map((options, i) => {
+    const { labels, taints } = listedHollow[i] ?? plain;
+    return { isHollow: true, labels, taints, ...Object.keys(options).length > 0 && { options } };
+  });
+  const all = [...workers, ...hollow];
+  const nodes = extras.nodes.length > 0 || all.some((each) => "options" in each) ? all : [];
   return { ...extras, nodes, ports: spec.ports ?? [] };
 }
 

@@ -7,9 +7,11 @@ import { createDelegatedAuth, createInformer } from "../client/mod.ts";
 import { mapLimit } from "../platform/async/mod.ts";
 import type { Component, TlsIdentity } from "../platform/mod.ts";
 import { parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
+import { quantitiesOf } from "./core/node_size.ts";
 import { allocatableOf, nodeVersions, readHostFacts } from "./host_facts.ts";
 import {
   defaultAllowedPeers,
+  type KubeletConfig,
   type KubeletDeps,
   type KubeletTimers,
   podHandlers,
@@ -39,6 +41,8 @@ export interface HollowNodesConfig {
   readonly labels?: Readonly<Record<string, string>>;
   /** Returns further labels for a 0-based node index. */
   readonly labelsOf?: (index: number) => Readonly<Record<string, string>>;
+  /** Returns the resources in which a node differs from `capacity`, for a 0-based node index. */
+  readonly resourcesOf?: (index: number) => Pick<KubeletConfig, "size" | "reserved" | "capacity">;
   /** Returns the pod CIDR for a 0-based node index. CIDRs may repeat, because simulated pods are never dialled. */
   readonly podCidrOf: (index: number) => string;
   /** Gives nodes and pods an IPv6 address beside their IPv4 one. */
@@ -105,7 +109,18 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       for (const agent of agents.values()) yield* agent.observed();
     });
     const facts = await readHostFacts(deps.disk, "/");
-    const capacity = { ...defaultCapacity, pods: String(limits.maxPods), ...config.capacity };
+    const thresholds = parseThresholds(simulatedThresholds);
+    function resourcesOf(index: number) {
+      const { size, reserved, capacity: own } = config.resourcesOf?.(index) ?? {};
+      const capacity = {
+        ...defaultCapacity,
+        pods: String(limits.maxPods),
+        ...config.capacity,
+        ...quantitiesOf(size),
+        ...own,
+      };
+      return { capacity, allocatable: allocatableOf(capacity, thresholds, reserved) };
+    }
     const volumes = createSimulatedVolumes(client);
     const simulated = new Map(Array.from({ length: config.count }, (_, index) => {
       const name = `${config.prefix}-${index + 1}`;
@@ -125,8 +140,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
           address: config.address,
           port,
           labels: { [hollowNodeLabel]: "true", ...config.labels, ...config.labelsOf?.(index) },
-          capacity,
-          allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
+          ...resourcesOf(index),
           podCidr: config.podCidrOf(index),
           isDualStack: config.isDualStack,
           info: { ...facts.info, ...nodeVersions(features, runtime) },

@@ -1,15 +1,24 @@
 import { omitUndefined } from "../../base/objects.ts";
-import { maxWorkers, type NodeMount } from "../../cluster/model/mod.ts";
-import { mount, parseCpuMillis, parseMemoryBytes } from "../../cluster/options/mod.ts";
+import { maxHollowNodes, type NodeMount, resourcesOf } from "../../cluster/model/mod.ts";
+import {
+  mount,
+  parseCpuMillis,
+  parseMemoryBytes,
+  parseNodeResources,
+  parsePodCount,
+  parseZone,
+} from "../../cluster/options/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import { forceFlag, parseObjectName, parseWholeNumber, waitFlag } from "../flags.ts";
 import { ok, printNote } from "../output.ts";
 import { defineClusterVerb, type VerbGroup } from "../verb.ts";
 
 const nodeAdd = defineClusterVerb({
   name: "add",
-  summary: "add workers and wait until they are Ready",
+  summary: "add workers or simulated nodes, and wait until they are Ready",
   flags: {
-    count: { value: "<n>", help: "number of workers to add", parse: parseWholeNumber, max: maxWorkers, default: 1 },
+    count: { value: "<n>", help: "number of nodes to add", parse: parseWholeNumber, max: maxHollowNodes, default: 1 },
+    hollow: { help: "add simulated (hollow) nodes instead of workers" },
     cpus: {
       value: "<cpus>",
       help: "CPUs of each, such as 2 or 500m",
@@ -22,6 +31,19 @@ const nodeAdd = defineClusterVerb({
       parse: parseMemoryBytes,
       defaultText: "--node-memory of up",
     },
+    pods: {
+      value: "<n>",
+      help: "number of pods that each takes",
+      parse: parsePodCount,
+      defaultText: "--node-pods of up",
+    },
+    resources: {
+      value: "<resources>",
+      help: "comma-separated extended resources of each, e.g. nvidia.com/gpu=8",
+      parse: parseNodeResources,
+      defaultText: "--node-resources of up",
+    },
+    zone: { value: "<zone>", help: "zone of each", parse: parseZone, defaultText: "the next of up --zones" },
     mount: {
       value: "<host:node[:ro]>",
       help: "mount a directory or file of this machine in each; may be repeated",
@@ -29,11 +51,27 @@ const nodeAdd = defineClusterVerb({
     },
     wait: waitFlag,
   },
-  examples: ["deno task cluster node add --cpus 1 --memory 1Gi --mount ./data:/data:ro"],
-  async run({ name }, { count, cpus, memory, mount, wait }) {
-    const { reconfigureCluster, scaleWorkers } = await import("../../cluster/operations/reshape/mod.ts");
-    const own = omitUndefined({ cpuMillis: cpus, memoryBytes: memory, mounts: mount });
+  examples: [
+    "deno task cluster node add --cpus 1 --memory 1Gi --mount ./data:/data:ro",
+    "deno task cluster node add --hollow --count 50 --cpus 96 --resources nvidia.com/gpu=8",
+  ],
+  async run({ name }, { count, hollow, cpus, memory, pods, resources, zone, mount, wait }) {
+    if (hollow && mount !== undefined) {
+      throw usageError("--mount does not go with --hollow: simulated pods mount nothing");
+    }
+    const { reconfigureCluster, scaleHollowNodes, scaleWorkers } = await import(
+      "../../cluster/operations/reshape/mod.ts"
+    );
+    const own = omitUndefined({
+      cpuMillis: cpus,
+      memoryBytes: memory,
+      maxPods: pods,
+      resources: resources && resourcesOf(resources),
+      zone,
+      mounts: mount,
+    });
     await reconfigureCluster(name, { waitMs: wait, report: ok }, async (it) => {
+      if (hollow) return await scaleHollowNodes(it, it.spec.hollowNodes + count, { force: false }, own);
       await scaleWorkers(it, it.spec.workers + count, { force: false }, own);
       const { nodeSizeWarnings } = await import("../../cluster/operations/control/mod.ts");
       if ((cpus ?? memory) !== undefined) (await nodeSizeWarnings(await it.readSpec(), it.platform)).forEach(printNote);

@@ -3,6 +3,8 @@ import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
 import { hollowPodCidr } from "../model/addresses.ts";
+import { effectiveHollowShapes } from "../model/hollow_shapes.ts";
+import { overriddenCapacity } from "../model/worker_options.ts";
 import { hollowSlowdownFactor } from "../model/timers.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
@@ -26,6 +28,7 @@ export function hollowNodes(entry: EntryContext): Component {
   const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init));
   const { host, port } = tcpEndpoint(entry.instance);
   const slowdownFactor = hollowSlowdownFactor(spec);
+  const shapes = effectiveHollowShapes(spec);
   return startHollowNodes({
     features: featuresOf(spec),
     count: spec.hollowNodes,
@@ -34,7 +37,12 @@ export function hollowNodes(entry: EntryContext): Component {
     port,
     tls,
     podCidrOf: hollowPodCidr,
-    labelsOf: (index) => zoneLabelsAt(spec, index),
+    labelsOf: (index) => zoneLabelsAt(spec, index, shapes[index]?.zone),
+    resourcesOf(index) {
+      const shape = shapes[index] ?? {};
+      const reserved = { cpuMillis: shape.reservedCpuMillis, memoryBytes: shape.reservedMemoryBytes };
+      return { size: shape, reserved, capacity: overriddenCapacity(shape) };
+    },
     timers: {
       ...timers.node,
       heartbeatMs: timers.node.heartbeatMs * slowdownFactor,

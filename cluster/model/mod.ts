@@ -197,8 +197,19 @@ export {
   needsPrivateNodeRoot,
   type NodeMount,
   optionsOfWorker,
+  overriddenCapacity,
   reservationProblem,
+  resourcesOf,
   type WorkerOptions,
 } from "./worker_options.ts";
+export {
+  effectiveHollowShapes,
+  type HollowShapes,
+  hollowShapesOf,
+  isShapeField,
+  type NodeShape,
+  ownHollowShapes,
+  withHollowNodes,
+} from "./hollow_shapes.ts";
 export { hostEndOf, maxMappings, PortConflictDetector } from "./mapped_ports.ts";
 export { maxZones, zoneAt, zoneLabel, zoneLabelsAt } from "./zones.ts";

@@ -6,6 +6,7 @@ import {
   storedOptionsOfScope,
   type StoreOptions,
 } from "./stored_options.ts";
+import type { HollowShapes } from "./hollow_shapes.ts";
 import type { JoinedMachine } from "./joined.ts";
 import type { AddOn } from "./add_ons.ts";
 import type { RosterFields } from "./roster.ts";
@@ -75,6 +76,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly advertisesToPods?: boolean;
   /** The number of simulated nodes, which share one process. */
   readonly hollowNodes: number;
+  /** If absent, every simulated node has the default shape. */
+  readonly hollowShapes?: HollowShapes;
   /** If absent, no add-ons are enabled. */
   readonly addOns?: readonly AddOn[];
   readonly timers: TimerProfile;
@@ -142,6 +145,7 @@ const machineFields = [
   "kindName",
   "federation",
   "hollowNodes",
+  "hollowShapes",
   "runtime",
   "containerObstacle",
   "criAddress",

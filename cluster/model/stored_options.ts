@@ -11,6 +11,9 @@ export interface StoredOptions {
   readonly nodeCpus?: number;
   /** In bytes. */
   readonly nodeMemory?: number;
+  readonly nodePods?: number;
+  /** Each is `NAME=QUANTITY`. */
+  readonly nodeResources?: readonly string[];
   readonly listen?: string;
   readonly tlsSan?: readonly string[];
   readonly virtualIp?: string;
@@ -30,6 +33,8 @@ export const storedOptionScopes = {
   isolateNodes: "shared",
   nodeCpus: "machine",
   nodeMemory: "machine",
+  nodePods: "machine",
+  nodeResources: "machine",
   listen: "machine",
   tlsSan: "shared",
   virtualIp: "shared",

@@ -17,6 +17,10 @@ export interface WorkerOptions {
   readonly reservedMemoryBytes?: number;
   readonly mounts?: readonly NodeMount[];
   readonly maxPods?: number;
+  /** Further quantities of the capacity, such as `nvidia.com/gpu`. They are only advertised. */
+  readonly resources?: Readonly<Record<string, string>>;
+  /** Replaces the zone that `--zones` deals the node to. */
+  readonly zone?: string;
   readonly podPidsLimit?: number;
   readonly evictionHard?: string;
   readonly seccompDefault?: boolean;
@@ -30,13 +34,25 @@ export function optionsOfWorker(
   spec: StoredOptions & { readonly workerOptions?: Readonly<Record<number, WorkerOptions>> },
   number: number,
 ): WorkerOptions {
-  const { nodeCpus, nodeMemory, evictionHard } = spec;
+  const { nodeCpus, nodeMemory, nodePods, nodeResources, evictionHard } = spec;
   return {
     ...nodeCpus !== undefined && { cpuMillis: nodeCpus },
     ...nodeMemory !== undefined && { memoryBytes: nodeMemory },
+    ...nodePods !== undefined && { maxPods: nodePods },
+    ...nodeResources !== undefined && { resources: resourcesOf(nodeResources) },
     ...evictionHard !== undefined && { evictionHard },
     ...spec.workerOptions?.[number],
   };
+}
+
+/** Converts a list of `NAME=QUANTITY`. */
+export function resourcesOf(list: readonly string[]): Record<string, string> {
+  return Object.fromEntries(list.map((each) => each.split("=")));
+}
+
+/** Returns the quantities of a node's capacity that its options set, besides CPU and memory. */
+export function overriddenCapacity({ maxPods, resources }: WorkerOptions): Record<string, string> {
+  return { ...resources, ...maxPods !== undefined && { pods: String(maxPods) } };
 }
 
 const kubeletSettings = [

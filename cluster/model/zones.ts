@@ -10,7 +10,8 @@ export function zoneAt({ zones }: Pick<ClusterSpec, "zones">, index: number): st
   return zones === undefined || zones === 0 ? undefined : `zone-${String.fromCharCode(97 + index % zones)}`;
 }
 
-export function zoneLabelsAt(spec: Pick<ClusterSpec, "zones">, index: number): Record<string, string> {
-  const zone = zoneAt(spec, index);
+/** @param own the node's own zone, if it has one */
+export function zoneLabelsAt(spec: Pick<ClusterSpec, "zones">, index: number, own?: string): Record<string, string> {
+  const zone = own ?? zoneAt(spec, index);
   return zone === undefined ? {} : { [zoneLabel]: zone };
 }

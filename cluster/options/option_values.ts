@@ -24,6 +24,7 @@ type Amount =
   | "hollowNodes"
   | "nodeCpus"
   | "nodeMemory"
+  | "nodePods"
   | "port"
   | "registry"
   | "traceSampling"
@@ -31,6 +32,7 @@ type Amount =
 
 type List =
   | "timerOverrides"
+  | "nodeResources"
   | "tlsSan"
   | "controllers"
   | "featureGates"

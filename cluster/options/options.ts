@@ -29,6 +29,8 @@ import {
   parseFeatureGates,
   parseHostNames,
   parseMemoryBytes,
+  parseNodeResources,
+  parsePodCount,
   parseTimerOverrides,
   path,
 } from "./value_types.ts";
@@ -215,15 +217,21 @@ export const clusterOptions = {
   },
   nodeCpus: {
     value: "<cpus>",
-    help: "CPUs of each worker, such as 2 or 500m: its capacity, and the limit of its pods together",
+    help: "CPUs of each node, such as 2 or 500m: its capacity, and the limit of its pods together",
     parse: parseCpuMillis,
-    defaultText: "the machine's",
+    defaultText: "the machine's; 32 for --hollow-nodes",
   },
   nodeMemory: {
     value: "<size>",
-    help: "memory of each worker, such as 2Gi: its capacity, and the limit of its pods together",
+    help: "memory of each node, such as 2Gi: its capacity, and the limit of its pods together",
     parse: parseMemoryBytes,
-    defaultText: "the machine's",
+    defaultText: "the machine's; 256Gi for --hollow-nodes",
+  },
+  nodePods: { value: "<n>", help: "number of pods that each node takes", parse: parsePodCount, defaultText: "110" },
+  nodeResources: {
+    value: "<resources>",
+    help: "comma-separated extended resources that each node advertises, e.g. nvidia.com/gpu=8",
+    parse: parseNodeResources,
   },
   hollowNodes: {
     value: "<n>",

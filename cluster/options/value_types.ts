@@ -1,9 +1,9 @@
 import { controllerNames } from "../../api/controller_names.ts";
-import { isIpv4 } from "../../api/names.ts";
-import { formatQuantity, quantityFromInteger } from "../../api/quantity.ts";
+import { isIpv4, labelValueProblems, qualifiedNameProblems } from "../../api/names.ts";
+import { formatQuantity, quantityFromInteger, tryParseQuantity } from "../../api/quantity.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 import * as values from "../../base/values/mod.ts";
-import { type AddOn, addOns, type Flag, type NodeMount, timerNames } from "../model/mod.ts";
+import { type AddOn, addOns, type Flag, maxPodsLimit, type NodeMount, timerNames } from "../model/mod.ts";
 import { parseKubernetesVersion } from "./kubernetes_version.ts";
 
 /** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
@@ -119,6 +119,37 @@ export function parseTimerOverrides(text: string): string[] {
   });
 }
 
+export function parsePodCount(text: string): number {
+  return values.parseIntegerBetween(text, 1, maxPodsLimit);
+}
+
+export function parseZone(given: string): string {
+  const text = values.trimSpaceAndQuotes(given);
+  if (text === "" || labelValueProblems(text).length > 0) throw new values.ValueError("Not a zone such as zone-a.");
+  return text;
+}
+
+/** Parses a text such as `nvidia.com/gpu=8,hugepages-2Mi=1Gi`, and writes each quantity in its canonical form. */
+export function parseNodeResources(text: string): string[] {
+  const items = values.normalizeToAscii(text).split(",").map(values.trimSpaceAndQuotes).filter((each) => each !== "");
+  return items.map((each) => {
+    const [, name = "", amount = ""] = /^([^=\s]+)\s*=\s*(\S+)$/.exec(each) ?? [];
+    if (["cpu", "memory", "pods"].includes(name)) throw new values.ValueError(`${name} has an option of its own.`);
+    const isNamed = name === "ephemeral-storage" || name.startsWith("hugepages-")
+      ? name === "ephemeral-storage" || tryParseQuantity(name.slice("hugepages-".length))
+      : name.includes("/");
+    if (!isNamed || qualifiedNameProblems(name).length > 0) {
+      throw new values.ValueError("Not a resource with a domain and an amount, such as nvidia.com/gpu=8.");
+    }
+    const quantity = tryParseQuantity(amount);
+    const [unit, most] = [10n ** 9n, BigInt(Number.MAX_SAFE_INTEGER)];
+    if (!quantity || quantity.nanos < 0n || quantity.nanos % unit !== 0n || quantity.nanos > most * unit) {
+      throw new values.ValueError(`The amount of ${name} must be a whole number below 8Pi, such as 8 or 16Gi.`);
+    }
+    return `${name}=${formatQuantity(quantity)}`;
+  });
+}
+
 /** Parses a list of DNS names and IPv4 addresses, such as `api.example.org,192.168.1.10`. */
 export function parseHostNames(text: string): string[] {
   const names = values.parseNameList(text.toLowerCase());
@@ -155,6 +186,8 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.parsePortNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: identity }],
   [values.parseNameList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseControllerList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [parsePodCount, { schema: { type: "integer", minimum: 1, maximum: maxPodsLimit }, write: identity }],
+  [parseNodeResources, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseHostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseTimerOverrides, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseFeatureGates, { schema: { type: "array", items: { type: "string" } }, write: identity }],

@@ -20,6 +20,7 @@ function sampleOf(name: string, { value, choices }: Flag): unknown {
     addons: ["dns"],
     controllers: ["ttl"],
     timerOverrides: ["podEviction=9s"],
+    nodeResources: ["example.com/gpu=2"],
   };
   const byValue: Record<string, unknown> = {
     "<n>": 5,

@@ -21,7 +21,13 @@ import {
 import { CliError, readBounded, readUserBytes, usageError } from "../system/mod.ts";
 
 /** Maps the flags of `up` that can be set per node to their node options. */
-const nodeFlags = { nodeCpus: "cpuMillis", nodeMemory: "memoryBytes", evictionHard: "evictionHard" };
+const nodeFlags = {
+  nodeCpus: "cpuMillis",
+  nodeMemory: "memoryBytes",
+  nodePods: "maxPods",
+  nodeResources: "resources",
+  evictionHard: "evictionHard",
+};
 
 /** A configuration, and the name by which messages call its source. */
 export interface NamedConfiguration {

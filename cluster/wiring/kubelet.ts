@@ -4,6 +4,7 @@ import {
   hasOtherMachines,
   isRootless,
   optionsOfWorker,
+  overriddenCapacity,
   tcpEndpoint,
   zoneLabelsAt,
 } from "../model/mod.ts";
@@ -29,7 +30,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     runtime: spec.runtime,
     containerObstacle: spec.containerObstacle,
     labels: {
-      ...zoneLabelsAt(spec, worker.number - 1),
+      ...zoneLabelsAt(spec, worker.number - 1, options.zone),
       ...spec.joined && { [otherMachineLabel]: "true" },
       ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
     },
@@ -41,7 +42,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     mounts: options.mounts,
     size: { cpuMillis: options.cpuMillis, memoryBytes: options.memoryBytes },
     reserved: { cpuMillis: options.reservedCpuMillis, memoryBytes: options.reservedMemoryBytes },
-    ...options.maxPods !== undefined && { capacity: { pods: String(options.maxPods) } },
+    capacity: overriddenCapacity(options),
     podPidsLimit: options.podPidsLimit,
     seccompDefault: options.seccompDefault,
     dataDirectory: `${dataDirectory}/data/${instance.name}`,

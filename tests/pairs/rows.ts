@@ -44,6 +44,8 @@ const chosenValues: { readonly [Name in keyof typeof clusterOptions]?: readonly 
   workers: ["1"],
   runtime: ["container", "process", "hollow"],
   proxyMode: ["userspace", "nft"],
+  nodePods: [undefined, "60"],
+  nodeResources: [undefined, "example.com/gpu=2"],
   cloud: [undefined, "demo"],
   timerOverrides: [undefined, "podEviction=10m"],
   podCidr: [undefined, "10.244.0.0/16"],

@@ -144,7 +144,16 @@ nodes:
   equal([found.nodes[1]?.options?.cpuMillis, Object.keys(found.nodes[1]?.options ?? {}).length], [1_500, 9]);
   const again = read(renderConfigView({}, found));
   equal([again.nodes, again.ports], [found.nodes, found.ports]);
-  throws(() => own("nodes: [{hollow: true, cpus: 1}]"), /a simulated node takes only/);
+  const shaped = own("nodes: [{hollow: true, count: 2, cpus: 96, maxPods: 9, zone: b, resources: {a.io/gpu: 8}}]");
+  equal(shaped.nodes[1]?.options, { cpuMillis: 96_000, maxPods: 9, zone: "b", resources: { "a.io/gpu": "8" } });
+  equal(read(renderConfigView({}, shaped)).nodes, shaped.nodes);
+  for (const form of ["{a.io/gpu: 8000}", "a.io/gpu = 8k", "[a.io/gpu=8000]"]) {
+    equal(valuesOf(own(`nodeResources: ${form}`)), { nodeResources: ["a.io/gpu=8k"] }, form);
+  }
+  for (const bad of ["{gpu: 1}", "{cpu: 1}", "{a.io/gpu: 0.5}", "{a.io/gpu: -1}", "{a.io/gpu: 9Ei}", "{a.io/gpu: }"]) {
+    throws(() => own(`nodes: [{hollow: true, resources: ${bad}}]`), /a domain|of its own|whole number/, bad);
+  }
+  throws(() => own("nodes: [{hollow: true, podPidsLimit: 1}]"), /a simulated node takes no/);
   throws(() => own("nodes: [{memory: 2}]"), /128Mi or more/);
   throws(() => own("nodeCpus: 0"), /Not a number of CPUs/);
 });

@@ -1,8 +1,16 @@
 import { parseInteger, parseMilli } from "../../../api/quantity.ts";
 import { parseBoolean, parseIntegerBetween, trimSpaceAndQuotes } from "../../../base/values/mod.ts";
-import { type Flags, maxHollowNodes, maxPodsLimit, maxWorkers, timerNames } from "../../model/mod.ts";
-import { nodePath, parseCpuMillis, parseMemoryBytes, parseTimerOverrides } from "../../options/mod.ts";
-import type { DocumentNode } from "./document.ts";
+import { type Flags, isShapeField, maxHollowNodes, maxWorkers, resourcesOf, timerNames } from "../../model/mod.ts";
+import {
+  nodePath,
+  parseCpuMillis,
+  parseMemoryBytes,
+  parseNodeResources,
+  parsePodCount,
+  parseTimerOverrides,
+  parseZone,
+} from "../../options/mod.ts";
+import { type DocumentNode, scalarAt } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { checkQuantity, maxPids } from "./kubelet_settings.ts";
 import { labelsOf, NodeDraft, readPortMapping, taintOf } from "./node_fields.ts";
@@ -26,6 +34,7 @@ export function readSauropodConfig(draft: ConfigBuilder, tree: DocumentNode, fie
     },
     timers: (each) => each.kind === "mapping" ? readTimers(draft, each) : draft.say("timers", each),
     timerOverrides: (each) => draft.sayMore("timerOverrides", each),
+    nodeResources: (each) => draft.extend("nodeResources", readResources(draft, each), each),
     nodes: (each) => readNodes(draft, each),
     ports: (each) => draft.items(each).forEach((item) => readPortMapping(draft, item, "nodePort")),
     images(each) {
@@ -56,6 +65,18 @@ function readTimers(draft: ConfigBuilder, tree: DocumentNode): void {
   draft.fields(tree, { profile: (each) => draft.say("timers", each), ...Object.fromEntries(named) });
 }
 
+/** Reads `{ nvidia.com/gpu: 8 }`, or the flag's `NAME=QUANTITY` as a text or a list. */
+function readResources(draft: ConfigBuilder, tree: DocumentNode): string[] {
+  const entries = tree.kind === "mapping"
+    ? [...tree.entries].map(([name, each]) => [`${name}=`, each] as const)
+    : (tree.kind === "listing" ? tree.items : [tree]).map((each) => ["", each] as const);
+  return entries.flatMap(([prefix, each]) => {
+    // An amount that is left empty is an error, whereas an empty field is not.
+    const value = prefix !== "" && each.kind === "scalar" && each.text === "" ? scalarAt(each, "?") : each;
+    return draft.value(value, (text) => parseNodeResources(prefix + text)) ?? [];
+  });
+}
+
 /** Tells an archive path from an image name by its prefix or file extension. */
 function isArchive(text: string): boolean {
   return /^\s*[.~$/]|\.(tar|tgz|tar\.\w+)\s*$/.test(text);
@@ -77,15 +98,17 @@ function readNodes(draft: ConfigBuilder, tree: DocumentNode): void {
       reservedMemory: (each) =>
         node.set("reservedMemoryBytes", draft.value(each, (text) => parseInteger(checkQuantity(text)))),
       mounts: (each) => draft.items(each).forEach((mount) => readMount(draft, node, mount)),
-      maxPods: (each) => node.set("maxPods", draft.value(each, (text) => parseIntegerBetween(text, 1, maxPodsLimit))),
+      maxPods: (each) => node.set("maxPods", draft.value(each, parsePodCount)),
+      resources: (each) => node.set("resources", resourcesOf(readResources(draft, each))),
+      zone: (each) => node.set("zone", draft.value(each, parseZone)),
       podPidsLimit: (each) =>
         node.set("podPidsLimit", draft.value(each, (text) => parseIntegerBetween(text, 1, maxPids))),
       evictionHard: (each) => node.set("evictionHard", draft.value(each, trimSpaceAndQuotes)),
       seccompDefault: (each) => node.set("seccompDefault", draft.value(each, parseBoolean)),
     });
     const settings = node.finish(isHollow);
-    if (isHollow && settings.options !== undefined) {
-      draft.refuse(item, "a simulated node takes only count, labels and taints");
+    if (isHollow && !Object.keys(settings.options ?? {}).every(isShapeField)) {
+      draft.refuse(item, "a simulated node takes no mounts, podPidsLimit, evictionHard or seccompDefault");
     }
     for (let i = 0; i < count; i++) draft.nodes.push(settings);
     // The file will be rejected, so stop allocating nodes.

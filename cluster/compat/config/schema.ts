@@ -37,6 +37,13 @@ const extras: Readonly<Record<string, Schema>> = {
         }, ["hostPath", "nodePath"]),
       },
       maxPods: { type: "integer", minimum: 1, maximum: maxPodsLimit, default: 110 },
+      resources: {
+        description: "extended resources that it advertises",
+        type: "object",
+        additionalProperties: { type: ["integer", "string"] },
+        examples: [{ "nvidia.com/gpu": 8 }],
+      },
+      zone: { type: "string", examples: ["zone-a"] },
       podPidsLimit: { type: "integer", minimum: 1 },
       evictionHard: { type: "string", examples: ["memory.available<500Mi"] },
       seccompDefault: {

@@ -7,6 +7,7 @@ import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
 import {
   type ClusterSpec,
   components,
+  effectiveHollowShapes,
   hasOtherMachines,
   hollowPodCidr,
   type Instance,
@@ -153,10 +154,13 @@ async function zoneTarget(zone: string, cluster: FaultableCluster): Promise<Targ
   const workers = cluster.instances.flatMap(({ kind, worker }) =>
     kind === "kubelet" && worker !== null ? [worker] : []
   );
-  const hollow = Array.from({ length: spec.hollowNodes }, (_, i) => ({ node: `hollow-${i + 1}`, number: i + 1 }));
+  const nodesWithZones = [
+    ...workers.map(({ node, number }) => ({ node, number, own: spec.workerOptions?.[number]?.zone })),
+    ...effectiveHollowShapes(spec).map(({ zone }, i) => ({ node: `hollow-${i + 1}`, number: i + 1, own: zone })),
+  ];
   const names = !knowsZones(spec)
     ? (await cluster.nodes(`${zoneLabel}=${zone}`)).map(({ metadata }) => metadata?.name ?? "")
-    : [...workers, ...hollow].filter(({ number }) => zoneAt(spec, number - 1) === zone).map(({ node }) => node);
+    : nodesWithZones.filter(({ number, own }) => (own ?? zoneAt(spec, number - 1)) === zone).map(({ node }) => node);
   if (names.length + instances.length === 0) {
     const known = Array.from({ length: spec.zones ?? 0 }, (_, i) => zoneAt(spec, i)).join(", ");
     throw usageError(`Nothing is in zone "${zone}"`, {

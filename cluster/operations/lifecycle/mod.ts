@@ -4,5 +4,12 @@ export { applyNodeSettings, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
 export { parseManifestText } from "./manifest_text.ts";
-export { checkListenAddress, checkNodeCounts, checkRequest, findCriAddress, type UpRequest } from "./provision.ts";
+export {
+  checkListenAddress,
+  checkNodeCounts,
+  checkRequest,
+  checkShape,
+  findCriAddress,
+  type UpRequest,
+} from "./provision.ts";
 export { type BringUpOptions, isLastingProblem, type Progress } from "./wait_ready.ts";

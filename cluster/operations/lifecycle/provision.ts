@@ -1,5 +1,6 @@
 import { isIpv4 } from "../../../api/names.ts";
 import { omitUndefined } from "../../../base/objects.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import { warmUpEntropy } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
@@ -19,6 +20,7 @@ import {
   type ClusterSpec,
   hasOwnPodNetwork,
   hasPodNetwork,
+  hollowShapesOf,
   hostEndOf,
   type InjectedStoreBug,
   maxControlPlanes,
@@ -41,6 +43,8 @@ import {
   checkScheduler,
   checkTimersAndZones,
   type OptionValues,
+  parseNodeResources,
+  parseZone,
   resolveVersionSettings,
   storedOptions,
   storeOptionNames,
@@ -134,7 +138,8 @@ export async function checkRequest(request: UpRequest): Promise<void> {
   const { enableAdmissionPlugins, disableAdmissionPlugins, eventTtl } = request;
   await readApiServerOptions({ enableAdmissionPlugins, disableAdmissionPlugins, eventTtl });
   for (const each of [request, ...workerOptionsOf(request)]) await checkThresholds(each.evictionHard);
-  for (const options of workerOptionsOf(request)) {
+  for (const { options = {} } of request.nodes ?? []) {
+    checkShape(options, request.cloud !== undefined || request.maxWorkers !== undefined);
     const problem = reservationProblem({ ...optionsOfWorker(storedOptions(request), 0), ...options });
     if (problem !== null) throw usageError(problem);
   }
@@ -144,6 +149,22 @@ export async function checkRequest(request: UpRequest): Promise<void> {
     isFallback: false,
     obstacles: [],
   });
+}
+
+/** Checks a node's own zone and resources, which a program may have passed unparsed. @throws CliError */
+export function checkShape({ zone, resources = {} }: WorkerOptions, hasCloud: boolean): void {
+  if (zone !== undefined && hasCloud) {
+    throw usageError(
+      "A node's zone does not go with --cloud or --max-workers, whose cloud provider has zones of its own",
+    );
+  }
+  try {
+    if (zone !== undefined) parseZone(zone);
+    for (const [name, amount] of Object.entries(resources)) parseNodeResources(`${name}=${amount}`);
+  } catch (cause) {
+    if (!(cause instanceof ValueError)) throw cause;
+    throw usageError(`Invalid options of a node. ${cause.message}`, { cause });
+  }
 }
 
 function workerOptionsOf({ nodes = [] }: UpRequest): WorkerOptions[] {
@@ -372,6 +393,10 @@ export async function provisionCluster(
     criAddress,
     cni,
     hollowNodes: request.hollowNodes,
+    hollowShapes: hollowShapesOf(
+      optionsOfWorker(storedOptions(request), 0),
+      request.nodes?.filter(({ isHollow }) => isHollow).map(({ options = {} }) => options) ?? [],
+    ),
     addOns: unlessEmpty(addOns),
     proxyMode: proxyMode === "auto" ? bestProxyMode : proxyMode,
     advertisesToPods: hasPodNetwork({ runtime }) || undefined,

@@ -8,8 +8,10 @@ import {
   isReady,
   maxWorkers,
   needsPrivateNodeRoot,
+  type NodeShape,
   optionsOfWorker,
   reservationProblem,
+  withHollowNodes,
   withKindWorkerNames,
   workerName,
   workerNumbers,
@@ -17,7 +19,7 @@ import {
   type WorkerOptions,
 } from "../../model/mod.ts";
 import { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "../../host/runtime/mod.ts";
-import { checkNodeCounts } from "../lifecycle/mod.ts";
+import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
 import {
   applySpecChange,
@@ -41,6 +43,7 @@ export async function scaleWorkers(
   requireFirstMachine(reshaping);
   const { spec, client } = reshaping;
   checkNodeCounts({ ...spec, workers });
+  checkShape(options, spec.cloud !== undefined);
   const present = workerNumbers(spec);
   if (workers < present.length) {
     return await removeWorkers(
@@ -159,15 +162,17 @@ export async function scaleHollowNodes(
   reshaping: ReconfigureContext,
   hollowNodes: number,
   drainOptions: DrainOptions,
+  addedShape: NodeShape = {},
 ): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, report } = reshaping;
   checkNodeCounts({ ...spec, hollowNodes });
+  checkShape(addedShape, spec.cloud !== undefined);
   await requireReconfigurable(reshaping);
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
   await drain(reshaping, names.slice(hollowNodes), drainOptions);
   await deleteNodes(reshaping, names.slice(hollowNodes));
-  await applySpecChange(reshaping, { hollowNodes });
+  await applySpecChange(reshaping, withHollowNodes(spec, hollowNodes, addedShape));
   await waitForNodesReady(reshaping, names.slice(spec.hollowNodes));
   report(`simulated nodes: ${hollowNodes}`);
 }

@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { effectiveHollowShapes, hollowShapesOf, withHollowNodes } from "./hollow_shapes.ts";
+import { optionsOfWorker } from "./worker_options.ts";
+
+const gpus = { cpuMillis: 96_000, resources: { "nvidia.com/gpu": "8" }, zone: "east" };
+
+Deno.test("simulated nodes have the shape of the flags, and over it that of their group", () => {
+  const common = optionsOfWorker({ nodeCpus: 4_000, nodePods: 20, nodeResources: ["a.io/b=2"], evictionHard: "x" }, 0);
+  const hollowShapes = hollowShapesOf(common, [gpus, gpus, {}]);
+  assert.deepEqual(hollowShapes?.groups.map(({ count }) => count), [2, 1]);
+  const [large, plain] = [{ ...gpus, maxPods: 20 }, { cpuMillis: 4_000, maxPods: 20, resources: { "a.io/b": "2" } }];
+  assert.deepEqual(effectiveHollowShapes({ hollowNodes: 4, hollowShapes }), [large, large, plain, plain]);
+  assert.equal(hollowShapesOf({ evictionHard: "x" }, [{}, {}]), undefined);
+});
+
+Deno.test("withHollowNodes() shapes only the added nodes, and forgets the shape of a removed one", () => {
+  const grown = withHollowNodes({ hollowNodes: 1 }, 3, gpus);
+  assert.deepEqual(effectiveHollowShapes(grown), [{}, gpus, gpus]);
+  const regrown = (least: number) => withHollowNodes({ ...grown, ...withHollowNodes(grown, least) }, 3);
+  assert.deepEqual(effectiveHollowShapes(regrown(2)), [{}, gpus, {}]);
+  assert.deepEqual(effectiveHollowShapes(regrown(1)), [{}, {}, {}]);
+});
+
+Deno.test("the simulated nodes of a spec of commit 7c1ec835 do not take its workers' size", () => {
+  const stored = { hollowNodes: 2, nodeCpus: 500 };
+  assert.deepEqual(effectiveHollowShapes(stored), [{}, {}]);
+});
