@@ -34,6 +34,8 @@ export function createLocalVolumes(disk: Disk, directory: string, deps?: CopyDep
       await disk.mkdir(path);
       // Containers may run as any user, so make the directory world-writable.
       await disk.setMode(path, 0o777);
+      // Nothing creates the directory again once its PersistentVolume exists, so it must survive a power failure.
+      for (const each of [path, directory, directory.replace(/[^/]+$/, "")]) await disk.syncDirectory(each);
       return path;
     },
     remove: async (name) => await disk.remove(`${directory}/${validatedName(name)}`, { recursive: true }),

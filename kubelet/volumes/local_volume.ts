@@ -4,8 +4,9 @@ import { checkHostPath } from "./host_path.ts";
 import { VolumeError } from "./types.ts";
 
 /**
- * Prepares a volume of the default class in this cluster's own directory. The path in its PersistentVolume is never
- * mounted, because it may belong to the cluster that this one was copied from.
+ * Finds a volume of the default class in this cluster's own directory. The path in its PersistentVolume is never
+ * mounted, because it may belong to the cluster that this one was copied from. The directory is never created here,
+ * whatever the hostPath's type says: the provisioner made it before the PersistentVolume, so its absence is a loss.
  * @param path the volume's directory in this cluster @returns `path` @throws VolumeError
  */
 export async function findLocalVolume(
@@ -14,13 +15,14 @@ export async function findLocalVolume(
   stored: HostPathVolumeSource,
   path: string,
 ): Promise<string> {
-  const isMissing = await disk.inspect(path) === null;
-  // Fail instead of creating an empty directory, which would look like data loss.
-  if (isMissing && await disk.inspect(stored.path).catch(() => null) !== null) {
-    throw new VolumeError(volume, `its data are in ${stored.path}, outside this cluster: copy or move them to ${path}`);
+  if (await disk.inspect(path) === null) {
+    throw new VolumeError(
+      volume,
+      await disk.inspect(stored.path).catch(() => null) === null
+        ? `its directory ${path} is missing: put it back, restore a backup, or start empty with mkdir -p -m 777`
+        : `its data are in ${stored.path}, outside this cluster: copy or move them to ${path}`,
+    );
   }
-  await checkHostPath(disk, volume, { ...stored, path });
-  // Make it world-writable, like a newly provisioned volume.
-  if (isMissing) await disk.setMode(path, 0o777);
+  await checkHostPath(disk, volume, { path, type: "Directory" });
   return path;
 }

@@ -313,7 +313,7 @@ Deno.test("an emptyDir becomes a shared mount when a container asks for propagat
     assert.deepEqual(shared, [`${root}/a`]);
   }));
 
-Deno.test("a local volume is mounted from this cluster's directory, never from the one that its path names", () => {
+Deno.test("a local volume is mounted from this cluster's directory, never from the one that its path names, and is never recreated", () => {
   const objects = {
     "persistentvolumeclaims/data": { metadata: { uid: "c1" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
     "persistentvolumes/pv": {
@@ -324,10 +324,12 @@ Deno.test("a local volume is mounted from this cluster's directory, never from t
       },
     },
   };
-  return withVolumes(objects, { inMemory: false }, async ({ setUp, disk, mode }) => {
+  return withVolumes(objects, { inMemory: false }, async ({ setUp, disk }) => {
     const pod = podOf([{ name: "v", persistentVolumeClaim: { claimName: "data" } }]);
     const own = { kind: "path", path: "/copy/volumes/pv", readOnly: false };
-    assert.deepEqual([(await setUp(pod)).get("v"), await mode(own.path)], [own, "777"]);
+    await assert.rejects(setUp(pod), /its directory \/copy\/volumes\/pv is missing/);
+    assert.equal(await disk.inspect(own.path), null);
+    await disk.mkdir(own.path);
     await disk.mkdir("/original/volumes/pv");
     assert.deepEqual((await setUp(pod)).get("v"), own);
     await disk.remove(own.path, { recursive: true });

@@ -153,7 +153,7 @@ export function buildPersistentVolume(order: VolumeRequest, made: CreatedVolume)
   // A local volume is a host path, so that kubelets need no driver for it.
   const source: PersistentVolumeSpec = driver === localProvisioner
     ? {
-      // On a joined machine the directory must exist, or a replacement machine would serve an empty volume.
+      // Only kubelets of earlier releases obey the type. On a replaced machine they must not serve an empty volume.
       hostPath: { path: made.attributes["path"] ?? "", type: machine === "" ? "DirectoryOrCreate" : "Directory" },
       nodeAffinity: affinityToMachine(machine),
     }
