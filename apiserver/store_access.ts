@@ -288,7 +288,8 @@ function statusOf(error: StoreError): Error {
     case "TooLarge":
       return errorWithoutReason("etcdserver: request is too large");
     case "NoSpace":
-      return serviceUnavailable("the store is out of space: delete objects, then compact", 10);
+      // There is no Retry-After, because kubectl would retry in silence, and only a person can make room.
+      return serviceUnavailable("the store is out of space: delete large objects, or free its disk");
     default:
       return error;
   }

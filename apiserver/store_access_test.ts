@@ -151,3 +151,11 @@ Deno.test("under() traces a store call and its retries as one span, with the num
   assert.deepEqual(spans[0]?.status, {});
   assert.match(spans[1]?.status.message ?? "", /out of space/);
 });
+
+Deno.test("a write to a full store fails without Retry-After, so that kubectl shows the reason at once", async () => {
+  using it = world();
+  it.faults.push({ code: "NoSpace", applied: false });
+  const error = await through(it.time, it.access.write({ key, expected: 0, value: utf8("1") })).catch((each) => each);
+  assert.ok(error instanceof ApiError);
+  assert.deepEqual([error.status.code, error.status.details?.retryAfterSeconds], [503, undefined]);
+});
