@@ -65,21 +65,22 @@ export async function chaosHeal(spec: ClusterSpec, target?: string): Promise<voi
   );
   for (const line of [...lines, ...unlisted.map(({ name }) => `${name} is paused`)]) ok(`healed: ${line}`);
   noteSilence(silent);
+  const hadFullDisk = faults.some(({ disks = [] }) => disks.some(({ full }) => full));
+  // The alarms end first, because undoing an experiment writes to the store.
+  if (hadFullDisk && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
   const undone = target === undefined ? await undoExperiments(spec, platform) : [];
   for (const line of undone) ok(`healed: ${line}`);
   if (lines.length + resumed.length + undone.length === 0) {
     ok(remaining.length === 0 ? "nothing was broken" : `no fault was aimed at ${target}`);
   }
   for (const line of describeFaults({ faults: remaining })) printNote(`still broken: ${line}`);
-  const hadFullDisk = faults.some(({ disks = [] }) => disks.some(({ full }) => full));
-  if (hadFullDisk && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
 }
 
 /** Removes the cordons and taints that killed experiments have left. It needs the API only if there are any. */
 async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
   if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
   const { undoJournalledChanges } = await import("../experiments/driver/node_changes.ts");
-  return await undoJournalledChanges(spec.name, adminClient(spec, platform), platform.disk);
+  return await undoJournalledChanges(spec.name, adminClient(spec, platform), platform);
 }
 
 function noteSilence(silent: readonly string[]): void {

@@ -1,10 +1,15 @@
 /** The cordons and taints of a run. On a shared cluster they are journalled first, so that `chaos heal` can undo them. */
 import type { Node } from "../../api/gen/types.ts";
+import { getPath } from "../../api/json_value.ts";
 import { nodes } from "../../api/resources.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { isConflict, isNotFound, type RestClient } from "../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../cluster/directory/mod.ts";
 import type { Taint } from "../../cluster/model/mod.ts";
-import type { Disk } from "../../platform/mod.ts";
+import { failedError, notReadyError } from "../../cluster/system/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import { readText } from "../../platform/files.ts";
+import type { Disk, Platform } from "../../platform/mod.ts";
 
 /** A cordon, or a taint with those of the same key and effect that it replaced. */
 type NodeChange =
@@ -16,6 +21,8 @@ type NodeChange =
 
 /** The controllers change a node's other taints at any time, so a conditional patch needs several attempts. */
 const maxTaintAttempts = 5;
+/** The API may take this long to return after the faults that the same `chaos heal` has ended. */
+const recoveryPoll = { timeoutMs: 30_000, intervalMs: 500 };
 
 export class NodeChanges {
   readonly #client: RestClient;
@@ -42,7 +49,7 @@ export class NodeChanges {
   async taint(node: string, taint: Taint): Promise<void> {
     const { same: before } = taintsLike(taint, await this.#client.get<Node>(nodes, node));
     await this.#save([{ node, taint, before }, ...this.#changes]);
-    await replaceTaints(this.#client, node, taint, [taint]);
+    await replaceTaints(this.#client, node, taint, () => [taint]);
   }
 
   async undo(): Promise<void> {
@@ -61,21 +68,46 @@ export class NodeChanges {
   }
 }
 
-/** Undoes the changes of every run that has left a journal. @returns a description of each */
-export async function undoJournalledChanges(cluster: string, client: RestClient, disk: Disk): Promise<string[]> {
+/** Undoes the changes of every run that has left a journal. @returns a description of each @throws CliError */
+export async function undoJournalledChanges(
+  cluster: string,
+  client: RestClient,
+  platform: Pick<Platform, "disk" | "clock" | "timers">,
+): Promise<string[]> {
+  const { disk } = platform;
   const directory = journalDirectory(cluster);
   const lines: string[] = [];
   for (const name of await disk.list(directory)) {
     if (!name.endsWith(".json")) continue;
-    const changes: NodeChange[] = JSON.parse(new TextDecoder().decode(await disk.readFile(`${directory}/${name}`)));
-    for (const change of changes) {
-      await undoChange(client, change);
+    for (const change of await readJournal(`${directory}/${name}`, disk)) {
       const { node, taint } = change;
-      lines.push(`an experiment's ${taint === undefined ? "cordon" : `taint ${taint.key}:${taint.effect}`} of ${node}`);
+      const line = `an experiment's ${
+        taint === undefined ? "cordon" : `taint ${taint.key}:${taint.effect}`
+      } of ${node}`;
+      let cause: unknown;
+      const tryUndo = () => undoChange(client, change).then(() => true, (error) => (cause = error, false));
+      if (!await poll(platform, recoveryPoll, tryUndo)) {
+        const hint = "the faults have ended; run chaos heal again once the API takes writes";
+        throw notReadyError(`Cannot undo ${line}: ${errorMessage(cause)}`, { hint, cause });
+      }
+      lines.push(line);
     }
     await disk.remove(`${directory}/${name}`);
   }
   return lines;
+}
+
+async function readJournal(path: string, disk: Disk): Promise<NodeChange[]> {
+  try {
+    const changes = JSON.parse(await readText(disk, path));
+    if (Array.isArray(changes) && changes.every((each) => typeof getPath(each, "node") === "string")) return changes;
+    throw new Error("it is not a list of changes");
+  } catch (cause) {
+    throw failedError(`Cannot read ${path}: ${errorMessage(cause)}`, {
+      hint: "delete it, and remove that experiment's cordons and taints with kubectl",
+      cause,
+    });
+  }
 }
 
 function journalDirectory(cluster: string): string {
@@ -84,8 +116,13 @@ function journalDirectory(cluster: string): string {
 
 async function undoChange(client: RestClient, change: NodeChange): Promise<void> {
   try {
-    if (change.taint !== undefined) await replaceTaints(client, change.node, change.taint, change.before);
-    else await client.patch(nodes, { name: change.node }, "merge", { spec: { unschedulable: null } });
+    if (change.taint === undefined) {
+      return void await client.patch(nodes, { name: change.node }, "merge", { spec: { unschedulable: null } });
+    }
+    const { node, taint, before } = change;
+    // A taint that someone has changed or removed since is theirs, and stays as it is.
+    const isOurs = ({ value = "" }: Taint) => value === (taint.value ?? "");
+    await replaceTaints(client, node, taint, (present) => present.some(isOurs) ? before : present);
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }
@@ -101,10 +138,16 @@ function taintsLike({ key, effect }: Taint, { spec }: Readonly<Node>): { same: T
 }
 
 /** Replaces a node's taints that have the key and effect of `like`. */
-async function replaceTaints(client: RestClient, name: string, like: Taint, wanted: readonly Taint[]): Promise<void> {
+async function replaceTaints(
+  client: RestClient,
+  name: string,
+  like: Taint,
+  wanted: (present: readonly Taint[]) => readonly Taint[],
+): Promise<void> {
   for (let attempt = 1;; attempt++) {
     const node = await client.get<Node>(nodes, name);
-    const taints = [...taintsLike(like, node).others, ...wanted];
+    const { same, others } = taintsLike(like, node);
+    const taints = [...others, ...wanted(same)];
     const patch = { metadata: { resourceVersion: node.metadata?.resourceVersion }, spec: { taints } };
     try {
       return void await client.patch(nodes, { name }, "merge", patch);
