@@ -126,7 +126,7 @@ Deno.test({
   ignore: missing !== null,
   async fn() {
     await using test = await TestHome.make();
-    const flags = ["--quota-backend-bytes", "4000000", "--corrupt-check-time", "0"];
+    const flags = ["--quota-backend-bytes", "4000000", "--corrupt-check-time", "0", "--encrypt-secrets"];
     const compaction = ["--auto-compaction-mode", "revision", "--auto-compaction-retention", "20"];
     const up = await test.cluster(["up", "--all-in-one", ...small, ...flags, ...compaction], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
@@ -146,6 +146,14 @@ Deno.test({
       }
       assert.match(refused, /database space exceeded/, round);
       assert.match((await ask(["alarm", "list"])).stdout, /NOSPACE/);
+      if (round === "first") {
+        const { code, stderr } = await test.cluster(["encryption", "rotate", "--wait", "5s"]);
+        assert.deepEqual(
+          [code, /Cannot rotate the key: The store has the NoSpace alarm/.test(stderr)],
+          [1, true],
+          stderr,
+        );
+      }
       const { stdout } = await ask(["del", "/fill/", "--prefix"]);
       assert.ok(Number(stdout) >= 2, stdout);
       const { header } = JSON.parse((await ask(["get", "x", "-w", "json"])).stdout);

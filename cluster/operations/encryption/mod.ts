@@ -18,6 +18,7 @@ import {
   readRoster,
   sealEncryptionConfig,
 } from "../machines/mod.ts";
+import { storeAlarmProblems } from "../control/mod.ts";
 import { storeMemberName } from "../../model/mod.ts";
 import { type ReconfigureContext, waitFor, withStore } from "../reshape/mod.ts";
 import {
@@ -69,6 +70,9 @@ async function requireRotatable(reshaping: ReconfigureContext): Promise<void> {
       hint: "docs/security.md says how to do it by hand",
     });
   }
+  // A restarted apiserver does not become ready while the store refuses writes.
+  const [alarm] = await storeAlarmProblems(spec, reshaping.platform);
+  if (alarm !== undefined) throw failedError(`Cannot rotate the key: ${alarm.cause}`, { hint: alarm.cure });
   if (spec.roster === undefined) return;
   const { roster, up } = await readMachinesOverview(reshaping);
   const isUp = ({ number }: { number: number }) => up.has(storeMemberName(number));

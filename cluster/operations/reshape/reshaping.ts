@@ -1,13 +1,14 @@
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { failedError, lockFile, notReadyError, otherCommandWaitMs } from "../../system/mod.ts";
+import { CliError, exitCode, failedError, lockFile, notReadyError, otherCommandWaitMs } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import {
   applySpec,
   type ClusterControl,
   createLiveControl,
   markForRestart,
+  storeAlarmProblems,
   waitForComponents,
 } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
@@ -39,7 +40,14 @@ export async function reconfigureCluster<T>(
     await applySpec(control, options.waitMs); // Finish any earlier interrupted change.
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
-    return await change({ ...options, ...control, spec, client });
+    return await change({ ...options, ...control, spec, client }).catch(async (cause) => {
+      // A component that starts during an alarm of the store does not become ready, and its log may not say why.
+      const isTimeout = cause instanceof CliError && cause.code === exitCode.notReady;
+      const [alarm] = isTimeout ? await storeAlarmProblems(spec, control.platform) : [];
+      throw alarm === undefined
+        ? cause
+        : notReadyError(`${cause.message}. ${alarm.cause}`, { hint: alarm.cure, cause });
+    });
   });
 }
 
