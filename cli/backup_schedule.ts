@@ -1,6 +1,12 @@
 /** Implements `cluster backup schedule` and `cluster backup list`. */
 import { failedError, hostPlatform, requireLinux, usageError } from "../cluster/system/mod.ts";
-import { backupDirectory, createLiveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
+import {
+  awaitHangingSave,
+  backupDirectory,
+  createLiveControl,
+  queryStatus,
+  scheduledBackups,
+} from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
 import { formatFileSize, ok, print, printProgress, table } from "./output.ts";
@@ -32,7 +38,11 @@ export async function setBackupSchedule(spec: ClusterSpec, backupSchedule: Backu
     if (backupSchedule.everyMs < minIntervalMs) throw usageError("--every must be at least 1m");
     if (spec.store !== undefined) throw failedError(`The store of cluster "${spec.name}" is an external etcd`);
   }
-  await changeSettings(createLiveControl(spec.name), () => ({ backupSchedule }));
+  const control = createLiveControl(spec.name);
+  await changeSettings(control, () => ({ backupSchedule }));
+  if (backupSchedule === null && await queryStatus(spec.name, control.platform) !== null) {
+    await awaitHangingSave(spec, control.platform);
+  }
   ok(describeSchedule(spec, backupSchedule));
 }
 

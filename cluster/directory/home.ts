@@ -75,6 +75,8 @@ export const clusterPaths = {
   unexplainedMemory: "run/unexplained-memory.json",
   /** The error of the last scheduled backup. The file is absent after a success. */
   backupFailure: "run/backup-failure",
+  /** The start time of a scheduled backup that is taking too long. The file is absent once its process has ended. */
+  backupHanging: "run/backup-hanging",
   supervisorPid: "run/supervisor.pid",
   /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",

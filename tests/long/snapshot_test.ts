@@ -174,6 +174,10 @@ Deno.test("an unrestorable save does not overwrite a good backup, and an undecry
   await test.ok("wait", "pvc/data", "--for=jsonpath={.status.phase}=Bound", "--timeout=120s");
   await run(/cluster's own directory/, "snapshot", "save", `${directory}/snap`);
   await run(null, "snapshot", "save", snapshot);
+  await Deno.rename(`${directory}/volumes`, `${test.home}/moved`);
+  const status = await test.cluster(["status"]);
+  assert.deepEqual([status.code, /missing: .*\(claim default\/data\)/.test(status.stdout)], [3, true], status.stdout);
+  await Deno.rename(`${test.home}/moved`, `${directory}/volumes`);
   await run(null, "stop");
   await run(null, "backup", "save", backup);
   const good = await Deno.readFile(backup);

@@ -94,6 +94,8 @@ export const promises: Readonly<Record<string, string>> = {
     removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
     is reported in the same way => cluster/operations/control/backup_schedule_test.ts => a scheduled backup that hangs
+    kills it at once => cluster/operations/control/backup_schedule_test.ts => turning the schedule off kills a running save
+    gets a new token => cluster/operations/backup/objects_test.ts => removes the tokens of keys that the cluster does not trust
     cannot read, is refused => cluster/operations/backup/objects_test.ts => fails on any value that no key decrypts
     Renamed files are kept => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups

@@ -11,3 +11,4 @@ export {
   switchToNewKeys,
   trustNewKeys,
 } from "./rotation.ts";
+export { hasTokenOfOtherKey, tokenKeyIds } from "./token_keys.ts";

@@ -1,16 +1,18 @@
 /** This module reads stored objects for a backup, and rewrites them for a restore. */
 import { normalize } from "node:path";
-import type { Node, PersistentVolume, Pod } from "../../../api/gen/types.ts";
+import type { Node, PersistentVolume, Pod, Secret } from "../../../api/gen/types.ts";
 import { asRecord, getPath, items, text } from "../../../api/json_value.ts";
-import { nodes, persistentVolumes, pods } from "../../../api/resources.ts";
-import { diskLabel, localVolumeHandle, machineAddressAnnotation } from "../../../api/volume_binding.ts";
-import { isEncrypted, isObjectKey, type StoredCodec } from "../../../apiserver/mod.ts";
+import { nodes, persistentVolumes, pods, secrets } from "../../../api/resources.ts";
+import { localProvisioner, localVolumeHandle, machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import { isEncrypted, isObjectKey, type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { readBackup } from "../../../store/mod.ts";
 import type { KeyValue } from "../../../store/types.ts";
 import { clusterPaths } from "../../directory/mod.ts";
+import { hasTokenOfOtherKey } from "../../host/pki/mod.ts";
+import { belowVolumes, machineOf, requiredPathOf, type VolumeSite } from "../control/mod.ts";
 import { isReady } from "../../model/mod.ts";
 import { type KubernetesVersion, kubernetesVersions, minorOf } from "../../../api/versions/mod.ts";
 
@@ -23,6 +25,8 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
+const snapshotContentsPrefix = "/registry/snapshot.storage.k8s.io/volumesnapshotcontents/";
+
 /** Returns "" for a key of another client of the store. */
 function resourceOf({ key }: KeyValue): string {
   return isObjectKey(key) ? fromUtf8(key).split("/")[2] ?? "" : "";
@@ -30,20 +34,19 @@ function resourceOf({ key }: KeyValue): string {
 
 export interface SavedObjects {
   readonly images: readonly string[];
-  /** The bound volumes on this machine whose data must be in `volumes/`, as paths relative to it. */
+  /** The bound volumes and their snapshots on this machine whose data must be in `volumes/`, as paths relative to it. */
   readonly volumes: readonly string[];
 }
 
 /**
  * Lists what the objects of a snapshot need beside the store, and checks that every one of them can be decrypted.
- * @param source.machine "" for the cluster's first machine
  * @throws UnreadableValueError
  */
 export async function readSavedObjects(
   disk: Disk,
   snapshot: string,
   codec: StoredCodec,
-  source: { readonly directory: string; readonly machine: string },
+  source: VolumeSite,
 ): Promise<SavedObjects> {
   const images = new Set<string>();
   const volumes: string[] = [];
@@ -54,12 +57,10 @@ export async function readSavedObjects(
         for (const name of imagesOf(getPath(codec.decode(kv), ...podSpecPaths[resource] ?? []))) images.add(name);
       } else if (resource === "persistentvolumes") {
         // The cast is safe, because the apiserver validated the object.
-        const volume = codec.decode(kv) as PersistentVolume;
-        if (volume.status?.phase !== "Bound" || machineOf(volume) !== source.machine) continue;
-        const { local, hostPath } = volume.spec ?? {};
-        // A hostPath of any other type is created by its first pod, so it may not exist yet.
-        const own = local ?? (["Directory", "File"].includes(hostPath?.type ?? "") ? hostPath : undefined);
-        const path = localVolumeHandle(volume) ?? belowVolumes(source.directory, own?.path ?? "");
+        const path = requiredPathOf(codec.decode(kv) as PersistentVolume, source);
+        if (path !== undefined) volumes.push(path);
+      } else if (fromUtf8(kv.key).startsWith(snapshotContentsPrefix)) {
+        const path = snapshotArchiveOf(codec.decode(kv), source.machine);
         if (path !== undefined) volumes.push(path);
       } else if (resource !== "") codec.decrypt(kv);
     }
@@ -76,14 +77,13 @@ function imagesOf(podSpec: unknown): string[] {
   ];
 }
 
-function machineOf(volume: PersistentVolume): string {
-  return volume.metadata?.annotations?.[diskLabel] ?? "";
-}
-
-/** Returns the part of `path` below `volumes/` of a cluster's directory, or undefined if it lies elsewhere. */
-function belowVolumes(directory: string, path: string): string | undefined {
-  const prefix = normalize(`${directory}/${clusterPaths.volumes}/`);
-  return normalize(`${path}/`).startsWith(prefix) ? normalize(path).slice(prefix.length) : undefined;
+/** Returns the archive, below `volumes/`, of a ready VolumeSnapshotContent of the default class on this machine. */
+function snapshotArchiveOf(content: unknown, machine: string): string | undefined {
+  const { metadata, spec, status } = asRecord(content);
+  const isKept = getPath(status, "readyToUse") === true && getPath(metadata, "deletionTimestamp") === undefined;
+  if (!isKept || getPath(spec, "driver") !== localProvisioner) return undefined;
+  const [name, on = ""] = text(getPath(status, "snapshotHandle")).split("@");
+  return on === machine ? `.snapshots/${name}.tar` : undefined;
 }
 
 interface JoinedNode {
@@ -99,6 +99,8 @@ export interface RewriteTarget {
   readonly isLocalNode: (node: string) => boolean;
   /** Set if the backup came from a joined machine and this machine is reachable by others. */
   readonly joined: JoinedNode | null;
+  /** The IDs of the ServiceAccount keys that the restored cluster trusts. Absent if no controller issues tokens. */
+  readonly tokenKeyIds?: readonly string[];
 }
 
 /** Matches the tail of a path inside any cluster's provisioned volume. */
@@ -145,6 +147,10 @@ export class ObjectRewriter {
         const volume = this.#relocate(codec.decode(kv) as PersistentVolume);
         return volume && codec.encode(kv.key, persistentVolumes, volume);
       }
+      case "secrets": {
+        const secret = this.#withoutRefusedToken(kv);
+        return secret && codec.encode(kv.key, secrets, secret);
+      }
       case "minions":
       case "nodes": {
         const saved = codec.decode(kv) as Node;
@@ -160,6 +166,23 @@ export class ObjectRewriter {
   /** The version of the newest saved Node, which is the only record of a snapshot's version. */
   get savedVersion(): KubernetesVersion | undefined {
     return kubernetesVersions.findLast((version) => this.#kubeletMinors.has(minorOf(version)));
+  }
+
+  /** Removes a token that the restored cluster would refuse from its Secret, so that the controller issues another. */
+  #withoutRefusedToken(kv: KeyValue): Secret | null {
+    const { tokenKeyIds } = this.#target;
+    if (tokenKeyIds === undefined) return null;
+    try {
+      const secret = this.#codec.decode(kv) as Secret;
+      const isReissued = secret.type === "kubernetes.io/service-account-token" && secret.immutable !== true;
+      if (!isReissued || !hasTokenOfOtherKey(secret, tokenKeyIds)) return null;
+      const { token: _, ...data } = secret.data ?? {};
+      return { ...secret, data };
+    } catch (error) {
+      // A backup that lacks an encryption key is still restored, with a warning.
+      if (error instanceof UnreadableValueError) return null;
+      throw error;
+    }
   }
 
   /** Marks a local pod as not Ready, so that `kubectl wait` and Services do not trust its stale status. */

@@ -124,3 +124,37 @@ Deno.test("a save finds the images and volumes of encrypted objects, and fails o
   await assert.rejects(read("lost", [lost]), /no key decrypts \/registry\/secrets/);
   store.close();
 });
+
+Deno.test("a save requires the archives of this machine's ready volume snapshots", async () => {
+  using home = new ScratchHome({});
+  const store = createLocalStore(platform);
+  const content = (snapshotHandle: string, readyToUse: boolean, driver = "sauropod.dev/local") =>
+    encrypted(`snapshot.storage.k8s.io/volumesnapshotcontents/${snapshotHandle}`, {
+      spec: { driver },
+      status: { snapshotHandle, readyToUse },
+    });
+  const pairs = [content("a", true), content("b", false), content("c@far", true), content("d", true, "other")];
+  await store.txn({ compare: [], success: pairs.map((kv) => ({ kind: "put", ...kv })), failure: [] });
+  await saveBackup(store, { path: `${home.path}/snap`, clusterId: "c", note: "" }, platform);
+  store.close();
+  const saved = await readSavedObjects(platform.disk, `${home.path}/snap`, encrypting, {
+    directory: "/a",
+    machine: "",
+  });
+  assert.deepEqual(saved.volumes, [".snapshots/a.tar"]);
+});
+
+Deno.test("a restore removes the tokens of keys that the cluster does not trust from token Secrets, and no others", () => {
+  const jwt = (kid: string) =>
+    `${utf8(JSON.stringify({ kid })).toBase64({ alphabet: "base64url", omitPadding: true })}.a.b`;
+  const secret = (token: string, type = "kubernetes.io/service-account-token") =>
+    encrypted("secrets/default/s", { type, data: { token: btoa(token) } });
+  const rewrite = (kv: KeyValue, codec = encrypting) =>
+    new ObjectRewriter({ ...target, tokenKeyIds: ["new", "former"] }, codec).rewrite(kv);
+  const dead = secret(jwt("dropped"));
+  assert.doesNotMatch(JSON.stringify(encrypting.decode({ ...dead, value: rewrite(dead) })), /"token":/);
+  for (const kv of [secret(jwt("former")), secret("mine"), secret(jwt("dropped"), "Opaque")]) {
+    assert.equal(rewrite(kv), kv.value);
+  }
+  assert.equal(rewrite(dead, plain), dead.value, "a Secret that no key decrypts is restored as it is");
+});

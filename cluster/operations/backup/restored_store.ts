@@ -1,12 +1,14 @@
 /** The restore steps that snapshots and backups share, which turn a saved store into the members' initial state. */
+import { isControllerEnabled } from "../../../api/controller_names.ts";
 import { UnreadableValueError } from "../../../apiserver/mod.ts";
 import { createLocalVolumes } from "../../../controllers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { readBackupState, type RestoredState, seedMember } from "../../../store/mod.ts";
 import { loadStoredCodec } from "../../host/apiserver/mod.ts";
+import { tokenKeyIds } from "../../host/pki/mod.ts";
 import { memberDirectory, storeIdOf } from "../../host/store_client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { exists, failedError } from "../../system/mod.ts";
+import { exists, failedError, readTextIfPresent } from "../../system/mod.ts";
 import { type ClusterSpec, storeMemberName, storeMembers, workersOf } from "../../model/mod.ts";
 import { findUndecryptable } from "./completeness.ts";
 import { ObjectRewriter } from "./objects.ts";
@@ -33,7 +35,10 @@ export async function readRestoredStore(
   const codec = await loadStoredCodec(spec, root, platform);
   const workers = new Set(workersOf(spec).map(({ node }) => node));
   const { joined, listen } = spec;
+  const publicKeys = await readTextIfPresent(`${root}/${clusterPaths.pki}/sa.pub`, platform.disk);
+  const issuesTokens = publicKeys !== null && isControllerEnabled("serviceaccount-token", spec.controllers);
   const objects = new ObjectRewriter({
+    ...issuesTokens && { tokenKeyIds: tokenKeyIds(publicKeys) },
     savedDirectory: saved.directory,
     directory: dataDirectory(spec.name),
     isLocalNode: (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),

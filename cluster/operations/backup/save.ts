@@ -69,10 +69,14 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
       const { manifest, missingVolumes } = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
       const unsavedVolumes = missingVolumes.slice(0, 5).join(", ");
       if (unsavedVolumes !== "") {
-        const message = `The directories of bound volumes are missing: ${unsavedVolumes}`;
+        const what = missingVolumes.every((each) => each.endsWith(".tar"))
+          ? "files of volume snapshots"
+          : "directories of bound volumes";
+        const message = `The ${what} are missing: ${unsavedVolumes}`;
         if (request.onWarning === undefined || (await disk.stat(path) !== null && await looksLikeBackup(disk, path))) {
           throw failedError(message, {
-            hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
+            hint:
+              "an earlier backup may have their data: restore it, save to a new file, or delete their claims or VolumeSnapshots",
           });
         }
         request.onWarning(message);

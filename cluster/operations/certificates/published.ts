@@ -1,16 +1,12 @@
 /** Brings the API objects that hold a CA or a token in line with the files in `pki/`. */
-import { createHash } from "node:crypto";
 import { isControllerEnabled } from "../../../api/controller_names.ts";
 import type { ConfigMap, Secret } from "../../../api/gen/types.ts";
-import { getPath, text } from "../../../api/json_value.ts";
 import { configMaps, secrets } from "../../../api/resources.ts";
-import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { readPem } from "../../../base/pem.ts";
 import { nullIfNotFound } from "../../../client/mod.ts";
 import { readText } from "../../../platform/files.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { parseObjectOrEmpty } from "../../system/mod.ts";
+import { hasTokenOfOtherKey, tokenKeyIds } from "../../host/pki/mod.ts";
 import { clusterInfoConfigMap } from "../machines/mod.ts";
 import { type ReconfigureContext, waitFor } from "../reshape/mod.ts";
 
@@ -44,13 +40,13 @@ async function reissueTokenSecrets(
   warn: (line: string) => void,
 ): Promise<void> {
   const { client } = context;
-  const keyId = createHash("sha256").update(readPem(publicKeys)[0]?.bytes ?? "").digest("base64url");
+  const signer = tokenKeyIds(publicKeys).slice(0, 1);
   const list = async () =>
     (await client.list<Secret>(secrets, { fieldSelector: "type=kubernetes.io/service-account-token" })).items;
   const emptied = new Set<string | undefined>();
-  for (const { metadata: { name = "", namespace = "", uid } = {}, data } of await list()) {
-    const signer = keyIdOf(atob(data?.["token"] ?? ""));
-    if (signer === null || signer === keyId) continue;
+  for (const secret of await list()) {
+    if (!hasTokenOfOtherKey(secret, signer)) continue;
+    const { name = "", namespace = "", uid } = secret.metadata ?? {};
     await client.patch(secrets, { name, namespace }, "merge", { data: { token: null } }).catch(nullIfNotFound).then(
       () => emptied.add(uid),
       (error) => warn(`Secret ${namespace}/${name} keeps a token of a former key: ${errorMessage(error)}`),
@@ -61,11 +57,4 @@ async function reissueTokenSecrets(
     const { metadata } = (await list()).find((each) => emptied.has(each.metadata?.uid) && !each.data?.["token"]) ?? {};
     return metadata === undefined ? null : `Secret ${metadata.namespace}/${metadata.name} has no new token`;
   }, "see logs controller-manager-0, and run this again");
-}
-
-/** Returns the `kid` of a JWT, "" if it has none, or null for a token that a user put there. */
-function keyIdOf(token: string): string | null {
-  const header = /^(eyJ[\w-]+)\.[\w-]+\.[\w-]+$/.exec(token)?.[1];
-  if (header === undefined || header.length % 4 === 1) return null;
-  return text(getPath(parseObjectOrEmpty(fromUtf8(Uint8Array.fromBase64(header, { alphabet: "base64url" }))), "kid"));
 }

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { writeText } from "../../../platform/files.ts";
 import type { ChildProcess } from "../../../platform/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { clusterPaths, parseSpec } from "../../directory/mod.ts";
-import { specText } from "../../testing.ts";
+import { ScratchHome, specText } from "../../testing.ts";
 import { hostPlatform } from "../../system/mod.ts";
 import {
   backupDirectory,
+  backupProblem,
   isBackupDue,
   pruneBackups,
   removeTempFiles,
@@ -53,29 +55,63 @@ Deno.test("pruneBackups() removes only this cluster's oldest scheduled backups, 
   }
 });
 
-Deno.test("a scheduled backup that hangs is reported after ten minutes, killed after its interval, and tried again", async () => {
+/** Runs a schedule whose saves never end by themselves. */
+async function hangingSchedule() {
   const world = createWorld({ seed: 1 });
   const { platform } = world.host("here");
-  const signals: string[] = [];
-  let spawned = 0;
+  const spec = parseSpec(specText("a", { backupSchedule: { everyMs: 2 * hour, keep: 1 } }), "spec");
+  const state = { spec, signals: [] as string[], spawned: 0 };
   function spawn(): ChildProcess {
-    spawned++;
+    state.spawned++;
     const exit = Promise.withResolvers<{ code: number }>();
-    const kill = (signal: string) => (signals.push(signal), exit.resolve({ code: 137 }));
+    const kill = (signal: string) => (state.signals.push(signal), exit.resolve({ code: 137 }));
     return { exited: exit.promise, kill, stdout: null, stderr: null } as unknown as ChildProcess;
   }
-  const spec = parseSpec(specText("a", { backupSchedule: { everyMs: 2 * hour, keep: 1 } }), "spec");
-  await world.complete(platform.disk.mkdir(clusterPaths.run));
-  void runBackupSchedule(() => spec, new AbortController().signal, {
+  const draft = `${scheduledBackupPath(spec, 0)}.12345678.tmp`;
+  for (const path of [clusterPaths.run, backupDirectory(spec)]) await world.complete(platform.disk.mkdir(path));
+  await world.complete(writeText(platform.disk, draft, "half"));
+  void runBackupSchedule(() => state.spec, new AbortController().signal, {
     ...platform,
     processes: { ...platform.processes, spawn },
   });
-  const failureAt = async (ms: number) => {
+  const readAt = async (ms: number, path: string) => {
     await world.run(ms);
-    return await world.complete(platform.disk.readFile(clusterPaths.backupFailure).then(fromUtf8, () => ""));
+    return await world.complete(platform.disk.readFile(path).then(fromUtf8, () => ""));
   };
-  assert.equal(await failureAt(9 * 60_000), "");
-  assert.match(await failureAt(11 * 60_000), /has not finished/);
-  assert.match(await failureAt(2 * hour + 60_000), /hung, and was ended/);
-  assert.deepEqual([signals, spawned], [["SIGKILL"], 2]);
+  return { state, draft, readAt };
+}
+
+Deno.test("a scheduled backup that hangs is reported after ten minutes, killed after its interval, and tried again", async () => {
+  const { state, readAt } = await hangingSchedule();
+  assert.equal(await readAt(9 * 60_000, clusterPaths.backupHanging), "");
+  assert.notEqual(await readAt(11 * 60_000, clusterPaths.backupHanging), "");
+  assert.match(await readAt(2 * hour + 60_000, clusterPaths.backupFailure), /hung, and was ended/);
+  assert.deepEqual([state.signals, state.spawned], [["SIGKILL"], 2]);
+});
+
+Deno.test("turning the schedule off kills a running save, and removes its temporary file and its report", async () => {
+  const { state, draft, readAt } = await hangingSchedule();
+  assert.equal(await readAt(11 * 60_000, draft), "half");
+  state.spec = { ...state.spec, backupSchedule: null };
+  for (const path of [draft, clusterPaths.backupHanging, clusterPaths.backupFailure]) {
+    assert.equal(await readAt(11 * 60_000 + 5_000, path), "", path);
+  }
+  assert.deepEqual([state.signals, state.spawned], [["SIGKILL"], 1]);
+});
+
+Deno.test("backupProblem() reports a hanging save and its paused containers, also once the schedule is off", async () => {
+  using _home = new ScratchHome({ "a/run/backup-hanging": "noon" });
+  const problem = await backupProblem({ name: "a", clusterId: "c", backupSchedule: null }, hostPlatform.disk);
+  assert.match(problem?.cause ?? "", /of noon has not finished.*paused/);
+});
+
+Deno.test("backupProblem() reports a dangling link or a file in place of the backups' directory", async () => {
+  using home = new ScratchHome({ ".backups/file": "" });
+  await Deno.symlink(`${home.path}/gone`, `${home.path}/.backups/link`);
+  const causeFor = async (name: string) =>
+    (await backupProblem({ name, clusterId: "c", backupSchedule: { everyMs: hour, keep: 1 } }, hostPlatform.disk))
+      ?.cause;
+  assert.match(await causeFor("link") ?? "", /link is a link to .*gone, which does not exist/);
+  assert.match(await causeFor("file") ?? "", /Not a directory/);
+  assert.equal(await causeFor("new"), undefined);
 });

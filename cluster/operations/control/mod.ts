@@ -1,5 +1,5 @@
 /** Finds, queries, starts and stops a cluster's processes, and cleans up after them. */
-export { backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
+export { awaitHangingSave, backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
 export { claimDirectory, removeTree } from "./claim.ts";
 export { readProcessTable } from "./cleanup.ts";
 export * from "./cluster_control.ts";
@@ -23,4 +23,5 @@ export {
 } from "./host_warnings.ts";
 export { withNodeLeasesRenewed } from "./node_leases.ts";
 export * from "./processes.ts";
+export { belowVolumes, machineOf, requiredPathOf, type VolumeSite } from "./stored_volumes.ts";
 export { describeAlarms, storeAlarmProblems } from "./store_alarms.ts";

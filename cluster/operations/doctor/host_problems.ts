@@ -1,8 +1,8 @@
 /** Detects problems of the host's clock, address, disk, firewall, store and backups, for `status` and `doctor`. */
 import { hasCondition } from "../../../api/conditions.ts";
-import type { Lease, Node } from "../../../api/gen/types.ts";
+import type { Lease, Node, PersistentVolume } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { leases, nodes, selfSubjectReviews } from "../../../api/resources.ts";
+import { leases, nodes, persistentVolumes, selfSubjectReviews } from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
@@ -21,6 +21,7 @@ import {
 } from "../../model/mod.ts";
 import { findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
+import { lostVolumesProblem } from "./volume_problems.ts";
 import { exists } from "../../system/mod.ts";
 
 export interface HostProblem {
@@ -54,7 +55,7 @@ const diskFullInodes = 16;
 const diskPressureInodes = 0.01;
 const responseMs = 3_000;
 
-/** @param status null if the cluster is not running @param options.probes whether to send packets between pods */
+/** @param status null if the cluster is not running @param options.probes whether to list the volumes and send packets between pods */
 export async function hostProblems(
   spec: ClusterSpec,
   status: SupervisorStatus | null,
@@ -83,12 +84,21 @@ export async function hostProblems(
     // The probe writes files, and would only repeat what a lost address or a stopped component explains.
     const isServing = status.components.every((each) => each.ready || definitionOf(each).isOptional);
     if (probes && isServing && !found.some(Boolean)) found.push(...await networkProblems(spec, platform));
-    if (spec.backupSchedule && !isWorkerOnly(spec)) {
-      const problem = await backupProblem(spec, platform.disk);
-      found.push(problem && { check: "backups", ...problem });
-    }
+    // A worker's identity may not list PersistentVolumes.
+    if (probes && spec.storeOnly !== true && !isWorkerOnly(spec)) found.push(await volumesProblem(spec, platform));
+    const problem = isWorkerOnly(spec) ? null : await backupProblem(spec, platform.disk);
+    found.push(problem && { check: "backups", ...problem });
   }
   return [...found, creationProblem(spec), await rotationProblem(spec, platform)].filter((each) => each !== null);
+}
+
+/** Reports nothing while the API does not respond, which other checks report. */
+async function volumesProblem(spec: ClusterSpec, platform: Platform): Promise<HostProblem | null> {
+  const list = async () => (await adminClient(spec, platform).list<PersistentVolume>(persistentVolumes)).items;
+  return await lostVolumesProblem(
+    spec,
+    await raceTimeout(platform.timers, responseMs, list().catch(() => []), () => []),
+  );
 }
 
 async function rotationProblem({ name }: ClusterSpec, { disk }: Platform): Promise<HostProblem | null> {

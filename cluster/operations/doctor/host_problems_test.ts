@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { diskLabel } from "../../../api/volume_binding.ts";
 import type { DiskSpace } from "../../../platform/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { parseSpec } from "../../directory/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { hostProblems } from "./host_problems.ts";
+import { lostVolumesProblem } from "./volume_problems.ts";
 
 async function problemsOfStopped(space: Partial<DiskSpace>): Promise<string> {
   using _home = new ScratchHome({});
@@ -22,4 +24,20 @@ Deno.test("doctor reports a disk without free inodes, unless its file system doe
 
 Deno.test("doctor reports a full disk under a stopped cluster, and advises cluster start", async () => {
   assert.match(await problemsOfStopped({ freeBytes: 0 }), /0 MB are free.*cluster start --name a$/);
+});
+
+Deno.test("lostVolumesProblem() names the bound volumes of this machine whose directories are gone, and no others", async () => {
+  using home = new ScratchHome({ "a/volumes/whole/file": "" });
+  const volume = (name: string, phase: string, annotations = {}) => ({
+    metadata: { annotations: { "pv.kubernetes.io/provisioned-by": "sauropod.dev/local", ...annotations } },
+    spec: { hostPath: { path: `/old/volumes/${name}` }, claimRef: { namespace: "ns", name } },
+    status: { phase },
+  });
+  const others = [volume("whole", "Bound"), volume("old", "Released"), volume("far", "Bound", { [diskLabel]: "m" })];
+  const spec = parseSpec(specText("a"), "spec");
+  assert.equal(await lostVolumesProblem(spec, others), null);
+  assert.equal(
+    (await lostVolumesProblem(spec, [...others, volume("db", "Bound")]))?.cause,
+    `The directories of bound volumes are missing: ${home.path}/a/volumes/db (claim ns/db)`,
+  );
 });
