@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { tryRead } from "../../cluster/system/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { TestHome } from "../e2e/harness.ts";
 
@@ -14,10 +15,14 @@ Deno.test("cluster: status and doctor name a scheduled backup that fails, until 
       description: `status exits with ${code}`,
       timeoutMs: 90_000,
     });
-  await exitsWith(3);
   for (const verb of ["status", "doctor"]) {
-    assert.match((await test.cluster([verb])).stdout, /last scheduled backup failed: .*\.backups\/default/);
+    const { code, stdout } = await test.cluster([verb]);
+    assert.deepEqual([code !== 0, /\.backups\/default is a link to .*unplugged/.test(stdout)], [true, true], stdout);
   }
+  await until(async () => tryRead(`${test.home}/clusters/default/run/backup-failure`) !== null, {
+    description: "a save has failed",
+    timeoutMs: 90_000,
+  });
 
   await Deno.writeTextFile(disk, "");
   const { code, stdout } = await test.cluster(["status"]);

@@ -105,13 +105,14 @@ Deno.test("backupProblem() reports a hanging save and its paused containers, als
   assert.match(problem?.cause ?? "", /of noon has not finished.*paused/);
 });
 
-Deno.test("backupProblem() reports a dangling link or a file in place of the backups' directory", async () => {
-  using home = new ScratchHome({ ".backups/file": "" });
+Deno.test("backupProblem() reports a failed save, and a dangling link or a file in place of the backups' directory", async () => {
+  using home = new ScratchHome({ ".backups/file": "", "failed/run/backup-failure": "no room" });
   await Deno.symlink(`${home.path}/gone`, `${home.path}/.backups/link`);
   const causeFor = async (name: string) =>
     (await backupProblem({ name, clusterId: "c", backupSchedule: { everyMs: hour, keep: 1 } }, hostPlatform.disk))
       ?.cause;
   assert.match(await causeFor("link") ?? "", /link is a link to .*gone, which does not exist/);
   assert.match(await causeFor("file") ?? "", /Not a directory/);
+  assert.equal(await causeFor("failed"), "The last scheduled backup failed: no room");
   assert.equal(await causeFor("new"), undefined);
 });
