@@ -124,6 +124,7 @@ export const bench = defineVerb({
       value: "<n>",
       help: "pods to warm up with",
       parse: parseWholeNumber,
+      max: limits.maxLivePods,
       defaultText: "until a pod's cost is level",
     },
     controlPlanes: {

@@ -57,19 +57,24 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     if (!virtual && samplePods(workload, 1_000).some((pod) => demandOf(pod).gpuMilli % 1_000 !== 0)) {
       notes.push("A live cluster pools the shares of a node's GPUs, so more may fit than --virtual finds.");
     }
-    return reason === null || !skipped.push({ name, reason });
+    if (reason !== null) skipped.push({ name, reason });
+    return reason === null;
   });
   if (cases.length === 0) {
     throw usageError(["Nothing can run:", ...skipped.map(({ name, reason }) => `${name}: ${reason}`)].join("\n   "));
   }
+  if (cases.length * contenders.length * repeat > limits.maxRuns) {
+    throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
+  }
   const planned = planRuns(cases, contenders, seed, repeat);
-  if (planned.length > limits.maxRuns) throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
   const machine = virtual
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
   if (out !== undefined) await beginDirectory(out, !virtual);
 
   const finished: FinishedRun[] = [];
+  /** A run that was interrupted, or whose scheduler failed, is reported, but would distort a comparison. */
+  const broken = new Set<FinishedRun>();
   const { signal } = hooks;
   for (const [i, { benchCase, contender, seed }] of planned.entries()) {
     if (signal.aborted) break;
@@ -87,13 +92,13 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
       workload,
     );
     finished.push(run);
+    if (signal.aborted || recording.problems.length > 0) broken.add(run);
     if (out !== undefined) await appendRun(out, i + 1, recording.log, !virtual);
     hooks.onFinished(run.result, planned.length);
   }
 
   const runs = finished.map(({ result }) => result);
-  // The last run of an interrupted benchmark is incomplete, and would distort a comparison.
-  const whole = signal.aborted && finished.length > 1 ? finished.slice(0, -1) : finished;
+  const whole = broken.size === finished.length ? finished : finished.filter((run) => !broken.has(run));
   const { out: _out, ...given } = options;
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
@@ -105,7 +110,7 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
     ...summarize(whole, contenders.map(({ name }) => name)),
     runs,
-    dataItems: finished.flatMap(({ dataItems }) => dataItems),
+    dataItems: whole.flatMap(({ dataItems }) => dataItems),
   };
   if (out !== undefined) await finishDirectory(out, report, whole);
   return report;

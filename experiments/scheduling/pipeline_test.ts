@@ -171,6 +171,33 @@ Deno.test("own pods that never get a node make the benchmark red, and a flag tha
   );
 });
 
+Deno.test("manifests count an owned pod once, and a PriorityClass that never preempts does not", async () => {
+  const spec = { containers: [{ name: "c", image: "x", resources: { requests: { cpu: 4 } } }] };
+  const pod = (name: string, more: object, metadata = {}) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, ...metadata },
+    spec: { ...spec, ...more },
+  });
+  const objects = [
+    pod("low", { schedulerName: "default-scheduler" }, { uid: "1" }),
+    pod("owned", { priority: 99 }, { ownerReferences: [{ uid: "1" }] }),
+    pod("high", { priorityClassName: "polite" }),
+    {
+      apiVersion: "scheduling.k8s.io/v1",
+      kind: "PriorityClass",
+      metadata: { name: "polite" },
+      value: 9,
+      preemptionPolicy: "Never",
+    },
+  ];
+  const { report } = await bench({ "pods.yaml": objects.map((each) => JSON.stringify(each)).join("\n---\n") }, {
+    pods: 3,
+    nodes: 1,
+  });
+  assert.deepEqual([report.runs[0]?.bound, report.runs[0]?.preempted], [1, 0]);
+});
+
 Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {
   const margin = (count: number) => {
     const { interval, mean = 0 } =

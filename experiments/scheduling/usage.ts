@@ -51,7 +51,9 @@ export class ClusterUsage {
     return this.#nodes.size;
   }
 
+  /** A node that is created again keeps its first size. */
   addNode(node: Readonly<Node>): void {
+    if (this.#nodes.has(node.metadata?.name ?? "")) return;
     const { cpu, memory, pods, extended } = allocatableOf(node);
     const free: Triple = [cpu, memory, gpuMilliIn(extended)];
     const model = labelOf(node, gpuModelLabel) ?? "";

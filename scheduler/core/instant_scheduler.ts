@@ -18,7 +18,7 @@ export interface InstantObserver {
 
 export interface InstantOptions {
   readonly listers: Listers;
-  /** Whether pods that share their `spec` object are interchangeable. A user's plug-in may tell them apart by name. */
+  /** Whether pods that share their `spec` object are interchangeable, in labels and namespace too. A user's plug-in may tell them apart by name. */
   readonly trustsShapes: boolean;
   /** The plug-ins whose verdict on a node depends only on that node, so that room elsewhere cannot change it. */
   readonly localPlugins: ReadonlySet<string>;

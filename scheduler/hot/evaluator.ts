@@ -53,8 +53,8 @@ export function createFastEvaluator(
         at,
       );
       blocks.filter(slot, columns.extra(snapshot, pod), pod.request);
-      const ranPerNodeFilters = perNodePlugins.filter(snapshot, pod, filters, engine, slot);
-      if (ranPerNodeFilters) blocks.reset(count, true);
+      const mayHaveRejected = perNodePlugins.filter(snapshot, pod, filters, engine, slot);
+      if (mayHaveRejected) blocks.reset(count, true);
       const feasible = word(resultWordIndexes.feasible);
       // As upstream, a pod that PreFilter rejects counts for no filter, and scoring is skipped if no node is feasible.
       if (filters.preselected.reason === null) at = timer.record("Filter", "Success", at);
@@ -68,7 +68,7 @@ export function createFastEvaluator(
         timer.record("Score", "Success", at);
       } else scores.fill(-1, 0, count);
       const best = feasible > 0 ? word(resultWordIndexes.best) : -1;
-      const isKernelOnly = !ranPerNodeFilters && pluginScores?.size === 0;
+      const isKernelOnly = !mayHaveRejected && pluginScores?.size === 0;
       last = isKernelOnly ? pod : null;
       const tooSmall = feasible === 0 ? columns.tooSmallFor(snapshot, pod) : null;
       let groups: readonly CodeGroup[] | undefined;

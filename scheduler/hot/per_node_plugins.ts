@@ -49,7 +49,7 @@ export class PerNodePlugins {
     return { preselected, checks };
   }
 
-  /** Call after the kernel's `filter`. The earliest rejecting plugin sets a node's code. @returns whether any ran */
+  /** Call after the kernel's `filter`. The earliest rejecting plugin sets a node's code. @returns whether the kernel's result may have changed */
   filter(
     snapshot: Snapshot,
     pod: PodInfo,
@@ -59,20 +59,21 @@ export class PerNodePlugins {
   ): boolean {
     const { nodes, nominations } = snapshot;
     const { reasons } = engine;
-    let ranAnyFilter = this.#preselect(snapshot, preselected.nodes, reasons);
+    let mayHaveRejected = this.#preselect(snapshot, preselected.nodes, reasons);
     let isFitFirst = true;
     for (const { check, code } of checks) {
       if (code < this.#fitCode) isFitFirst = false;
-      ranAnyFilter = true;
       for (const node of check.onlyOn ?? nodes) {
         const before = reasons[node.index] ?? 0;
         // Keep a rejection by an earlier filter, or by PreFilter, which counts as code 0.
         if (before !== 0 && (this.#profile.filterOf(before)?.code ?? 0) < code) continue;
-        if (check(node).length > 0) reasons[node.index] = code;
+        if (check(node).length === 0) continue;
+        reasons[node.index] = code;
+        mayHaveRejected = true;
       }
     }
     if (nominations.size > 0) {
-      ranAnyFilter = true;
+      mayHaveRejected = true;
       const filterRunner = new FilterRunner(this.#profile, snapshot, pod);
       const read = snapshot.headroomOf(pod);
       for (const name of nominations.nodes()) {
@@ -85,8 +86,8 @@ export class PerNodePlugins {
           filterRunner.code(node);
       }
     }
-    if (ranAnyFilter) sumUp(nodes.length, engine, slot);
-    return ranAnyFilter;
+    if (mayHaveRejected) sumUp(nodes.length, engine, slot);
+    return mayHaveRejected;
   }
 
   /** Applies PreFilter, whose inputs (such as claims) are not in the signature. @returns whether it restricts nodes */

@@ -82,7 +82,7 @@ function dataItemsOf(
   rows: readonly number[],
   lastMs: number,
 ): DataItem[] {
-  const spanMs = lastMs - log.measuredSinceMs;
+  const spanMs = Math.max(1, lastMs - log.measuredSinceMs);
   const perSecond = new Float64Array(Math.max(1, Math.floor(spanMs / 1_000)));
   const bucketMs = spanMs / perSecond.length;
   const bound = rows.filter((row) => log.nodes[row] !== "");

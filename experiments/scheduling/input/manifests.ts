@@ -1,9 +1,10 @@
 /** Takes the pods and nodes of a benchmark from ordinary manifests. */
-import type { Container, Node, Pod } from "../../../api/gen/types.ts";
+import type { Container, Node, Pod, PodSpec, PriorityClass } from "../../../api/gen/types.ts";
 import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { QuantityError } from "../../../api/quantity.ts";
+import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
 import { hostLabel } from "./shapes.ts";
@@ -59,34 +60,44 @@ export interface ManifestParts {
 }
 
 /** More replicas than this weigh as much as this many. */
-const maxReplicas = 10_000;
+const maxReplicas = 1_000;
+/** The classes that every cluster has are above what a class of ours may have, so they get the highest that it may. */
+const systemPriorities = { "system-cluster-critical": 1e9 - 1, "system-node-critical": 1e9 };
 
-/** @throws ValueError */
+/** Returns a template's priority and preemption policy, as admission sets them. @throws ValueError */
+function priorityOf(
+  { priorityClassName: name, priority, preemptionPolicy }: PodSpec,
+  classes: readonly PriorityClass[],
+): Partial<PodSpec> {
+  const found = classes.find((each) => name === undefined ? each.globalDefault : each.metadata?.name === name);
+  const value = found?.value ?? Object.entries(systemPriorities).find(([each]) => each === name)?.[1] ?? priority;
+  if (name !== undefined && typeof value !== "number") throw new ValueError(`PriorityClass ${name} is not in the file`);
+  return omitUndefined({ priority: value, preemptionPolicy: found?.preemptionPolicy ?? preemptionPolicy });
+}
+
+/** The casts are safe, because `withRequests` and `nodeFrom` check what the scheduler reads. @throws ValueError */
 export function partsOf(objects: readonly KubeObject[]): ManifestParts {
-  const priorities = new Map(
-    objects.filter(({ kind }) => kind === "PriorityClass").map((each) => [each.metadata?.name, getPath(each, "value")]),
-  );
+  const classes = objects.filter(({ kind }) => kind === "PriorityClass") as PriorityClass[];
+  const uids = new Set(objects.map(({ metadata }) => metadata?.uid));
   const [pods, nodes, ignored]: [Pod[], Node[], Set<string>] = [[], [], new Set()];
   for (const object of objects) {
-    const { kind = "" } = object;
-    // The casts are safe, because `withRequests` and `nodeFrom` check what the scheduler reads.
-    const template = (kind === "Pod" ? object : getPath(object, "spec", "template")) as Pod | undefined;
+    const { kind = "", metadata } = object;
+    // A cluster's dump has a Deployment, its ReplicaSets and their pods, which must count once.
+    if (metadata?.ownerReferences?.some(({ uid }) => uids.has(uid))) continue;
+    const workload = getPath(object, "spec", "jobTemplate") ?? object;
+    const template = (kind === "Pod" ? object : getPath(workload, "spec", "template")) as Pod | undefined;
     if (kind === "Node") nodes.push(nodeFrom(object as Node));
     else if (template?.spec === undefined) ignored.add(kind);
     else {
-      // The fields that name other objects, or a node, would keep the pod from the scheduler.
-      const { nodeName: _node, serviceAccountName: _account, serviceAccount: _old, priorityClassName, ...spec } =
-        template.spec;
-      const priority = priorityClassName === undefined ? spec.priority : priorities.get(priorityClassName);
-      if (priorityClassName !== undefined && typeof priority !== "number") {
-        throw new ValueError(`PriorityClass ${priorityClassName} is not in the file`);
+      const spec = { ...template.spec, ...priorityOf(template.spec, classes), terminationGracePeriodSeconds: 0 };
+      // These fields name objects that the benchmark's cluster lacks, or would keep the pod from the scheduler under test.
+      for (const field of ["nodeName", "serviceAccountName", "serviceAccount", "priorityClassName"] as const) {
+        delete spec[field];
       }
+      if (spec.schedulerName === "default-scheduler") delete spec.schedulerName;
       const { labels = {}, annotations = {} } = template.metadata ?? {};
-      const pod = withRequests({
-        ...{ apiVersion: "v1", kind: "Pod", metadata: { labels, annotations } },
-        spec: { ...spec, ...typeof priority === "number" && { priority }, terminationGracePeriodSeconds: 0 },
-      });
-      const replicas = Number(getPath(object, "spec", "replicas") ?? getPath(object, "spec", "parallelism") ?? 1);
+      const pod = withRequests({ apiVersion: "v1", kind: "Pod", metadata: { labels, annotations }, spec });
+      const replicas = Number(getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ?? 1);
       for (let i = 0; i < Math.min(replicas, maxReplicas); i++) pods.push(pod);
     }
   }

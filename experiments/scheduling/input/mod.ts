@@ -162,8 +162,12 @@ async function readPerfCases(file: string, options: InputOptions): Promise<Bench
   return { cases, skipped, notes: [] };
 }
 
+/** Takes each pod once in a round, in an order that mixes the templates. */
 function repeating(pods: readonly Pod[], count: number): PodList {
-  return { count, podAt: (i) => pods[i % pods.length] ?? {} };
+  const gcd = (a: number, b: number): number => b === 0 ? a : gcd(b, a % b);
+  let stride = Math.ceil(0.618 * pods.length);
+  while (gcd(stride, pods.length) > 1) stride++;
+  return { count, podAt: (i) => pods[i * stride % pods.length] ?? {} };
 }
 
 /** Returns the generated nodes, or `--nodes` of the listed ones at even distances, which keeps their mix. */
@@ -173,7 +177,9 @@ function nodesOf(listed: readonly Node[], options: InputOptions): Node[] {
   return Array.from({ length: count }, (_, i): Node => {
     const node = listed[count <= listed.length ? Math.floor(i * listed.length / count) : i % listed.length];
     if (node !== undefined && i < listed.length) return node;
-    const name = `${node?.metadata?.name ?? "node"}-${String(i + 1).padStart(5, "0")}`;
+    const name = `${node?.metadata?.name?.slice(0, 57).replace(/[.-]+$/, "") ?? "node"}-${
+      String(i + 1).padStart(5, "0")
+    }`;
     const zone = zones === undefined ? {} : { [zoneLabel]: `zone-${String.fromCharCode(97 + i % zones)}` };
     const made = nodeWith(name, { ...defaults.node, ...nodeShape }, zone);
     if (node === undefined) return made;

@@ -1,7 +1,9 @@
 /** Counts GPUs by device, since two halves that are free on different devices cannot serve one pod. */
+import { must } from "../../../base/assert.ts";
 import type { NodeInfo, PodInfo } from "../../../scheduler/core/node_info.ts";
 import { noReasons, type Plugin } from "../../../scheduler/core/plugin.ts";
-import { type FreeGpus, gpuMilliIn, usableGpuMilli } from "../input/shapes.ts";
+import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
+import { type FreeGpus, gpuMilliIn, totalOf, usableGpuMilli } from "../input/shapes.ts";
 
 export const gpuDevicesName = "GpuDevices";
 const noDevice = ["node(s) had no GPU with enough room"];
@@ -22,8 +24,8 @@ export function fullestWithRoom(gpuMilli: number, { shares }: FreeGpus): number 
 export class GpuDevices {
   readonly #deviceOfPod = new Map<string, object>();
   readonly #states = new Map<NodeInfo, NodeGpus>();
-  /** The nodes on which pods may share a device. On the others, NodeResourcesFit already gives the right answer. */
-  readonly #sharing = new Set<NodeInfo>();
+  /** By the node's index: the largest request that it can serve, and its free thousandths in all. */
+  #columns = { largest: new Int32Array(), total: new Int32Array(), staticVersion: -1 };
 
   /** Derives a node's free GPUs from its pods, so that they also hold while preemption tries removing some. */
   of(node: NodeInfo): NodeGpus {
@@ -52,23 +54,44 @@ export class GpuDevices {
     return state;
   }
 
-  /** @param node where the pod has ended */
-  forget(uid: string, node?: NodeInfo): void {
-    if (this.#deviceOfPod.delete(uid) && node && this.of(node).shares.length === 0) this.#sharing.delete(node);
+  forget(uid: string): void {
+    this.#deviceOfPod.delete(uid);
+  }
+
+  /** Returns the nodes whose free GPUs add up to a request that no device can serve. NodeResourcesFit rejects the rest. */
+  #fragmentedNodes(snapshot: Snapshot, gpuMilli: number): NodeInfo[] {
+    const { nodes, staticVersion } = snapshot;
+    let changed: Iterable<number> = snapshot.takeDirty(gpuDevicesName);
+    if (this.#columns.staticVersion !== staticVersion) {
+      this.#columns = { largest: new Int32Array(nodes.length), total: new Int32Array(nodes.length), staticVersion };
+      changed = nodes.keys();
+    }
+    const { largest, total } = this.#columns;
+    for (const index of changed) {
+      const free = this.of(must(nodes[index], "no node is removed"));
+      largest[index] = Math.max(1_000 * free.whole, ...free.shares);
+      total[index] = totalOf(free);
+    }
+    const found: NodeInfo[] = [];
+    for (let index = 0; index < largest.length; index++) {
+      if ((largest[index] ?? 0) >= gpuMilli || (total[index] ?? 0) < gpuMilli) continue;
+      found.push(must(nodes[index], "the nodes are dense"));
+    }
+    return found;
   }
 
   plugin(choose: ChooseDevice): Plugin {
     return {
       name: gpuDevicesName,
       filter: {
-        prepare: ({ request }) => {
+        prepare: ({ request }, snapshot) => {
           const gpuMilli = gpuMilliIn(request.extended);
           if (gpuMilli === 0) return null;
           const check = (node: NodeInfo) => {
             const free = this.of(node);
             return free.whole >= 0 && usableGpuMilli(free, gpuMilli) > 0 ? noReasons : noDevice;
           };
-          return Object.assign(check, { onlyOn: this.#sharing });
+          return Object.assign(check, { onlyOn: this.#fragmentedNodes(snapshot, gpuMilli) });
         },
         sameWords: true,
         preemptible: () => true,
@@ -77,7 +100,6 @@ export class GpuDevices {
         const gpuMilli = gpuMilliIn(pod.request.extended);
         if (gpuMilli % 1_000 === 0) return null;
         const free = this.of(node);
-        this.#sharing.add(node);
         this.#deviceOfPod.set(pod.uid, free.devices[choose(gpuMilli, free, pod, node)] ?? {});
         return (wasBound) => wasBound || this.forget(pod.uid);
       },

@@ -10,53 +10,69 @@ export interface GpuPolicy {
   readonly chooseDevice: ChooseDevice;
 }
 
-/** The costs of this many kinds of pod are kept for each node. */
+/** The scores of this many kinds of pod are kept for each node. */
 const maxCachedKinds = 512;
-const tolerance = 1e-9;
+/** Its multiples spread evenly, so their fractions order the nodes without regard to their names. */
+const goldenRatio = 1.618_033_988_75;
 
 /**
- * Returns a plug-in that gives the full score to the nodes of least cost, since whole scores would hide differences.
- * @param kindOf is equal for pods of equal costs, which are then computed again only for nodes that have changed
+ * Returns a plug-in that chooses the node of the highest score. As in the paper's experiments, scores are whole numbers,
+ * and a tie goes to the first node of a fixed, arbitrary order. Exact scores allocate up to five points less.
+ * @param scoreOf may depend only on the pod's CPU and GPUs, and is called again only for nodes that have changed
  */
-function cheapest(
+function highest(
   name: string,
-  kindOf: (pod: PodInfo) => string,
-  costOf: (pod: PodInfo, node: NodeInfo, all: readonly NodeInfo[]) => number,
+  scoreOf: (pod: PodInfo, node: NodeInfo, all: readonly NodeInfo[]) => number,
 ): Plugin {
-  const cache = new Map<string, { readonly costs: Float64Array; readonly versions: Int32Array }>();
-  let [versions, staticVersion] = [new Int32Array(), -1];
+  const cache = new Map<string, { readonly scores: Float64Array; readonly versions: Int32Array }>();
+  let columns = { staticVersion: -1, versions: new Int32Array(), shapes: [""] };
   function prepare(pod: PodInfo, snapshot: Snapshot): ScoreNodes {
-    const { length } = snapshot.nodes;
-    if (staticVersion !== snapshot.staticVersion || cache.size >= maxCachedKinds) {
-      [versions, staticVersion] = [new Int32Array(length).fill(1), snapshot.staticVersion];
+    const { nodes: all, staticVersion } = snapshot;
+    if (columns.staticVersion !== staticVersion) {
+      const shapes = all.map(({ node }) => JSON.stringify([node.status?.allocatable, labelOf(node, gpuModelLabel)]));
+      columns = { staticVersion, shapes, versions: new Int32Array(all.length).fill(1) };
       cache.clear();
     }
-    const current = versions;
-    for (const index of snapshot.takeDirty(name)) current[index] = (current[index] ?? 0) + 1;
-    const { costs, versions: seen } = cache.getOrInsertComputed(
-      kindOf(pod),
-      () => ({ costs: new Float64Array(length), versions: new Int32Array(length) }),
+    if (cache.size >= maxCachedKinds) cache.clear();
+    const { versions, shapes } = columns;
+    for (const index of snapshot.takeDirty(name)) versions[index] = (versions[index] ?? 0) + 1;
+    const { scores, versions: seen } = cache.getOrInsertComputed(
+      `${pod.request.cpu} ${gpuMilliIn(pod.request.extended)}`,
+      () => ({ scores: new Float64Array(all.length), versions: new Int32Array(all.length) }),
     );
+    // Empty nodes of one shape have the same score, and the first pod of a kind meets a thousand of them.
+    const ofEmpty = new Map<string, number>();
+    function update(node: NodeInfo): void {
+      const { index, pods } = node;
+      const score = pods.size > 0
+        ? scoreOf(pod, node, all)
+        : ofEmpty.getOrInsertComputed(shapes[index] ?? "", () => scoreOf(pod, node, all));
+      scores[index] = Math.floor(score) + index * goldenRatio % 1;
+      seen[index] = versions[index] ?? 0;
+    }
     return (nodes) => {
-      let least = Infinity;
-      for (const node of nodes) {
-        const { index } = node;
-        if (seen[index] !== current[index]) {
-          seen[index] = current[index] ?? 0;
-          costs[index] = costOf(pod, node, snapshot.nodes);
-        }
-        least = Math.min(least, costs[index] ?? 0);
+      let [best, bestScore] = [0, -Infinity];
+      for (let i = 0; i < nodes.length; i++) {
+        const node = nodes[i];
+        if (node === undefined) continue;
+        if (seen[node.index] !== versions[node.index]) update(node);
+        const score = scores[node.index] ?? 0;
+        if (score <= bestScore) continue;
+        best = i;
+        bestScore = score;
       }
-      return nodes.map(({ index }) => (costs[index] ?? 0) <= least + tolerance ? maxNodeScore : 0);
+      const ranks = new Array<number>(nodes.length).fill(0);
+      ranks[best] = maxNodeScore;
+      return ranks;
     };
   }
   return { name, score: { weight: 1, prepare } };
 }
 
-/** Returns a node's room, from 0 to 2: its free CPU and GPUs, each as a share of the largest node's. */
-function roomMeter(devices: GpuDevices): (node: NodeInfo, all: readonly NodeInfo[]) => number {
+/** Prefers the node that is left with the least room: its free CPU and GPUs, each as a share of the largest node's. */
+export function bestFit(devices: GpuDevices): GpuPolicy {
   let largest = { nodes: 0, cpu: 1, memory: 1, gpuMilli: 0 };
-  return (node, all) => {
+  const plugin = highest("BestFit", ({ request }, node, all) => {
     if (largest.nodes !== all.length) {
       const most = (of: (node: NodeInfo["allocatable"]) => number) =>
         all.reduce((max, { allocatable }) => Math.max(max, of(allocatable)), 0);
@@ -66,19 +82,11 @@ function roomMeter(devices: GpuDevices): (node: NodeInfo, all: readonly NodeInfo
     const { allocatable, used } = node;
     // Memory takes the place of GPUs in a cluster that has none.
     const other = largest.gpuMilli > 0
-      ? totalOf(devices.of(node)) / largest.gpuMilli
+      ? (totalOf(devices.of(node)) - gpuMilliIn(request.extended)) / largest.gpuMilli
       : (allocatable.memory - used.memory) / largest.memory;
-    return (allocatable.cpu - used.cpu) / largest.cpu + other;
-  };
-}
-
-/** Prefers the node with the least room, and on it the fullest device. */
-export function bestFit(devices: GpuDevices): GpuPolicy {
-  const roomOf = roomMeter(devices);
-  return {
-    plugin: cheapest("BestFit", () => "", (_pod, node, all) => roomOf(node, all)),
-    chooseDevice: fullestWithRoom,
-  };
+    return maxNodeScore * (1 - ((allocatable.cpu - used.cpu - request.cpu) / largest.cpu + other) / 2);
+  });
+  return { plugin, chooseDevice: fullestWithRoom };
 }
 
 /** The target workload has the most common kinds of pod that make up this share of all, and at most this many. */
@@ -142,14 +150,10 @@ export function fragmentationAware(devices: GpuDevices, demands: Iterable<Demand
     return best;
   }
 
-  const roomOf = roomMeter(devices);
-  const plugin = cheapest(
+  // A sigmoid of the growth, in GPUs, brings it into the range of a score.
+  const plugin = highest(
     "FragmentationAware",
-    ({ request }) => `${request.cpu} ${gpuMilliIn(request.extended)}`,
-    // As a plug-in of kube-scheduler, the policy has whole scores. Tiny differences then tie, and the fuller node wins,
-    // which allocates a point more of the paper's trace than the exact order does.
-    (pod, node, all) =>
-      roomOf(node, all) / 4 - Math.floor(maxNodeScore / (1 + Math.exp(bestPlace(pod, node).growth / 1_000))),
+    (pod, node) => maxNodeScore / (1 + Math.exp(bestPlace(pod, node).growth / 1_000)),
   );
   return { plugin, chooseDevice: (_gpuMilli, _free, pod, node) => bestPlace(pod, node).device };
 }

@@ -280,7 +280,7 @@ class VirtualRun {
 
   #onEnded({ row, info: { uid } }: ActivePod, isPreempted: boolean): void {
     this.#pods.delete(uid);
-    this.#setup.devices.forget(uid, this.#scheduler.view.snapshot.node(this.#log.nodes[row] ?? ""));
+    this.#setup.devices.forget(uid);
     this.#log.end(row, this.#nowMs, isPreempted);
   }
 
