@@ -46,12 +46,18 @@ const sharesIsolate: readonly string[] = [
   "api/",
   "apiserver/",
   "base/",
+  "cli/",
   "client/",
+  "cluster/",
+  "containers/",
   "controllers/",
+  "federation/",
   "kubelet/",
+  "platform/",
   "scheduler/",
   "store/",
   "tests/integration/",
+  "tests/sim/",
 ];
 
 /** Other tests that listen at a cluster's addresses, or expect them to be free. */
@@ -72,10 +78,11 @@ const slowest: readonly string[] = [
   "tests/long/dashboard_test.ts",
   "tests/long/store_seeds_test.ts",
   "tests/e2e/first_light_test.ts",
+  // Two clusters that started together would each build the bundle.
+  "tests/integration/",
   "tests/e2e/containers_test.ts",
   "tests/e2e/",
   "tests/sim/",
-  "tests/integration/",
   "apiserver/",
   "store/",
   "kubelet/",
@@ -107,7 +114,8 @@ function isIn(prefixes: readonly string[], file: string): boolean {
 }
 
 function jobNameOf(file: string): string {
-  if (isIn(live, file) || isIn(runsAlone, file) || file.startsWith("tests/sim/")) return file;
+  if (isIn(live, file) || isIn(runsAlone, file)) return file;
+  if (file.startsWith("tests/sim/")) return file.replace(/[^/]+$/, "");
   return file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
 }
 
