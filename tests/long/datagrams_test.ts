@@ -55,7 +55,7 @@ async function askUdp(host: string, text: string): Promise<string> {
 
 Deno.test("datagrams reach every pod behind a UDP port, also after every proxy was killed", async () => {
   await using test = await TestHome.make();
-  const up = await test.cluster(["up", "--wait", "90s"], { timeoutMs: 120_000 });
+  const up = await test.cluster(["up", "--control-planes", "1", "--wait", "90s"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);
   await test.apply(udpManifest);
   await test.ok("rollout", "status", "deploy/udp", "--timeout=30s");

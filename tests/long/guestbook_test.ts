@@ -80,7 +80,7 @@ async function pidsOf(podUid: string): Promise<number[]> {
 
 Deno.test("the guestbook runs, its frontends share the requests, and losing one fails at most 1 % of them, then none", async (t) => {
   await using test = await TestHome.make();
-  const up = await test.cluster(["up", "--wait", "90s"], { timeoutMs: 120_000 });
+  const up = await test.cluster(["up", "--control-planes", "1", "--wait", "90s"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);
   const frontends = async () =>
     (JSON.parse(await test.ok("get", "pods", "-l", "app=guestbook,tier=frontend", "-o", "json")) as PodList).items;
