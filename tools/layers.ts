@@ -62,11 +62,11 @@ export function violations(edges: readonly Edge[]): Violation[] {
   return found;
 }
 
-/** Returns the module graph of all TypeScript files under `root`, using a temporary module that imports them all. */
-export async function readGraph(root: string): Promise<unknown> {
+/** Returns the module graph of these files under `root`, using a temporary module that imports them all. */
+export async function readGraph(root: string, files: readonly string[] = sourceFiles(root)): Promise<unknown> {
   const all = await Deno.makeTempFile({ prefix: "layers-", suffix: ".ts" });
   try {
-    const imports = sourceFiles(root).map((path) => `import ${JSON.stringify(`file://${root}/${path}`)};`);
+    const imports = files.map((path) => `import ${JSON.stringify(`file://${root}/${path}`)};`);
     await Deno.writeTextFile(all, imports.join("\n"));
     const config = `${root}/deno.json`;
     const hasConfig = await Deno.stat(config).then(() => true, () => false);

@@ -91,6 +91,10 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
+  await t.step("a second build does nothing while no file has changed", async () => {
+    assert.match(await inside(repository, "npm", "run", "prepare"), /up to date/);
+  });
+
   await t.step("the package has the version of the checkout that it was built from", async () => {
     assert.equal(JSON.parse(await sauropod(project, "version", "-o", "json")).client.sauropod, ownVersion());
     assert.ok(packed.includes(ownVersion()), packed);

@@ -11,6 +11,7 @@ import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
 import { sourceVersion } from "../../cluster/directory/sources.ts";
+import { exists, readTextIfPresent } from "../../cluster/system/mod.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { filesOf, rewriteImportsToJs, stripTypes } from "./compile.ts";
@@ -34,8 +35,8 @@ const programs =
 
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
-  const edges = edgesOf(await readGraph(root), root);
   const entryPoints = sourceFiles(root).filter((path) => programs.test(path));
+  const edges = edgesOf(await readGraph(root, [...libraries, ...entryPoints]), root);
   const files = filesOf([...libraries, ...entryPoints], edges);
   const settings = JSON.parse(read("deno.json"));
   const from = (paths: readonly string[]) => edges.filter((edge) => paths.includes(edge.from));
@@ -121,4 +122,27 @@ async function digestOf(directory: string): Promise<string> {
   return new Uint8Array(digest).toHex().slice(0, 10);
 }
 
-if (import.meta.main) console.log(await build(repositoryRoot()));
+/** Returns the names, sizes and modification times of all files that a build may read. */
+function inputStamps(root: string, inside = ""): string[] {
+  return [...Deno.readDirSync(`${root}/${inside}`)].flatMap(({ name, isDirectory }) => {
+    const path = inside + name;
+    if (name.startsWith(".") || /^(dist|node_modules|package-lock\.json|[^/]+\.tgz)$/.test(path)) return [];
+    if (isDirectory) return inputStamps(root, `${path}/`);
+    const { size, mtime } = Deno.lstatSync(`${root}/${path}`);
+    return [`${path} ${size} ${mtime?.getTime()}`];
+  });
+}
+
+/** Builds unless nothing has changed since the last build. npm runs `prepare` twice when it installs from a repository. */
+async function buildIfStale(root: string): Promise<string> {
+  const record = `${root}/.cache/dist.txt`;
+  const inputs = [Deno.version.deno, ...inputStamps(root).sort()].join("\n");
+  const state = async () => `${await digestOf(`${root}/dist`)}\n${inputs}`;
+  if (exists(`${root}/dist`) && await readTextIfPresent(record) === await state()) return "dist: up to date";
+  const summary = await build(root);
+  await Deno.mkdir(`${root}/.cache`, { recursive: true });
+  await Deno.writeTextFile(record, await state());
+  return summary;
+}
+
+if (import.meta.main) console.log(await buildIfStale(repositoryRoot()));
