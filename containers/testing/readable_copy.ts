@@ -23,6 +23,6 @@ export async function copyInto(directory: string, paths: readonly string[]): Pro
   await Deno.mkdir(directory, { recursive: true });
   const run = (...flags: string[]) => new Deno.Command("cp", { args: [...flags, ...paths, directory] }).output();
   if ((await run("-rlL")).success) return;
-  const { success, stderr } = await run("-rL", "--remove-destination");
+  const { success, stderr } = await run("-rL", "--preserve=timestamps", "--remove-destination");
   if (!success) throw new Error(new TextDecoder().decode(stderr));
 }

@@ -5,6 +5,7 @@ import { createRestClient, createTransport } from "../../client/mod.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { releasedFiles } from "./released.ts";
 
 /** One cluster from the first release on, through all that happens to one in a year, with the same objects at the end. */
 
@@ -38,13 +39,6 @@ kind: Secret
 metadata: { name: kept }
 stringData: { word: "ßüber 🦕" }
 `;
-
-/** The released program's files; this one's where the repository has no history. */
-async function releasedProgram(home: string): Promise<string> {
-  if (!hasHistory) return root;
-  succeeded(await run("sh", ["-c", 'git archive --prefix=released/ "$1" | tar -x -C "$2"', "sh", released, home]));
-  return `${home}/released`;
-}
 
 /**
  * Creates objects, one after the other, for as long as `change` takes: each must be acknowledged, and be there afterwards.
@@ -94,7 +88,7 @@ async function withoutFailedWrite(
 
 Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks and a year of downtime", async (t) => {
   await using test = await TestHome.make();
-  const first = { cwd: await releasedProgram(test.home), env: test.env, timeoutMs: 180_000 };
+  const first = { cwd: hasHistory ? await releasedFiles(released) : root, env: test.env, timeoutMs: 180_000 };
   succeeded(await run(Deno.execPath(), ["task", "cluster", "up", "--workers", "1", "--wait", "120s"], first));
   await test.apply(workloads);
   await test.ok("rollout", "status", "deployment/web");

@@ -1,3 +1,7 @@
+import { dirname } from "node:path";
+import { findBundledEntry } from "../../cluster/directory/bundle.ts";
+import { ownProgram } from "../../cluster/directory/program.ts";
+import { cliEngineFlags } from "../../cluster/model/engine_flags.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { findKubectl, type Ran, root, run } from "../e2e/harness.ts";
@@ -17,6 +21,9 @@ export interface OrdinaryUser {
 export async function ordinaryUser(id: number, firstSubordinateId: number, timeoutMs = 120_000): Promise<OrdinaryUser> {
   const home = await makeHome(id);
   const copy = await readableCopy(home);
+  // The user cannot write a bundle into root's copy, and without one each component takes twice as long to start.
+  const bundled = findBundledEntry(ownProgram, "up");
+  if (bundled !== null) await copyInto(copy.pathOf(`${root}.cache`), [dirname(bundled)]);
   const kubectl = `${home}/bin/kubectl`;
   await Deno.copyFile(await findKubectl(), kubectl);
   const env = {
@@ -31,7 +38,14 @@ export async function ordinaryUser(id: number, firstSubordinateId: number, timeo
   const become = [...known, "setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups"];
   const as = (program: string, args: readonly string[]) =>
     run("unshare", [...become, program, ...args], { env, cwd: home, timeoutMs });
-  const deno = ["run", "--allow-all", "--quiet", "--no-check", copy.pathOf(`${root}cluster/main.ts`)];
+  const deno = [
+    "run",
+    "--allow-all",
+    "--quiet",
+    "--no-check",
+    ...cliEngineFlags,
+    copy.pathOf(`${root}cluster/main.ts`),
+  ];
   return { home, kubectl, run: as, cluster: (args) => as(copy.deno, [...deno, ...args]) };
 }
 

@@ -167,7 +167,7 @@ Deno.test("an unrestorable save does not overwrite a good backup, and an undecry
     return stderr;
   }
   const shape = ["--control-planes", "1", "--workers", "1", "--runtime", "hollow"];
-  await run(null, "up", ...shape, "--encrypt-secrets");
+  await run(null, "up", "--all-in-one", ...shape, "--encrypt-secrets");
   await test.ok("create", "secret", "generic", "s", "--from-literal=key=1");
   await Deno.writeTextFile(`${test.home}/writer.yaml`, writer);
   await test.ok("apply", "-f", `${test.home}/writer.yaml`);
