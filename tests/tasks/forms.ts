@@ -12,6 +12,8 @@ export interface SmallestForm {
 }
 
 const passed = /\b[1-9]\d* passed\W+0 failed/;
+/** One process starts in a fifth of the CPU time of a default cluster's 23. */
+const allInOne = { SAUROPOD_ALL_IN_ONE: "true" };
 const oneSeed: SmallestForm = { args: ["--seeds", "1"], prints: passed };
 const onlyLoaded: SmallestForm = { args: ["--filter", "no test has this title"], prints: /[1-9]\d* filtered out/ };
 
@@ -35,10 +37,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:leaks": onlyLoaded,
   "fuzz": { args: ["--filter", "YAML reads back"], env: { FUZZ_RUNS: "10", FUZZ_SEED: "1" }, prints: passed },
   "bench:score": { args: ["--quick"], prints: /^1000 +wasm /m },
-  "conformance": { args: ["--only", "FlowSchema"], prints: passed },
+  "conformance": { args: ["--only", "FlowSchema"], env: allInOne, prints: passed },
   "soak:commands": { args: ["values", "port list"], prints: passed },
   "soak:busy": {
-    env: { BUSY_MINUTES: "0" },
+    env: { BUSY_MINUTES: "0", ...allInOne },
     prints: passed,
     needsRoot: true,
     programs: ["busybox"],
