@@ -4,13 +4,15 @@ import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 
 const cwd = `${root}examples/operator`;
+/** This script has the flags with which `.ci/install` has filled Go's cache. */
+const go = `${root}.ci/go`;
 const timeoutMs = 600_000;
 
 Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "envtest and explore run a real operator"), async (t) => {
   await using test = await TestHome.make();
   const [operator, suite, saved] = [`${test.home}/operator`, `${test.home}/suite`, `${test.home}/failure.json`];
-  succeeded(await run("go", ["build", "-o", operator, "."], { cwd, timeoutMs }));
-  succeeded(await run("go", ["test", "-vet=off", "-c", "-o", suite, "."], { cwd, timeoutMs }));
+  succeeded(await run(go, ["build", "-o", operator, "."], { cwd, timeoutMs }));
+  succeeded(await run(go, ["test", "-vet=off", "-c", "-o", suite, "."], { cwd, timeoutMs }));
   const explore = (flags: string[], ...args: string[]) =>
     test.cluster([
       "explore",
