@@ -1,43 +1,43 @@
 import assert from "node:assert/strict";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { etcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
-import { run, TestHome } from "../e2e/harness.ts";
+import { type Ran, run, TestHome } from "../e2e/harness.ts";
 
 const missing = requires("etcd", "etcdctl");
 const skipped = missing === null ? "" : ` (skipped: ${missing})`;
+const env = { ETCDCTL_API: "3" };
 const small = ["--control-planes", "1", "--workers", "1", "--wait", "90s"];
 
-Deno.test({
-  name: `a cluster's store serves etcdctl over mutual TLS, and nobody without its certificate${skipped}`,
-  ignore: missing !== null,
-  async fn() {
-    await using test = await TestHome.make();
-    const up = await test.cluster(["up", ...small], { timeoutMs: 120_000 });
-    assert.equal(up.code, 0, up.stderr);
-    await test.until("the etcd gateway is ready", async () => {
-      const { components } = await test.status();
-      return components.find((each) => each.kind === "etcd")?.ready === true;
-    });
-    const { etcd, etcdTls } = await test.status();
-    assert.ok(etcd.length === 1 && etcdTls !== null);
-    const { caFile, certFile, keyFile } = etcdTls;
-    const ask = (flags: string[], ...args: string[]) =>
-      run("etcdctl", [`--endpoints=${etcd.join()}`, `--cacert=${caFile}`, ...flags, ...args], {
-        env: { ETCDCTL_API: "3" },
-      });
-    const certificate = [`--cert=${certFile}`, `--key=${keyFile}`];
-    const namespaces = await ask(certificate, "get", "/registry/namespaces/", "--prefix", "--keys-only");
-    assert.match(namespaces.stdout, /^\/registry\/namespaces\/default$/m);
-    const stranger = await ask([], "get", "/registry/namespaces/default", "--command-timeout=2s");
-    assert.notEqual(stranger.code, 0);
-    assert.equal(stranger.stdout, "");
-  },
-});
+/** Returns etcdctl for the endpoints that the cluster has now. */
+async function etcdctlFor(test: TestHome): Promise<(args: readonly string[], stdin?: string) => Promise<Ran>> {
+  const { etcd, etcdTls } = await test.status();
+  const { caFile = "", certFile = "", keyFile = "" } = etcdTls ?? {};
+  const flags = [`--endpoints=${etcd.join()}`, `--cacert=${caFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
+  return (args, stdin) => run("etcdctl", [...flags, ...args], { env, ...stdin === undefined ? {} : { stdin } });
+}
+
+async function assertMutualTls(test: TestHome): Promise<void> {
+  await test.until("the etcd gateway is ready", async () => {
+    const { components } = await test.status();
+    return components.find((each) => each.kind === "etcd")?.ready === true;
+  });
+  const { etcd, etcdTls } = await test.status();
+  assert.ok(etcd.length === 1 && etcdTls !== null);
+  const { caFile, certFile, keyFile } = etcdTls;
+  const ask = (flags: string[], ...args: string[]) =>
+    run("etcdctl", [`--endpoints=${etcd.join()}`, `--cacert=${caFile}`, ...flags, ...args], { env });
+  const certificate = [`--cert=${certFile}`, `--key=${keyFile}`];
+  const namespaces = await ask(certificate, "get", "/registry/namespaces/", "--prefix", "--keys-only");
+  assert.match(namespaces.stdout, /^\/registry\/namespaces\/default$/m);
+  const stranger = await ask([], "get", "/registry/namespaces/default", "--command-timeout=2s");
+  assert.notEqual(stranger.code, 0);
+  assert.equal(stranger.stdout, "");
+}
 
 Deno.test({
   name: `a member added to a running store has an etcd endpoint, through restarts, until it is removed${skipped}`,
   ignore: missing !== null,
-  async fn() {
+  async fn(t) {
     await using test = await TestHome.make();
     const up = await test.cluster(["up", ...small], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
@@ -46,14 +46,18 @@ Deno.test({
       assert.equal(ran.code, 0, `cluster ${args.join(" ")}: ${ran.stderr}`);
       return ran.stdout;
     };
-    const ask = async (...args: string[]) => {
-      const { etcd, etcdTls } = await test.status();
-      const { caFile = "", certFile = "", keyFile = "" } = etcdTls ?? {};
-      const flags = [`--endpoints=${etcd.join()}`, `--cacert=${caFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
-      return await run("etcdctl", [...flags, ...args], { env: { ETCDCTL_API: "3" } });
-    };
+    await t.step(
+      "the store serves etcdctl over mutual TLS, and nobody without its certificate",
+      () => assertMutualTls(test),
+    );
+
+    let current = await etcdctlFor(test);
+    const ask = (...args: string[]) => current(args);
     const healthy = async (members: number) => {
-      await test.until(`${members} endpoints are healthy`, async () => (await ask("endpoint", "health")).code === 0);
+      await test.until(`${members} endpoints are healthy`, async () => {
+        current = await etcdctlFor(test);
+        return (await ask("endpoint", "health")).code === 0;
+      });
       const { stdout } = await ask("endpoint", "status");
       const lines = stdout.trim().split("\n");
       assert.equal(lines.length, members, stdout);
@@ -106,12 +110,7 @@ Deno.test({
     const flags = ["--all-in-one", "--control-planes", "3", "--workers", "1", "--wait", "90s"];
     const up = await test.cluster(["up", ...flags], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
-    const ask = async (...args: string[]) => {
-      const { etcd, etcdTls } = await test.status();
-      const { caFile = "", certFile = "", keyFile = "" } = etcdTls ?? {};
-      const tls = [`--cacert=${caFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
-      return await run("etcdctl", [`--endpoints=${etcd.join()}`, ...tls, ...args], { env: { ETCDCTL_API: "3" } });
-    };
+    const ask = async (...args: string[]) => (await etcdctlFor(test))(args);
     const id = /^([0-9a-f]+), started, store-1,/m.exec((await ask("member", "list")).stdout)?.[1] ?? "";
     await ask("member", "remove", id); // its answer may get lost with the process
     await test.until("two endpoints are left", async () => (await test.status()).etcd.length === 2);
@@ -130,14 +129,7 @@ Deno.test({
     const compaction = ["--auto-compaction-mode", "revision", "--auto-compaction-retention", "20"];
     const up = await test.cluster(["up", "--all-in-one", ...small, ...flags, ...compaction], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
-    const { etcd, etcdTls } = await test.status();
-    const { caFile = "", certFile = "", keyFile = "" } = etcdTls ?? {};
-    const tls = [`--cacert=${caFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
-    const ask = (args: string[], stdin?: string) =>
-      run("etcdctl", [`--endpoints=${etcd.join()}`, ...tls, ...args], {
-        env: { ETCDCTL_API: "3" },
-        ...(stdin === undefined ? {} : { stdin }),
-      });
+    const ask = await etcdctlFor(test);
     for (const round of ["first", "after start"]) {
       let refused = "";
       for (let i = 0; i < 6 && refused === ""; i++) {
@@ -154,12 +146,15 @@ Deno.test({
           stderr,
         );
       }
+      // This comes before the space is freed, because the store would then clear the alarm by itself.
+      assert.match((await ask(["alarm", "disarm"])).stdout, /NOSPACE/);
       const { stdout } = await ask(["del", "/fill/", "--prefix"]);
       assert.ok(Number(stdout) >= 2, stdout);
       const { header } = JSON.parse((await ask(["get", "x", "-w", "json"])).stdout);
       await ask(["compact", String(header.revision)]);
       assert.equal((await ask(["defrag"])).code, 0);
-      assert.match((await ask(["alarm", "disarm"])).stdout, /NOSPACE/);
+      // The cluster's own writes may have raised the alarm again.
+      await test.until("the alarm has ended", async () => (await ask(["put", "x", "-"])).code === 0);
       // Nobody but the store compacts: 20 revisions are kept, where by default it would be 100,000.
       for (let i = 0; i < 30; i++) assert.equal((await ask(["put", "x"], `${i}`)).code, 0);
       await test.until("the store has compacted by itself", async () =>
