@@ -5,6 +5,7 @@ import {
   createCluster,
   queryStatus,
   removeCluster,
+  type UpRequest,
 } from "../cluster/mod.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
 import { queryComponent } from "../cluster/host/supervisor/component_socket.ts";
@@ -41,6 +42,7 @@ export interface LiveClusterOptions {
   /** Real nodes, if any. This process must then run in its own network namespace: see `containers/run.ts`. */
   readonly workers?: WorkerOptions;
   readonly eventTtlMs?: number;
+  readonly settings?: Pick<UpRequest, "featureGates" | "schedulerProfiles">;
   /** The directory for CPU profiles. SIGUSR2 starts and stops profiling in a process. */
   readonly profile?: string;
   readonly log: (line: string) => void;
@@ -93,6 +95,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
         hollowNodes: options.hollowNodes,
         bareNodes: options.hollowNodes === 0 && options.workers === undefined,
         eventTtl: options.eventTtlMs,
+        ...options.settings,
         timers: "fast",
         port: undefined,
       },

@@ -61,6 +61,11 @@ export const scheduling = defineVerb({
     full: { help: "the suite at 5,000 nodes" },
     workload: { value: "<file>", help: "those of a performance-config.yaml of scheduler_perf", parse: path },
     only: { value: "<names>", help: "of those workloads, by commas: PreemptionBasic, 500Nodes", parse: names },
+    labels: {
+      value: "<names>",
+      help: "labels that those of a file must have, or with a leading - must not",
+      parse: names,
+    },
     kubeconfig: { value: "<file>", help: "run them on that cluster, whoever schedules there", parse: path },
     against: {
       value: "<peer>",
@@ -80,6 +85,9 @@ export const scheduling = defineVerb({
       throw new CliError(exitCode.usage, "--all-in-one goes without --failover and --kubeconfig");
     }
     const given = { ...flags, controlPlanes: flags.controlPlanes ?? (flags.allInOne ? 1 : 3) };
+    if (given.labels !== undefined && given.workload === undefined) {
+      throw new CliError(exitCode.usage, "--labels goes with --workload");
+    }
     if ((given.suite ?? given.workload) !== undefined) {
       if (profile !== undefined) throw new CliError(exitCode.usage, "--profile goes without --suite and --workload");
       if (given.rate === "sweep" || (given.rate?.length ?? 1) > 1) {

@@ -1,9 +1,10 @@
-import type { Lease } from "../../api/gen/types.ts";
-import { leases, nodes } from "../../api/resources.ts";
+import { nodes } from "../../api/resources.ts";
+import { defaultFeatures, featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import { ApiError, createRestClient, createTransport } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { table } from "../../cli/output.ts";
+import { readElectionLease } from "../../cluster/host/access/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
@@ -12,11 +13,13 @@ import { LatencyHistogram } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
-import { isSelected, readPerfConfig, withPacing } from "../../experiments/scheduling/input/perf_config.ts";
-import type { Workload } from "../../experiments/scheduling/input/workload.ts";
-import { ObjectFactory } from "../../experiments/scheduling/live/object_factory.ts";
+import { isSelected, readPerfConfig, withPacing } from "../../experiments/scheduling/input/perf/config.ts";
+import { featureGatesFor, type Workload } from "../../experiments/scheduling/input/workload.ts";
+import { ObjectFactory, WorkloadError } from "../../experiments/scheduling/live/object_factory.ts";
 import { type LiveRecording, type LiveTarget, WorkloadRun } from "../../experiments/scheduling/live/workload_run.ts";
+import { PodLog } from "../../experiments/scheduling/pod_log.ts";
 import { finishedRun } from "../../experiments/scheduling/analysis/run_result.ts";
+import type { DataItem, RunIdentity } from "../../experiments/scheduling/report/types.ts";
 import { standardWorkloads } from "./suite.ts";
 
 /** Options for running scheduler_perf-style workloads on Sauropod's scheduler or any other. See METHOD.md. */
@@ -26,6 +29,7 @@ export interface WorkloadOptions {
   readonly nodes: number;
   /** Selects workloads by full name or by a slash-separated part of it. */
   readonly only: readonly string[] | undefined;
+  readonly labels: readonly string[] | undefined;
   /** The cluster to use. If undefined, each workload gets a new Sauropod cluster. */
   readonly kubeconfig: string | undefined;
   readonly against: "kubernetes" | undefined;
@@ -51,10 +55,24 @@ export async function benchWorkloads(options: WorkloadOptions) {
       "--failover kills schedulers of the benchmark's own cluster: leave --kubeconfig out",
     );
   }
-  const { workloads: selected, skipped } = options.workload === undefined
-    ? { workloads: standardWorkloads(options.nodes).filter(({ name }) => isSelected(name, { only })), skipped: [] }
-    : await readPerfConfig(options.workload, { only });
-  for (const { name, reason } of skipped) log(`skipped ${name}: ${reason}`);
+  const { workloads: read, skipped, notes } = options.workload === undefined
+    ? {
+      workloads: standardWorkloads(options.nodes).filter(({ name }) => isSelected(name, { only })),
+      skipped: [],
+      notes: [],
+    }
+    : await readPerfConfig(options.workload, options);
+  const selected = read.filter((each) => {
+    const needsOwnCluster = each.profiles !== undefined || featureGatesFor(each, defaultFeatures).length > 0;
+    return !needsOwnCluster || (kubeconfig ?? options.against) === undefined;
+  });
+  const reason = "its feature gates or scheduler configuration cannot be set with --kubeconfig or --against";
+  const allSkipped = [
+    ...skipped,
+    ...read.filter((each) => !selected.includes(each)).map(({ name }) => ({ name, reason })),
+  ];
+  for (const line of notes) log(line);
+  for (const { name, reason } of allSkipped) log(`skipped ${name}: ${reason}`);
   const workloads = selected.map((each) => withPacing(each, options, options.seed));
   if (workloads.length === 0) {
     const names = options.workload === undefined
@@ -68,6 +86,8 @@ export async function benchWorkloads(options: WorkloadOptions) {
   const machine = await describeMachine();
   const latencies: Record<string, LatencyHistogram> = {};
   const rows = [];
+  const dataItems: DataItem[] = [];
+  let run = 0;
   const first = kubeconfig === undefined
     ? { subject: "Sauropod", perform: onOwnCluster }
     : { subject: "kubeconfig", perform: (workload: Workload) => onAnyCluster(workload, kubeconfig, options) };
@@ -75,7 +95,13 @@ export async function benchWorkloads(options: WorkloadOptions) {
   for (const workload of workloads) {
     const { name, threshold = null } = workload;
     for (const { subject, perform } of options.against === undefined ? [first] : [peer, first, first, peer]) {
-      const { podsPerSecond, createToBound, ...outcome } = measurementOf(await perform(workload, options), workload);
+      const identity = { run: ++run, workload: name, scheduler: subject, seed: 1 };
+      const { podsPerSecond, createToBound, items, ...outcome } = measurementOf(
+        await perform(workload, options),
+        workload,
+        identity,
+      );
+      dataItems.push(...items);
       log(`${name}, ${subject}: ${podsPerSecond} pods/s`);
       latencies[`${name}-${subject}`.replace(/\W/g, "-")] = createToBound;
       rows.push({
@@ -106,23 +132,23 @@ export async function benchWorkloads(options: WorkloadOptions) {
     concurrency,
   };
   return {
-    result: { benchmark: "workloads", input, machine, workloads: rows },
+    result: { benchmark: "workloads", input, machine, workloads: rows, skipped: allSkipped, dataItems },
     latencies,
     text,
     html: comparisonPage(all),
   };
 }
 
-function measurementOf({ log, violations }: LiveRecording, workload: Workload) {
+function measurementOf({ log, violations }: LiveRecording, workload: Workload, identity: RunIdentity) {
   const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: false } };
-  const identity = { run: 1, workload: workload.name, scheduler: "", seed: 1 };
-  const { result, waitsMs } = finishedRun(identity, { log, problems: violations, live }, workload);
+  const { result, waitsMs, dataItems: items } = finishedRun(identity, { log, problems: violations, live }, workload);
   const createToBound = new LatencyHistogram();
   for (const waitMs of waitsMs) createToBound.record(waitMs);
   const times = Float64Array.from(log.boundMs.filter((atMs, row) => log.isMeasured[row] && !Number.isNaN(atMs))).sort();
   return {
     podsPerSecond: Math.round(result.podsPerSecond ?? 0),
     createToBound,
+    items,
     measured: result.bound,
     unbound: result.unbound,
     longestPauseMs: times.reduce((most, atMs, i) => Math.max(most, atMs - (times[i - 1] ?? atMs)), 0),
@@ -131,17 +157,25 @@ function measurementOf({ log, violations }: LiveRecording, workload: Workload) {
 }
 
 function performOn(target: Omit<LiveTarget, "seed">, workload: Workload): Promise<LiveRecording> {
-  return new WorkloadRun({ ...target, seed: 1 }, workload).perform();
+  return new WorkloadRun({ ...target, seed: 1 }, workload).perform().catch((error) => {
+    if (!(error instanceof WorkloadError || error instanceof ApiError)) throw error;
+    return { log: new PodLog(workload), rows: new Map(), violations: [error.message] };
+  });
 }
 
 async function onOwnCluster(
   workload: Workload,
   { controlPlanes, allInOne = false, failover, concurrency, log }: WorkloadOptions,
 ): Promise<LiveRecording> {
-  await using cluster = await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log });
+  const settings = {
+    featureGates: featureGatesFor(workload, defaultFeatures),
+    ...workload.profiles && { schedulerProfiles: workload.profiles },
+  };
+  await using cluster = await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, settings, log });
   const { direct: client, platform } = cluster;
+  const factory = new ObjectFactory(client, featuresOf(cluster.spec));
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
-  return await performOn({ client, factory: new ObjectFactory(client), platform, concurrency, halfway }, workload);
+  return await performOn({ client, factory, platform, concurrency, halfway }, workload);
 }
 
 /** Runs a workload on one kube-apiserver and one kube-scheduler, with `controlPlanes` etcd members. */
@@ -162,8 +196,8 @@ async function onKubernetes(
 }
 
 async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
-  const { spec } = await cluster.direct.get<Lease>(leases, "kube-scheduler", "kube-system");
-  Deno.kill(must((await cluster.pids()).get(spec?.holderIdentity ?? ""), "a scheduler leads"), "SIGKILL");
+  const lease = await readElectionLease("scheduler", cluster.direct);
+  Deno.kill(must((await cluster.pids()).get(lease?.holderIdentity ?? ""), "a scheduler leads"), "SIGKILL");
 }
 
 async function onAnyCluster(

@@ -28,7 +28,7 @@ const strategies: Readonly<Partial<Record<Policy, Omit<ScoringStrategy, "resourc
 /** Returns the built-in scheduler's profiles. A policy's strategy weighs CPU, memory and GPUs equally. */
 export function profilesFor({ policy, profiles }: Contender, workload: Workload): readonly ProfileSettings[] {
   const strategy = policy && strategies[policy];
-  if (strategy === undefined) return profiles ?? [{ schedulerName: defaultScheduler }];
+  if (strategy === undefined) return profiles ?? workload.profiles ?? [{ schedulerName: defaultScheduler }];
   const gpuPod = samplePods(workload, 1_000).find((pod) => demandOf(pod).gpuMilli > 0);
   const countsShares = gpuPod?.spec?.containers.some(({ resources }) => resources?.requests?.[gpuMilliResource]);
   const names = ["cpu", "memory", ...gpuPod === undefined ? [] : [countsShares ? gpuMilliResource : gpuResource]];

@@ -64,6 +64,7 @@ import { CliError } from "../../cluster/system/errors.ts";
 import { addContext, removeContext } from "../../cluster/host/kubeconfig/context_text.ts";
 import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
+import { compileTemplate } from "../../experiments/scheduling/input/perf/go_template.ts";
 import { readPodTrace } from "../../experiments/scheduling/input/trace.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
@@ -414,6 +415,27 @@ const texts: readonly Target[] = [
       for (let i = 0; i < count; i++) podInfo(podAt(i));
     },
     [CliError],
+  ),
+  target(
+    "a Go template",
+    textOf([
+      ...'()|"`\\ \n0a',
+      "{{",
+      "}}",
+      "{{- ",
+      " -}}",
+      "/*",
+      "*/",
+      ".Index",
+      "$i",
+      ":=",
+      "Mod ",
+      "{{if 1}}",
+      "{{else}}",
+      "{{end}}",
+    ]),
+    (input) => void compileTemplate(input)(new Map([["Index", 1]])),
+    [ValueError],
   ),
   target("a Dockerfile", textOf(dockerfile), (input) => void parseDockerfile(`FROM a\n${input}`), [BuildError]),
   target(

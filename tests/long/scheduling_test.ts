@@ -120,9 +120,10 @@ Deno.test("pod affinity and anti-affinity hold, cluster why explains decisions, 
   );
 
   await t.step("a scheduler_perf workload runs through a kubeconfig, and deletes what it created", async () => {
-    const objects = () => test.ok("get", "nodes,pods,namespaces,priorityclasses", "-A", "-o", "name");
+    const kinds = "nodes,pods,namespaces,priorityclasses,persistentvolumes,csinodes,resourceslices,deviceclasses";
+    const objects = () => test.ok("get", kinds, "-A", "-o", "name");
     const before = await objects();
-    const workload = ["--workload", "bench/workloads/testdata/config.yaml", "--only", "2Nodes"];
+    const workload = ["--workload", "experiments/scheduling/input/perf/testdata/config.yaml", "--only", "2Nodes"];
     const said = await test.runs(
       Deno.execPath(),
       "task",
@@ -133,6 +134,7 @@ Deno.test("pod affinity and anti-affinity hold, cluster why explains decisions, 
       test.kubeconfig,
     );
     assert.match(said, /Turnover\/2Nodes +2 .* ok/);
+    assert.match(said, /Claims\/2Nodes +2 .* ok/);
     assert.equal(await objects(), before);
   });
 });

@@ -1,5 +1,6 @@
 /** Derives the figures of one run from its recording. */
 import { mean, percentiles, quantile, supportedOnly } from "../../common/statistics.ts";
+import type { Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
 import {
@@ -29,7 +30,7 @@ export function waitsOf(valuesMs: Float64Array): Waits {
 export function finishedRun(
   identity: RunIdentity,
   { log, problems, live }: RunRecording,
-  { mayLeavePods = false }: { readonly mayLeavePods?: boolean },
+  { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
 ): FinishedRun {
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
   const unbound = rows.filter((row) => log.nodes[row] === "");
@@ -71,7 +72,9 @@ export function finishedRun(
     waitsMs,
     stagesMs,
     points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1),
-    dataItems: live === undefined || bound === 0 ? [] : dataItemsOf(identity, log, rows, lastMs),
+    dataItems: live === undefined || bound === 0
+      ? []
+      : dataItemsOf({ ...identity, workload: resultName }, log, rows, lastMs),
   };
 }
 
@@ -90,10 +93,15 @@ function dataItemsOf(
     const i = Math.min(perSecond.length - 1, Math.floor(((log.boundMs[row] ?? 0) - log.measuredSinceMs) / bucketMs));
     perSecond[i] = (perSecond[i] ?? 0) + 1_000 / bucketMs;
   }
-  const item = (metric: string, unit: string, values: Float64Array): DataItem[] => {
+  // scheduler_perf gives every item all labels, and perf-dash finds a series by them.
+  const unused = "not applicable";
+  const item = (metric: string, unit: string, values: Float64Array, result = unused): DataItem[] => {
     const sorted = values.filter(Number.isFinite).sort();
     const shares = [50, 90, 95, 99].map((percent) => [`Perc${percent}`, quantile(sorted, percent)]);
-    const labels = { Metric: metric, Name: workload, Scheduler: scheduler, Run: `${run}` };
+    const labels = {
+      ...{ Metric: metric, Name: workload, Scheduler: scheduler, Run: `${run}` },
+      ...{ event: unused, extension_point: unused, plugin: unused, result },
+    };
     return sorted.length === 0
       ? []
       : [{ data: { Average: mean([...sorted]), ...Object.fromEntries(shares) }, unit, labels }];
@@ -104,6 +112,6 @@ function dataItemsOf(
     ...item("SchedulingThroughput", "pods/s", perSecond),
     ...item("CreateToBound", "ms", Float64Array.from(rows, (row) => log.waitMsOf(row))),
     ...item("scheduler_pod_scheduling_sli_duration_seconds", "ms", sumOf("queue", "filter", "score", "bind")),
-    ...item("scheduler_scheduling_attempt_duration_seconds", "ms", sumOf("filter", "score", "bind")),
+    ...item("scheduler_scheduling_attempt_duration_seconds", "ms", sumOf("filter", "score", "bind"), "scheduled"),
   ];
 }

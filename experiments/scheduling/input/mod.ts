@@ -153,13 +153,13 @@ async function readPerfCases(file: string, options: InputOptions): Promise<Bench
     `goes without a scheduler_perf file: ${file} has its own nodes and pods`,
   );
   if (options.rate === undefined) refuse(options, ["arrivals"], "needs a --rate");
-  const { readPerfConfig, withPacing } = await import("./perf_config.ts");
-  const { workloads, skipped } = await readPerfConfig(file, options);
+  const { readPerfConfig, withPacing } = await import("./perf/config.ts");
+  const { workloads, skipped, notes } = await readPerfConfig(file, options);
   const cases = workloads.map((each) => ({
     name: each.name,
     workloadFor: (seed: number) => withPacing(each, options, seed),
   }));
-  return { cases, skipped, notes: [] };
+  return { cases, skipped, notes };
 }
 
 /** Takes each pod once in a round, in an order that mixes the templates. */

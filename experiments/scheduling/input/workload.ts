@@ -1,6 +1,9 @@
-import type { Node, Pod } from "../../../api/gen/types.ts";
+import type { CSINode, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { podGroups, type ResourceInfo, resources } from "../../../api/resources.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import type { ProfileSettings } from "../../../scheduler/mod.ts";
 
 /** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
 export interface Workload {
@@ -11,6 +14,12 @@ export interface Workload {
   /** Whether measured pods that never get a node are a result, as in a trace, and not a failure. */
   readonly mayLeavePods?: boolean;
   readonly hasGangs?: boolean;
+  /** The `Name` of its data items, if that is not `name`. */
+  readonly resultName?: string;
+  /** The gates that differ from the defaults, as `Name` or `Name=false`. */
+  readonly featureGates?: readonly string[];
+  /** The built-in scheduler's profiles, unless a policy or a configuration is given. */
+  readonly profiles?: readonly ProfileSettings[] | undefined;
 }
 
 /** Pods by index. Equal pods should be the same object, so that what is derived from one is reused. */
@@ -52,6 +61,28 @@ export function nodeLabelsAt({ labels = {} }: OperationOf<"createNodes">, index:
   return Object.fromEntries(Object.entries(labels).map(([key, values]) => [key, values[index % values.length] ?? ""]));
 }
 
+/** Returns the gates that a workload's cluster needs. */
+export function featureGatesFor({ featureGates = [], hasGangs }: Workload, features: Features): string[] {
+  const gangGate = features.has("genericWorkloadSchedulesGangs") ? "GenericWorkload" : "GangScheduling";
+  return [...hasGangs ? [gangGate] : [], ...featureGates];
+}
+
+/** Returns the resource of a kind that a workload can create. */
+export function resourceOfKind(kind: string | undefined): ResourceInfo | undefined {
+  return kind === podGroups.kind ? podGroups : resources.find((each) => each.kind === kind);
+}
+
+/** Chooses pods by their namespace, where an empty list means any, and by the labels that they were created with. */
+export interface PodFilter {
+  readonly namespaces: readonly string[];
+  readonly labels?: Labels | undefined;
+}
+
+export function selects({ namespaces, labels = {} }: PodFilter, namespace: string, { metadata }: Pod): boolean {
+  return (namespaces.length === 0 || namespaces.includes(namespace)) &&
+    Object.entries(labels).every(([key, value]) => metadata?.labels?.[key] === value);
+}
+
 export type Operation =
   /** Each label's values are assigned to the nodes round-robin. */
   | {
@@ -59,6 +90,8 @@ export type Operation =
     readonly count: number;
     readonly template: (index: number) => Node;
     readonly labels?: Readonly<Record<string, readonly string[]>>;
+    /** Each node gets a copy, with its own name and `nodeID`. */
+    readonly csiNode?: CSINode | undefined;
   }
   | {
     readonly opcode: "createNamespaces";
@@ -72,12 +105,40 @@ export type Operation =
     readonly namespace: string;
     readonly template: (index: number) => KubeObject;
   }
+  /** Changes objects that the workload created, by name. A rate of 0 means all at once. */
+  | {
+    readonly opcode: "updateAny";
+    readonly count: number;
+    readonly namespace: string;
+    readonly template: (index: number) => KubeObject;
+    readonly perSecond: number;
+    readonly subresource: string | undefined;
+  }
+  /** Creates the claims `pvc-0`, `pvc-1` and so on, and a volume for each. */
+  | {
+    readonly opcode: "createVolumes";
+    readonly count: number;
+    readonly namespace: string;
+    readonly volume: (index: number) => PersistentVolume;
+    readonly claim: (index: number) => PersistentVolumeClaim;
+    readonly isBound: boolean;
+  }
+  /** Publishes this many devices on each node whose name matches. */
+  | {
+    readonly opcode: "createResourceDriver";
+    readonly driver: string;
+    readonly nodes: RegExp;
+    readonly devices: number;
+  }
+  | { readonly opcode: "allocResourceClaims"; readonly namespace: string }
   | {
     readonly opcode: "createPods";
     readonly namespace: string;
     readonly pods: PodList;
     readonly collectMetrics?: boolean;
     readonly skipWaitToCompletion?: boolean;
+    /** For this long, each pod is deleted when it is bound, and another takes its place. */
+    readonly steadyMs?: number | undefined;
   }
   /**
    * Runs in the background until the workload ends. `create` creates `number` of each template (0 means unlimited);
@@ -91,8 +152,8 @@ export type Operation =
     readonly intervalMs: number;
     readonly templates: readonly KubeObject[];
   }
-  /** Waits until all pods in these namespaces are bound. An empty list means all namespaces. */
-  | { readonly opcode: "barrier"; readonly namespaces: readonly string[] }
+  /** Waits until the pods are bound, or only until each has been tried or is gated. */
+  | PodFilter & { readonly opcode: "barrier"; readonly untilAttempted?: boolean }
   | { readonly opcode: "sleep"; readonly ms: number }
   | {
     readonly opcode: "deletePods";
@@ -101,7 +162,7 @@ export type Operation =
     readonly perSecond: number;
     readonly skipWaitToCompletion: boolean;
   }
-  | { readonly opcode: "startCollectingMetrics"; readonly namespaces: readonly string[] }
+  | PodFilter & { readonly opcode: "startCollectingMetrics"; readonly name?: string | undefined }
   | { readonly opcode: "stopCollectingMetrics" };
 
 const nodeCapacity = { cpu: "4", memory: "32Gi", pods: "110" };

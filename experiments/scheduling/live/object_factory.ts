@@ -5,19 +5,24 @@ import {
   apiVersionOf,
   namespaces,
   nodes,
-  podGroups,
   pods,
   priorityClasses,
   type ResourceInfo,
-  resources,
   serviceAccounts,
-  services,
 } from "../../../api/resources.ts";
 import { servedResource } from "../../../api/versions/apis.ts";
 import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
 import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../../client/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
 import { inParallel } from "../../../platform/async/mod.ts";
+import { resourceOfKind } from "../input/workload.ts";
+
+/** Says why a run cannot go on. The run fails, and the benchmark continues. */
+export class WorkloadError extends Error {}
+
+const runLabel = "sauropod.dev/bench";
+const hostLabel = "kubernetes.io/hostname";
+/** A generated name is also a node's label, whose value has at most 63 characters. */
+const maxPrefixLength = 40;
 
 /** Creates a run's objects from templates and labels them, so that cleanup in an external cluster removes only them. */
 export class ObjectFactory {
@@ -26,12 +31,14 @@ export class ObjectFactory {
   readonly #features: Features;
   readonly #id = `bench-${crypto.randomUUID().slice(0, 8)}`;
   readonly #prerequisites = new Map<string, Promise<void>>();
+  /** The kinds that `create` has made. */
+  readonly #kinds = new Set<ResourceInfo>();
   #createdCount = 0;
 
   constructor(client: RestClient, features: Features = defaultFeatures) {
     this.#features = features;
     this.#client = client;
-    this.selector = `sauropod.dev/bench=${this.#id}`;
+    this.selector = `${runLabel}=${this.#id}`;
   }
 
   /** Returns a copy of the template with a name and the run's label, without creating it. */
@@ -39,9 +46,10 @@ export class ObjectFactory {
     template: T,
     more: { readonly namespace?: string; readonly labels?: Labels | undefined } = {},
   ): T {
-    const { name = `${this.#id}-${this.#createdCount++}`, labels } = template.metadata ?? {};
-    const host = template.kind === "Node" ? { "kubernetes.io/hostname": name } : {};
-    const all = { ...host, ...labels, ...more.labels, "sauropod.dev/bench": this.#id };
+    const prefix = template.metadata?.generateName?.slice(0, maxPrefixLength) ?? "";
+    const { name = `${prefix}${this.#id}-${this.#createdCount++}`, labels } = template.metadata ?? {};
+    const host = template.kind === "Node" ? { [hostLabel]: name } : {};
+    const all = { ...host, ...labels, ...more.labels, [runLabel]: this.#id };
     return { ...template, metadata: { ...template.metadata, ...more, name, labels: all } };
   }
 
@@ -69,16 +77,23 @@ export class ObjectFactory {
 
   /** Creates an object of any built-in kind, in `namespace` if the kind has namespaces. */
   async create(template: KubeObject, namespace: string): Promise<readonly [ResourceInfo, KubeObject]> {
-    const known = [...resources, podGroups].find(({ kind }) => kind === template.kind);
-    const info = known && servedResource(this.#features, known);
-    if (!info) throw usageError(`A workload cannot create a ${template.kind}`);
+    const info = this.#resourceOf(template);
+    this.#kinds.add(info);
     if (info.namespaced) await this.namespace(namespace);
-    if (known === pods) await this.priorityClassOf(template);
+    if (info === pods) await this.priorityClassOf(template);
     const object = this.named(
-      known === pods ? this.admissible(template) : template,
+      info === pods ? this.admissible(template) : template,
       info.namespaced ? { namespace } : {},
     );
     return [info, await this.#client.create(info, { ...object, apiVersion: apiVersionOf(info) })];
+  }
+
+  /** Returns an object of this run by the template's name, so that no operation changes somebody else's. */
+  async find(template: KubeObject, namespace: string): Promise<readonly [ResourceInfo, KubeObject]> {
+    const [info, name] = [this.#resourceOf(template), template.metadata?.name ?? ""];
+    const found = await this.#client.get(info, name, info.namespaced ? namespace : undefined).catch(nullIfNotFound);
+    if (found?.metadata?.labels?.[runLabel] === this.#id) return [info, found];
+    throw new WorkloadError(`the workload has created no ${info.kind} ${name} that it could update`);
   }
 
   /** Creates a node and removes the not-ready taint that admission adds, because no kubelet will clear it. */
@@ -97,13 +112,28 @@ export class ObjectFactory {
   /** Deletes the run's objects and returns how many still existed. Namespaces take a while to disappear. */
   async removeAll(width: number): Promise<number> {
     let found = 0;
-    for (const info of [pods, services, nodes, priorityClasses, namespaces]) {
+    for (const info of new Set([pods, ...this.#kinds, nodes, priorityClasses, namespaces])) {
       const { items } = await this.#client.list(info, { labelSelector: this.selector });
       const left = items.filter(({ metadata }) => info === pods || metadata?.deletionTimestamp === undefined);
-      await inParallel(left.length, width, (i) => this.remove(info, left[i] ?? {}));
+      await inParallel(left.length, width, async (i) => {
+        const { name = "", namespace = "", finalizers = [] } = left[i]?.metadata ?? {};
+        // A template's finalizer has no controller that would remove it.
+        if (info === pods && finalizers.length > 0) {
+          await this.#client.patch(pods, { name, namespace }, "merge", { metadata: { finalizers: null } })
+            .catch(nullIfNotFound);
+        }
+        await this.remove(info, left[i] ?? {});
+      });
       found += items.length;
     }
     return found;
+  }
+
+  #resourceOf({ kind }: KubeObject): ResourceInfo {
+    const known = resourceOfKind(kind);
+    const info = known && servedResource(this.#features, known);
+    if (!info) throw new WorkloadError(`the cluster serves no ${kind}`);
+    return info;
   }
 
   #createOnce(info: ResourceInfo, object: KubeObject): Promise<void> {

@@ -1,5 +1,5 @@
 /** One live run: a new cluster without kubelets, a scheduler, a warm-up, and the workload. */
-import { type Features, featuresOf } from "../../../api/versions/mod.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, createRestClient, createTransport, TransportError } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
@@ -14,11 +14,11 @@ import type { SchedulingTiming } from "../../../scheduler/mod.ts";
 import { cpuSeconds } from "../../common/cpu_time.ts";
 import { temporaryCluster } from "../../subjects/live.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
-import { benchmarkPod, copiesOf, defaultNode, type Workload } from "../input/workload.ts";
+import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { LiveFigures } from "../report/types.ts";
-import { ObjectFactory } from "./object_factory.ts";
+import { ObjectFactory, WorkloadError } from "./object_factory.ts";
 import { startOwnScheduler } from "./own_scheduler.ts";
 import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
@@ -45,6 +45,7 @@ export async function runLive(
   const { controlPlanes = 1, allInOne, kubernetesVersion, onStatus } = options;
   const platform = cliPlatform();
   await using stack = new AsyncDisposableStack();
+  const featureGates = featureGatesFor(workload, featuresOf(resolveVersionSettings(options)));
   onStatus("starting a cluster");
   const { spec } = stack.use(
     await temporaryCluster(
@@ -54,7 +55,7 @@ export async function runLive(
         // With the default timers, a scheduler that is merely busy could lose its Lease.
         timers: "network",
         ...allInOne && { allInOne },
-        ...workload.hasGangs && { featureGates: [gangGate(featuresOf(resolveVersionSettings(options)))] },
+        ...featureGates.length > 0 && { featureGates },
         ...contender.command === undefined
           ? { schedulerProfiles: profilesFor(contender, workload) }
           : { scheduler: "none" },
@@ -108,13 +109,9 @@ export async function runLive(
       live: { schedulerCpuMs: perPod(spent.scheduler), clusterCpuMs: perPod(spent.cluster), warmUp },
     };
   } catch (error) {
-    if (![ApiError, TransportError, StalledError].some((kind) => error instanceof kind)) throw error;
+    if (![ApiError, TransportError, WorkloadError].some((kind) => error instanceof kind)) throw error;
     return { log: new PodLog(workload), problems: [errorMessage(own?.ended.reason ?? error)] };
   }
-}
-
-function gangGate(features: Features): string {
-  return features.has("genericWorkloadSchedulesGangs") ? "GenericWorkload" : "GangScheduling";
 }
 
 /** Returns the name of each process of the cluster, by its ID. All in one, there is a single one. */
@@ -122,8 +119,6 @@ async function processesOf({ name }: ClusterSpec, platform: Platform): Promise<M
   const components = (await queryStatus(name, platform))?.components ?? [];
   return new Map(components.flatMap(({ name, pid }) => pid === null ? [] : [[pid, name]]));
 }
-
-class StalledError extends Error {}
 
 /** Schedules and removes batches of plain pods, so that V8 has compiled the paths that the measured ones take. */
 async function warmUpCluster(
@@ -153,7 +148,7 @@ async function warmUpCluster(
     const waiting = log.nodes.indexOf("");
     if (waiting >= 0 && !signal?.aborted) {
       const hint = `does it use $KUBECONFIG, and answer to the name ${target.schedulerName}?`;
-      throw new StalledError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
+      throw new WorkloadError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
     }
     const each = (cost() - before) / batch.count;
     await factory.removeAll(concurrency);

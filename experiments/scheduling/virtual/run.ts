@@ -39,15 +39,21 @@ const localPlugins = new Set(
 const eventsPerPause = 2_000;
 
 /** Returns why a workload needs a live cluster, or null. */
-export function virtualProblem({ operations }: Workload): string | null {
+export function virtualProblem({ operations, featureGates = [], profiles = [] }: Workload): string | null {
+  if (featureGates.length > 0) return `it sets the feature gate ${featureGates[0]}`;
+  if (profiles.some(({ extenders }) => extenders?.length)) return "its scheduler has extenders";
   for (const each of operations) {
+    const isFiltered = each.opcode === "barrier" || each.opcode === "startCollectingMetrics";
+    if (isFiltered && Object.keys(each.labels ?? {}).length > 0) return `its ${each.opcode} has a labelSelector`;
     if (each.opcode === "createAny") {
       const { kind } = each.count === 0 ? { kind: "PodGroup" } : each.template(0);
       if (kind !== "PodGroup") return `it creates a ${kind}`;
     } else if (each.opcode === "createPods") {
+      if (each.steadyMs !== undefined) return "it has a steadyState";
       const hasClaims = (pod: Pod) => claimKeysOf(pod).length > 0 || pod.spec?.resourceClaims !== undefined;
       if (samplePods({ name: "", operations: [each] }, 1_000).some(hasClaims)) return "its pods have claims";
-    } else if (!virtualOpcodes.includes(each.opcode)) return `it has the operation ${each.opcode}`;
+    } else if (each.opcode === "createVolumes") return "its pods have claims";
+    else if (!virtualOpcodes.includes(each.opcode)) return `it has the operation ${each.opcode}`;
   }
   return null;
 }
@@ -194,7 +200,8 @@ class VirtualRun {
         return;
       case "createPods": {
         this.#startArrivals(step);
-        if (step.skipWaitToCompletion) return await this.#advance(() => true);
+        const { count, arrivalAt } = step.pods;
+        if (step.skipWaitToCompletion) return await this.#sleep(count > 0 ? arrivalAt?.(count - 1) ?? 0 : 0);
         return await this.#advanceUntilBound((other) => other === step);
       }
       case "deletePods": {
@@ -207,6 +214,8 @@ class VirtualRun {
         return await this.#sleep(step.skipWaitToCompletion ? 0 : chosen.length * gapMs);
       }
       case "barrier":
+        // A pod is tried at the instant of its arrival.
+        if (step.untilAttempted) return await this.#advance(() => true);
         return await this.#advanceUntilBound(within(step.namespaces));
       case "sleep":
         return await this.#sleep(step.ms);

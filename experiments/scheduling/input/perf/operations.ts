@@ -1,0 +1,282 @@
+/** Reads the operations of a scheduler_perf test case, with one workload's parameters. */
+import type { CSINode, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../../api/gen/types.ts";
+import type { Labels } from "../../../../api/labels.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { closestSpelling, parseBoolean, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
+import {
+  type ConfigReader,
+  type DocumentNode,
+  ignoredField,
+  list,
+  mapReader,
+  objectReader,
+  oneOf,
+  rangeReader,
+  type Reader,
+  scalarReader,
+  text,
+} from "../../../../cluster/compat/config/mod.ts";
+import * as limits from "../../limits.ts";
+import { withRequests } from "../manifests.ts";
+import { benchmarkPod, copiesOf, defaultNode, type Operation, type PodList } from "../workload.ts";
+import type { TemplateData, TemplateValue } from "./go_template.ts";
+import { type Templates, UnsupportedError } from "./templates.ts";
+
+export interface StepContext {
+  readonly templates: Templates;
+  readonly defaultPod: string | undefined;
+  /** The operation's position, which names its default namespace. */
+  readonly index: number;
+  readonly note: (line: string) => void;
+}
+
+/** An operation whose fields are checked. Calling it reads its templates. @throws UnsupportedError */
+export type Step = (context: StepContext) => Operation[] | Promise<Operation[]>;
+
+export const flag = scalarReader(parseBoolean);
+
+/** Reads a mapping with any keys. */
+export function mapOf<T>(read: Reader<T>): Reader<Map<string, T>> {
+  return (tree, reading) => {
+    if (tree.kind !== "mapping") return void reading.texts(tree);
+    return new Map([...tree.entries].flatMap(([name, each]) => {
+      const value = read(each, reading);
+      return value === undefined ? [] : [[name, value] as const];
+    }));
+  };
+}
+
+const count = rangeReader(0, limits.maxVirtualPods);
+const fewer = rangeReader(0, limits.maxNodes);
+const duration = scalarReader((value) => parseDurationMs(value, "s"));
+const labels: Reader<Labels> = (tree, reading) => reading.texts(tree);
+const templateParams: Reader<TemplateData> = mapOf(
+  scalarReader((value): TemplateValue =>
+    /^(true|false)$/.test(value) ? value === "true" : /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value
+  ),
+);
+const opcode = ignoredField;
+
+const nodeFields = objectReader({ count: fewer }, {
+  ...{ opcode, nodeTemplatePath: text, templateParams },
+  labelNodePrepareStrategy: objectReader({ labelKey: text, labelValues: list(text) }, {}),
+  uniqueNodeLabelStrategy: objectReader({ labelKey: text }, {}),
+  nodeAllocatableStrategy: objectReader({}, {
+    nodeAllocatable: labels,
+    csiNodeAllocatable: mapOf(objectReader({ count }, {})),
+    migratedPlugins: list(text),
+  }),
+});
+
+const createNodes = mapReader(nodeFields, (fields): Step => async ({ templates, index, note }) => {
+  const { count, nodeTemplatePath: path, labelNodePrepareStrategy: shared, uniqueNodeLabelStrategy: unique } = fields;
+  const { nodeAllocatable, csiNodeAllocatable, migratedPlugins = [] } = fields.nodeAllocatableStrategy ?? {};
+  const finish = (node: Node): Node => {
+    const allocatable = { ...node.status?.allocatable ?? node.status?.capacity, ...nodeAllocatable };
+    return { ...node, status: { ...node.status, allocatable } };
+  };
+  if (migratedPlugins.length > 0) note("The built-in scheduler does not count in-tree volumes against a CSI limit.");
+  const csiNode: CSINode | undefined = csiNodeAllocatable && {
+    kind: "CSINode",
+    metadata: { annotations: { "storage.alpha.kubernetes.io/migrated-plugins": migratedPlugins.join() } },
+    spec: {
+      drivers: [...csiNodeAllocatable].map(([name, { count }]) => ({ name, nodeID: "", allocatable: { count } })),
+    },
+  };
+  const plain = finish(defaultNode);
+  const template = path === undefined
+    ? () => plain
+    : await templates.load(path, { count, params: fields.templateParams, kind: "Node", finish });
+  const labels = {
+    ...shared && { [shared.labelKey]: shared.labelValues },
+    ...unique && { [unique.labelKey]: Array.from({ length: count }, (_, i) => `unique-${index}-${i}`) },
+  };
+  return [{ opcode: "createNodes", count, template, labels, csiNode }];
+});
+
+const podFields = objectReader({ count }, {
+  ...{ opcode, countMultiplier: count, namespace: text, podTemplatePath: text, templateParams },
+  ...{ collectMetrics: flag, skipWaitToCompletion: flag, steadyState: flag, duration },
+  ...{ persistentVolumeTemplatePath: text, persistentVolumeClaimTemplatePath: text, persistentVolumeBound: flag },
+  ...{ deletePodsPerSecond: count, signatureBatchSize: count },
+});
+
+/** @returns a step that takes the namespace of a set of pods */
+const createPods = mapReader(podFields, (fields) => {
+  const { collectMetrics = false, skipWaitToCompletion = false, steadyState, templateParams: params } = fields;
+  const { persistentVolumeTemplatePath: volumePath, persistentVolumeClaimTemplatePath: claimPath } = fields;
+  const count = fields.count * (fields.countMultiplier ?? 1);
+  if (count > limits.maxVirtualPods) throw new ValueError(`the limit is ${limits.maxVirtualPods} pods`);
+  if (skipWaitToCompletion && (collectMetrics || steadyState)) {
+    throw new ValueError("skipWaitToCompletion goes without collectMetrics and steadyState");
+  }
+  if (steadyState && !fields.duration) throw new ValueError("steadyState needs a duration");
+  if ((volumePath === undefined) !== (claimPath === undefined)) {
+    throw new ValueError("persistentVolumeTemplatePath and persistentVolumeClaimTemplatePath go together");
+  }
+  return async ({ templates, defaultPod, index }: StepContext, inSet?: string): Promise<Operation[]> => {
+    const other = (["deletePodsPerSecond", "signatureBatchSize"] as const).find((name) => fields[name]);
+    if (other !== undefined) throw new UnsupportedError(`${other} of createPods is not supported`);
+    const [namespace, path] = [inSet ?? fields.namespace ?? `namespace-${index}`, fields.podTemplatePath ?? defaultPod];
+    const pods: PodList = path === undefined
+      ? copiesOf(benchmarkPod(), count)
+      : { count, podAt: await templates.load<Pod>(path, { count, params, kind: "Pod", finish: withRequests }) };
+    const steadyMs = steadyState ? fields.duration : undefined;
+    const step = { opcode: "createPods", namespace, pods, collectMetrics, skipWaitToCompletion, steadyMs } as const;
+    if (volumePath === undefined || claimPath === undefined) return [step];
+    const volume = await templates.load<PersistentVolume>(volumePath, { count, kind: "PersistentVolume" });
+    const claim = await templates.load<PersistentVolumeClaim>(claimPath, { count, kind: "PersistentVolumeClaim" });
+    const podAt = (i: number): Pod => {
+      const pod = pods.podAt(i);
+      const volumes = [{ name: "vol", persistentVolumeClaim: { claimName: `pvc-${i}` } }];
+      return { ...pod, spec: { containers: [], ...pod.spec, volumes } };
+    };
+    return [
+      { opcode: "createVolumes", namespace, count, volume, claim, isBound: fields.persistentVolumeBound ?? true },
+      { ...step, pods: { count, podAt } },
+    ];
+  };
+});
+
+const objectFields = { opcode, namespace: text, count, countMultiplier: count, templateParams };
+
+const createAny = mapReader(objectReader({ templatePath: text }, objectFields), (fields): Step => async (context) => {
+  const { templatePath, namespace = "default", templateParams: params } = fields;
+  const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
+  if (count > limits.maxLivePods) throw new UnsupportedError(`it creates more than ${limits.maxLivePods} objects`);
+  const template = await context.templates.load<KubeObject>(templatePath, { count, params });
+  return [{ opcode: "createAny", count, namespace, template }];
+});
+
+/** Turns a pattern of node names with `*`, `?` and `[0-9]` into a regular expression. */
+function parseNamePattern(pattern: string): RegExp {
+  if (!/^([\w.?*-]|\[\^?(\d-9|0-\d|a-z|\w)+\])+$/.test(pattern) || pattern.split("*").length > 4) {
+    throw new ValueError("Not a pattern such as node-*.");
+  }
+  return new RegExp(`^${pattern.replaceAll(".", "\\.").replaceAll("?", ".").replaceAll("*", ".*")}$`);
+}
+
+const filterFields = { opcode, namespaces: list(text), labelSelector: labels };
+
+const stepReaders = new Map(Object.entries<Reader<Step>>({
+  createNodes,
+  createPods,
+  createAny,
+  createResourceClaims: createAny,
+  createNamespaces: mapReader(
+    objectReader({ count: fewer, prefix: text }, { opcode, namespaceTemplatePath: text }),
+    ({ count, prefix, namespaceTemplatePath: path }): Step => async ({ templates }) => {
+      const template = path === undefined ? undefined : await templates.load(path, { count: 1, kind: "Namespace" });
+      return [{ opcode: "createNamespaces", count, prefix, labels: template?.(0).metadata?.labels }];
+    },
+  ),
+  createPodSets: mapReader(
+    objectReader({ count: fewer, namespacePrefix: text, createPodsOp: createPods }, { opcode }),
+    ({ count, namespacePrefix, createPodsOp }): Step => async (context) => {
+      const operations: Operation[] = [];
+      for (let i = 0; i < count; i++) operations.push(...await createPodsOp(context, `${namespacePrefix}-${i}`));
+      return operations;
+    },
+  ),
+  updateAny: mapReader(
+    objectReader({ templatePath: text }, { ...objectFields, updatePerSecond: count, subresources: list(text) }),
+    (fields): Step => async ({ templates }) => {
+      const { namespace = "default", updatePerSecond: perSecond = 0, templateParams: params } = fields;
+      const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
+      const template = await templates.load<KubeObject>(fields.templatePath, { count, params });
+      if (count > 0 && !template(0).metadata?.name) throw new UnsupportedError(`${fields.templatePath} has no name`);
+      return [{ opcode: "updateAny", count, namespace, template, perSecond, subresource: fields.subresources?.[0] }];
+    },
+  ),
+  createResourceDriver: mapReader(
+    objectReader({ driverName: text, nodes: scalarReader(parseNamePattern), maxClaimsPerNode: count }, {
+      opcode,
+      structuredParameters: ignoredField,
+    }),
+    ({ driverName: driver, nodes, maxClaimsPerNode: devices }): Step => () => [
+      { opcode: "createResourceDriver", driver, nodes, devices },
+    ],
+  ),
+  allocResourceClaims: mapReader(
+    objectReader({ namespace: text }, { opcode }),
+    ({ namespace }): Step => () => [{ opcode: "allocResourceClaims", namespace }],
+  ),
+  churn: mapReader(
+    objectReader({ templatePaths: list(text) }, {
+      ...{ opcode, mode: oneOf("create", "recreate"), number: count, namespace: text },
+      intervalMilliseconds: rangeReader(0, limits.maxLiveMs),
+    }),
+    ({ templatePaths, mode = "create", number = 0, ...fields }): Step => async ({ templates, index }) => [{
+      ...{ opcode: "churn", mode, number, namespace: fields.namespace ?? `namespace-${index}` } as const,
+      intervalMs: fields.intervalMilliseconds || 500,
+      templates: await Promise.all(templatePaths.map(async (path) => (await templates.load(path, { count: 1 }))(0))),
+    }],
+  ),
+  deletePods: mapReader(
+    objectReader({ namespace: text }, {
+      ...{ opcode, labelSelector: labels, deletePodsPerSecond: count, skipWaitToCompletion: flag },
+    }),
+    ({ namespace, labelSelector: labels = {}, deletePodsPerSecond = 0, skipWaitToCompletion = false }): Step => () => [
+      { opcode: "deletePods", namespace, labels, perSecond: deletePodsPerSecond, skipWaitToCompletion },
+    ],
+  ),
+  barrier: mapReader(
+    objectReader({}, { ...filterFields, stageRequirement: oneOf("Scheduled", "Attempted") }),
+    ({ namespaces = [], labelSelector: labels, stageRequirement }): Step => () => [
+      { opcode: "barrier", namespaces, labels, untilAttempted: stageRequirement === "Attempted" },
+    ],
+  ),
+  sleep: mapReader(
+    objectReader({ duration }, { opcode }),
+    ({ duration: ms }): Step => () => [{ opcode: "sleep", ms }],
+  ),
+  startCollectingMetrics: mapReader(
+    objectReader({}, { ...filterFields, name: text, collectors: ignoredField }),
+    ({ namespaces = [], labelSelector: labels, name }): Step => () => [
+      { opcode: "startCollectingMetrics", namespaces, labels, name },
+    ],
+  ),
+  stopCollectingMetrics: mapReader(
+    objectReader({}, { opcode }),
+    (): Step => () => [{ opcode: "stopCollectingMetrics" }],
+  ),
+}));
+
+type Params = ReadonlyMap<string, DocumentNode>;
+
+/** Replaces a field such as `countParam: $pods` by `count` with the parameter's value, and so in `templateParams`. */
+function withParams(tree: DocumentNode, params: Params, reading: ConfigReader): DocumentNode {
+  if (tree.kind !== "mapping") return tree;
+  const entries = new Map([...tree.entries].map(([name, each]) => [name, withParams(each, params, reading)]));
+  const isTemplateParams = tree.path.endsWith(".templateParams");
+  for (const [name, each] of tree.entries) {
+    if (each.kind !== "scalar" || !(isTemplateParams ? each.text.startsWith("$") : name.endsWith("Param"))) continue;
+    const value = params.get(each.text.slice(1));
+    entries.delete(name);
+    if (value === undefined) reading.refuse(each, `a workload has no parameter ${each.text}`);
+    else {entries.set(isTemplateParams ? name : name.replace(/Param$/, ""), {
+        ...value,
+        line: each.line,
+        path: each.path,
+      });}
+  }
+  return { ...tree, entries };
+}
+
+/** @returns undefined after a problem, which `reading` then has */
+export function readStep(tree: DocumentNode, params: Params, reading: ConfigReader): Step | undefined {
+  const name = reading.textOf(tree, "opcode");
+  if (name === "") return void reading.refuse(tree, "needs an opcode");
+  const read = stepReaders.get(name);
+  if (read !== undefined) {
+    const problems = reading.problems.length;
+    const filled = withParams(tree, params, reading);
+    return reading.problems.length > problems ? undefined : read(filled, reading);
+  }
+  // An unknown operation may be one of a later release, so only its own test case is lost.
+  const suggestion = closestSpelling(name, [...stepReaders.keys()]);
+  return () => {
+    const hint = suggestion === null ? "" : `; did you mean ${suggestion}?`;
+    throw new UnsupportedError(`line ${tree.line}: the operation ${name} is not supported${hint}`);
+  };
+}
